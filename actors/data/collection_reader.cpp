@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "storage/shard/row_run.hpp"
+
 namespace waggle {
 
 shard_id shard_of(std::string_view id, std::uint32_t shard_count) {

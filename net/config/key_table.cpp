@@ -218,7 +218,7 @@ constexpr std::array table{
              .choices = "cosine|euclidean|euclid|l2|dot|dot_product|dotproduct"},
     key_spec{.path = "collections.defaults.embedding_provider", .fallback = "bm25"},
     key_spec{.path = "collections.defaults.quantization", .kind = choice, .fallback = "none",
-             .choices = "none|sq8|binary"},
+             .choices = "none|sq8|pq|binary"},
     key_spec{.path = "embedding.providers_file"},
     key_spec{.path = "collections.defaults.hnsw.m", .kind = integer, .fallback = "16", .min = 2, .max = 128},
     key_spec{.path = "collections.defaults.hnsw.ef_construction", .kind = integer, .fallback = "200", .min = 4,

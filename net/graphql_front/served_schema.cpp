@@ -21,7 +21,7 @@ type GqlCollectionConfig {
   dimension: Int!
   metric: GqlDistanceMetric!
   hnswConfig: GqlHnswConfig!
-  "What of the vectors is in memory: none (all of them), sq8, binary" quantization: String!
+  "What of the vectors is in memory: none (all of them), sq8, pq, binary" quantization: String!
   "How the points' files are read" storageType: String!
   shardingEnabled: Boolean!
   shardCount: Int
@@ -85,7 +85,7 @@ input CreateCollectionInput {
   metric: GqlDistanceMetric = COSINE
   hnswM: Int
   hnswEfConstruction: Int
-  "none, sq8 or binary" quantization: String
+  "none, sq8, pq or binary" quantization: String
   shardCount: Int
   enableGraph: Boolean = false
   "Has no effect" forceCpu: Boolean

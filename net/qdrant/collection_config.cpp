@@ -43,6 +43,7 @@ result<void> read_vectors(const json_value& vectors, wanted_collection& wanted) 
 /// Whatever else was said, it is as clients say it.
 std::string_view shown_quantization(const collection_config& config) {
   if (config.quantization == "sq8") return R"({"scalar":{"type":"int8"}})";
+  if (config.quantization == "pq") return R"({"product":{"compression":"x16"}})";
   return config.quantization == "binary" ? R"({"binary":{}})" : "null";
 }
 
@@ -114,14 +115,16 @@ result<void> read_quantization(const json_value& asked, std::string& quantizatio
   const auto scalar = asked["scalar"], binary = asked["binary"];
   if (asked.is_string() && asked.as_string() == "Disabled") {
     quantization = "none";
-  } else if (asked["product"].is_object() || (binary["encoding"].is_string() && binary["encoding"].as_string() != "one_bit")) {
-    return failure(ec::not_implemented, "Of quantization there are scalar, and binary with one bit");
+  } else if (asked["product"].is_object()) {
+    quantization = "pq";
+  } else if (binary["encoding"].is_string() && binary["encoding"].as_string() != "one_bit") {
+    return failure(ec::not_implemented, "Of quantization there are scalar, product, and binary with one bit");
   } else if (binary.is_object()) {
     quantization = "binary";
   } else if (scalar["type"].is_string() && scalar["type"].as_string() == "int8") {
     quantization = "sq8";
   } else {
-    return failure::validation("quantization_config", "must be {\"scalar\":{\"type\":\"int8\"}} or {\"binary\":{}}");
+    return failure::validation("quantization_config", "must be {\"scalar\":{\"type\":\"int8\"}}, {\"product\":{}} or {\"binary\":{}}");
   }
   return {};
 }

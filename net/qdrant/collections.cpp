@@ -7,6 +7,7 @@
 #include "net/rest/growth.hpp"
 #include "net/rest/write_support.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/shard/row_run.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -5,6 +5,7 @@
 #include "base/text_out.hpp"
 #include "base/work_limit.hpp"
 #include "storage/payload/datetime.hpp"
+#include "storage/shard/row_run.hpp"
 
 namespace waggle::qdrant {
 namespace {

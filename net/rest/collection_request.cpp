@@ -48,7 +48,6 @@ result<collection_config> read_config(json_value root, const collection_default_
     if (!on) config.quantization = "none";
     if (q.failed()) body.refuse(q.fault());
   }
-  if (config.quantization == "pq" && !body.failed()) return failure(ec::not_implemented, "Quantization 'pq' is not available yet");
   if (!encoding_of(config.quantization)) body.refuse("quantization.type", "must be none, sq8, pq or binary");
   if (const auto sharding = body.object({"sharding"}); sharding.present()) {
     decoder s(sharding);

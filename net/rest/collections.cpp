@@ -10,6 +10,7 @@
 #include "net/rest/shapes.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"
+#include "storage/shard/row_run.hpp"
 
 namespace waggle::rest {
 answer list_collections(handler_context& c) {
@@ -267,7 +268,7 @@ answer reencode_collection(handler_context& c) {
   const auto target = fields.text({"target_encoding"});
   set_encoding_op op{target == "fp32" ? "none" : target};
   const auto wanted = encoding_of(op.quantization);
-  if (!wanted || target == "none") fields.refuse("target_encoding", "must be sq8, binary or fp32");
+  if (!wanted || target == "none") fields.refuse("target_encoding", "must be sq8, pq, binary or fp32");
   if (fields.failed()) co_return fields.fault();
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();

@@ -19,7 +19,7 @@ constexpr named_schema named[] = {
     {"Hnsw", "{m?: integer, ef_construction?: integer, ef_search?: integer}"},
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
     {"NewCollection", "{name: string, dimension?: integer, metric?: \"cosine\" | \"euclidean\" | \"dot\", description?: string, embedding_provider?: string, hnsw?: Hnsw,"
-     " quantization?: {type: \"none\" | \"sq8\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
+     " quantization?: {type: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
     {"Snapshot", "{id: string, collection: string, created_at: string, size_bytes: integer, points: integer, status: string}"},
     // points
     {"Id", "string | integer"},
@@ -119,7 +119,7 @@ constexpr route_schema schemas[] = {
     {"PATCH /collections/{name}", "Collection", "{owner_id: string}", ""},
     {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, progress: number}", "Hnsw", ""},
     {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
-     "{target_encoding: \"sq8\" | \"binary\" | \"fp32\"}", ""},
+     "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
     {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
     {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer}", "", ""},
     {"POST /collections/{name}/force-save", "{success: boolean, message: string, flushed: boolean}", "", ""},

@@ -6,6 +6,7 @@
 #include "net/rest/node_state.hpp"
 #include "net/rest/openapi.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/index/product_codes.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -76,7 +77,9 @@ answer get_database_stats(handler_context& c) {
   for (const auto& s : *list) {
     vectors += s.counters.points, bytes += s.counters.bytes + s.index_bytes;
     const auto own = static_cast<double>(s.counters.points) * s.record.config.dimension;
-    numbers += own, bits += own * bits_of(s.record.config);
+    const auto& config = s.record.config;
+    const double codes = config.quantization == "pq" ? static_cast<double>(s.counters.points * product_codes::parts_for(config.dimension)) : own;
+    numbers += own, bits += codes * bits_of(config);
   }
   constexpr std::size_t shown_max = 1000;
   std::string out;

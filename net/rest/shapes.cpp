@@ -17,7 +17,8 @@ std::string_view similarity_name(metric m) {
 
 std::uint32_t bits_of(const collection_config& config) {
   switch (encoding_of(config.quantization).value_or(encoding::none)) {
-    case encoding::sq8: return 8;
+    case encoding::sq8:
+    case encoding::pq: return 8;
     case encoding::binary: return 1;
     default: return 32;
   }

@@ -105,7 +105,9 @@ void binary_query::distances_to(const std::uint32_t* rows, std::size_t count, fl
   }
 }
 
-float binary_query::least(const neighbor& n) const {
+std::unique_ptr<row_distances> binary_codes::distances_from(const prepared_query& query) const { return std::make_unique<binary_query>(*this, query); }
+
+std::optional<float> binary_query::least(const neighbor& n) const {
   return n.distance - deviations * deviation * length_ * std::fabs(codes_.numbers_of(n.row).scale);
 }
 

@@ -12,26 +12,22 @@
 
 #include "storage/index/aligned_array.hpp"
 #include "storage/index/rotation.hpp"
-#include "storage/index/top_k.hpp"
+#include "storage/index/row_codes.hpp"
 
 namespace waggle {
 
 struct vector_block;
-class prepared_query;
 
-class binary_codes {
+class binary_codes final : public row_codes {
  public:
   /// Reads all of `block`; keeps nothing of it.
   explicit binary_codes(const vector_block& block);
 
   std::size_t count() const { return count_; }
-  /// Asks for what a distance to `row` reads.
-  void prefetch(std::uint32_t r) const {
-    const auto* at = reinterpret_cast<const char*>(row(r));
-    for (std::size_t i = 0; i < row_words_ * sizeof(std::uint64_t); i += 64) __builtin_prefetch(at + i);
-    __builtin_prefetch(row(r) + row_words_ - 1);
-  }
-  std::size_t bytes() const { return words_.size() * sizeof(std::uint64_t) + centre_.size() * sizeof(float) + rotation_.bytes(); }
+  std::unique_ptr<row_distances> distances_from(const prepared_query& query) const override;
+  std::size_t row_bytes() const override { return row_words_ * sizeof(std::uint64_t); }
+  std::size_t reach() const override { return 2; }
+  std::size_t bytes() const override { return words_.size() * sizeof(std::uint64_t) + centre_.size() * sizeof(float) + rotation_.bytes(); }
 
  private:
   friend class binary_query;
@@ -52,14 +48,14 @@ class binary_codes {
 };
 
 /// A query beside the codes of one block. One search owns one.
-class binary_query {
+class binary_query final : public row_distances {
  public:
   binary_query(const binary_codes& codes, const prepared_query& query);
   /// out[i] = about the distance to rows[i], i < count.
-  void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const;
+  void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const override;
+  void prefetch(const std::uint32_t* rows, std::size_t count) const override { prefetch_rows(codes_.row(0), codes_.row_bytes(), rows, count); }
   /// Of a row at about this distance: hardly one in forty is nearer.
-  float least(const neighbor& n) const;
-  const binary_codes& codes() const { return codes_; }
+  std::optional<float> least(const neighbor& n) const override;
 
  private:
   const binary_codes& codes_;

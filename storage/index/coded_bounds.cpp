@@ -15,7 +15,7 @@ namespace {
 
 constexpr float code_max = 127, sum_max = 2147483000.0f;
 constexpr float product_max = 1e30f;  // of lengths; sums of larger parts may overflow on the way
-constexpr std::size_t rows_at_once = 64;
+constexpr std::size_t rows_at_once = 128;
 
 std::size_t lanes_of(std::size_t dimension) { return (dimension + code_lanes - 1) / code_lanes * code_lanes; }
 
@@ -92,16 +92,19 @@ void bounding_query::least_distances(const coded_bounds& codes, std::size_t firs
     std::iota(all.begin(), all.end(), 0u);
     return all;
   }();
-  const float rounding = 4 * rounding_of(codes.dimension_), squares = length_ * length_;
+  const float rounding = 4 * rounding_of(codes.dimension_), squares = length_ * length_, step = step_, off = off_, length = length_;
   for (; count != 0; first += rows_at_once, out += rows_at_once) {
     const auto n = std::min(count, rows_at_once);
+    const auto* numbers = codes.numbers_.data() + first;
+    for (std::size_t i = 0; i < n; i += code_lanes / sizeof *numbers) __builtin_prefetch(numbers + i);
     k.code_dot_many(values_, codes.codes_.data() + first * codes.lanes_, rows.data(), n, out);
+    // Without a branch, so that several rows are done at once.
     for (std::size_t i = 0; i < n; ++i) {
-      const auto& own = codes.numbers_[first + i];
+      const auto& own = numbers[i];
       // The kernel gives the negative product.
-      float least = step_ * out[i] * own.step - off_ * own.length - length_ * own.off - std::numeric_limits<float>::min();
+      float least = step * out[i] * own.step - off * own.length - length * own.off - std::numeric_limits<float>::min();
       if (squared_) least = (1 - rounding) * (squares + own.squares) + 2 * least;
-      const bool sound = length_ * own.length < product_max && std::isfinite(least);
+      const bool sound = (length * own.length < product_max) & (least <= std::numeric_limits<float>::max());
       out[i] = sound ? least : -std::numeric_limits<float>::infinity();
     }
     count -= n;

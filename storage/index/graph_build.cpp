@@ -11,10 +11,14 @@
 #include <vector>
 
 #include "base/limits.hpp"
-#include "storage/index/graph_walk.hpp"
+#include "storage/index/graph_search.hpp"
+#include "storage/index/vector_codes.hpp"
 
 namespace waggle {
 namespace {
+
+// A row that has room for more links takes those, too, to which no neighbour is this many times nearer, by squares (DiskANN's alpha).
+constexpr float slack = 1.3f;
 
 class graph_builder {
  public:
@@ -34,18 +38,22 @@ class graph_builder {
   }
 
   /// False: cancelled.
-  bool run() {
+  bool run(const earlier_graph* earlier) {
     std::size_t done = 1;  // the entry point
-    for (std::uint32_t level = view_.max_level;; --level) {
-      if (level == 0) choose_codes();
+    for (std::uint32_t level = view_.max_level; level > 0; --level) {
       for (; done < order_.size() && level_of(order_[done]) == level; ++done) {
-        if (cancel_.load(std::memory_order_relaxed)) return false;
+        if (cancelled()) return false;
         insert(order_[done], level);
       }
-      if (level == 0) break;
       for (std::size_t i = 0; i < done; ++i) keep_list(order_[i], level);
     }
-    return reach_all();
+    choose_codes();
+    std::vector<bool> linked(block_.count, false);
+    if (earlier) take_over(*earlier, linked);
+    // Rows of upper levels know one another; but not those of an earlier graph, which won't look for them.
+    for (std::size_t i = earlier ? 0 : done; i < order_.size() && !cancelled(); ++i)
+      if (!linked[order_[i]]) insert(order_[i], 0);
+    return !cancelled() && reach_all();
   }
 
   graph_data result() && {
@@ -53,6 +61,11 @@ class graph_builder {
   }
 
  private:
+  bool cancelled() const { return cancel_.load(std::memory_order_relaxed); }
+  static std::span<const std::uint32_t> links_of(const graph_view& graph, std::uint32_t row) {
+    const std::uint32_t* list = graph.level0_list(row);
+    return {list, std::find(list, list + graph.stride, no_row)};
+  }
   std::uint32_t level_of(std::uint32_t row) const { return offsets_[row + 1] - offsets_[row]; }
   std::uint32_t* list_of(std::uint32_t row) { return level0_.data() + std::size_t{row} * stride_; }
   prepared_query query_of(std::uint32_t row) const { return {block_.measure, {block_.row(row), block_.dimension}}; }
@@ -76,33 +89,45 @@ class graph_builder {
   /// Walks by codes are cheaper, where codes keep the order: the rows of upper levels show it.
   void choose_codes() {
     if (block_.dimension > vector_codes::dimension_max) return;
-    codes_.emplace(block_);
-    if (!keep_order(*codes_, view_, block_)) codes_.reset();
+    if (keep_order(codes_.emplace(block_), view_, block_)) block_.codes = &*codes_;
+  }
+
+  /// A link to a row that is gone goes to the nearest of that row's neighbours instead. A row that has lost most of them is not `linked`.
+  void take_over(const earlier_graph& earlier, std::vector<bool>& linked) {
+    for (std::uint32_t was = 0; was < earlier.graph.count && !cancelled(); ++was) {
+      const std::uint32_t row = earlier.rows[was];
+      if (row == no_row) continue;
+      const auto links = links_of(earlier.graph, was);
+      std::uint32_t *const list = list_of(row), *end = list;
+      for (const auto to : links)
+        if (earlier.rows[to] != no_row) *end++ = earlier.rows[to];
+      linked[row] = 2 * static_cast<std::size_t>(end - list) > links.size();
+      for (const auto gone : links) {
+        if (earlier.rows[gone] != no_row || !linked[row]) continue;
+        near_.clear();
+        for (const auto behind : links_of(earlier.graph, gone))
+          if (const auto other = earlier.rows[behind]; other != no_row && other != row && std::find(list, end, other) == end) near_.push_back({0, other});
+        if (near_.empty()) continue;
+        measure(query_of(row));
+        *end++ = near_.front().row;
+      }
+      std::fill(end, list + stride_, no_row);
+    }
   }
 
   void insert(std::uint32_t row, std::uint32_t level) {
     const prepared_query query = query_of(row);
-    look_around(query, level, ef_);
-    if (codes_) measure(query);
-    pick(m_);
-    std::uint32_t* list = list_of(row);
-    for (const neighbor& n : picked_) *list++ = n.row;
+    const auto nearest = walk_graph(view_, *fastest_distances(block_, query), ef_, {}, scratch_, level).nearest;
+    near_.assign(nearest.begin(), nearest.end());
+    std::erase_if(near_, [row](const neighbor& n) { return n.row == row; });
+    if (block_.codes) measure(query);
+    pick(m_, slack);
     const auto links = picked_;
-    for (const neighbor& n : links) link(n.row, row);
-  }
-
-  /// The nearest `width` rows that a walk finds go into `near_`, with distances by codes if there are any.
-  void look_around(const prepared_query& query, std::uint32_t level, std::size_t width) {
-    const auto look = [&](const auto& distances) {
-      graph_walk walk(view_, distances, std::min(width, block_.count), scratch_);
-      walk.walk(walk.descend(level));
-      const auto nearest = walk.nearest();
-      near_.assign(nearest.begin(), nearest.end());
-    };
-    if (codes_)
-      look(coded_distances(*codes_, query));
-    else
-      look(exact_distances(block_, query));
+    for (const neighbor& n : links) __builtin_prefetch(list_of(n.row));
+    for (const neighbor& n : links) {
+      link(row, n.row);
+      link(n.row, row);
+    }
   }
 
   /// Exact distances of `near_` from `query`, nearest first.
@@ -110,39 +135,56 @@ class graph_builder {
     rows_.clear();
     for (const neighbor& n : near_) rows_.push_back(n.row);
     distances_.resize(rows_.size());
-    distances_to(block_, query, rows_.data(), rows_.size(), distances_.data());
+    const exact_distances exact(block_, query);
+    exact.prefetch(rows_.data(), rows_.size());
+    exact.distances_to(rows_.data(), rows_.size(), distances_.data());
     for (std::size_t i = 0; i < near_.size(); ++i) near_[i].distance = distances_[i];
     std::sort(near_.begin(), near_.end());
   }
 
   /// Algorithm 4 of the paper: of `near_`, nearest first, those that are nearer to the row than to any that was picked before;
-  /// `limit` at most, into `picked_`. Uses up `near_`.
-  void pick(std::size_t limit) {
+  /// `limit` at most, into `picked_`. If that leaves room, those that are so within `leeway`.
+  void pick(std::size_t limit, float leeway = 1) {
     picked_.clear();
     if (near_.size() <= limit) {
       picked_.swap(near_);
       return;
     }
-    while (!near_.empty()) {
-      const neighbor nearest = near_.front();
-      picked_.push_back(nearest);
-      if (picked_.size() == limit) return;
-      near_.erase(near_.begin());
-      rows_.clear();
-      for (const neighbor& n : near_) rows_.push_back(n.row);
-      distances_.resize(rows_.size());
-      distances_to(block_, query_of(nearest.row), rows_.data(), rows_.size(), distances_.data());
-      std::size_t kept = 0;
-      for (std::size_t i = 0; i < near_.size(); ++i)
-        if (!(distances_[i] < near_[i].distance)) near_[kept++] = near_[i];
-      near_.resize(kept);
+    candidates_.assign(near_.size(), {});
+    pick_within(1, limit);
+    if (leeway > 1 && block_.measure != metric::dot) pick_within(leeway, limit);
+  }
+
+  void pick_within(float leeway, std::size_t limit) {
+    const float origin = block_.measure == metric::cosine ? -1 : 0, rounding = block_.measure == metric::cosine ? 1e-6f : 0;
+    for (std::size_t i = 0; i < near_.size() && picked_.size() < limit; ++i) {
+      auto& [least, compared, taken] = candidates_[i];
+      // Rows in the row's own place hide nobody, so they would fill one another's lists, and a walk would not get out of them.
+      const bool twin = block_.measure != metric::dot && near_[i].distance <= origin + rounding;
+      if (taken || (twin && picked_.size() > limit / 4)) continue;
+      const float needs = origin + (near_[i].distance - origin) / leeway - rounding;
+      while (least >= needs && compared < picked_.size()) least = std::min(least, between(near_[i].row, picked_[compared++].row));
+      taken = least >= needs;
+      if (taken) picked_.push_back(near_[i]);
     }
+  }
+
+  float between(std::uint32_t a, std::uint32_t b) const {
+    static const kernels& k = best_kernels();
+    if (block_.measure == metric::euclidean) return k.l2_squared(block_.row(a), block_.row(b), block_.dimension);
+    const float product = k.dot(block_.row(a), block_.row(b), block_.dimension);
+    if (block_.measure == metric::dot) return -product;
+    if (std::isnormal(product)) return -product * block_.inverse_norms[a] * block_.inverse_norms[b];
+    float distance = 0;  // rows too long or too short for that
+    distances_to(block_, query_of(a), &b, 1, &distance);
+    return distance;
   }
 
   /// Makes `to` a neighbour of `row`; of too many, the best are kept.
   void link(std::uint32_t row, std::uint32_t to) {
     std::uint32_t* list = list_of(row);
     std::uint32_t* const end = list + 2 * m_;
+    if (std::find(list, list + stride_, to) != list + stride_) return;
     if (std::uint32_t* free = std::find(list, end, no_row); free != end) {
       *free = to;
       return;
@@ -152,13 +194,13 @@ class graph_builder {
     measure(query_of(row));
     pick(2 * m_);
     for (const neighbor& n : picked_) *list++ = n.row;
-    std::fill(list, end, no_row);
+    std::fill(list, list_of(row) + stride_, no_row);
   }
 
   /// The row's present links are those of `level`; as many as an upper list holds.
   void keep_list(std::uint32_t row, std::uint32_t level) {
     near_.clear();
-    for (const std::uint32_t *n = list_of(row), *end = n + stride_; n != end && *n != no_row; ++n) near_.push_back({0, *n});
+    for (const auto to : links_of(view_, row)) near_.push_back({0, to});
     if (near_.size() > m_) measure(query_of(row));
     pick(m_);
     std::uint32_t* list = upper_.data() + (std::size_t{offsets_[row]} + level - 1) * m_;
@@ -185,7 +227,7 @@ class graph_builder {
     std::uint32_t last = view_.entry_point;  // that got such a link
     for (const std::uint32_t row : order_) {
       if (reached[row]) continue;
-      if (cancel_.load(std::memory_order_relaxed)) return false;
+      if (cancelled()) return false;
       const prepared_query query = query_of(row);
       // Of many rows that are alike all but a few come here: each is linked to by the one before it, without a search.
       if (is_as_near(query, last, row) && give_link(last, row)) {
@@ -194,11 +236,7 @@ class graph_builder {
       }
       const exact_distances distances(block_, query);
       for (std::size_t width = ef_; !reached[row]; width *= 4) {
-        graph_walk walk(view_, distances, std::min(width, block_.count), scratch_);
-        neighbor start{0, view_.entry_point};
-        distances.to(&start.row, 1, &start.distance);
-        walk.walk(start);
-        for (const neighbor& n : walk.nearest()) {
+        for (const neighbor& n : walk_graph(view_, distances, width, {}, scratch_, view_.max_level).nearest) {
           if (reached[row]) break;
           if (give_link(n.row, row)) spread_from(last = row);
         }
@@ -236,13 +274,19 @@ class graph_builder {
   std::optional<vector_codes> codes_;
   search_scratch scratch_;
   std::vector<neighbor> near_, picked_;
+  struct candidate {
+    float least = std::numeric_limits<float>::infinity();  ///< distance to the first `compared` that were picked
+    std::uint32_t compared = 0;
+    bool taken = false;
+  };
+  std::vector<candidate> candidates_;  ///< beside `near_`
   std::vector<std::uint32_t> rows_;
   std::vector<float> distances_;
 };
 
 }  // namespace
 
-result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel) {
+result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel, const earlier_graph* earlier) {
   if (params.m < graph_view::m_min || params.m > graph_view::m_max)
     return failure::validation("hnsw.m", "must be between 2 and 512");
   if (params.ef_construction < 1 || params.ef_construction > 1u << 16)
@@ -252,7 +296,8 @@ result<graph_data> build_graph(const vector_block& block, const hnsw_params& par
   if (block.count == 0)
     return graph_data(params.m, no_row, 0, {}, aligned_array<std::uint32_t>(1, 0), {});
   graph_builder builder(block, params, cancel);
-  if (!builder.run()) return failure(ec::shutting_down, "the index build was cancelled");
+  const bool fits = earlier && earlier->graph.stride == graph_view::stride_for(params.m);
+  if (!builder.run(fits ? earlier : nullptr)) return failure(ec::shutting_down, "the index build was cancelled");
   return std::move(builder).result();
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Building an HNSW graph over a block. Long and CPU-bound: for a background thread, never for a runtime thread.
 #include <atomic>
+#include <vector>
 
 #include "base/error.hpp"
 #include "storage/index/graph_view.hpp"
@@ -9,9 +10,17 @@
 
 namespace waggle {
 
+/// A graph, built with the same parameters, of rows of which most are in the block again.
+struct earlier_graph {
+  graph_view graph;
+  std::vector<std::uint32_t> rows;  ///< for each of its rows the block's, or `no_row`
+};
+
 /// Links every row of `block` (which stays where it is; nothing is copied but 8-bit codes, while it builds). Every row can be
 /// reached. `params.m` in 2..512, `ef_construction` >= 1. The same input gives the same graph on the same kind of CPU.
 /// `cancel` is looked at before each row; then the result is `shutting_down`. Other errors: `validation_error`.
-result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel);
+/// The rows of `earlier` keep their links on level 0, which is where the time goes.
+result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel,
+                               const earlier_graph* earlier = nullptr);
 
 }  // namespace waggle

@@ -3,51 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
-#include "storage/index/filtered_walk.hpp"
-#include "storage/index/graph_walk.hpp"
-
 namespace waggle {
-namespace {
-
-constexpr std::size_t rescored_at_once = 16;
-
-}  // namespace
-
-void visited_set::begin(std::size_t rows) {
-  if (rows > tags_.size()) tags_.resize(rows, 0);
-  if (++epoch_ == 0) {
-    std::fill(tags_.begin(), tags_.end(), std::uint8_t{0});
-    epoch_ = 1;
-  }
-}
-
-namespace {
-
-/// The nearest accepted rows by `distances`, added to `out`.
-template <class Distances>
-search_stats walk_graph(const graph_view& graph, const Distances& distances, const walk_bounds& bounds, const row_filter& accept,
-                        top_k& out, search_scratch& scratch) {
-  if (!accept.accepts_all()) return walk_filtered(graph, distances, bounds, accept, out, scratch);
-  graph_walk<Distances> walk(graph, distances, std::min<std::size_t>(bounds.ef, graph.count), scratch);
-  walk.walk(walk.descend());
-  for (const neighbor& n : walk.nearest()) out.push(n);
-  return walk.stats();
-}
-
-}  // namespace
-
-std::size_t rescore(const vector_block& block, const prepared_query& query, const binary_query& estimates, std::span<const neighbor> nearest,
-                    top_k& out) {
-  // As long as one may be nearer than what there is.
-  std::uint32_t rows[rescored_at_once];
-  std::size_t looked_at = 0;
-  while (looked_at < nearest.size() && (!out.full() || estimates.least(nearest[looked_at]) <= out.bound())) {
-    const std::size_t n = std::min(rescored_at_once, nearest.size() - looked_at);
-    for (std::size_t i = 0; i < n; ++i) rows[i] = nearest[looked_at++].row;
-    scan_rows(block, query, {rows, n}, out);
-  }
-  return looked_at;
-}
 
 search_stats search_graph(const graph_view& graph, const vector_block& block, const prepared_query& query,
                           const walk_bounds& bounds, const row_filter& accept, top_k& out, search_scratch& scratch) {
@@ -55,58 +11,60 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
   assert(query.dimension() == block.dimension && query.measure() == block.measure);
   if (graph.count == 0 || out.k() == 0) return {};
   walk_bounds within = bounds;
-  within.ef = std::min<std::size_t>(std::max({bounds.ef, out.k(), std::size_t{1}}), graph.count);
-  top_k& near = scratch.near_;
-  if (block.bits) {
-    const binary_distances estimates(*block.bits, query);
-    within.ef = std::min<std::size_t>(bits_reach * within.ef, graph.count);
-    near.reset(within.ef);
-    auto stats = walk_graph(graph, estimates, within, accept, near, scratch);
-    // Nobody reads vectors for a walk that is of no use.
-    if (!stats.gave_up) stats.distances += rescore(block, query, estimates.query(), near.sorted(), out);
-    return stats;
+  within.ef = std::min<std::size_t>(std::max(bounds.ef, out.k()), graph.count) * (block.codes ? block.codes->reach() : 1);
+  if (within.wanted == 0) within.wanted = std::min(out.k(), within.ef);
+  search_stats by_codes;
+  if (block.codes) {
+    const auto estimates = block.codes->distances_from(query);
+    const auto [nearest, stats] = walk_graph(graph, *estimates, within, accept, scratch);
+    if (stats.gave_up) return stats;  // nobody reads vectors for a walk that is of no use
+    top_k best(out.k());
+    by_codes = stats;
+    by_codes.distances += rescore(block, query, *estimates, nearest, best);
+    if (!too_coarse(*block.codes, *estimates, nearest, best)) {
+      for (const neighbor& n : best.sorted()) out.push(n);
+      return by_codes;
+    }
   }
-  if (block.codes && accept.accepts_all()) {
-    const coded_distances distances(*block.codes, query);
-    graph_walk walk(graph, distances, within.ef, scratch);
-    walk.walk(walk.descend());
-    const auto nearest = walk.nearest();
-    std::sort(nearest.begin(), nearest.end());  // those as near by row
-    auto stats = walk.stats();
-    stats.distances += rescore(block, query, nearest, out);
-    return stats;
-  }
-  near.reset(within.ef);
-  if (!block.codes) {
-    const auto stats = walk_graph(graph, exact_distances(block, query), within, accept, near, scratch);
-    for (const neighbor& n : near.sorted()) out.push(n);
-    return stats;
-  }
-  auto stats = walk_graph(graph, coded_distances(*block.codes, query), within, accept, near, scratch);
-  stats.distances += rescore(block, query, near.sorted(), out);
+  auto [nearest, stats] = walk_graph(graph, exact_distances(block, query), within, accept, scratch);
+  for (const neighbor& n : nearest) out.push(n);
+  stats.distances += by_codes.distances;
+  stats.visited_nodes += by_codes.visited_nodes;
   return stats;
 }
 
-std::size_t rescore(const vector_block& block, const prepared_query& query, std::span<const neighbor> nearest, top_k& out) {
-  // Codes may mistake the order of rows that are nearly as near: exact distances for more and more, as long as it helps.
-  std::uint32_t rows[rescored_at_once];
-  const std::size_t always = std::min(out.k(), nearest.size());
-  std::size_t looked_at = 0;
-  for (float bound = out.bound(); looked_at < nearest.size(); bound = out.bound()) {
-    const std::size_t n = std::min(rescored_at_once, nearest.size() - looked_at);
+bool too_coarse(const row_codes& codes, const row_distances& estimates, std::span<const neighbor> nearest, const top_k& best) {
+  if (codes.reach() > 1 || nearest.size() < 2 * best.k()) return false;
+  const auto least = estimates.least(nearest.back());
+  return least && *least < best.bound();
+}
+
+std::size_t rescore(const vector_block& block, const prepared_query& query, const row_distances& estimates, std::span<const neighbor> nearest, top_k& out) {
+  // Codes may mistake the order of rows that are nearly as near: exact distances for more and more, as long as it may help.
+  constexpr std::size_t at_once = 16, in_vain = 4;
+  const exact_distances exact(block, query);
+  const std::size_t reach = block.codes->reach();
+  std::size_t looked_at = 0, of_use = std::min(out.k(), nearest.size());
+  while (looked_at < nearest.size()) {
+    const auto least = estimates.least(nearest[looked_at]);
+    const std::size_t anyway = (least ? 1 : reach) * (of_use + of_use / 4 + in_vain);
+    if (looked_at >= anyway && (!least || *least > out.bound())) break;
+    const std::size_t n = std::min({at_once, nearest.size() - looked_at, looked_at < anyway ? anyway - looked_at : at_once});
+    std::uint32_t rows[at_once];
+    float distances[at_once];
     for (std::size_t i = 0; i < n; ++i) rows[i] = nearest[looked_at + i].row;
-    scan_rows(block, query, {rows, n}, out);
+    exact.prefetch(rows, n);
+    exact.distances_to(rows, n, distances);
+    for (std::size_t i = 0; i < n; ++i) {
+      if (out.wants({distances[i], rows[i]})) of_use = std::max(of_use, looked_at + i + 1);
+      out.push({distances[i], rows[i]});
+    }
     looked_at += n;
-    if (looked_at >= always && out.full() && out.bound() == bound) break;
   }
   return looked_at;
 }
 
-namespace {
-
-/// Of the nearest quarter of some rows' neighbours, the part that is in the nearer half by `codes`.
-template <class Query, class Codes>
-double order_kept(const Codes& codes, const graph_view& graph, const vector_block& block) {
+bool keep_order(const row_codes& codes, const graph_view& graph, const vector_block& block) {
   constexpr std::uint32_t samples = 64;
   const std::size_t neighbours_min = std::min(8u, 2 * graph.m);
   std::size_t wanted = 0, kept = 0;
@@ -122,9 +80,10 @@ double order_kept(const Codes& codes, const graph_view& graph, const vector_bloc
     ++looked_at;
     const prepared_query query(block.measure, {block.row(row), block.dimension});
     distances_to(block, query, list, n, exact.data());
-    Query(codes, query).distances_to(list, n, coded.data());
-    // The nearest quarter shall be in the nearer half.
-    top_k nearest(std::max<std::size_t>(n / 4, 1)), nearer(std::max<std::size_t>(n / 2, 2));
+    codes.distances_from(query)->distances_to(list, n, coded.data());
+    // The nearest quarter shall be in the nearer half; by fine codes the nearest two among four, however many far ones the list has.
+    const std::size_t among = codes.reach() == 1 ? neighbours_min : n;
+    top_k nearest(std::max<std::size_t>(among / 4, 1)), nearer(std::max<std::size_t>(among / 2, 2));
     for (std::size_t i = 0; i < n; ++i) {
       nearest.push({exact[i], list[i]});
       nearer.push({coded[i], list[i]});
@@ -135,17 +94,8 @@ double order_kept(const Codes& codes, const graph_view& graph, const vector_bloc
       kept += std::ranges::count(half, one.row, &neighbor::row) > 0;
     }
   }
-  return wanted == 0 ? 1 : static_cast<double>(kept) / static_cast<double>(wanted);
-}
-
-}  // namespace
-
-bool keep_order(const vector_codes& codes, const graph_view& graph, const vector_block& block) {
-  return order_kept<coded_query>(codes, graph, block) >= 0.9;
-}
-
-bool keep_order(const binary_codes& codes, const graph_view& graph, const vector_block& block) {
-  return order_kept<binary_query>(codes, graph, block) >= 0.7;
+  // Less is asked of those that are known to be rough.
+  return static_cast<double>(kept) >= (codes.reach() == 1 ? 0.9 : 0.7) * static_cast<double>(wanted);
 }
 
 }  // namespace waggle

@@ -140,40 +140,79 @@ using sum_tag = hn::RepartitionToWide<code_tag>;
 // GCC keeps the sums of several rows in registers only when these loops are unrolled whole.
 #define WAGGLE_EACH_ROW(r, rows) _Pragma("GCC unroll 8") for (std::size_t r = 0; r < rows; ++r)
 
-template <std::size_t R>
-HWY_INLINE void code_group(const std::int16_t* HWY_RESTRICT query, std::size_t lanes, const std::int8_t* const* rows,
-                           float* out) {
+constexpr std::size_t code_rows = 4;
+
+/// out[r] = minus the sum of the lanes of sums[r].
+HWY_INLINE void store_sums(const hn::Vec<sum_tag> (&sums)[code_rows], float* out) {
+  const sum_tag d;
+#if HWY_TARGET == HWY_AVX2
+  const auto fold = [d](auto a, auto b) HWY_ATTR { return hn::Add(hn::InterleaveLower(d, a, b), hn::InterleaveUpper(d, a, b)); };
+  const auto all = fold(fold(sums[0], sums[2]), fold(sums[1], sums[3]));
+  const hn::Half<sum_tag> half;
+  const hn::Rebind<float, decltype(half)> floats;
+  hn::StoreU(hn::ConvertTo(floats, hn::Neg(hn::Add(hn::LowerHalf(half, all), hn::UpperHalf(half, all)))), floats, out);
+#else
+  WAGGLE_EACH_ROW(r, code_rows) out[r] = static_cast<float>(-hn::GetLane(hn::SumOfLanes(d, sums[r])));
+#endif
+}
+
+/// Four rows, line by line; meanwhile the same lines of the rows `ahead` are asked for.
+HWY_INLINE void code_group(const std::int16_t* HWY_RESTRICT query, std::size_t lanes, const std::int8_t* base, const std::uint32_t* rows,
+                           const std::uint32_t* ahead, float* out) {
   const code_tag d;
   const hn::Rebind<std::int8_t, code_tag> narrow;
-  const std::size_t n = hn::Lanes(d);
-  hn::Vec<sum_tag> low[R], high[R];
-  const std::int8_t* x[R];
-  WAGGLE_EACH_ROW(r, R) {
-    low[r] = high[r] = hn::Zero(sum_tag());
-    x[r] = rows[r];
+  hn::Vec<sum_tag> low[code_rows], high[code_rows];
+  WAGGLE_EACH_ROW(r, code_rows) low[r] = high[r] = hn::Zero(sum_tag());
+  for (std::size_t line = 0; line < lanes; line += code_lanes) {
+    WAGGLE_EACH_ROW(r, code_rows) hwy::Prefetch(base + ahead[r] * lanes + line);
+    _Pragma("GCC unroll 1") for (std::size_t i = line; i < line + code_lanes; i += hn::Lanes(d)) {
+      const auto q = hn::LoadU(d, query + i);
+      WAGGLE_EACH_ROW(r, code_rows)
+      low[r] = hn::ReorderWidenMulAccumulate(sum_tag(), q, hn::PromoteTo(d, hn::LoadU(narrow, base + rows[r] * lanes + i)), low[r], high[r]);
+    }
   }
-  for (std::size_t i = 0; i < lanes; i += n) {
-    const auto q = hn::LoadU(d, query + i);
-    WAGGLE_EACH_ROW(r, R)
-    low[r] = hn::ReorderWidenMulAccumulate(sum_tag(), q, hn::PromoteTo(d, hn::LoadU(narrow, x[r] + i)), low[r], high[r]);
-  }
-  WAGGLE_EACH_ROW(r, R)
-  out[r] = -static_cast<float>(hn::GetLane(hn::SumOfLanes(sum_tag(), hn::Add(low[r], high[r]))));
+  WAGGLE_EACH_ROW(r, code_rows) low[r] = hn::Add(low[r], high[r]);
+  store_sums(low, out);
 }
 
 void code_dot_many(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count, float* out) {
-  constexpr std::size_t at_once = 4;
-  const std::size_t lanes = query.lanes();
-  const std::int8_t* x[at_once];
-  std::size_t i = 0;
-  for (; i + at_once <= count; i += at_once) {
-    for (std::size_t r = 0; r < at_once; ++r) x[r] = base + std::size_t{rows[i + r]} * lanes;
-    code_group<at_once>(query.values(), lanes, x, out + i);
+  if (count >= code_rows) {
+    // The last group may overlap the one before it.
+    const std::size_t last = count - code_rows, ahead = HWY_MAX(code_rows, 4096 / query.lanes());
+    for (std::size_t i = 0; i < count; i += code_rows)
+      code_group(query.values(), query.lanes(), base, rows + HWY_MIN(i, last), rows + HWY_MIN(i + ahead, last), out + HWY_MIN(i, last));
+  } else if (count > 0) {
+    const std::uint32_t few[code_rows] = {rows[0], rows[count / 2], rows[count - 1], rows[0]};
+    float sums[code_rows];
+    code_group(query.values(), query.lanes(), base, few, few, sums);
+    out[0] = sums[0], out[count / 2] = sums[1], out[count - 1] = sums[2];
   }
-  for (; i < count; ++i) {
-    x[0] = base + std::size_t{rows[i]} * lanes;
-    code_group<1>(query.values(), lanes, x, out + i);
+}
+
+/// From the end, a stretch at a time: each place keeps its key, or takes the one before it, or the new one. No branch asks where that belongs.
+std::size_t insert_keys(std::int64_t* sorted, std::size_t size, std::size_t width, const std::int64_t* keys, std::size_t count) {
+  const hn::CappedTag<std::int64_t, key_margin> d;
+  constexpr auto most = hwy::LimitsMax<std::int64_t>();
+  std::int64_t least = most;
+  for (std::size_t i = 0; i < count; ++i) {
+    least = HWY_MIN(least, keys[i]);
+    if (size < width) sorted[size++] = most;
+    const auto key = hn::Set(d, keys[i]);
+    for (std::int64_t* stretch = sorted + (size - 1) / key_margin * key_margin;; stretch -= key_margin) {
+      for (std::size_t at = key_margin; at > 0;) {
+        at -= hn::Lanes(d);
+        hn::Store(hn::Max(hn::LoadU(d, stretch + at - 1), hn::Min(hn::Load(d, stretch + at), key)), d, stretch + at);
+      }
+      if (stretch[-1] < keys[i]) break;
+    }
   }
+  std::size_t first = 0;
+  while (size > 0) {
+    const std::size_t half = (size + 1) / 2;
+    first += sorted[first + half - 1] < least ? half : 0;
+    size -= half;
+  }
+  return first;
 }
 
 #if HWY_TARGET == HWY_SCALAR
@@ -223,7 +262,7 @@ void bits_many(const std::uint8_t* query, std::size_t lanes, const std::uint64_t
 
 const kernels* table() {
   static const kernels functions{hwy::TargetName(HWY_TARGET), pair<dot_step>, pair<l2_step>, many<dot_step>,
-                                 many<l2_step>, code_dot_many, bits_many};
+                                 many<l2_step>, code_dot_many, bits_many, insert_keys};
   return &functions;
 }
 

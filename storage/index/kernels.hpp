@@ -17,6 +17,8 @@ namespace waggle {
 inline constexpr std::size_t code_lanes = 64;
 /// The same for rows of single bits.
 inline constexpr std::size_t bit_lanes = 64;
+/// Places before and behind the keys of `insert_keys`.
+inline constexpr std::size_t key_margin = 16;
 
 /// A query for codes, in the two forms that kernels want: each value whole, and taken apart into 256 * high + low.
 class code_query {
@@ -61,6 +63,10 @@ struct kernels {
   using bits_fn = void (*)(const std::uint8_t* query, std::size_t lanes, const std::uint64_t* base, const std::uint32_t* rows,
                            std::size_t count, float* out);
 
+  /// Puts `count` >= 1 keys among `size` ascending ones, of which `width` stay at most; all differ. Returns the first place that may have changed. Before
+  /// `sorted` lie `key_margin` keys that are less than all; as many places behind `width` may be written to.
+  using insert_fn = std::size_t (*)(std::int64_t* sorted, std::size_t size, std::size_t width, const std::int64_t* keys, std::size_t count);
+
   const char* name;    ///< "AVX3_VNNI", "AVX3" (AVX-512), "AVX2", "SSE4", "SSSE3", "SCALAR", …
   pair_fn dot;         ///< sum a*b
   pair_fn l2_squared;  ///< sum (a-b)^2
@@ -68,6 +74,7 @@ struct kernels {
   many_fn l2_many;
   code_fn code_dot_many;
   bits_fn bits_many;
+  insert_fn insert_keys;
 };
 
 /// The fastest set that this CPU supports; chosen once.

@@ -33,7 +33,6 @@ vector_block slice(const vector_block& block, std::size_t first, std::size_t cou
   part.data = block.row(first);
   part.count = count;
   part.codes = nullptr;
-  part.bits = nullptr;
   if (block.inverse_norms) part.inverse_norms = block.inverse_norms + first;
   return part;
 }
@@ -95,6 +94,25 @@ void distances_to(const vector_block& block, const prepared_query& query, const 
       for (std::size_t i = 0; i < count; ++i) out[i] = ordered(-out[i] * block.inverse_norms[rows ? rows[i] : i]);
       break;
   }
+}
+
+void exact_distances::distances_to(const std::uint32_t* rows, std::size_t count, float* out) const {
+  waggle::distances_to(block_, query_, rows, count, out);
+}
+
+void exact_distances::prefetch(const std::uint32_t* rows, std::size_t count) const {
+  if (!block_.reader) prefetch_rows(block_.data, block_.dimension * sizeof(float), rows, count);
+  if (block_.inverse_norms) prefetch_rows(block_.inverse_norms, sizeof(float), rows, count);
+}
+
+std::optional<float> exact_distances::origin() const {
+  if (block_.measure == metric::dot) return std::nullopt;
+  return block_.measure == metric::cosine ? -1.0f : 0.0f;
+}
+
+std::unique_ptr<row_distances> fastest_distances(const vector_block& block, const prepared_query& query) {
+  if (block.codes) return block.codes->distances_from(query);
+  return std::make_unique<exact_distances>(block, query);
 }
 
 float score_of(metric measure, float distance) {

@@ -6,14 +6,12 @@
 #include <span>
 
 #include "storage/index/aligned_array.hpp"
+#include "storage/index/row_codes.hpp"
 #include "storage/index/row_filter.hpp"
 #include "storage/index/top_k.hpp"
-#include "storage/index/vector_codes.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
-
-class binary_codes;
 
 struct vector_block;
 
@@ -33,9 +31,8 @@ struct vector_block {
   std::size_t dimension = 0;
   const float* inverse_norms = nullptr;  ///< cosine only: 1/|x| per row (`inverse_norm`)
   metric measure = metric::cosine;
-  const vector_codes* codes = nullptr;  ///< of the same rows, or null: what a walk looks at instead of the floats
-  const binary_codes* bits = nullptr;   ///< the same, smaller, and rougher
-  const row_reader* reader = nullptr;   ///< null: the rows are to be in memory
+  const row_codes* codes = nullptr;    ///< of the same rows, or null: what a walk looks at instead of the floats
+  const row_reader* reader = nullptr;  ///< null: the rows are to be in memory
 
   const float* row(std::size_t r) const { return data + r * dimension; }
 };
@@ -60,6 +57,22 @@ class prepared_query {
 /// -(q·x)/(|q||x|); euclidean: squared; dot: -(q·x). A sum that overflowed to NaN counts as infinitely far.
 void distances_to(const vector_block& block, const prepared_query& query, const std::uint32_t* rows, std::size_t count,
                   float* out);
+
+/// The same for whoever takes codes as well. Block and query outlive it.
+class exact_distances final : public row_distances {
+ public:
+  exact_distances(const vector_block& block, const prepared_query& query) : block_(block), query_(query) {}
+  void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const override;
+  void prefetch(const std::uint32_t* rows, std::size_t count) const override;
+  std::optional<float> origin() const override;
+
+ private:
+  const vector_block& block_;
+  const prepared_query& query_;
+};
+
+/// By the block's codes, if it has any.
+std::unique_ptr<row_distances> fastest_distances(const vector_block& block, const prepared_query& query);
 
 /// The score that clients see, higher is better (contract rest.md): cosine = cosine similarity in [-1,1], dot = inner
 /// product, euclidean = 1/(1+distance).

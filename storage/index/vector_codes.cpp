@@ -45,7 +45,7 @@ vector_codes::vector_codes(const vector_block& block)
   if (count_ == 0) return;
   std::vector<float> turned(block.dimension);
   measure(block, turned);
-  if (block.measure != metric::cosine) row_numbers_.resize(count_);
+  row_numbers_.resize(count_);
   for (std::size_t r = 0; r < count_; ++r) {
     turn(block, r, turned.data());
     encode(block, turned.data(), r);
@@ -91,7 +91,9 @@ void vector_codes::encode(const vector_block& block, const float* turned, std::s
     code[i] = static_cast<std::int8_t>(value);
     squares += value * value;
   }
-  if (block.measure == metric::euclidean) row_numbers_[r] = static_cast<float>(squares);
+  if (block.measure != metric::dot) row_numbers_[r] = static_cast<float>(squares);
+  // A row without a direction is at a right angle to all: at a squared distance of 2, not 1.
+  if (unit_of(block, r) == 0) row_numbers_[r] += std::min(steps * steps, 1e30f);
 }
 
 coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
@@ -100,7 +102,7 @@ coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
   codes.rotation_.turn(turned.data());
   // q·x = q·centre + q·(x - centre), of which the first part is the same for all rows. |q - x|² = |q - centre|² + |x - centre|² -
   // 2 (q - centre)·(x - centre), the same.
-  if (measure_ == metric::euclidean)
+  if (measure_ != metric::dot)
     for (std::size_t i = 0; i < turned.size(); ++i) turned[i] -= codes.centre_[i];
   float largest = 0;
   for (const float v : turned) largest = std::max(largest, std::fabs(v));
@@ -111,12 +113,30 @@ coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
   for (std::size_t i = 0; i < turned.size(); ++i) values_.set(i, static_cast<std::int16_t>(rounded(turned[i] * steps, most)));
   // Finite times any product: an infinite one would make NaN of a product that is 0.
   product_weight_ = std::min(2 * codes.steps_per_unit_ / steps, 1e28f);
+  if (measure_ == metric::dot) return;
+  static const kernels& k = best_kernels();
+  const float own = -k.dot(turned.data(), turned.data(), turned.size()) * codes.steps_per_unit_ * codes.steps_per_unit_;
+  if (std::isfinite(own)) origin_ = own;
+}
+
+std::unique_ptr<row_distances> vector_codes::distances_from(const prepared_query& query) const { return std::make_unique<coded_query>(*this, query); }
+
+std::optional<float> coded_query::least(const neighbor& n) const {
+  if (!origin_) return std::nullopt;
+  // In steps. Rounding moves a row by 1/12 squared in each dimension, and towards the query by 0.29 give or take: hardly ever by 0.75.
+  const float squares = std::max(0.0f, n.distance - *origin_ - static_cast<float>(codes_.centre_.size()) / 8);
+  const float length = std::max(0.0f, std::sqrt(squares) - 0.75f) / codes_.steps_per_unit_;
+  return measure_ == metric::cosine ? length * length / 2 - 1 : length * length;
+}
+
+void coded_query::prefetch(const std::uint32_t* rows, std::size_t count) const {
+  prefetch_rows(codes_.row(0), codes_.row_bytes_, rows, count);
+  for (std::size_t i = 0; i < count; ++i) __builtin_prefetch(&codes_.row_numbers_[rows[i]]);
 }
 
 void coded_query::distances_to(const std::uint32_t* rows, std::size_t count, float* out) const {
   static const kernels& k = best_kernels();
   k.code_dot_many(values_, codes_.row(0), rows, count, out);
-  if (measure_ == metric::cosine) return;
   const float* numbers = codes_.row_numbers_.data();
   if (measure_ == metric::dot)
     for (std::size_t i = 0; i < count; ++i) out[i] *= numbers[rows[i]];

@@ -7,6 +7,8 @@
 // The centre (the median of each dimension) and the step (one for all) are measured on a sample of the block. One row in
 // a hundred has values that are cut, so that outliers don't cost the others their precision. For dot products,
 // where the longest rows are what is looked for, each row has a step of its own and nothing is cut.
+//
+// Cosines are compared as distances between unit vectors: what rounding adds to those is the smaller the nearer two rows are, to a product it is not.
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -14,14 +16,14 @@
 #include "storage/index/aligned_array.hpp"
 #include "storage/index/kernels.hpp"
 #include "storage/index/rotation.hpp"
+#include "storage/index/row_codes.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
 
 struct vector_block;
-class prepared_query;
 
-class vector_codes {
+class vector_codes final : public row_codes {
  public:
   /// Sums of longer rows would not fit an integer.
   static constexpr std::size_t dimension_max = 32768;
@@ -30,17 +32,12 @@ class vector_codes {
   explicit vector_codes(const vector_block& block);
 
   std::size_t count() const { return count_; }
-  std::size_t row_bytes() const { return row_bytes_; }
-  /// Asks for what a distance to `row` reads.
-  void prefetch(std::uint32_t r) const {
-    for (std::size_t i = 0; i < row_bytes_ && i < prefetch_bytes_max; i += 64) __builtin_prefetch(row(r) + i);
-    if (!row_numbers_.empty()) __builtin_prefetch(&row_numbers_[r]);
-  }
+  std::unique_ptr<row_distances> distances_from(const prepared_query& query) const override;
+  std::size_t row_bytes() const override { return row_bytes_; }
   const std::int8_t* row(std::uint32_t r) const { return codes_.data() + std::size_t{r} * row_bytes_; }
-  std::size_t bytes() const { return codes_.size() + (centre_.size() + row_numbers_.size()) * sizeof(float) + rotation_.bytes(); }
+  std::size_t bytes() const override { return codes_.size() + (centre_.size() + row_numbers_.size()) * sizeof(float) + rotation_.bytes(); }
 
  private:
-  static constexpr std::size_t prefetch_bytes_max = 512;  // the hardware streams the rest of a longer row
   friend class coded_query;
   /// The row as it is coded, before rounding.
   void turn(const vector_block& block, std::size_t row, float* out) const;
@@ -51,22 +48,25 @@ class vector_codes {
   float steps_per_unit_ = 0;
   rotation rotation_;
   aligned_array<float> centre_;
-  aligned_array<float> row_numbers_;  ///< dot: each row's step; euclidean: the sum of its codes' squares
+  aligned_array<float> row_numbers_;  ///< dot: each row's step; else the sum of its codes' squares
   aligned_array<std::int8_t> codes_;
 };
 
 /// A query beside the codes of one block. One search owns one.
-class coded_query {
+class coded_query final : public row_distances {
  public:
   coded_query(const vector_codes& codes, const prepared_query& query);
-  /// out[i] = a number that grows with the distance to rows[i], i < count; of use only beside others of this query.
-  void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const;
-  const vector_codes& codes() const { return codes_; }
+  void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const override;
+  void prefetch(const std::uint32_t* rows, std::size_t count) const override;
+  std::optional<float> origin() const override { return origin_; }
+  /// By what rounding adds; a row whose values were cut may be nearer.
+  std::optional<float> least(const neighbor& n) const override;
 
  private:
   const vector_codes& codes_;
   const metric measure_;
-  float product_weight_;  ///< euclidean: of a product beside the squares
+  float product_weight_;  ///< of a product beside the squares
+  std::optional<float> origin_;
   code_query values_;
 };
 

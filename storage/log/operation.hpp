@@ -21,7 +21,7 @@ struct collection_config {
   std::string description;
   std::string embedding_provider = "bm25";
   hnsw_params hnsw;
-  std::string quantization = "none";  ///< or "sq8", "binary": storage/index/encoding.hpp
+  std::string quantization = "none";  ///< or "sq8", "pq", "binary": storage/index/encoding.hpp
   std::uint32_t shard_count = 1;
   std::uint32_t replication_factor = 1;
   std::uint32_t write_consistency_factor = 1;

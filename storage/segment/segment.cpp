@@ -5,7 +5,10 @@
 #include <cmath>
 
 #include "base/limits.hpp"
+#include "storage/index/binary_codes.hpp"
 #include "storage/index/graph_search.hpp"
+#include "storage/index/product_codes.hpp"
+#include "storage/index/vector_codes.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/text/word_lists.hpp"
 
@@ -172,21 +175,21 @@ class segment_checker {
     auto view = graph_view::from_sections({parts[0], parts[1], parts[2], parts[3]}, rows_);
     if (!view) return corrupt_segment("graph", view.error().log_text);
     s_.graph_ = *view;
+    return bind_codes();
+  }
+
+  result<void> bind_codes() {
     auto& v = s_.vectors_;
-    if (s_.vectors_as_ == encoding::binary) {
-      const auto& bits = s_.bits_.emplace(v);
-      if (keep_order(bits, *view, v)) {
-        v.bits = &bits;
-        return {};
-      }
-      s_.bits_.reset();
-    }
-    if (v.dimension > vector_codes::dimension_max) return {};
-    const auto& codes = s_.codes_.emplace(v);
-    if (keep_order(codes, *view, v))
-      v.codes = &codes;
-    else
-      s_.codes_.reset();
+    const auto stored = layout_.find(section::product_codes);
+    if (stored && !product_codes::fits(*stored, v)) return corrupt_segment("product_codes", "has a wrong size");
+    const auto consider = [&](std::unique_ptr<row_codes> codes) {
+      if (keep_order(*codes, *s_.graph_, v)) s_.codes_ = std::move(codes);
+    };
+    if (!s_.opens_as(s_.vectors_as_)) s_.vectors_as_ = encoding::sq8;
+    if (s_.vectors_as_ == encoding::pq) consider(std::make_unique<product_codes>(*stored, v.dimension));
+    if (s_.vectors_as_ == encoding::binary) consider(std::make_unique<binary_codes>(v));
+    if (!s_.codes_ && v.dimension <= vector_codes::dimension_max) consider(std::make_unique<vector_codes>(v));
+    v.codes = s_.codes_.get();
     return {};
   }
 
@@ -197,7 +200,7 @@ class segment_checker {
 
 void segment::leave_on_disk(const std::string& path) {
   // Without codes each search looks at too many floats to read them all.
-  if (vectors_as_ == encoding::none || !file_.shows_file() || (!codes_ && !bits_)) return;
+  if (vectors_as_ == encoding::none || !file_.shows_file() || !codes_) return;
   vectors_.reader = &stored_.emplace(path, file_.bytes().data());
   file_.release(floats());
 }
@@ -225,7 +228,7 @@ segment_bytes segment::bytes() const {
   segment_bytes out;
   out.vectors = stored_ ? 0 : floats().size();
   out.payload = payload_bytes_.size();
-  out.index = file_.bytes().size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + (bits_ ? bits_->bytes() : 0) + values_->bytes() +
+  out.index = file_.bytes().size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + values_->bytes() +
               (text_ ? text_->notes_bytes() : 0) + (sparse_ ? sparse_->bytes() : 0);
   return out;
 }

@@ -8,7 +8,6 @@
 #include <string>
 
 #include "base/error.hpp"
-#include "storage/index/binary_codes.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/index/graph_view.hpp"
 #include "storage/index/vector_block.hpp"
@@ -50,6 +49,8 @@ class segment final : public row_source {
   segment_bytes bytes() const;
   /// After many rows' `vector` was looked at: where those are on disk, they are in memory no longer.
   void let_go() const;
+  /// False: it has to be written again for that. Opened all the same, it is so as `sq8`.
+  bool opens_as(encoding how) const { return how != encoding::pq || !graph_ || layout_.find(section::product_codes); }
   /// As it was opened.
   encoding vectors_as() const { return vectors_as_; }
 
@@ -73,9 +74,7 @@ class segment final : public row_source {
   std::optional<sparse_lists> sparse_;  ///< in memory, made when a search asks
   std::optional<graph_view> graph_;
   std::optional<value_index> values_;
-  // In memory, made when the file is opened; only beside a graph, where they keep the order.
-  std::optional<vector_codes> codes_;
-  std::optional<binary_codes> bits_;
+  std::unique_ptr<row_codes> codes_;  ///< only beside a graph, where they keep the order
   encoding vectors_as_;
   std::optional<stored_rows> stored_;  ///< of vectors that are not to be in memory
 };

@@ -96,7 +96,8 @@ std::string_view name_of(section kind) {
                                                                   "graph_header",
                                                                   "graph_level0",
                                                                   "graph_upper_offsets",
-                                                                  "graph_upper"};
+                                                                  "graph_upper",
+                                                                  "product_codes"};
   return names[static_cast<std::size_t>(kind)];
 }
 

@@ -37,8 +37,9 @@ enum class section : std::uint32_t {
   graph_level0 = 14,
   graph_upper_offsets = 15,
   graph_upper = 16,
+  product_codes = 17,  ///< storage/index; only beside a graph, in collections that have asked for them
 };
-inline constexpr std::uint32_t section_kinds = 16;
+inline constexpr std::uint32_t section_kinds = 17;
 std::string_view name_of(section kind);
 
 /// The seqs that a segment answers for: every row of its shard with a seq in [first, last] that was live when the file

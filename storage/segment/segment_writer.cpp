@@ -1,6 +1,7 @@
 #include "storage/segment/segment_writer.hpp"
 
 #include "storage/index/graph_build.hpp"
+#include "storage/index/product_codes.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/text/document_terms.hpp"
@@ -149,13 +150,17 @@ class writer {
     block.count = rows_.size();
     block.dimension = plan_.dimension;
     block.measure = plan_.measure;
-    auto graph = build_graph(block, *plan_.graph, cancel_);
+    auto graph = build_graph(block, *plan_.graph, cancel_, plan_.earlier);
     if (!graph) return graph.error();
     const auto parts = graph->sections();
     write_section(section::graph_header, [&](auto&& out) { out(bytes_of(parts.header)); });
     write_section(section::graph_level0, [&](auto&& out) { out(bytes_of(parts.level0)); });
     write_section(section::graph_upper_offsets, [&](auto&& out) { out(bytes_of(parts.upper_offsets)); });
     write_section(section::graph_upper, [&](auto&& out) { out(bytes_of(parts.upper)); });
+    if (!plan_.product_codes) return {};
+    const auto codes = product_codes::encode(block, cancel_);
+    if (!codes) return codes.error();
+    write_section(section::product_codes, [&](auto&& out) { out(*codes); });
     return {};
   }
 

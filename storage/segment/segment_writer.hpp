@@ -12,6 +12,8 @@
 
 namespace waggle {
 
+struct earlier_graph;
+
 /// A row to be written. The source outlives the call.
 struct picked_row {
   const row_source* source;
@@ -24,6 +26,8 @@ struct segment_plan {
   std::uint32_t dimension = 0;
   seq_range range;                   ///< every row's seq lies in it
   std::optional<hnsw_params> graph;  ///< absent: no graph
+  const earlier_graph* earlier = nullptr;  ///< of some of the rows
+  bool product_codes = false;              ///< beside the graph
 };
 
 /// Rows by ascending seq, all of one dimension and metric. The file appears under `path` whole and durable, or not at

@@ -1,5 +1,6 @@
 #include "storage/shard/build_job.hpp"
 
+#include "storage/index/graph_build.hpp"
 #include "storage/segment/segment_writer.hpp"
 
 namespace waggle {
@@ -14,20 +15,25 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   built_segment built;
   built.ref = target_;
   std::vector<picked_row> rows;
+  std::optional<earlier_graph> earlier;
   for (const auto& source : sources_) {
     built.sources.push_back(source.run);
     if (written_) break;
+    const std::size_t first = rows.size();
     for_each_stretch(*source.run, source.rows, [&](const row_run::stretch& s, std::size_t n) {
       // Dead at whatever seq: no view that is published after the install can see the row.
       for (std::size_t i = 0; i < n; ++i)
         if (s.deleted_at[i].load(std::memory_order_relaxed) == 0)
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
+    if (!source.keeps_links) continue;
+    earlier = earlier_graph{*source.run->file()->graph(), std::vector(source.rows, no_row)};
+    for (std::size_t i = first; i < rows.size(); ++i) earlier->rows[rows[i].number] = static_cast<std::uint32_t>(i);
   }
   if (rows.empty() && !written_) return built;
   const auto path = config_.directory + "/" + target_.file;
   if (!written_) {
-    segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt};
+    segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt, earlier ? &*earlier : nullptr, config_.vectors_as == encoding::pq};
     if (rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
     const auto written = write_segment(path, plan, rows, cancel);
     for (const auto& source : sources_)

@@ -24,6 +24,7 @@ class build_job {
   struct source {
     std::shared_ptr<const row_run> run;
     std::size_t rows = 0;
+    bool keeps_links = false;  ///< its graph is where the new one begins; of one source at most
   };
   /// `written`: the target is the file of the only source, which is opened again as the configuration says now.
   build_job(shard_config config, segment_ref target, std::vector<source> sources, bool written = false)

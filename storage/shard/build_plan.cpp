@@ -41,6 +41,8 @@ std::optional<planned_build> surplus(std::span<const planned_run> runs, const bu
   return best;
 }
 
+bool can_keep_graph(const planned_run& run) { return run.linked && 2 * run.live > run.rows; }
+
 }  // namespace
 
 std::optional<planned_build> plan_build(std::span<const planned_run> runs, const build_bounds& bounds) {
@@ -61,7 +63,19 @@ std::optional<planned_build> plan_build(std::span<const planned_run> runs, const
     if (build->first > 0 && takes(runs[build->first - 1])) --build->first, grown = true;
     if (build->last < runs.size() && takes(runs[build->last])) ++build->last, grown = true;
   }
+  for (; build->first > 0; --build->first) {
+    const auto& before = runs[build->first - 1];
+    if (!can_keep_graph(before) || before.live > bounds.join_ratio_max * live || live + before.live > bounds.segment_rows_max) break;
+    live += before.live;
+  }
   return build;
+}
+
+std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, const planned_build& build) {
+  std::optional<std::size_t> best;
+  for (auto i = build.first; i < build.last; ++i)
+    if (can_keep_graph(runs[i]) && (!best || runs[i].live > runs[*best].live)) best = i;
+  return best;
 }
 
 }  // namespace waggle

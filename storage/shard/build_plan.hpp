@@ -12,7 +12,8 @@ struct planned_run {
   bool sealed = false;  ///< else frozen in memory
   std::size_t rows = 0;
   std::size_t live = 0;
-  bool outdated = false;  ///< its graph was built with other parameters
+  bool outdated = false;  ///< its graph was built with other parameters, or its file lacks codes
+  bool linked = false;    ///< it has a graph with the present parameters
 };
 
 /// Runs `first .. last-1`.
@@ -25,7 +26,10 @@ struct planned_build {
 /// In this order: rows in memory only (the leftmost stretch of frozen runs), a segment with too many dead rows, one that
 /// is outdated, too many segments. What is chosen takes in neighbouring segments that are no larger than itself: so a row is rewritten
 /// only into a segment at least twice as large as its last one, n rows cost O(n log n) in all, and few large graphs
-/// remain.
+/// remain. It also joins a much larger segment before it whose graph can be kept: those rows are copied, not linked again.
 std::optional<planned_build> plan_build(std::span<const planned_run> runs, const build_bounds& bounds);
+
+/// The run of `build` whose graph saves the most work, if any does.
+std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, const planned_build& build);
 
 }  // namespace waggle

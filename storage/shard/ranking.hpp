@@ -8,6 +8,7 @@
 
 #include "base/work_limit.hpp"
 #include "storage/index/top_k.hpp"
+#include "storage/shard/row_run.hpp"
 #include "storage/shard/shard_view.hpp"
 
 namespace waggle {

@@ -21,6 +21,7 @@ struct build_bounds {
   std::size_t segments_max = limits::segments_per_shard_max;
   std::size_t dead_percent_max = 30;         ///< a segment with more dead rows is rewritten without them
   std::size_t segment_rows_max = 4'000'000;  ///< no build makes a larger one from several
+  std::size_t join_ratio_max = 8;            ///< rows go into the graph of a segment up to so many times their number
 };
 
 struct shard_config {

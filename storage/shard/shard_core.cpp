@@ -309,11 +309,16 @@ std::optional<build_job> shard_core::next_job() {
 
 std::optional<build_job> shard_core::next_build() {
   std::vector<planned_run> runs;
-  for (const auto& u : units_) runs.push_back({!u.file.empty(), u.rows, u.live(), is_outdated(u)});
+  for (const auto& u : units_) {
+    const auto* file = u.run->file();
+    const bool outdated = is_outdated(u);
+    runs.push_back({file != nullptr, u.rows, u.live(), outdated || (file && !file->opens_as(config_.vectors_as)), file && file->graph() && !outdated});
+  }
   const auto plan = plan_build(runs, config_.bounds);
   if (!plan) return std::nullopt;
   std::vector<build_job::source> sources;
-  for (auto i = plan->first; i < plan->last; ++i) sources.push_back({units_[i].run, units_[i].rows});
+  const auto kept = graph_to_keep(runs, *plan);
+  for (auto i = plan->first; i < plan->last; ++i) sources.push_back({units_[i].run, units_[i].rows, i == kept});
   const seq_range range{units_[plan->first].range.first, units_[plan->last - 1].range.last};
   return build_job(config_, {file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
 }

@@ -11,13 +11,15 @@
 #include "base/clock.hpp"
 #include "base/error.hpp"
 #include "storage/payload/filter.hpp"
-#include "storage/shard/row_run.hpp"
+#include "storage/segment/row_source.hpp"
+#include "storage/shard/run_bytes.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
 
 class ef_choice;
 class recall_sampler;
+class row_run;  // not included: a change of the index would compile every front end again
 
 /// A row as a view found it. `row` is valid as long as `owner`. The row's version is `row.seq`.
 struct found_row {

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/work_limit.hpp"
+#include "storage/shard/row_run.hpp"
 
 namespace waggle {
 namespace {

@@ -1,5 +1,5 @@
 #pragma once
-// Vectors that lie on disk (`sq8`, `binary`) of rows that a view found: read all at once, for whoever will look at them. Any thread.
+// Vectors that lie on disk (`sq8`, `pq`, `binary`) of rows that a view found: read all at once, for whoever will look at them. Any thread.
 #include <span>
 #include <vector>
 

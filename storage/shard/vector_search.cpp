@@ -133,7 +133,7 @@ class vector_search {
     }
     if (!walked) {
       const stopwatch scanning(query_.time);
-      if (parts_[p].selected)
+      if (parts_[p].selected || is_thinned(parts_[p]))
         scan_selected(p);
       else if (accept_.accepts_all() || sample.matched != 0)
         scan(p);
@@ -158,6 +158,10 @@ class vector_search {
   }
 
   static bool matches_known(const searched_part& part) { return part.selected && part.selected->exact; }
+  /// No filter, but so many of a file's rows are dead that it is searched as with one, until it is written again.
+  bool is_thinned(const searched_part& part) const { return accept_.accepts_all() && part.rows().file() && 3 * part.live() < 2 * part.count(); }
+  /// Dead rows are taken to be as many of the matches as of the others.
+  static std::size_t live_matches(const searched_part& part) { return part.selected ? part.selected->count * part.live() / part.count() : part.live(); }
 
   /// Spread by the golden ratio: even steps would fall in with a pattern of the rows.
   matching_sample take_sample(const searched_part& part) const {
@@ -175,7 +179,7 @@ class vector_search {
   /// `ef` 0: better to scan.
   walk_bounds bounds_for(const searched_part& part, const matching_sample& sample) const {
     const auto need = std::min(query_.limit, part.live());
-    if (matches_known(part)) return bounds_among_matches(part, need);
+    if (matches_known(part) || is_thinned(part)) return bounds_among_matches(part, need);
     auto beam = static_cast<double>(std::max(ef_, need));
     if (!accept_.accepts_all()) {
       if (sample.matched < sample_matches_min) return {0};
@@ -189,11 +193,9 @@ class vector_search {
   /// As many rows are looked for as without a filter; between them lie others.
   walk_bounds bounds_among_matches(const searched_part& part, std::size_t need) const {
     const auto block = part.rows().stretch_at(0).block;
-    const auto bytes = block.bits ? block.bits->bytes() / block.count : block.codes ? block.codes->row_bytes() : block.dimension * sizeof(float);
+    const auto bytes = block.codes ? block.codes->row_bytes() : block.dimension * sizeof(float);
     const auto wanted = std::max(ef_, need);
-    // Dead rows are refused, too: as many of the matches as of the others.
-    const auto matches = part.selected->count * part.live() / part.count();
-    const auto planned = plan_search({part.count(), matches, block.bits ? bits_reach * wanted : wanted, bytes});
+    const auto planned = plan_search({part.count(), live_matches(part), block.codes ? block.codes->reach() * wanted : wanted, bytes});
     if (planned.plan == search_plan::scan) return {0};
     walk_bounds bounds{wanted, planned.distances_max};
     bounds.least_share = planned.least_share;
@@ -202,7 +204,7 @@ class vector_search {
   }
 
   /// False: the part must be scanned. Nothing was offered then.
-  bool walk(std::uint32_t p, const graph_view& graph, const walk_bounds& bounds) {
+  bool walk(std::uint32_t p, const graph_view& graph, walk_bounds bounds) {
     const auto& part = parts_[p];
     const auto s = part.rows().stretch_at(0);
     const auto visible = [&](std::uint32_t row) { return s.visible(row, part.as_of); };
@@ -211,7 +213,8 @@ class vector_search {
     const row_filter accept = matches_only ? row_filter(part.selected->bits, living) : row_filter(living);
     static thread_local search_scratch scratch;
     // A filter that is asked afterwards may refuse most.
-    top_k nearest(accept_.accepts_all() || matches_only ? std::min(bounds.ef, query_.limit + ties_seen) : bounds.ef);
+    bounds.wanted = accept_.accepts_all() || matches_only ? std::min(bounds.ef, query_.limit) : bounds.ef;
+    top_k nearest(std::min(bounds.ef, bounds.wanted + ties_seen));
     const auto stats = search_graph(graph, s.block, prepared_, bounds, accept, nearest, scratch);
     explain_.visited_nodes += stats.visited_nodes;
     explain_.distances += stats.distances;
@@ -262,46 +265,37 @@ class vector_search {
   void scan_selected(std::uint32_t p) {
     const auto& part = parts_[p];
     const auto block = part.rows().stretch_at(0).block;
-    if (!query_.exact && (block.codes || block.bits) && matches_known(part) && part.selected->count >= std::max(coded_rows_min, 4 * query_.limit)) {
-      scan_codes(p, block);
-      return;
-    }
+    if (!query_.exact && block.codes && (matches_known(part) || is_thinned(part)) && live_matches(part) >= std::max(coded_rows_min, 4 * query_.limit))
+      if (scan_codes(p, block)) return;
     float distances[batch_rows];
-    in_batches(part, [](std::uint32_t) {}, [&](std::span<const std::uint32_t> rows) {
+    in_batches(part, [&](std::span<const std::uint32_t> rows) {
       distances_to(block, prepared_, rows.data(), rows.size(), distances);
       for (std::size_t i = 0; i < rows.size(); ++i)
         if (ranking_.wants(distances[i]) && accept_(part, rows[i])) ranking_.offer(p, rows[i], distances[i]);
     });
   }
 
-  /// The nearest of the rows that match by codes, and of those the nearest.
-  void scan_codes(std::uint32_t p, const vector_block& block) {
-    top_k nearest(query_.limit + ties_seen);
-    if (block.bits) {
-      const binary_query bits(*block.bits, prepared_);
-      auto by_bits = nearest_by(bits, parts_[p], bits_reach * std::max(ef_, query_.limit) + coded_rows_more);
-      explain_.distances += rescore(block, prepared_, bits, by_bits.sorted(), nearest);
-    } else {
-      auto by_codes = nearest_by(coded_query(*block.codes, prepared_), parts_[p], 2 * query_.limit + coded_rows_more);
-      explain_.distances += rescore(block, prepared_, by_codes.sorted(), nearest);
-    }
-    for (const auto& n : nearest.sorted()) ranking_.offer(p, n.row, n.distance);
-  }
-
-  template <class Query>
-  top_k nearest_by(const Query& coded, const searched_part& part, std::size_t count) {
+  /// The nearest of the rows that match by codes, and of those the nearest. False: codes can't tell, and nothing was offered.
+  bool scan_codes(std::uint32_t p, const vector_block& block) {
+    const auto coded = block.codes->distances_from(prepared_);
+    const auto reach = block.codes->reach();
+    top_k by_codes(reach == 1 ? 2 * query_.limit + coded_rows_more : reach * std::max(ef_, query_.limit) + coded_rows_more);
     float distances[batch_rows];
-    top_k out(count);
-    in_batches(part, [&](std::uint32_t row) { coded.codes().prefetch(row); }, [&](std::span<const std::uint32_t> rows) {
-      coded.distances_to(rows.data(), rows.size(), distances);
-      for (std::size_t i = 0; i < rows.size(); ++i) out.push({distances[i], rows[i]});
+    in_batches(parts_[p], [&](std::span<const std::uint32_t> rows) {
+      coded->distances_to(rows.data(), rows.size(), distances);
+      for (std::size_t i = 0; i < rows.size(); ++i) by_codes.push({distances[i], rows[i]});
     });
-    return out;
+    top_k nearest(query_.limit + ties_seen);
+    const auto candidates = by_codes.sorted();
+    explain_.distances += rescore(block, prepared_, *coded, candidates, nearest);
+    if (too_coarse(*block.codes, *coded, candidates, nearest)) return false;
+    for (const auto& n : nearest.sorted()) ranking_.offer(p, n.row, n.distance);
+    return true;
   }
 
-  /// use(rows) for the selected rows that are visible, some at a time; each is announced before.
-  template <class Announce, class Use>
-  void in_batches(const searched_part& part, Announce&& announce, Use&& use) {
+  /// use(rows) for the selected rows that are visible, some at a time.
+  template <class Use>
+  void in_batches(const searched_part& part, Use&& use) {
     const auto s = part.rows().stretch_at(0);
     const bool all_visible = part.live() == part.count();
     std::uint32_t rows[batch_rows];
@@ -312,9 +306,8 @@ class vector_search {
       explain_.distances += n;
       n = 0;
     };
-    row_filter(part.selected->bits).for_each(part.count(), [&](std::uint32_t row) {
+    (part.selected ? row_filter(part.selected->bits) : row_filter()).for_each(part.count(), [&](std::uint32_t row) {
       if (!all_visible && !s.visible(row, part.as_of)) return;
-      announce(row);
       rows[n++] = row;
       if (n == batch_rows) flush();
     });

@@ -68,10 +68,10 @@ def test_one_collection_in_every_encoding(node):
     rows, queries = vectors()
     fill(client, rows, "docs")
     taken = {}
-    for encoding, kind, bits in (("sq8", "sq8", 8), ("binary", "binary", 1), ("fp32", "none", 32)):
+    for encoding, kind, bits in (("sq8", "sq8", 8), ("binary", "binary", 1), ("pq", "pq", 8), ("fp32", "none", 32)):
         reencode(client, encoding)
         assert client.ok("GET", "/collections/docs")["quantization"] == {"enabled": kind != "none", "type": kind, "bits": bits}
-        assert client.ok("GET", "/stats")["compression_ratio"] == 32 / bits
+        assert client.ok("GET", "/stats")["compression_ratio"] == (4 * DIMENSION / 64 if kind == "pq" else 32 / bits)
         assert recall(client, "docs", rows, queries) >= 0.97
         assert client.ok("GET", "/collections/docs/vectors/17")["vector"] == rows[17]
         node.restart()
@@ -82,6 +82,7 @@ def test_one_collection_in_every_encoding(node):
     resident, counted = zip(*(taken[encoding] for encoding in ("fp32", "sq8", "binary")))
     assert resident[0] > 1 and max(resident[1:]) < 0.15, taken
     assert counted[0] - counted[1] > 0.99 and counted[1] - counted[2] > 0.2 and counted[2] < 0.2, taken
+    assert max(taken["pq"]) < 0.2, taken
 
 
 def test_collections_that_begin_encoded(make_node):

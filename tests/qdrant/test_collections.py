@@ -52,7 +52,7 @@ def test_forms_of_a_creation(qdrant):
     ({"vectors": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}}}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "sharding_method": "custom"}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "metadata": []}, 400, "VALIDATION_ERROR"),
-    ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"product": {"compression": "x16"}}}, 501, "NOT_IMPLEMENTED"),
+    ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"binary": {"encoding": "two_bits"}}}, 501, "NOT_IMPLEMENTED"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"binary": {"encoding": "two_bits"}}}, 501, "NOT_IMPLEMENTED"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"scalar": {"type": "int4"}}}, 400, "VALIDATION_ERROR"),
     ("{", 400, "PARSE_ERROR"),

@@ -8,7 +8,7 @@ HEADER_BYTES = 512
 TABLE_AT, TABLE_ENTRY_BYTES = 96, 24
 SECTIONS = {1: "seqs", 2: "id_offsets", 3: "id_bytes", 4: "id_flags", 5: "payload_offsets", 6: "payload_bytes",
             7: "vectors", 8: "inverse_norms", 12: "text", 13: "graph_header", 14: "graph_level0",
-            15: "graph_upper_offsets", 16: "graph_upper"}
+            15: "graph_upper_offsets", 16: "graph_upper", 17: "product_codes"}
 HEADER_FIELDS = {"magic": 0, "version": 8, "owner": 16, "collection": 32, "shard": 40, "metric": 44, "dimension": 48,
                  "sections": 52, "rows": 56, "first_seq": 64, "last_seq": 72, "file_bytes": 80, "reserved": 88,
                  "checksum": 92, "table_kind": 96, "table_checksum": 100, "table_offset": 104, "table_size": 112,

@@ -77,7 +77,7 @@ TEST_CASE("a walk by bits returns exact distances, and finds what a scan does") 
     REQUIRE(graph.has_value());
     const binary_codes bits(block);
     CHECK(keep_order(bits, graph->view(), block));
-    block.bits = &bits;
+    block.codes = &bits;
     search_scratch scratch;
     std::size_t found = 0;
     for (std::size_t i = 0; i < queries.count(); ++i) {

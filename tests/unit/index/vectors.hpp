@@ -9,6 +9,7 @@
 #include "storage/index/graph_build.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/vector_block.hpp"
+#include "storage/index/vector_codes.hpp"
 
 namespace waggle::test {
 

@@ -52,6 +52,16 @@ TEST_CASE("segments with many dead rows and surplus segments are rewritten") {
   CHECK(plan_build(many, bounds) == planned_build{4, 6});
 }
 
+TEST_CASE("rows join a much larger segment whose graph can be kept") {
+  const planned_run frozen{false, 10'000, 10'000};
+  const std::vector<planned_run> joins{{true, 80'000, 80'000, false, true}, frozen};
+  CHECK(plan_build(joins, {}) == planned_build{0, 2});
+  CHECK(graph_to_keep(joins, {0, 2}) == 0);
+  CHECK_FALSE(graph_to_keep(joins, {1, 2}).has_value());
+  const planned_run too_large{true, 80'001, 80'001, false, true}, outdated{true, 80'000, 80'000, true, false}, half_dead{true, 80'000, 40'000, false, true};
+  for (const auto& other : {too_large, outdated, half_dead}) CHECK(plan_build(std::vector{other, frozen}, {}) == planned_build{1, 2});
+}
+
 TEST_CASE("no build of several runs outgrows the bound") {
   build_bounds bounds;
   bounds.segment_rows_max = 20000;

@@ -68,7 +68,7 @@ struct world {
   std::optional<shard_core> core;
 };
 
-constexpr encoding all[] = {encoding::none, encoding::sq8, encoding::binary};
+constexpr encoding all[] = {encoding::none, encoding::sq8, encoding::pq, encoding::binary};
 
 }  // namespace
 
@@ -78,7 +78,7 @@ TEST_CASE("what is found does not depend on what is in memory") {
     world w(how);
     REQUIRE(w.file().graph() != nullptr);
     CHECK((w.file().vectors().reader != nullptr) == (how != encoding::none));
-    CHECK((w.file().vectors().bits != nullptr) == (how == encoding::binary));
+    CHECK((w.file().vectors().codes->row_bytes() < dimension) == (how == encoding::binary || how == encoding::pq));
     CHECK(w.recall() >= 0.97);
     const auto even = filter_of(R"({"must":[{"key":"even","match":{"value":true}}]})"), few = filter_of(R"({"must":[{"key":"n","range":{"lt":200}}]})");
     CHECK(w.recall(&even) >= 0.97);
@@ -104,7 +104,7 @@ TEST_CASE("what is found does not depend on what is in memory") {
 }
 
 TEST_CASE("many matches are looked at by their codes, and few of their vectors are read") {
-  for (const auto how : {encoding::sq8, encoding::binary}) {
+  for (const auto how : {encoding::sq8, encoding::pq, encoding::binary}) {
     CAPTURE(static_cast<int>(how));
     world w(how);
     const auto most = filter_of(R"({"must":[{"key":"n","range":{"lt":8000}}]})");
@@ -186,6 +186,31 @@ TEST_CASE("files are opened again when the encoding changes, without being writt
   CHECK(old_view->live_count() == rows - 1);
   auto opened = shard_core::open(w.core->config(), before);
   CHECK(opened.rejected.empty());
+}
+
+TEST_CASE("for product codes a file is written once more, with the links that it had") {
+  world w(encoding::none);
+  const auto before = w.core->publish();
+  w.core->set_encoding(encoding::pq);
+  build_all(*w.core);
+  CHECK(w.core->manifest().obsolete.size() == 1);
+  CHECK(w.file().vectors_as() == encoding::pq);
+  CHECK(std::ranges::equal(w.file().graph()->level0, before->parts().front().rows->file()->graph()->level0));
+  const auto written = w.core->manifest().segments;
+  for (const auto how : {encoding::none, encoding::pq}) {
+    w.core->set_encoding(how);
+    build_all(*w.core);
+    CHECK(w.core->manifest().segments == written);
+    CHECK(w.recall() >= 0.97);
+  }
+}
+
+TEST_CASE("of a file whose rows are mostly dead only the others are looked at") {
+  world w(encoding::none);
+  for (std::uint64_t victim = 1; victim <= rows - 100; ++victim) w.erase(victim, rows + victim);
+  CHECK(w.recall() == 1);
+  const auto query = w.chance.smooth_vector();
+  CHECK(w.core->publish()->search({.vector = query, .limit = 10, .threshold = {}})->explain.distances == 100);
 }
 
 }  // namespace waggle::test

@@ -153,6 +153,22 @@ TEST_CASE("golden segment files of version 1") {
   check_opens("segment_v1_graph.bin", graph);  // its links are by another builder
 }
 
+TEST_CASE("the product codes of a golden file still mean its rows") {
+  // Centroids differ from one kind of CPU to the next, so the bytes are not compared.
+  auto s = make_sample(metric::euclidean, 40, true);
+  s.plan.product_codes = true;
+  const auto golden = std::string(WAGGLE_GOLDEN) + "/segment_v1_product_codes.bin";
+  if (std::getenv("WAGGLE_GOLDEN_WRITE")) written(s, golden);
+  const auto opened = open_segment(golden, s.plan.key, s.plan.measure, s.plan.dimension, encoding::pq).value();
+  const auto block = opened->vectors();
+  REQUIRE(block.codes->row_bytes() == (dimension + 3) / 4);
+  for (std::uint32_t row = 0; row < block.count; ++row) {
+    float distance = 1;
+    block.codes->distances_from(prepared_query(block.measure, opened->row(row).vector))->distances_to(&row, 1, &distance);
+    CHECK(std::abs(distance) < 0.01f);
+  }
+}
+
 TEST_CASE("a file that was written without words finds the beginnings that a new one finds") {
   const auto s = make_sample(metric::cosine, 9, false);
   const auto uses = [&](const char* name) {
@@ -187,7 +203,8 @@ TEST_CASE("every flipped bit and every cut of a segment file is noticed") {
 
 TEST_CASE("damage is named by its section") {
   scratch_directory directory;
-  const auto s = make_sample(metric::cosine, 24, true);
+  auto s = make_sample(metric::cosine, 24, true);
+  s.plan.product_codes = true;
   const auto good = written(s, directory.path() + "/good");
   for (std::uint32_t kind = 1; kind <= section_kinds; ++kind) {
     const auto name = name_of(static_cast<section>(kind));

@@ -21,33 +21,38 @@
 #include "storage/index/graph_build.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/kernels.hpp"
+#include "storage/index/vector_codes.hpp"
 #include "tools/bench/search_core/dataset.hpp"
+#include "tools/bench/search_core/other_graphs.hpp"
 #include "tools/bench/search_core/yardstick.hpp"
 
 namespace waggle::bench {
 namespace {
 
-constexpr std::size_t k = 10, m = 16, ef_construction = 200;
+constexpr std::size_t k = 10, ef_construction = 200;
 
 double seconds_now() {
   return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
 }
 
+graph_data our_graph(const vector_block& block, const hnsw_params& params, const earlier_graph* earlier = nullptr) {
+  auto built = build_graph(block, params, std::atomic<bool>(false), earlier);
+  if (built) return std::move(*built);
+  std::fprintf(stderr, "build failed: %s\n", built.error().message.c_str());
+  std::exit(1);
+}
+
+/// Our walk; `kind` as --engines names it.
 class ours final : public yardstick {
  public:
-  ours(const vector_block& block, bool by_codes) : block_(block), by_codes_(by_codes) {}
+  ours(const vector_block& block, std::string kind) : block_(block), kind_(std::move(kind)) {}
   void build(const float*, std::size_t, std::size_t, std::size_t links, std::size_t ef) override {
-    const std::atomic<bool> cancel{false};
     hnsw_params params;
     params.m = static_cast<std::uint32_t>(links);
     params.ef_construction = static_cast<std::uint32_t>(ef);
-    auto built = build_graph(block_, params, cancel);
-    if (!built) {
-      std::fprintf(stderr, "build failed: %s\n", built.error().message.c_str());
-      std::exit(1);
-    }
-    graph_ = std::move(*built);
-    if (by_codes_) block_.codes = &codes_.emplace(block_);
+    graph_ = kind_ == "faiss-hnsw" ? faiss_hnsw_graph(block_, params) : kind_ == "faiss-nsg" ? faiss_nsg_graph(block_, params) : our_graph(block_, params);
+    if (kind_ == "reordered") reorder(params);
+    if (kind_ != "floats") block_.codes = &codes_.emplace(block_);
   }
   void set_ef(std::size_t ef) override { ef_ = ef; }
   std::size_t search(const float* query, std::size_t limit, std::uint32_t* out) override {
@@ -55,14 +60,29 @@ class ours final : public yardstick {
     const prepared_query prepared(block_.measure, {query, block_.dimension});
     search_graph(graph_.view(), block_, prepared, ef_, {}, best_, scratch_);
     std::size_t n = 0;
-    for (const neighbor& found : best_.sorted()) out[n++] = found.row;
+    for (const neighbor& found : best_.sorted()) out[n++] = order_.empty() ? found.row : order_[found.row];
     return n;
   }
 
  private:
+  void reorder(const hnsw_params& params) {
+    order_ = breadth_first(graph_.view());
+    earlier_graph earlier{graph_.view(), std::vector(block_.count, no_row)};
+    reordered_.dimension = block_.dimension;
+    for (const auto row : order_) {
+      earlier.rows[row] = static_cast<std::uint32_t>(reordered_.row_count());
+      reordered_.rows.insert(reordered_.rows.end(), block_.row(row), block_.row(row + 1));
+      reordered_.inverse_norms.push_back(block_.inverse_norms[row]);
+    }
+    block_ = reordered_.block(block_.measure);
+    graph_ = our_graph(block_, params, &earlier);
+  }
+
   vector_block block_;
   graph_data graph_;
-  bool by_codes_;
+  std::string kind_;
+  dataset reordered_;
+  std::vector<std::uint32_t> order_;  ///< what its rows were before
   std::optional<vector_codes> codes_;
   std::size_t ef_ = 0;
   top_k best_;
@@ -109,6 +129,7 @@ double median(std::vector<double> v) {
 
 struct options {
   clustered_shape shape;
+  std::size_t m = 16;
   int rounds = 5;
   std::vector<std::string> engines = {"ours", "hnswlib", "faiss"};
   std::vector<std::size_t> efs = {16, 32, 48, 64, 96, 128, 200, 300, 500, 1000};
@@ -138,7 +159,7 @@ int export_data(const std::string& directory, const dataset& set) {
 std::unique_ptr<yardstick> make_engine(const std::string& name, const dataset& set, const options& o) {
   if (name == "hnswlib") return make_hnswlib(o.hnswlib);
   if (name == "faiss") return make_faiss();
-  return std::make_unique<ours>(set.block(o.cosine ? metric::cosine : metric::euclidean), name == "ours");
+  return std::make_unique<ours>(set.block(o.cosine ? metric::cosine : metric::euclidean), name);
 }
 
 /// Says `ready`; then `ENGINE 0 0` builds it, and `ENGINE EF LIMIT` asks it all queries. The answer: seconds by the clock, seconds
@@ -155,7 +176,7 @@ int serve(const dataset& set, const options& o) {
     const std::clock_t cpu = std::clock();
     if (limit == 0) {
       index = make_engine(name, set, o);
-      index->build(set.rows.data(), set.row_count(), set.dimension, m, ef_construction);
+      index->build(set.rows.data(), set.row_count(), set.dimension, o.m, ef_construction);
     } else {
       index->set_ef(ef);
       for (std::size_t q = 0; q < set.query_count(); ++q) index->search(set.query(q).data(), limit, &found[q * limit]);
@@ -183,7 +204,7 @@ int run(const options& o) {
   const double scan_rate = static_cast<double>(set.query_count()) / (seconds_now() - scan_start);
   if (o.data.empty()) std::printf("%zu clusters, spread %.2f: ", shape.clusters, double(shape.spread));
   std::printf("%zu x %zu, %zu queries, k %zu, M %zu, efConstruction %zu, kernels %s\n", set.row_count(), set.dimension,
-              set.query_count(), k, m, ef_construction, best_kernels().name);
+              set.query_count(), k, o.m, ef_construction, best_kernels().name);
   std::printf("exact scan %.0f q/s, %.1f GB/s\n", scan_rate,
               scan_rate * static_cast<double>(set.rows.size() * sizeof(float)) / 1e9);
   std::vector<engine> engines;
@@ -191,7 +212,7 @@ int run(const options& o) {
     const bool kept = name == "hnswlib" && std::ifstream(o.hnswlib).good();
     engines.push_back({name, make_engine(name, set, o)});
     const double start = seconds_worked();
-    engines.back().index->build(set.rows.data(), set.row_count(), set.dimension, m, ef_construction);
+    engines.back().index->build(set.rows.data(), set.row_count(), set.dimension, o.m, ef_construction);
     const double took = seconds_worked() - start;
     if (kept)
       std::printf("hnswlib's index is that of %s\n", o.hnswlib.c_str());
@@ -226,9 +247,10 @@ int main(int argc, char** argv) {
   app.add_option("--spread", o.shape.spread, "radius of a cluster as a share of the whole")->capture_default_str();
   app.add_option("--data", o.data, "directory with base.fvecs and query.fvecs instead")->check(CLI::ExistingDirectory);
   app.add_option("--rounds", o.rounds)->check(CLI::PositiveNumber)->capture_default_str();
-  app.add_option("--engines", o.engines, "floats: ours without codes")
+  app.add_option("--links", o.m, "M")->check(CLI::Range(2, 512))->capture_default_str();
+  app.add_option("--engines", o.engines, "floats: ours without codes; reordered: with neighbours next to each other; faiss-*: over those graphs")
       ->delimiter(',')
-      ->check(CLI::IsMember({"ours", "floats", "hnswlib", "faiss"}));
+      ->check(CLI::IsMember({"ours", "floats", "reordered", "faiss-hnsw", "faiss-nsg", "hnswlib", "faiss"}));
   app.add_option("--ef", o.efs)->delimiter(',');
   app.add_option("--hnswlib", o.hnswlib, "file with hnswlib's index of the same data; written when it isn't there");
   app.add_flag("--cosine", o.cosine, "vectors of length 1, measured by cosine; else squared L2");

@@ -1,0 +1,207 @@
+#include "storage/index/graph_walk.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace waggle {
+namespace {
+
+constexpr float infinity = std::numeric_limits<float>::infinity();
+constexpr std::size_t rows_at_once = 2;
+constexpr std::size_t slots_per_line = 64 / sizeof(std::uint32_t);
+// Over all rows, this many times the accepted rows that are looked for are kept in sight.
+constexpr std::size_t sight = 16;
+// The first rows measured on level 0 say what is around the query.
+constexpr std::size_t surrounding_rows = 512;
+
+/// Rows that are expanded on a level above 0.
+std::size_t entries_for(std::size_t ef) { return std::clamp<std::size_t>(ef / 12, 1, 8); }
+
+/// A row is far behind another at this many times its squared distance (Al-Jazzazi et al., arXiv 2505.15636). It grows with ef, so a wider walk
+/// makes up for what this loses, too.
+float far_behind(std::size_t ef) { return 1.27f + static_cast<float>(ef) / 4000; }
+
+class graph_walk {
+ public:
+  graph_walk(const graph_view& graph, const row_distances& distances, const walk_bounds& bounds, const row_filter& accept, search_scratch& scratch)
+      : graph_(graph),
+        distances_(distances),
+        bounds_(bounds),
+        accept_(accept),
+        s_(scratch),
+        found_(accept.accepts_all() ? scratch.in_sight : scratch.accepted),
+        origin_(bounds.wanted != 0 && bounds.ef < graph.count ? distances.origin() : std::nullopt),
+        always_(std::max(bounds.ef / 4, 2 * bounds.wanted)) {
+    if (const std::size_t most = rows_at_once * graph.stride; s_.distances.size() < most) {
+      s_.distances.resize(most);
+      s_.keys.resize(most);
+      for (auto& rows : s_.fresh) rows.resize(most);
+    }
+    const bool over_all = filters() && !bounds.through_refused;
+    s_.in_sight.reset(std::min<std::size_t>(over_all ? sight * bounds.ef : bounds.ef, graph.count));
+    if (filters()) found_.reset(std::min<std::size_t>(bounds.ef, graph.count));
+    s_.visited.begin(graph.count);
+  }
+
+  walk_result run(std::uint32_t lowest) {
+    s_.visited.insert(graph_.entry_point);
+    measure(&graph_.entry_point, 1);
+    for (level_ = graph_.max_level; level_ > lowest; --level_) {
+      expand_nearest(entries_for(bounds_.ef));
+      s_.in_sight.reopen();
+    }
+    level_ = 0;
+    if (filters() && bounds_.least_share > 0) around_left_ = surrounding_rows;
+    expand_nearest(graph_.count);
+    if (filters() && bounds_.through_refused) pass_through_refused();
+    // There are more accepted rows than it looks for: it has not reached them.
+    stats_.gave_up |= bounds_.least_share > 0 && bound_ == infinity;
+    s_.nearest.resize(found_.size());
+    for (std::size_t i = 0; i < found_.size(); ++i) s_.nearest[i] = found_[i];
+    return {s_.nearest, stats_};
+  }
+
+ private:
+  bool filters() const { return &found_ != &s_.in_sight; }
+
+  /// Until the nearest `count` rows in sight are expanded, or of no use.
+  void expand_nearest(std::size_t count) {
+    const std::size_t slots = level_ == 0 ? graph_.stride : graph_.m;
+    std::size_t ready = 0;  // neighbours in fresh[turn], whose vectors are on the way
+    std::size_t chosen = choose(count, slots);
+    for (int turn = 0; chosen > 0 || ready > 0; turn = 1 - turn) {
+      std::uint32_t* unseen = s_.fresh[1 - turn].data();
+      std::size_t next = 0;
+      for (std::size_t c = 0; c < chosen; ++c) next += s_.visited.insert_all(lists_[c], slots, unseen + next);
+      distances_.prefetch(unseen, next);
+      chosen = level_ == 0 ? choose(count, slots) : 0;
+      measure(s_.fresh[turn].data(), ready);
+      ready = next;
+      if (chosen == 0) chosen = choose(count, slots);
+    }
+  }
+
+  /// The lists of the nearest rows that were not expanded yet go into `lists_`; returns how many.
+  std::size_t choose(std::size_t among, std::size_t slots) {
+    beam& rows = s_.in_sight;
+    among = stats_.gave_up ? 0 : std::min(among, rows.size());
+    std::size_t n = 0;
+    for (; n < rows_at_once; ++n) {
+      const std::size_t at = rows.first_open();
+      if (at >= among || rows[at].distance > bound_) break;
+      lists_[n] = level_ == 0 ? graph_.level0_list(rows[at].row) : graph_.upper_list(rows[at].row, level_);
+      for (std::size_t slot = 0; slot < slots; slot += slots_per_line) __builtin_prefetch(lists_[n] + slot);
+      rows.mark_expanded(at);
+    }
+    stats_.visited_nodes += n;
+    return n;
+  }
+
+  void measure(const std::uint32_t* rows, std::size_t count) {
+    if (count == 0) return;
+    distances_.distances_to(rows, count, s_.distances.data());
+    stats_.distances += count;
+    stats_.gave_up |= stats_.distances > bounds_.distances_max;
+    if (around_left_ != 0) look_around(rows, count);
+    // Whether a row is near enough, or accepted, no processor can guess: decided without a branch.
+    std::int64_t* keys = s_.keys.data();
+    const float* distances = s_.distances.data();
+    const float most = bound_;
+    std::size_t near = 0;
+    for (std::size_t i = 0; i < count; ++i) {
+      keys[near] = static_cast<std::int64_t>(i);
+      near += distances[i] <= most;
+    }
+    if (near == 0) return;
+    for (std::size_t i = 0; i < near; ++i) keys[i] = beam::key_of(distances[keys[i]], rows[keys[i]]);
+    s_.in_sight.insert(keys, near);
+    if (filters()) {
+      std::size_t accepted = 0;
+      for (std::size_t i = 0; i < near; ++i) {
+        keys[accepted] = keys[i];
+        accepted += accept_(beam::row_of(keys[i]));
+      }
+      found_.insert(keys, accepted);
+    }
+    narrow();
+  }
+
+  void narrow() {
+    bound_ = found_.bound();
+    if (origin_ && found_.size() >= always_) {
+      const float far = *origin_ + far_behind(bounds_.ef) * (found_[bounds_.wanted - 1].distance - *origin_);
+      bound_ = std::min(bound_, std::max(found_[always_ - 1].distance, far));
+    }
+    s_.in_sight.drop_behind(bound_);
+  }
+
+  void look_around(const std::uint32_t* rows, std::size_t count) {
+    count = std::min(count, around_left_);
+    for (std::size_t i = 0; i < count; ++i) accepted_around_ += accept_(rows[i]);
+    around_left_ -= count;
+    if (around_left_ == 0) stats_.gave_up |= static_cast<double>(accepted_around_) < bounds_.least_share * surrounding_rows;
+  }
+
+  /// From the accepted rows seen so far. Reading a row's links counts as much as a distance.
+  void pass_through_refused() {
+    // The first walk may have seen fewer rows. Chance has a larger say in those.
+    const double least = bounds_.least_share * static_cast<double>(surrounding_rows - around_left_);
+    stats_.gave_up |= static_cast<double>(accepted_around_) < least - std::sqrt(least);
+    around_left_ = 0;
+    for (std::size_t at = 0; !stats_.gave_up && (at = found_.first_open()) < found_.size() && found_[at].distance <= bound_;) {
+      found_.mark_expanded(at);
+      const std::size_t count = accepted_around(found_[at].row, s_.fresh[0].data());
+      distances_.prefetch(s_.fresh[0].data(), count);
+      measure(s_.fresh[0].data(), count);
+      stats_.gave_up |= stats_.distances + stats_.visited_nodes > bounds_.distances_max;
+    }
+  }
+
+  /// The unseen accepted rows next to `row`, and behind refused ones about as many as a row may have links: fewer than twice that.
+  std::size_t accepted_around(std::uint32_t row, std::uint32_t* out) {
+    std::uint32_t* next = s_.fresh[1].data();
+    const std::size_t unseen = s_.visited.insert_all(graph_.level0_list(row), graph_.stride, next);
+    std::size_t count = 0, refused = 0;
+    for (std::size_t i = 0; i < unseen; ++i) (accept_(next[i]) ? out[count++] : next[refused++]) = next[i];
+    for (std::size_t i = 0; i < refused; ++i)
+      for (std::size_t slot = 0; slot < graph_.stride; slot += slots_per_line) __builtin_prefetch(graph_.level0_list(next[i]) + slot);
+    ++stats_.visited_nodes;
+    for (std::size_t i = 0; i < refused && count < graph_.stride; ++i, ++stats_.visited_nodes) {
+      const std::uint32_t* list = graph_.level0_list(next[i]);
+      for (std::size_t slot = 0; slot < graph_.stride && list[slot] != no_row; ++slot)
+        if (accept_(list[slot]) && s_.visited.insert(list[slot])) out[count++] = list[slot];
+    }
+    return count;
+  }
+
+  const graph_view& graph_;
+  const row_distances& distances_;
+  const walk_bounds& bounds_;
+  const row_filter& accept_;
+  search_scratch& s_;
+  beam& found_;                        ///< the accepted rows
+  const std::optional<float> origin_;  ///< none: the walk does not end early
+  const std::size_t always_;           ///< of the nearest rows are expanded, however far behind
+  float bound_ = infinity;             ///< farther rows are of no use
+  std::uint32_t level_ = 0;
+  const std::uint32_t* lists_[rows_at_once] = {};
+  std::size_t around_left_ = 0, accepted_around_ = 0;
+  search_stats stats_;
+};
+
+}  // namespace
+
+void visited_set::begin(std::size_t rows) {
+  if (rows > tags_.size()) tags_.resize(rows, 0);
+  if (++epoch_ == 0) {
+    std::fill(tags_.begin(), tags_.end(), std::uint8_t{0});
+    epoch_ = 1;
+  }
+}
+
+walk_result walk_graph(const graph_view& graph, const row_distances& distances, const walk_bounds& bounds, const row_filter& accept,
+                       search_scratch& scratch, std::uint32_t lowest) {
+  return graph_walk(graph, distances, bounds, accept, scratch).run(lowest);
+}
+
+}  // namespace waggle

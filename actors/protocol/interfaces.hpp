@@ -115,7 +115,7 @@ using replication_group_actor = caf::typed_actor<
     asks<attach_shard, bool>,
     asks<attach_tenant, bool>,
     tells<detach_shard>, tells<detach_tenant>,
-    /// Answered when nothing of what was applied by now is left in the log, in memory or as keys of the store.
+    /// Answered when nothing of what was applied up to that entry is left in the log, in memory or as keys of the store.
     asks<forget_log, bool>,
     /// Answered when it has begun.
     asks<exchange_state, bool>,

@@ -165,7 +165,9 @@ struct change_member {
 struct group_is_elsewhere {
   std::shared_ptr<const group_news> news;
 };
-struct forget_log {};
+struct forget_log {
+  log_index upto;
+};
 /// Another state takes the place of the group's on this node. `how` may block, is repeated until it succeeds, and the group stands still
 /// meanwhile.
 struct exchange_state {

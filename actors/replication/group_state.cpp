@@ -46,8 +46,8 @@ class group_state final : public replication_group_actor::base, private replica_
         [this](const detach_tenant& m) {
           if (const auto it = tenants_.find(m.owner); it != tenants_.end() && it->second.address() == m.tenant) tenants_.erase(it);
         },
-        [this](const forget_log&) {
-          return answered<bool>([&](auto answer) { replica_.forget(std::move(answer)); });
+        [this](const forget_log& m) {
+          return answered<bool>([&](auto answer) { replica_.forget(m.upto, std::move(answer)); });
         },
         [this](const exchange_state& m) -> result<bool> {
           if (m.only_dismissed && !status_->dismissed) return failure(ec::conflict);

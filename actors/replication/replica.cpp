@@ -10,7 +10,7 @@
 namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds reopen_pause{500};
-constexpr std::int64_t tick_us = 100'000, leaderless_us_max = 5'000'000, contradicted_us = 60'000'000;
+constexpr std::int64_t tick_us = 100'000, leaderless_us_max = 5'000'000, contradicted_us = 60'000'000, lagging_us_max = 3'000'000;
 }  // namespace
 
 /// Read from disk where that may block.
@@ -182,7 +182,7 @@ void replica::begin_anew(const failure& why) {
   to_apply_.clear();
   for (auto& [index, answer] : std::exchange(in_log_, {})) answer(unconfirmed_write(why));
   for (auto& w : pending_.take_all()) w.answer(refused_write(why));
-  for (auto& [upto, answer] : std::exchange(forgetting_, {})) answer(refused_write(why));
+  for (auto& f : std::exchange(forgetting_, {})) f.answer(refused_write(why));
   watch_.end_all();
   if (!applying_) open();
 }
@@ -337,17 +337,20 @@ void replica::append() {
       writers[i](refused_write(first.error()));
 }
 
-void replica::forget(told answer) {
+void replica::forget(log_index upto, told answer) {
   if (!core_) return answer(refused_write(failed_by_));
-  const std::uint64_t upto = status_.applied;
-  core_->forget(upto);
-  forgetting_.emplace_back(upto, std::move(answer));
+  forgetting_.push_back({std::min(upto.value, status_.applied.load()), node_.time.steady_us() + lagging_us_max, std::move(answer)});
+  go_on_forgetting();
 }
 
-void replica::tell_forgotten() {
-  std::erase_if(forgetting_, [this](auto& waiting) {
-    if (core_->first_index() <= waiting.first) return false;
-    waiting.second(true);
+/// A member that has not gone past what its leader forgets needs a copy of the state: one that lags or restarts is given a moment.
+void replica::go_on_forgetting() {
+  std::erase_if(forgetting_, [this](forgetting& f) {
+    const auto members = core_->members();
+    const auto lags = [&](const raft_member& m) { return m.id != core_->leader_id() && core_->matched(m.id) <= f.upto; };
+    if (!core_->is_leader() || node_.time.steady_us() >= f.at_latest_us || std::ranges::none_of(members, lags)) core_->forget(f.upto);
+    if (core_->first_index() <= f.upto) return false;
+    f.answer(true);
     return true;
   });
 }
@@ -453,7 +456,7 @@ void replica::tick() {
     drive([&] {
       core_->tick();
       status_.disk_full = disk_.full();
-      tell_forgotten();
+      go_on_forgetting();
       watch_.end_waits(node_.time.steady_us());
       rest();
       show_members(status_, *core_);

@@ -67,8 +67,8 @@ class replica {
   void change(const change_member& wanted, told answer);
   /// The group's leader says that this node has no part in it.
   void hear_news(const group_news& news);
-  /// Answered when nothing of what was applied by now is left in the log, in memory or as keys of the store.
-  void forget(told answer);
+  /// Answered when nothing of what was applied up to that entry is left in the log, in memory or as keys of the store.
+  void forget(log_index upto, told answer);
   /// Gives up what it has in memory, does `how` where that may block, again and again until it succeeds, and reads everything anew.
   void exchange_state(std::function<result<void>()> how);
   void show(const show_state& wanted, told answer);
@@ -99,7 +99,7 @@ class replica {
   void pump();
   bool enough_gathered();
   void append();
-  void tell_forgotten();
+  void go_on_forgetting();
 
   void start_apply();
   void applied(result<applied_batch>& batch);
@@ -127,7 +127,12 @@ class replica {
   write_queue<waiting_write> pending_;
   std::map<std::uint64_t, writer> in_log_;
   group_commit gathering_;
-  std::vector<std::pair<std::uint64_t, told>> forgetting_;
+  struct forgetting {
+    std::uint64_t upto;
+    std::int64_t at_latest_us;
+    told answer;
+  };
+  std::vector<forgetting> forgetting_;
   passed_on_writes passed_on_;
   told_elsewhere elsewhere_;
 

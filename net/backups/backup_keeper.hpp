@@ -94,6 +94,8 @@ class backup_keeper {
   reply<backup_job> cancel(tenant_id user, std::string id, int deadline_ms);
 
   void start();
+  /// Deletes the user's files here that have no record and were written before that moment: this node was away when they were deleted.
+  boost::asio::awaitable<result<void>> sweep(tenant_id user, std::int64_t unix_ms);
   void stop();
   /// Whoever asks for backups by themselves; before `start`.
   void take_schedules(backup_schedules& by) { schedules_ = &by; }

@@ -140,6 +140,23 @@ boost::asio::awaitable<void> backup_keeper::look_after(tenant_id user, const std
   static_cast<void>(co_await run_blocking(with_.node.rt, std::move(remove)));
 }
 
+boost::asio::awaitable<result<void>> backup_keeper::sweep(tenant_id user, std::int64_t unix_ms) {
+  if (with_.backup.shared) co_return result<void>();
+  const auto known = co_await list(user);
+  if (!known) co_return known.error();
+  auto remove = [this, user, unix_ms, &known]() -> result<void> {
+    const std::chrono::system_clock::time_point before{std::chrono::milliseconds(unix_ms)};
+    std::error_code none;
+    for (const auto& file : std::filesystem::directory_iterator(folder_.root() / to_string(user), none)) {
+      const auto id = file.path().filename().string().substr(0, 36);
+      const bool stays = std::ranges::count(*known, id, &backup_record::id) > 0 || std::chrono::file_clock::to_sys(file.last_write_time()) >= before;
+      if (!stays && file.is_regular_file()) std::filesystem::remove(file.path());
+    }
+    return {};
+  };
+  co_return co_await run_blocking(with_.node.rt, std::move(remove));
+}
+
 /// Those that are too many or too old, but never the newest one, nor the newest that is whole. Whoever calls has the turn.
 boost::asio::awaitable<void> backup_keeper::retire(tenant_id user, std::string but) {
   const auto all = co_await list(user);

@@ -6,7 +6,6 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <future>
-#include <thread>
 #include <utility>
 
 #include "actors/runtime/ask.hpp"
@@ -37,32 +36,7 @@ std::string receipt_of(const tenant_id& tenant, const tenant_standing& s, std::s
   w.end_object();
   return "sha256:" + sha256_hex(text);
 }
-
-/// Where each tenant has one of its own. Requests that read it end within their time.
-result<void> drop_database(kv_store& kv, const tenant_id& tenant, log_index erased_at) {
-  constexpr auto pause = std::chrono::milliseconds(100);
-  const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(limits::ask_deadline_ms_max);
-  auto dropped = kv.drop_tenant(tenant, erased_at);
-  while (!dropped && dropped.error().code == ec::not_ready && std::chrono::steady_clock::now() < until) {
-    std::this_thread::sleep_for(pause);
-    dropped = kv.drop_tenant(tenant, erased_at);
-  }
-  return dropped;
-}
-
-result<void> remove_directory(const std::filesystem::path& directory) {
-  const auto failed = key_ring::remove_files(directory);
-  if (!failed) return {};
-  failure f(ec::io_error);
-  f.log_text = directory.string() + " can't be removed: " + failed.message();
-  return f;
-}
 }  // namespace
-
-template <class Message>
-tenant_keeper::reply<bool> tenant_keeper::tell_directory(Message message) {
-  co_return co_await ask<bool>(with_.node.rt, with_.directory, std::move(message), limits::ask_deadline_ms_max);
-}
 
 // ---- standings --------------------------------------------------------------------------------------------------------
 
@@ -267,6 +241,7 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant)
   auto removed = co_await remove_from_disk(tenant, erased->index);
   // Somebody still reads it, as a backup of the whole cluster does.
   while (!removed && removed.error().code == ec::not_ready && !stopping_) removed = co_await remove_from_disk(tenant, erased->index);
+  if (removed && with_.node.peers) removed = co_await note_cleaned(tenant, standing->deletions + 1);
   if (!removed) co_return removed.error();
   // Until it is `deleted` the door keeps everybody out.
   admit_tenant admit{tenant};
@@ -319,33 +294,6 @@ tenant_keeper::reply<void> tenant_keeper::drop_unusable(tenant_id tenant) {
   co_return co_await remove_from_disk(tenant, now->index);
 }
 
-/// A log is trimmed when something commits, and a quiet group commits nothing.
-boost::asio::awaitable<void> tenant_keeper::stir(group_id group) {
-  count_reads_op nothing;
-  const request_id once;
-  static_cast<void>(co_await with_.book.enter_reads(group, std::move(nothing), once));
-}
-
-tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log_index erased_at) {
-  const auto& home = with_.groups.home_of(tenant);
-  boost::asio::co_spawn(with_.node.rt.context(0), stir(home.id), boost::asio::detached);
-  forget_log message;
-  auto forgotten = co_await ask<bool>(with_.node.rt, home.actor, std::move(message), limits::ask_deadline_ms_max);
-  if (!forgotten) co_return forgotten.error();
-  auto work = [&node = with_.node, tenant, erased_at]() -> result<void> {
-    // First the key: whatever stops this later, the data is noise. In a shared database it went with the entry of the erasure, and the tenant may
-    // have come back since.
-    if (const auto guard = guard_of(node.data_dir); guard && !node.kv.has_tenant_keys())
-      if (auto gone = guard->keys->destroy(tenant); !gone) return gone;
-    if (auto dropped = drop_database(node.kv, tenant, erased_at); !dropped) return dropped;
-    // What HiveHub was told has lost the collections' names; what it was before is still on the disk.
-    for (const auto& [begin, end] : {tenant_route::reported(tenant), tenant_keyspace::of_verified_owner(tenant).owner_range()})
-      if (auto purged = node.kv.purge(begin, end); !purged) return purged;
-    return remove_directory(node.data_dir / to_string(tenant));
-  };
-  co_return co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
-}
-
 boost::asio::awaitable<void> tenant_keeper::exchange_state(group_id group, std::function<result<void>()> how, bool only_dismissed) {
   constexpr std::chrono::milliseconds look_again{10};
   close_group close{group};
@@ -387,7 +335,6 @@ result<void> tenant_keeper::open() {
   const auto list = with_.records.read(standings_space);
   if (!list) return list.error();
   with_.standings.take(*list);
-  for (const auto& one : *list) opened_at_ = std::max(opened_at_, one.version);
   for (const auto& tenant : with_.standings.select([](const auto& s) { return s.state == tenant_state::deleting; })) {
     std::promise<result<bool>> barred;
     auto bar = [&]() -> boost::asio::awaitable<void> {
@@ -401,6 +348,7 @@ result<void> tenant_keeper::open() {
 }
 
 void tenant_keeper::start() {
+  resume_purges();
   boost::asio::co_spawn(with_.node.rt.context(0), beat(), boost::asio::detached);
   if (with_.node.peers) boost::asio::co_spawn(with_.node.rt.context(0), clean_up_now_and_then(), boost::asio::detached);
 }
@@ -431,27 +379,6 @@ boost::asio::awaitable<void> tenant_keeper::clean_up_now_and_then() {
     co_await clean_up();
     timer.expires_after(beat_every);
     co_await timer.async_wait(boost::asio::use_awaitable);
-  }
-}
-
-/// What another node has erased leaves this one's disk, too.
-boost::asio::awaitable<void> tenant_keeper::clean_up() {
-  for (const auto& tenant : with_.standings.select([](const auto& s) { return s.state == tenant_state::deleted; })) {
-    const auto& home = with_.groups.home_of(tenant);
-    if (with_.groups.leads(home)) continue;
-    const auto version = with_.standings.find(tenant).version;
-    auto& known = cleaned_.try_emplace(tenant, cleaning{opened_at_}).first->second;
-    if (version <= known.upto) continue;
-    if (std::exchange(known.seen, version) != version) known.seen_us = with_.node.time.steady_us();
-    // Its data are in another log than its standing: that one must have come as far, or have left this node.
-    if (home.status->elsewhere ? home.status->applied > 0 : home.status->fresh_us < known.seen_us) continue;
-    end_tenant end{tenant};
-    static_cast<void>(co_await tell_directory(std::move(end)));
-    if (const auto removed = co_await remove_from_disk(tenant, log_index(version)))
-      known.upto = version;
-    else
-      log_event(log_level::error, "tenants", "what is left of an erased tenant can't be removed; it is tried again",
-                {{"tenant", to_string(tenant)}, {"why", removed.error().log_text}});
   }
 }
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "actors/protocol/services.hpp"
+#include "actors/runtime/ask.hpp"
 #include "net/bridge/node_records.hpp"
 #include "net/bridge/tenant_roll.hpp"
 #include "net/tenants/standing_book.hpp"
@@ -74,6 +75,9 @@ class tenant_keeper {
   /// Before `start`.
   using backup_end = std::function<reply<std::shared_ptr<void>>(tenant_id, bool delete_them)>;
   void end_backups_by(backup_end how) { end_backups_ = std::move(how); }
+  /// Deletes this node's files of backups that are not on record, and were written before that moment. Before `start`.
+  using backup_sweep = std::function<reply<void>(tenant_id, std::int64_t unix_ms)>;
+  void sweep_backups_by(backup_sweep how) { sweep_backups_ = std::move(how); }
   /// Reads the standings; bars those whose erasure was interrupted. Blocking: before anybody is let in.
   result<void> open();
   /// Goes on with what was interrupted, and begins what is due.
@@ -85,18 +89,27 @@ class tenant_keeper {
   /// `edit` changes what stands now, or refuses.
   reply<tenant_standing> change(tenant_id tenant, std::function<result<void>(tenant_standing&)> edit);
   template <class Message>
-  reply<bool> tell_directory(Message message);
+  reply<bool> tell_directory(Message message) {
+    co_return co_await ask<bool>(with_.node.rt, with_.directory, std::move(message), limits::ask_deadline_ms_max);
+  }
   void begin_erasure(const tenant_id& tenant, done waiting);
   boost::asio::awaitable<void> run_erasure(tenant_id tenant);
   reply<tenant_standing> carry_out(tenant_id tenant);
   reply<write_outcome> enter_erasure(tenant_id tenant);
   reply<void> drop_unusable(tenant_id tenant);
-  reply<void> remove_from_disk(tenant_id tenant, log_index erased_at);
+  /// What the tenant had up to that entry of its group leaves the log and the store; its directory, too, while it `is_barred`.
+  reply<void> remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred = true);
+  /// When nobody reads the store as it was before `position` any more.
+  boost::asio::awaitable<void> purge_again(tenant_id tenant, std::uint64_t position);
+  void resume_purges();
   /// Until the node that leads the tenant has done it.
   reply<tenant_standing> erased_elsewhere(tenant_id tenant, int deadline_ms);
   boost::asio::awaitable<void> beat();
   boost::asio::awaitable<void> clean_up_now_and_then();
   boost::asio::awaitable<void> clean_up();
+  reply<void> clean_up_after(tenant_id tenant, standing_book::entry erased);
+  /// In a cluster: this node's disk has nothing left of the tenant's n-th erasure.
+  reply<void> note_cleaned(tenant_id tenant, std::uint64_t deletion);
   boost::asio::awaitable<void> stir(group_id group);
 
   parts with_;
@@ -105,14 +118,14 @@ class tenant_keeper {
   std::mutex lock_;
   std::map<tenant_id, std::vector<done>> running_;  ///< erasures, and who waits for each
   std::atomic<bool> stopping_{false};
-  // beat's own:
-  std::uint64_t opened_at_ = 0;  ///< the newest standing at the start
+  /// Erasures of a tenant are counted by its standing. The first worker's.
   struct cleaning {
-    std::uint64_t upto = 0;       ///< the standing up to which nothing is left
-    std::uint64_t seen = 0;       ///< the newest one
-    std::int64_t seen_us = 0;     ///< when
+    std::uint64_t done = 0;    ///< the one of which nothing is left here
+    std::uint64_t seen = 0;    ///< the newest one
+    std::int64_t seen_us = 0;  ///< when
   };
   std::map<tenant_id, cleaning> cleaned_;
+  backup_sweep sweep_backups_;  ///< none where there are no backups
 };
 
 }  // namespace waggle

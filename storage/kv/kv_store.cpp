@@ -190,6 +190,17 @@ result<void> kv_store::purge(std::string_view begin, std::string_view end) {
   return impl_->parts.watch->note(base->db->CompactRange(how, base->of(kv_family::raft_log), nullptr, nullptr), "purge");
 }
 
+std::uint64_t kv_store::position() const {
+  const auto base = impl_->use();
+  return base ? base->db->GetLatestSequenceNumber() : 0;
+}
+
+bool kv_store::is_read_before(std::uint64_t position) const {
+  const auto base = impl_->use();
+  std::uint64_t oldest = 0;  // also when there is none
+  return base && base->db->GetIntProperty(rocksdb::DB::Properties::kOldestSnapshotSequence, &oldest) && oldest != 0 && oldest < position;
+}
+
 result<bool> kv_store::get(kv_family family, std::string_view key, std::string& value,
                            const kv_snapshot* snapshot) const {
   value.clear();

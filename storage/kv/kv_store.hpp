@@ -122,6 +122,10 @@ class kv_store {
   /// What was erased or overwritten in [begin, end) leaves the disk: memtables, write-ahead logs, sorted files. The same for the
   /// whole of `raft_log`. Snapshots that are older keep theirs. It may take seconds; other calls go on.
   result<void> purge(std::string_view begin, std::string_view end);
+  /// Grows with every write to the node's database.
+  std::uint64_t position() const;
+  /// Whether a snapshot from before that position is open: `purge` leaves what it sees.
+  bool is_read_before(std::uint64_t position) const;
 
   /// True after a write, sync, flush or compaction failed: reads work, every write is refused with that first failure.
   bool failed() const;

@@ -84,8 +84,6 @@ def test_an_operator_has_a_node_copy_its_state_anew(make_cluster):
     assert operator.get("/cluster/migrations/resync-9").code == "JOB_NOT_FOUND"
     # Refused as long as the node, which has just started, doesn't know who leads each shard.
     cluster.wait_until(lambda: "anew" in ctl(cluster.leader(), "resync", number).stdout)
-    # Shard 0 was exchanged while the node started again.
-    bad.port = [event["port"] for event in bad.log_events() if event["message"] == "listening"][-1]
     cluster.wait_until(lambda: payload(bad.client()) == "right")
     operator.ok("POST", "/collections/docs/points", {"points": [{"id": 2, "vector": [1, 1], "payload": {"text": "later"}}]})
     cluster.all_agree("docs")

@@ -120,10 +120,9 @@ def test_a_damaged_key_is_mended_from_the_others(company, tmp_path):
     bad.start()
 
     def own(id):
-        bad.port = [event["port"] for event in bad.log_events() if event["message"] == "listening"][-1]  # shard 0 is exchanged while it starts again
         try:
             return bad.client(headers=bearer(world.keys[hurt])).get(f"/collections/docs/vectors/{id}?consistency=eventual").status
-        except Disconnected:
+        except Disconnected:  # shard 0 is exchanged while it starts again
             return None
     assert own(f"id-{hurt}-last") >= 500
     world.client(hurt).ok("POST", "/collections/docs/points", {"points": [{"id": "later", "vector": [1, 2, 3, 4]}]})

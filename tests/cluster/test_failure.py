@@ -221,14 +221,14 @@ def test_a_node_that_needs_more_than_the_log(make_cluster, groups):
     away.kill9()
     write_much(cluster.leader().client(), range(110, 220))
     away.start()
-    # It begins again with the copy, in the same process, and here on another port.
+    # It begins again with the copy, in the same process, and on the same port.
     ports = lambda: [e["port"] for e in away.log_events() if e["message"] == "listening"]  # noqa: E731
     written = 0
     while len(ports()) < 2:  # nobody waits for it with his writes
         cluster.leader().client().ok("POST", "/collections/docs/points", {"points": [{"id": f"late {written}", "vector": [-9, 1]}]})
         written += 1
         time.sleep(.02)
-    away.port = ports()[-1]
+    assert set(ports()) == {away.port}
     cluster.wait_until(lambda: len(cluster.points(away, "docs", "eventual")) == 220 + written)
     hits = away.client().ok("POST", "/collections/docs/search?consistency=eventual",
                             {"vector": [150, 1], "limit": 1, "include_vectors": False})["results"]

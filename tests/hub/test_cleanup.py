@@ -205,3 +205,24 @@ def test_a_crash_in_the_middle_is_gone_on_with(world, delay):
     else:  # it had not begun
         assert client.ok("GET", "/collections")["total"] == 2
     assert world.client("birch").ok("GET", f"/collections/{kept.collection}")["vector_count"] == 51
+
+
+@pytest.mark.parametrize("crash", [False, True])
+def test_what_anothers_backup_holds_goes_when_that_ends(start_world, crash):
+    world = start_world(**{"backup.max_mb_per_second": 1})
+    gone, birch = Traces(1), world.client("birch")
+    gone.leave(world.client("acme"))
+    for first in range(0, 8000, 1000):  # for half a minute of backup
+        birch.ok("PUT", "/collections/large/points", {"points": [{"id": first + n, "vector": [1, n], "payload": {"p": "x" * 4000}} for n in range(1000)]})
+    job = "/hub/jobs/" + birch.post("/hub/backups", {"name": "slow"}, headers={"Prefer": "respond-async"}).json()["job"]["id"]
+    assert clean(world).status == 200
+    assert found_on_disk(world.node, gone.all()), "the backup reads the store as it was"
+    if crash:
+        world.node.kill9()
+        world.node.start()
+    else:
+        birch.ok("DELETE", job)
+    limit = time.monotonic() + 60
+    while found_on_disk(world.node, gone.all()) or list(world.node.data_dir.glob("_node/unpurged/*")):
+        assert time.monotonic() < limit
+        time.sleep(0.2)

@@ -168,7 +168,7 @@ class world {
     } else if (dice < 81) {
       // Whoever is behind now needs a copy of the state.
       for (const auto& each : members_)
-        if (each->alive()) each->later(0, [&part = each->part()] { part.forget([](const result<bool>&) {}); });
+        if (each->alive()) each->later(0, [&part = each->part()] { part.forget(log_index(UINT64_MAX), [](const result<bool>&) {}); });
     } else if (dice < 87 && options_.disks_fail) {
       m.its_disk().fail(true);
       time_.after(time_.between(10'000, second_us), [&m] { m.its_disk().fail(false); });

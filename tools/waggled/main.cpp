@@ -58,7 +58,8 @@ config_sources sources_of(const arguments& a, std::vector<std::string>& bad) {
 }
 
 /// One life of the node; the process's exit code. None: it begins another one, with the state that was copied to it.
-std::optional<int> live(const settings& chosen, std::vector<embedding_provider> providers, sigset_t& signals, config& loaded,
+/// `chosen` gets the port on which it listens.
+std::optional<int> live(settings& chosen, std::vector<embedding_provider> providers, sigset_t& signals, config& loaded,
                         const config_sources& sources) {
   node n(chosen, keeping_of(loaded), std::move(providers));
   const auto started = n.start();
@@ -70,7 +71,9 @@ std::optional<int> live(const settings& chosen, std::vector<embedding_provider> 
       if (s == SIGHUP) reload_config(n, loaded, sources);
   }
   if (n.wants_restart() && s != SIGTERM && s != SIGINT) {
+    const auto port = started ? n.port() : chosen.server.port;
     n.stop();
+    chosen.server.port = port;
     return std::nullopt;
   }
   if (started) {
@@ -122,7 +125,13 @@ int run(config loaded, const config_sources& sources) {
       return 1;
     }
   std::optional<int> code;
-  while (!code) code = live(loaded.settings(), *providers, signals, loaded, sources);
+  // Clients find it where it was, also when any port would do at first.
+  for (auto port = settings.server.port; !code;) {
+    auto chosen = loaded.settings();
+    chosen.server.port = port;
+    code = live(chosen, *providers, signals, loaded, sources);
+    port = chosen.server.port;
+  }
   if (*code == 0) log_event(log_level::info, "node", "stopped");
   log_stop();
   return *code;

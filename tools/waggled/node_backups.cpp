@@ -66,6 +66,7 @@ void node::open_backups() {
     if (const auto gone = co_await schedules_->remove(tenant); !gone) co_return gone.error();
     co_return co_await backups_->end_all(tenant, delete_them);
   });
+  keeper_->sweep_backups_by([this](tenant_id tenant, std::int64_t unix_ms) { return backups_->sweep(tenant, unix_ms); });
 }
 
 void node::open_cluster_backups(archive_reader::bounds bounds) {

@@ -1,0 +1,182 @@
+// What an erased tenant has left on this node's disk goes: at once on the node that erases it, a beat later on the others. Each node keeps a note of
+// the erasures that it is done with, so neither a restart nor a change of the lead lets it pass one over.
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <fstream>
+#include <thread>
+
+#include "actors/runtime/jobs.hpp"
+#include "base/log.hpp"
+#include "base/uuid.hpp"
+#include "net/tenants/tenant_keeper.hpp"
+#include "storage/apply/keyspace.hpp"
+#include "storage/kv/directory.hpp"
+#include "storage/kv/tenant_route.hpp"
+#include "storage/seal/guard.hpp"
+
+namespace waggle {
+namespace {
+/// Where each tenant has one of its own. Requests that read it end within their time.
+result<void> drop_database(kv_store& kv, const tenant_id& tenant, log_index erased_at) {
+  constexpr auto pause = std::chrono::milliseconds(100);
+  const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(limits::ask_deadline_ms_max);
+  auto dropped = kv.drop_tenant(tenant, erased_at);
+  while (!dropped && dropped.error().code == ec::not_ready && std::chrono::steady_clock::now() < until) {
+    std::this_thread::sleep_for(pause);
+    dropped = kv.drop_tenant(tenant, erased_at);
+  }
+  return dropped;
+}
+
+result<void> remove_files(const std::filesystem::path& directory) {
+  const auto failed = key_ring::remove_files(directory);
+  if (!failed) return {};
+  failure f(ec::io_error);
+  f.log_text = directory.string() + " can't be removed: " + failed.message();
+  return f;
+}
+
+/// What is in it, but for keys.
+std::vector<std::filesystem::path> contents_of(const std::filesystem::path& directory) {
+  std::vector<std::filesystem::path> found;
+  std::error_code none;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, none))
+    if (!entry.path().filename().string().starts_with("data.key")) found.push_back(entry.path());
+  return found;
+}
+
+result<void> purge(kv_store& kv, const tenant_id& tenant) {
+  // What HiveHub was told has lost the collections' names; what it was before is still on the disk.
+  for (const auto& [begin, end] : {tenant_route::reported(tenant), tenant_keyspace::of_verified_owner(tenant).owner_range()})
+    if (auto purged = kv.purge(begin, end); !purged) return purged;
+  return {};
+}
+
+// Notes are empty files below `_node`, named by a tenant and a number.
+constexpr std::string_view cleaned = "erased";     // of the erasure that this node is done with
+constexpr std::string_view unpurged = "unpurged";  // the store's position, before which somebody still read it
+
+std::filesystem::path note_of(const node_services& node, std::string_view kind, const tenant_id& tenant, std::uint64_t number) {
+  return node.data_dir / "_node" / kind / (to_string(tenant) + "." + std::to_string(number));
+}
+
+result<void> write_note(const std::filesystem::path& note) {
+  std::filesystem::create_directories(note.parent_path());
+  if (!std::ofstream(note)) return failure(ec::io_error);
+  return sync_directory(note.parent_path());
+}
+}  // namespace
+
+/// A log is trimmed when something commits, and a quiet group commits nothing.
+boost::asio::awaitable<void> tenant_keeper::stir(group_id group) {
+  count_reads_op nothing;
+  const request_id once;
+  static_cast<void>(co_await with_.book.enter_reads(group, std::move(nothing), once));
+}
+
+tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred) {
+  const auto& home = with_.groups.home_of(tenant);
+  boost::asio::co_spawn(with_.node.rt.context(0), stir(home.id), boost::asio::detached);
+  forget_log message{erased_at};
+  auto forgotten = co_await ask<bool>(with_.node.rt, home.actor, std::move(message), limits::ask_deadline_ms_max);
+  if (!forgotten) co_return forgotten.error();
+  auto work = [this, &node = with_.node, tenant, erased_at, is_barred]() -> result<void> {
+    // First the key: whatever stops this later, the data is noise. In a shared database it went with the entry of the erasure, and the tenant may
+    // have come back since.
+    if (const auto guard = guard_of(node.data_dir); guard && !node.kv.has_tenant_keys())
+      if (auto gone = guard->keys->destroy(tenant); !gone) return gone;
+    if (auto dropped = drop_database(node.kv, tenant, erased_at); !dropped) return dropped;
+    // Nobody's erasure waits for another's backup.
+    if (const auto now = node.kv.position(); node.kv.is_read_before(now)) {
+      if (auto noted = write_note(note_of(node, unpurged, tenant, now)); !noted) return noted;
+      boost::asio::co_spawn(node.rt.context(0), purge_again(tenant, now), boost::asio::detached);
+    }
+    if (auto purged = purge(node.kv, tenant); !purged) return purged;
+    return is_barred ? remove_files(node.data_dir / to_string(tenant)) : result<void>();
+  };
+  co_return co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
+}
+
+boost::asio::awaitable<void> tenant_keeper::purge_again(tenant_id tenant, std::uint64_t position) {
+  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
+  while (!stopping_) {
+    timer.expires_after(std::chrono::seconds(1));
+    co_await timer.async_wait(boost::asio::use_awaitable);
+    auto work = [&node = with_.node, tenant, position]() -> result<void> {
+      if (node.kv.is_read_before(position)) return failure(ec::not_ready);
+      auto purged = purge(node.kv, tenant);
+      if (purged) std::filesystem::remove(note_of(node, unpurged, tenant, position));
+      return purged;
+    };
+    const auto done = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
+    if (done) co_return;
+  }
+}
+
+void tenant_keeper::resume_purges() {
+  for (const auto& note : contents_of(with_.node.data_dir / "_node" / unpurged))
+    if (tenant_id tenant; note.has_extension() && parse_uuid(note.stem().string(), tenant.bytes))
+      boost::asio::co_spawn(with_.node.rt.context(0), purge_again(tenant, std::strtoull(note.extension().c_str() + 1, nullptr, 10)), boost::asio::detached);
+}
+
+tenant_keeper::reply<void> tenant_keeper::note_cleaned(tenant_id tenant, std::uint64_t deletion) {
+  auto write = [note = note_of(with_.node, cleaned, tenant, deletion)] { return write_note(note); };
+  co_return co_await run_blocking(with_.node.rt, std::move(write));
+}
+
+boost::asio::awaitable<void> tenant_keeper::clean_up() {
+  for (const auto& tenant : with_.standings.select([](const auto& s) { return s.deletions > 0 && s.state != tenant_state::deleting; })) {
+    const auto erased = with_.standings.find(tenant);
+    const auto deletion = erased.standing.deletions;
+    auto& known = cleaned_[tenant];
+    if (deletion <= known.done) continue;
+    if (std::exchange(known.seen, deletion) != deletion) known.seen_us = with_.node.time.steady_us();
+    // Its data are in another log than its standing: that one must have come as far, or have left this node.
+    const auto& home = *with_.groups.home_of(tenant).status;
+    if (home.elsewhere ? home.applied > 0 : home.fresh_us < known.seen_us) continue;
+    if (const auto removed = co_await clean_up_after(tenant, erased))
+      known.done = deletion;
+    else
+      log_event(log_level::error, "tenants", "what is left of an erased tenant can't be removed; it is tried again",
+                {{"tenant", to_string(tenant)}, {"why", removed.error().log_text}});
+  }
+}
+
+tenant_keeper::reply<void> tenant_keeper::clean_up_after(tenant_id tenant, standing_book::entry erased) {
+  auto look = [note = note_of(with_.node, cleaned, tenant, erased.standing.deletions)] { return std::filesystem::exists(note); };
+  const auto noted = co_await run_blocking(with_.node.rt, std::move(look));
+  if (!noted) co_return noted.error();
+  if (*noted) co_return result<void>();
+  const auto& home = with_.groups.home_of(tenant);
+  // It may come back at any moment: only what was there while it had no collection goes.
+  const auto directory = with_.node.data_dir / to_string(tenant);
+  auto list = [directory] { return contents_of(directory); };
+  const auto left = co_await run_blocking(with_.node.rt, std::move(list));
+  if (!left) co_return left.error();
+  const auto account = co_await with_.roll.account(tenant);
+  if (!account) co_return account.error();
+  const bool is_back = !home.status->elsewhere && *account && (*account)->now.collections > 0;
+  if (is_back) {
+    // A tenant that is awake has removed the files of collections that are gone.
+    if (const auto awake = co_await wake(tenant); !awake) co_return awake;
+  } else {
+    end_tenant end{tenant};
+    static_cast<void>(co_await tell_directory(std::move(end)));
+    auto remove = [directory, old = *left] {
+      for (const auto& path : old) std::filesystem::remove_all(path);
+      std::error_code not_empty;
+      std::filesystem::remove(directory, not_empty);
+    };
+    if (const auto gone = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(remove)); !gone) co_return gone;
+  }
+  if (sweep_backups_)
+    if (const auto swept = co_await sweep_backups_(tenant, erased.standing.since_ms); !swept) co_return swept;
+  // No more of the log than has to go: a member that lacks any of it needs a copy of the state. In group 0 the standing follows the erasure.
+  const log_index erased_at(home.id == group_id{} ? erased.version - 1 : home.status->applied.load());
+  if (const auto removed = co_await remove_from_disk(tenant, erased_at, false); !removed) co_return removed;
+  co_return co_await note_cleaned(tenant, erased.standing.deletions);
+}
+
+}  // namespace waggle

@@ -3,6 +3,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <limits>
+#include <list>
 
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
@@ -29,7 +31,7 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const flush_shard&) { return flush(); },
         [this](const apply_delta& m) { return take(m.delta); },
         [this](const is_at_rest&) -> result<bool> {
-          resting_ = !building_ && phase_ != phase::loading;
+          resting_ = !building_ && phase_ != phase::loading && coming_.empty();
           return resting_;
         },
         [this](const drop_shard&) { quit(); },
@@ -38,11 +40,13 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const segment_built& m) { built(*m.build); },
         [this](const manifest_recorded& m) { recorded(*m.manifest); },
         [this](const look_for_builds&) { look(); },
+        [this](const take_more_rows&) { take_rows(limits::shard_turn_bytes_max); },
     };
   }
 
   /// Whoever still searches keeps the last view. Nobody else does, though this object lives on while a build refers to it.
   void on_exit() override {
+    acknowledge_all();
     core_.reset();
     cell_.reset();
     show_size(nullptr);
@@ -54,10 +58,18 @@ class shard_state final : public shard_actor::base, public tenanted {
  private:
   using wake_reply = result<std::shared_ptr<const view_cell>>;
   enum class phase { asleep, loading, awake };
+  /// A delta that no view shows yet.
+  struct coming_delta {
+    std::shared_ptr<shard_delta> delta;
+    caf::typed_response_promise<result<bool>> shown;
+    std::size_t rows_taken = 0;
+  };
+  static constexpr std::size_t all_bytes = std::numeric_limits<std::size_t>::max();
 
   caf::typed_response_promise<wake_reply> wake() {
     auto promise = make_response_promise<wake_reply>();
     resting_ = false;
+    if (phase_ == phase::awake && core_->next_end_ms() <= node_.time.unix_ms()) take_rows(all_bytes);
     if (phase_ == phase::awake) {
       if (core_->next_end_ms() <= node_.time.unix_ms()) publish();
       promise.deliver(wake_reply(cell_));
@@ -104,8 +116,11 @@ class shard_state final : public shard_actor::base, public tenanted {
     anon_send(group_, detach_shard{key_, address()});
     for (auto& p : waiting_) p.deliver(wake_reply(failure(ec::tenant_unavailable, "The collection can't be read now")));
     waiting_.clear();
-    early_.clear();
-    for (auto& p : std::exchange(owed_, {})) p.deliver(result<bool>(true));
+    acknowledge_all();
+  }
+
+  void acknowledge_all() {
+    for (auto& one : std::exchange(coming_, {})) one.shown.deliver(result<bool>(true));
   }
 
   void loaded(loaded_shard& shard) {
@@ -119,11 +134,11 @@ class shard_state final : public shard_actor::base, public tenanted {
     loaded_to_ = shard.loaded_to;
     phase_ = phase::awake;
     cell_->degraded = false;
-    for (const auto& delta : std::exchange(early_, {})) {
-      if (!apply(*delta)) log_event(log_level::error, "shard", "a change is missing in memory until the next restart");
-    }
+    auto early = std::exchange(coming_, {});
+    for (auto& one : early)
+      if (auto room = all_bytes; !apply(one, room)) log_event(log_level::error, "shard", "a change is missing in memory until the next restart");
     publish();
-    for (auto& p : std::exchange(owed_, {})) p.deliver(result<bool>(true));
+    for (auto& one : early) one.shown.deliver(result<bool>(true));
     for (auto& p : waiting_) p.deliver(wake_reply(cell_));
     waiting_.clear();
     look();
@@ -133,27 +148,38 @@ class shard_state final : public shard_actor::base, public tenanted {
     auto promise = make_response_promise<result<bool>>();
     resting_ = false;
     cell_->changed_ms = node_.time.unix_ms();
-    if (phase_ == phase::loading) {
-      early_.push_back(delta);
-      owed_.push_back(promise);
-    } else if (phase_ == phase::asleep) {
+    if (phase_ == phase::asleep) {
       promise.deliver(result<bool>(true));  // the store has it; the next wake-up reads it
-    } else {
-      if (!apply(*delta)) {
-        owed_.push_back(promise);
-        load();
-        return promise;
-      }
-      publish();
-      promise.deliver(result<bool>(true));
-      look();
+      return promise;
     }
+    coming_.push_back({delta, promise});
+    if (coming_.size() == 1) take_rows(limits::shard_turn_bytes_max);
     return promise;
   }
 
-  bool apply(shard_delta& delta) {
-    for (auto& r : delta.rows) {
+  /// So many bytes of rows, and the rest in later turns: searches need the worker, too. A view shows a delta whole or not at all.
+  void take_rows(std::size_t room) {
+    while (phase_ == phase::awake && !coming_.empty()) {
+      auto& next = coming_.front();
+      if (!apply(next, room)) return load();
+      if (next.rows_taken < next.delta->rows.size()) return send(this, take_more_rows{});
+      auto shown = std::move(next.shown);
+      coming_.pop_front();
+      publish();
+      shown.deliver(result<bool>(true));
+      look();
+    }
+  }
+
+  /// Rows as long as there is `room`; behind the last one the deletes. False: memory and store disagree.
+  bool apply(coming_delta& coming, std::size_t& room) {
+    constexpr std::size_t payload_weight = 8;  // its words are looked for
+    auto& delta = *coming.delta;
+    for (; coming.rows_taken < delta.rows.size(); ++coming.rows_taken) {
+      if (room == 0) return true;
+      auto& r = delta.rows[coming.rows_taken];
       if (r.seq <= loaded_to_) continue;
+      room -= std::min(room, sizeof r + r.data.vector.size() * sizeof(float) + payload_weight * r.data.payload.size());
       if (auto done = core_->insert(std::move(r)); !done) return diverged(done.error());
     }
     for (const auto& t : delta.tombstones) {
@@ -273,6 +299,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   /// The newest view for the searchers, without what has ended, and its figures for the metrics.
   void publish() {
+    if (!coming_.empty() && coming_.front().rows_taken > 0) return;  // at the end of that delta
     core_->hide_ended(node_.time.unix_ms());
     auto view = core_->publish();
     show_size(view.get());
@@ -305,8 +332,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   bool resting_ = false;  ///< it may be ended any moment
   std::vector<caf::typed_response_promise<wake_reply>> waiting_;
   std::vector<caf::typed_response_promise<result<bool>>> flushing_;
-  std::vector<std::shared_ptr<shard_delta>> early_;  ///< came while the rows were loaded
-  std::vector<caf::typed_response_promise<result<bool>>> owed_;  ///< to who wrote, when the view shows it
+  std::list<coming_delta> coming_;
 };
 
 }  // namespace

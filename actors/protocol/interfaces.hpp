@@ -43,7 +43,9 @@ using shard_actor = caf::typed_actor<
     /// How its graphs are built may have changed.
     tells<catalog_changed>,
     /// From the background: rows loaded, a segment built, a manifest on disk; time to see whether a build is due.
-    tells<shard_loaded>, tells<segment_built>, tells<manifest_recorded>, tells<look_for_builds>>;
+    tells<shard_loaded>, tells<segment_built>, tells<manifest_recorded>, tells<look_for_builds>,
+    /// From itself: others have had their turn, and a large delta goes on.
+    tells<take_more_rows>>;
 
 using collection_actor = caf::typed_actor<
     /// Gives what reading needs; with views, after waking the shards.

@@ -135,6 +135,7 @@ struct manifest_recorded {
   std::shared_ptr<struct recorded_manifest> manifest;
 };
 struct look_for_builds {};
+struct take_more_rows {};
 
 // → replication_group
 /// One encoded entry that wants to be durable, committed and applied.
@@ -219,6 +220,7 @@ WAGGLE_MESSAGE(waggle::shard_loaded)
 WAGGLE_MESSAGE(waggle::segment_built)
 WAGGLE_MESSAGE(waggle::manifest_recorded)
 WAGGLE_MESSAGE(waggle::look_for_builds)
+WAGGLE_MESSAGE(waggle::take_more_rows)
 WAGGLE_MESSAGE(waggle::propose)
 WAGGLE_MESSAGE(waggle::peer_said)
 WAGGLE_MESSAGE(waggle::change_member)

@@ -11,13 +11,35 @@
 #include "actors/runtime/spare_memory.hpp"
 
 namespace waggle {
+namespace {
+
+/// A thread with shorter slices takes the core at once when it wakes up, instead of waiting milliseconds for a build or a compaction; its share of the
+/// core stays the same. Linux before 6.12 pays no heed.
+void ask_for_short_slices() {
+  struct {  // sched_attr, which glibc lacks
+    std::uint32_t size, policy;
+    std::uint64_t flags;
+    std::uint32_t nice, priority;
+    std::uint64_t runtime_ns, deadline, period;
+  } attributes{};
+  if (::syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) != 0 || attributes.policy != SCHED_OTHER) return;
+  attributes.runtime_ns = 500'000;
+  ::syscall(SYS_sched_setattr, 0, &attributes, 0);
+}
+
+}  // namespace
+
+void blocking_pool::rank_this_thread(rank as) {
+  if (as == rank::urgent) ask_for_short_slices();
+  // Linux: priority belongs to the thread.
+  if (as == rank::background || as == rank::bulk) setpriority(PRIO_PROCESS, static_cast<id_t>(syscall(SYS_gettid)), as == rank::bulk ? 5 : 10);
+}
 
 blocking_pool::blocking_pool(const char* name, std::size_t threads, std::size_t queue_max, rank as) : queue_max_(queue_max) {
   for (std::size_t i = 0; i < threads; ++i)
     threads_.emplace_back([this, as, label = std::string(name) + "-" + std::to_string(i)] {
       pthread_setname_np(pthread_self(), label.c_str());
-      // Linux: priority belongs to the thread.
-      if (as == rank::background) setpriority(PRIO_PROCESS, static_cast<id_t>(syscall(SYS_gettid)), 10);
+      rank_this_thread(as);
       serve();
     });
 }

@@ -23,8 +23,14 @@ class blocking_pool {
     virtual void run() = 0;
   };
 
-  /// Whether its threads take cores from requests, or use what those leave.
-  enum class rank : std::uint8_t { of_requests, background };
+  /// What a thread gets of a core that others want, too.
+  enum class rank : std::uint8_t {
+    of_requests,
+    background,  ///< what requests leave
+    bulk,        ///< a third of what they get
+    urgent,      ///< as much as they, and at once
+  };
+  static void rank_this_thread(rank as);
 
   /// `name` is the threads', with a number behind it.
   blocking_pool(const char* name, std::size_t threads, std::size_t queue_max, rank as = rank::of_requests);

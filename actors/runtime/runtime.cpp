@@ -80,7 +80,10 @@ runtime::runtime(const runtime_options& options)
       long_jobs_(options, scheduler_.size(),
                  [this](const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns) {
                    scheduler_.charge_job(tenant, ns, waited_ns);
-                 }) {
+                 },
+                 blocking_pool::rank::urgent),
+      intake_(options, scheduler_.size(), [this](const tenant_id& tenant, std::int64_t ns, std::int64_t) { scheduler_.charge(tenant, ns / 1000); },
+              blocking_pool::rank::bulk) {
   scheduler_.start(system_);
 }
 
@@ -126,6 +129,7 @@ stop_report runtime::stop() {
     pool_.stop();
     long_pool_.stop();
     long_jobs_.stop();
+    intake_.stop();
     end_actors();
     scheduler_.close();
     clock_.shut();
@@ -135,10 +139,10 @@ stop_report runtime::stop() {
 
 runtime_stats runtime::stats() const {
   runtime_stats out;
-  out.long_depth = long_jobs_.depth();
+  out.long_depth = long_jobs_.depth() + intake_.depth();
   out.blocking_depth = pool_.depth();
   out.blocking_running = pool_.running();
-  out.jobs_thrown = pool_.thrown() + long_pool_.thrown() + long_jobs_.thrown();
+  out.jobs_thrown = pool_.thrown() + long_pool_.thrown() + long_jobs_.thrown() + intake_.thrown();
   out.actors = system_.registry().running();
   scheduler_.fill(out);
   return out;

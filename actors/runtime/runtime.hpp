@@ -23,6 +23,9 @@ namespace waggle {
 /// For what may block, and for computations too long for a worker, whose sockets would wait.
 enum class pool_kind : std::uint8_t { blocking, long_work };
 
+/// Long jobs of either kind have threads of their own: no search waits while the body of a large write is read.
+enum class long_kind : std::uint8_t { query, intake };
+
 class runtime {
  public:
   using tenanted = waggle::tenanted;
@@ -49,10 +52,10 @@ class runtime {
 
   /// The same beside the workers, where it may take its time. See `run_long_job`.
   template <class F>
-  result<void> submit_long(const tenant_id& tenant, F fn) {
-    return long_jobs_.submit(tenant, std::make_unique<job_of<F>>(std::move(fn)));
+  result<void> submit_long(const tenant_id& tenant, F fn, long_kind kind = long_kind::query) {
+    return (kind == long_kind::query ? long_jobs_ : intake_).submit(tenant, std::make_unique<job_of<F>>(std::move(fn)));
   }
-  /// Whether the tenant's jobs were long, lately: then the next one should not begin on a worker.
+  /// Whether the tenant's queries were long, lately: then the next one should not begin on a worker.
   bool has_long_jobs(const tenant_id& tenant) const { return scheduler_.has_long_jobs(tenant); }
 
   /// Runs `fn()` on one of the pools beside the workers, under the same terms. See `run_on`.
@@ -80,7 +83,7 @@ class runtime {
   /// Adds time that a session spent on its tenant's behalf outside of actors and jobs, e.g. parsing a body.
   void charge(const tenant_id& tenant, std::int64_t us) { scheduler_.charge(tenant, us); }
   /// Drops the total of a deleted tenant; false while something of it is queued or running.
-  bool forget(const tenant_id& tenant) { return long_jobs_.forget(tenant) && scheduler_.forget(tenant); }
+  bool forget(const tenant_id& tenant) { return long_jobs_.forget(tenant) && intake_.forget(tenant) && scheduler_.forget(tenant); }
 
   runtime_stats stats() const;
   /// Set when `stop` begins: a reason to give up for what computes long.
@@ -118,6 +121,7 @@ class runtime {
   blocking_pool pool_;
   blocking_pool long_pool_;
   long_jobs long_jobs_;
+  long_jobs intake_;
   std::atomic<bool> stopping_{false};
   std::mutex stop_lock_;
   bool stopped_ = false;

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "actors/runtime/actor_parts.hpp"
+#include "actors/runtime/blocking_pool.hpp"
 #include "actors/runtime/spare_memory.hpp"
 
 // Why no wake-up is ever lost. A worker is *engaged* while it drains or a token (a posted drain) waits in its io_context.
@@ -71,6 +72,7 @@ void scheduler::start(caf::actor_system& sys) {
     w->thread_ = std::thread([this, &sys, w = w.get()] {
       pthread_setname_np(pthread_self(), ("worker-" + std::to_string(w->index_)).c_str());
       t_worker = w;
+      blocking_pool::rank_this_thread(blocking_pool::rank::urgent);
       sys.thread_started();
       look_for_rest(std::make_shared<boost::asio::steady_timer>(*w->context_), cpu_meter::thread_cpu_ns());
       for (bool again = true; again;) {

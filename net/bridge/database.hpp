@@ -76,6 +76,16 @@ class database {
     auto whole = [&run_for] { return run_for(std::numeric_limits<std::int64_t>::max()); };
     co_return co_await run_long_job(rt_, scope.who().tenant(), std::move(whole));
   }
+  /// Reading the request's body; `fn` returns result<T>. A large one is read beside the workers, whose other requests would wait.
+  template <class F>
+  auto take_in(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+    if (scope.http().body.size() <= limits::body_bytes_on_worker_max) co_return fn();
+    auto read = [&] {
+      if (!scope.request_key().empty()) scope.fingerprint();  // that reads all of it, too
+      return fn();
+    };
+    co_return co_await run_long_job(rt_, scope.who().tenant(), std::move(read), long_kind::intake);
+  }
   /// Work that may read the disk, on the blocking pool; `fn` returns result<T>.
   template <class F>
   auto read_disk(request_scope&, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {

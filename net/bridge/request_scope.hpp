@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <optional>
 #include <string>
 
 #include "base/tenant_context.hpp"
@@ -86,7 +87,10 @@ class request_scope {
   result<void> reached(std::size_t part, std::size_t parts) const;
   /// Client's idempotency key (X-Waggle-Request-Id), "" when absent; and the hash that tells one body from another.
   std::string_view request_key() const;
-  std::uint64_t fingerprint() const { return fingerprint_of(http_); }
+  std::uint64_t fingerprint() const {
+    if (!fingerprint_) fingerprint_ = fingerprint_of(http_);
+    return *fingerprint_;
+  }
   static std::uint64_t fingerprint_of(const http_request& request);
 
   /// What the request came across, for metrics and audit.
@@ -131,6 +135,7 @@ class request_scope {
   scoped_access access_;
   work_watcher* watcher_ = nullptr;
   observations seen_;
+  mutable std::optional<std::uint64_t> fingerprint_;
   std::vector<std::uint64_t> called_;
 };
 

@@ -132,7 +132,10 @@ class beast_parser final : public http::basic_parser<true> {
   std::size_t take_body(string_view bytes, error_code& ec) {
     if (r_.dropping) return bytes.size();
     if (r_.coding == body_coding::identity) {
-      r_.request->body.append(bytes.data(), bytes.size());
+      auto& body = r_.request->body;
+      // Few, large steps: each copies what has come while other requests wait.
+      if (body.size() + bytes.size() > body.capacity()) body.reserve(std::min(r_.announced, 8 * body.size()) + json_parser::padding);
+      body.append(bytes.data(), bytes.size());
     } else if (auto fed = r_.inflater->feed(std_view(bytes), r_.request->body, r_.limits.body_bytes_max); !fed) {
       r_.fail(fed.error(), ec);
     }

@@ -19,12 +19,14 @@ result<void> may_call(handler_context& c, std::string_view method, std::vector<s
 }  // namespace
 
 answer upsert(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto parsing = c.db.take_in(c.scope, [&c] { return rest::body_json::parse(c.http()); });
+  auto body = co_await std::move(parsing);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto in = co_await open(c, false);
   if (!in) co_return in.error();
-  auto points = read_upsert(c, body->root(), *in);
+  auto reading = c.db.take_in(c.scope, [&] { return read_upsert(c, body->root(), *in); });
+  auto points = co_await std::move(reading);
   if (!points) co_return points.error();
   if (points->empty()) co_return written(c, body->root(), 0);
   auto wanted = rest::command_of(c, upsert_points_op{std::move(*points)});

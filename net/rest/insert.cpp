@@ -153,26 +153,47 @@ answer batch_insert_texts(handler_context& c) {
 
 namespace {
 
-answer insert_vectors_named(handler_context& c, const std::string& name, json_value root) {
-  const stopwatch watch;
-  decoder fields(root);
+/// A batch of vectors as its body has it: each a point, or why it is none.
+struct vector_batch {
+  std::string collection;
+  std::vector<result<point>> points;
+};
+
+/// `named`: the body says which collection; else the path.
+result<vector_batch> read_vector_batch(handler_context& c, bool named) {
+  const auto body = body_json::parse(c.http());
+  if (!body) return body.error();
+  auto name = named ? collection_of(c, body->root()) : result<std::string>(c.scope.path_value(0));
+  if (!name) return name.error();
+  decoder fields(body->root());
   const auto vectors = fields.array({"vectors", "points"});
-  if (fields.failed()) co_return fields.fault();
-  if (auto fits = batch_fits(c, vectors, "vectors"); !fits) co_return fits.error();
+  if (fields.failed()) return fields.fault();
+  if (auto fits = batch_fits(c, vectors, "vectors"); !fits) return fits.error();
+  vector_batch batch{std::move(*name), {}};
+  for (const auto element : vectors.as_array()) {
+    auto p = read_point(json_value(element), c.config.limits.payload_bytes_max);
+    if (p && json_value(element)["id"].missing()) p->id = point_id::trusted(fresh_id(c, batch.points.size()), false);
+    batch.points.push_back(std::move(p));
+  }
+  return batch;
+}
+
+answer insert_vector_batch(handler_context& c, bool named) {
+  const stopwatch watch;
+  auto reading = c.db.take_in(c.scope, [&c, named] { return read_vector_batch(c, named); });
+  auto batch = co_await std::move(reading);
+  if (!batch) co_return batch.error();
+  const auto& name = batch->collection;
   batch_answer answer{name, "insert", "inserted", 0, 0, {}};
   upsert_points_op op;
   std::vector<std::size_t> rows;
-  std::optional<std::size_t> dimension;
   std::shared_ptr<const collection_reader> reader;
-  for (const auto element : vectors.as_array()) {
+  for (auto& p : batch->points) {
     batch_item row{.index = answer.items.size()};
-    auto p = read_point(json_value(element), c.config.limits.payload_bytes_max);
-    if (p && json_value(element)["id"].missing()) p->id = point_id::trusted(fresh_id(c, row.index), false);
     if (p && !reader) {
       auto opened = co_await open_or_create(c, name, p->vector.size());
       if (!opened) co_return opened.error();
       reader = *opened;
-      dimension = reader->record().config.dimension;
     }
     if (p)
       if (auto fine = check_vector(reader->record().config, p->vector); !fine) p = fine.error();
@@ -209,25 +230,18 @@ answer insert_vectors_named(handler_context& c, const std::string& name, json_va
 
 }  // namespace
 
-answer insert_vectors(handler_context& c) {
-  auto body = body_json::parse(c.http());
-  if (!body) co_return body.error();
-  auto name = collection_of(c, body->root());
-  if (!name) co_return name.error();
-  co_return co_await insert_vectors_named(c, *name, body->root());
-}
+answer insert_vectors(handler_context& c) { return insert_vector_batch(c, true); }
 
-answer insert_vectors_into(handler_context& c) {
-  auto body = body_json::parse(c.http());
-  if (!body) co_return body.error();
-  co_return co_await insert_vectors_named(c, c.scope.path_value(0), body->root());
-}
+answer insert_vectors_into(handler_context& c) { return insert_vector_batch(c, false); }
 
 answer upsert_points(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
-  if (!body) co_return body.error();
-  auto points = read_upsert(body->root(), c.config.limits.payload_bytes_max);
+  auto reading = c.db.take_in(c.scope, [&c]() -> result<std::vector<point>> {
+    const auto body = body_json::parse(c.http());
+    if (!body) return body.error();
+    return read_upsert(body->root(), c.config.limits.payload_bytes_max);
+  });
+  auto points = co_await std::move(reading);
   if (!points) co_return points.error();
   const auto& name = c.scope.path_value(0);
   if (points->size() > c.config.limits.batch_items_max)

@@ -80,9 +80,7 @@ result<void> check_vector(const collection_config& config, const std::vector<flo
                    "{\"expected\":" + expected + ",\"actual\":" + actual + "}");
   }
   if (config.measure != metric::cosine) return {};
-  double squares = 0;
-  for (const float v : vector) squares += static_cast<double>(v) * v;
-  if (squares == 0) return failure::validation("vector", "must not be all zero in a cosine collection");
+  if (std::ranges::all_of(vector, [](float v) { return v == 0; })) return failure::validation("vector", "must not be all zero in a cosine collection");
   return {};
 }
 

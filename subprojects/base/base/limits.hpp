@@ -36,6 +36,8 @@ inline constexpr std::size_t ef_search_max = 4096;
 
 // the runtime
 inline constexpr int job_turn_us_max = 5000;  ///< a search that takes longer leaves the workers
+inline constexpr std::size_t body_bytes_on_worker_max = 64 * 1024;  ///< larger batches of points are read beside them
+inline constexpr std::size_t shard_turn_bytes_max = 64 * 1024;      ///< of rows that a shard takes in before others have their turn
 inline constexpr int ask_deadline_ms_max = 30000;
 inline constexpr int idle_hibernate_seconds_default = 900;
 inline constexpr std::size_t write_queue_entries_max_default = 1024;  ///< one tenant's

@@ -1,0 +1,55 @@
+"""Batches that are read beside the workers, and that a shard takes in over several turns."""
+import concurrent.futures
+
+import pytest
+
+ROWS, DIMENSION = 800, 256
+
+
+def points(version):
+    return [{"id": n, "vector": [n + 1] * DIMENSION, "payload": {"version": version}} for n in range(ROWS)]
+
+
+def test_searches_see_a_batch_whole_or_not_at_all(node):
+    """Also while segments are built, each of which is a reason for a new view."""
+    client = node.client()
+    client.ok("POST", "/collections", {"name": "c", "dimension": DIMENSION, "metric": "euclidean"})
+    client.ok("POST", "/collections/c/points", {"points": points(0)})
+
+    def versions(asking):
+        hits = asking.ok("POST", "/collections/c/search", {"vector": [0] * DIMENSION, "limit": 1000, "include_vectors": False})["results"]
+        assert len(hits) == ROWS
+        return {hit["payload"]["version"] for hit in hits}
+
+    def write(writer):
+        for version in range(1, 25):
+            writer.ok("POST", "/collections/c/points", {"points": points(version)})
+            assert versions(writer) == {version}
+
+    def save(saver):
+        while not writing.done():
+            saver.ok("POST", "/collections/c/force-save")
+
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        writing = threads.submit(write, node.client())
+        saving = threads.submit(save, node.client())
+        while not writing.done():
+            assert len(versions(client)) == 1
+    writing.result()
+    saving.result()
+    assert not [event for event in node.log_events() if event["level"] == "error"]
+
+
+@pytest.mark.parametrize("path", ["/insert_vectors", "/collections/c/points"])
+def test_a_large_body_is_refused_as_a_small_one(node, path):
+    for padding in ("", " " * 200_000):
+        assert node.client().post(path, '{"collection": "c", "points": [' + padding).code == "PARSE_ERROR"
+        assert node.client().post(path, '{"collection": "c", "points": 1}' + padding).code == "VALIDATION_ERROR"
+
+
+def test_a_large_batch_without_ids_is_written_once(node):
+    client = node.client(headers={"X-Waggle-Request-Id": "once"})
+    body = {"collection": "c", "vectors": [{"vector": point["vector"]} for point in points(0)]}
+    for _ in range(2):
+        assert client.ok("POST", "/insert_vectors", body)["successful_operations"] == ROWS
+    assert client.ok("GET", "/collections/c")["vector_count"] == ROWS

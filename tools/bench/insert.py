@@ -5,7 +5,7 @@ import threading
 import time
 
 from support import datasets, peers
-from support.engines import Library, Waggle, filled, ids
+from support.engines import Library, Waggle, filled, ids, libraries
 from support.harness import SECONDS, data_directory
 from support.report import Report
 
@@ -35,7 +35,7 @@ def main():
     for data in datasets.chosen():
         with data_directory() as root:
             waggle = Waggle(root)
-            engines = [Library(root, "ours", "waggle in process"), Library(root, "hnswlib"), Library(root, "faiss"),
+            engines = [Library(root, "ours", "waggle in process"), *libraries(root),
                        *peers.installed(report, root), waggle]
             for engine in engines:  # one after the other: none works on in the background while the next one builds
                 with filled([engine], data) as (seconds,):

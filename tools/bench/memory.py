@@ -5,49 +5,43 @@ a node takes that has no data. `./waggle bench memory`."""
 import time
 
 from support import datasets
-from support.engines import Library, Waggle, compare, filled
-from support.harness import Node, data_directory
+from support.engines import Waggle, compare, filled, libraries
+from support.harness import data_directory
 from support.report import Report
 
-ENCODINGS = ("none", "sq8", "pq", "binary")  # that the contract names
+ENCODINGS = ("none", "sq8", "binary", "pq")  # pq last: its codes stay in the file
 EFS = (64, 128, 300)
 REST = 25  # seconds: an idle node has given back by then what it does not need
 
 
-def accepted(report):
-    """Those that this node takes."""
-    with data_directory() as root, Node(root) as node:
-        for encoding in ENCODINGS:
-            answer = node.call("POST", "/collections", {"name": encoding, "dimension": 128, "quantization": {"type": encoding}}, raw=True)
-            if b'"NOT_IMPLEMENTED"' in answer:
-                report.note(f"left out: {encoding} (this node does not have it)")
-            else:
-                yield encoding
+def measure(report, engine, data, rest=0):
+    engine.found(max(EFS))
+    time.sleep(rest)
+    mib, before = engine.mib()
+    raw = data.rows.nbytes / 2**20
+    for ef in EFS:
+        compare(report, [engine], data, ef, mib=mib, all_per_raw=mib / raw, data_per_raw=(mib - before) / raw)
 
 
-def measure(report, engine, data):
-    with filled([engine], data):
-        if isinstance(engine, Waggle):
-            engine.node.restart()
-        engine.found(max(EFS))
-        if isinstance(engine, Waggle):
-            time.sleep(REST)
-        mib, before = engine.mib()
-        raw = data.rows.nbytes / 2**20
-        for ef in EFS:
-            compare(report, [engine], data, ef, mib=mib, all_per_raw=mib / raw, data_per_raw=(mib - before) / raw)
+def encode(waggle, encoding):
+    waggle.name = f"waggle, {encoding}"
+    while waggle.node.call("POST", "/collections/c/reencode", {"target_encoding": encoding.replace("none", "fp32")})["state"] != "completed":
+        time.sleep(0.2)
+    waggle.node.call("POST", "/collections/c/force-save")
+    waggle.node.restart()
 
 
 def main():
     report = Report("memory", "Resident memory as a multiple of the vectors' float32")
-    encodings = list(accepted(report))
     for data in datasets.chosen():
-        for encoding in encodings:
-            with data_directory() as root:
-                measure(report, Waggle(root, f"waggle, {encoding}", quantization={"type": encoding}), data)
-        for name in ("hnswlib", "faiss"):
-            with data_directory() as root:
-                measure(report, Library(root, name), data)
+        with data_directory() as root:
+            with filled([waggle := Waggle(root)], data):
+                for encoding in ENCODINGS:
+                    encode(waggle, encoding)
+                    measure(report, waggle, data, REST)
+            for library in libraries(root):
+                with filled([library], data):
+                    measure(report, library, data)
     report.write(x="recall_at_10", y="queries_per_s", line="engine", panel="data")
 
 

@@ -4,7 +4,7 @@ restart with that data. `./waggle bench search`."""
 import time
 
 from support import datasets, peers
-from support.engines import Library, Waggle, compare, filled
+from support.engines import Library, Waggle, compare, filled, libraries
 from support.harness import data_directory
 from support.report import Report
 
@@ -24,7 +24,7 @@ def main():
     for data in datasets.chosen():
         with data_directory() as root:
             waggle = Waggle(root)
-            engines = [waggle, Library(root, "ours", "waggle in process"), Library(root, "hnswlib"), Library(root, "faiss")]
+            engines = [waggle, Library(root, "ours", "waggle in process"), *libraries(root)]
             engines += peers.installed(report, root)
             with filled(engines, data):
                 for ef in EFS:

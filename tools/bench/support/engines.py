@@ -134,6 +134,11 @@ class Library:
             self.process.wait()
 
 
+def libraries(directory):
+    """The rivals in process: those that BENCH_LIBRARIES names, else both."""
+    return [Library(directory, name) for name in os.environ.get("BENCH_LIBRARIES", "hnswlib,faiss").split(",") if name]
+
+
 @contextlib.contextmanager
 def filled(engines, data):
     """The seconds that each took to be filled; all end with the block. Meanwhile this process, which asks them, keeps off their core."""

@@ -11,6 +11,11 @@ namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds reopen_pause{500};
 constexpr std::int64_t tick_us = 100'000, leaderless_us_max = 5'000'000, contradicted_us = 60'000'000, lagging_us_max = 3'000'000;
+
+/// At the same ticks for all groups of a node, whenever each has spoken last.
+bool is_time_to_beat(const group_services& node) {
+  return node.time.steady_us() / tick_us % std::max<std::int64_t>(1, std::int64_t{1000} * node.place.heartbeat_ms / tick_us) == 0;
+}
 }  // namespace
 
 /// Read from disk where that may block.
@@ -291,6 +296,7 @@ void replica::change(const change_member& wanted, told answer) {
 void replica::pump() {
   if (!core_) return;
   if (core_->failed()) return fail(core_->why_failed());
+  if (!core_->writing() && std::exchange(peer_waits_, false)) core_->beat();
   if (!core_->writing() && leaves_) std::exchange(leaves_, {})();
   if (!core_->writing() && !pending_.empty() && enough_gathered()) append();
   status_.waiting = pending_.size();
@@ -323,6 +329,7 @@ void replica::append() {
   std::vector<std::string> batch;
   std::vector<writer> writers;
   for (auto& w : pending_.take(limits::proposal_batch_entries_max, limits::proposal_batch_bytes_max)) {
+    peer_waits_ |= w.what.from_peer;
     logged_bytes_ += w.what.entry->size();
     batch.push_back(std::move(*w.what.entry));
     writers.push_back(std::move(w.answer));
@@ -454,7 +461,7 @@ void replica::tick() {
   const bool state_wanted = node_.peers && node_.peers->wants_state(group_);
   if (core_)
     drive([&] {
-      core_->tick();
+      is_time_to_beat(node_) ? core_->beat() : core_->tick();
       status_.disk_full = disk_.full();
       go_on_forgetting();
       watch_.end_waits(node_.time.steady_us());

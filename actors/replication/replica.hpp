@@ -126,6 +126,7 @@ class replica {
 
   write_queue<waiting_write> pending_;
   std::map<std::uint64_t, writer> in_log_;
+  bool peer_waits_ = false;  ///< for one of them, which it answers when it has applied it
   group_commit gathering_;
   struct forgetting {
     std::uint64_t upto;

@@ -86,6 +86,8 @@ class raft_core final : public raft_storage_listener {
   result<std::uint64_t> propose(std::vector<std::string> entries);
   /// Elections, heartbeats and trims. Call every heartbeat_ms.
   void tick();
+  /// A tick at which a leader sends its heartbeat, due or not, to the followers that keep up: they hear how far the log is committed.
+  void beat();
   /// Entries up to `index` leave the log (memory and disk) with the next ticks as soon as the state machine holds them, however
   /// small the log is; first_index() says when. Forgotten at a restart.
   void forget(std::uint64_t index);

@@ -16,6 +16,7 @@ namespace waggle {
 namespace {
 /// How fast a clock runs at least, by another one.
 constexpr std::int64_t clock_percent_min = 80;
+constexpr int pipeline_state = 1;  ///< PROGRESS__PIPELINE
 constexpr int snapshot_state = 2;  ///< PROGRESS__SNAPSHOT
 }  // namespace
 
@@ -257,6 +258,13 @@ std::uint64_t raft_core::members_index() const {
 bool raft_core::members_committed() const { return impl_->running && impl_->raft.configuration_uncommitted_index == 0; }
 
 // ---- what a leader knows ------------------------------------------------------------------------------------------------
+
+void raft_core::beat() {
+  auto& raft = impl_->raft;
+  for (unsigned i = 0; impl_->leads() && i < raft.configuration.n; ++i)
+    if (auto& follower = raft.leader_state.progress[i]; follower.state == pipeline_state) follower.last_send -= raft.heartbeat_timeout;
+  tick();
+}
 
 bool raft_core::writing() const {
   return !impl_->appends.empty() || (impl_->leads() && impl_->raft.commit_index < impl_->window.last_index());

@@ -2,6 +2,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -118,6 +119,8 @@ void peer_lines::drop(std::uint64_t peer) {
 /// One request at a time: what comes meanwhile goes together in the next.
 boost::asio::awaitable<void> peer_lines::deliver(std::uint64_t peer) {
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
+  // Groups speak in the same moment: the first one waits for the others.
+  co_await boost::asio::post(timer.get_executor(), boost::asio::use_awaitable);
   auto pause = first_pause;
   for (auto batch = take(peer); !batch.empty(); batch = take(peer)) {
     http_client_request request;

@@ -2,27 +2,28 @@
 """Three nodes that are one database, beside one node alone: writes that go on when the leader dies or hands over, what replication
 costs, how fast a new node catches up, what a cluster costs that does nothing. `./waggle bench cluster`; BENCH_KILLS (30),
 BENCH_ELECTION_TIMEOUT_MS (600, as `./waggle cluster up` has it; a node's default is 1500)."""
+import contextlib
 import os
 import random
 import signal
 import threading
 import time
 
-from support.harness import Node, data_directory
+from support.harness import Node, data_directory, posts
 
-KILLS, HANDOVERS = int(os.environ.get("BENCH_KILLS", "30")), 10
+KILLS, HANDOVERS = int(os.environ.get("BENCH_KILLS", "30")), 20
 BATCH, DIMENSION, ROUNDS = 200, 128, 8
 IDLE_SECONDS = 10
 TIMEOUT_MS = int(os.environ.get("BENCH_ELECTION_TIMEOUT_MS", "600"))
+QUICK = (f"cluster.election_timeout_ms={TIMEOUT_MS}", f"cluster.heartbeat_ms={TIMEOUT_MS // 6}")
 
 
 class Member(Node):
     """One of a cluster; number 1 founds it, the others join it."""
 
-    def __init__(self, root, number, founder=None):
+    def __init__(self, root, number, founder=None, settings=QUICK):
         self.number, peer_port = number, 15900 + number
-        settings = [f"cluster.listen=127.0.0.1:{peer_port}", f"cluster.node_id=n{number}",
-                    f"cluster.election_timeout_ms={TIMEOUT_MS}", f"cluster.heartbeat_ms={TIMEOUT_MS // 6}"]
+        settings = [f"cluster.listen=127.0.0.1:{peer_port}", f"cluster.node_id=n{number}", *settings]
         if founder:
             token = f"{root}/{number}.token"
             with open(token, "w", encoding="ascii", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
@@ -46,12 +47,19 @@ def votes(nodes):
     return sum(n["status"] == "active" for n in nodes[0].call("GET", "/cluster/nodes")["nodes"])
 
 
-def found(root):
-    nodes = [Member(root, 1)]
-    for number in (2, 3):
-        nodes.append(Member(root, number, nodes[0]))
-        wait_until(lambda: votes(nodes) == len(nodes))
-    return nodes
+@contextlib.contextmanager
+def three_nodes(settings=QUICK):
+    with data_directory() as root:
+        nodes = [Member(root, 1, settings=settings)]
+        try:
+            for number in (2, 3):
+                nodes.append(Member(root, number, nodes[0], settings))
+                wait_until(lambda: votes(nodes) == len(nodes))
+            yield root, nodes
+        finally:
+            for node in nodes:
+                if node.process.poll() is None:
+                    node.stop()
 
 
 class Stream(threading.Thread):
@@ -72,7 +80,8 @@ class Stream(threading.Thread):
                 node.call(method, path, body, connection=connections[node.port])
                 self.good += 1
                 self.pause, last = max(self.pause, time.monotonic() - last), time.monotonic()
-            except (OSError, SystemExit):
+            except (OSError, SystemExit) as why:
+                print(f"failed: {why}")
                 self.failed += 1
                 connections[node.port] = node.connect()
 
@@ -158,11 +167,17 @@ def replication_costs(nodes, alone):
     ratio = median([three / one for one, three in pairs])
     print(f"batches of {BATCH} x {DIMENSION}, durable: {BATCH * median([p[0] for p in pairs]):.0f} points/s alone, "
           f"{BATCH * median([p[1] for p in pairs]):.0f} with three nodes on the same two cores: {100 * ratio:.0f} % (target 45 %)")
-    pairs = [(alone.load(1, "/collections/b", seconds=1), follower.load(1, "/collections/b?consistency=eventual", seconds=1))
-             for _ in range(ROUNDS)]
-    ratio = median([f.p50_us / a.p50_us for a, f in pairs])
-    print(f"an eventual read: p50 {median([a.p50_us for a, _ in pairs]):.0f} us alone, {median([f.p50_us for _, f in pairs]):.0f} us "
-          f"at a follower: {100 * (ratio - 1):+.0f} % (target +5 %)")
+    search = posts([{"vector": p["vector"], "limit": 10} for p in vectors(random.Random(4), 0, 50)["points"]])
+    for node in (leader, alone):  # never overwritten: all have the same rows
+        node.call("POST", "/collections", {"name": "r", "dimension": DIMENSION})
+        node.call("PUT", "/collections/r/points", vectors(random.Random(3), 0, 1000))
+    time.sleep(5)
+    for what, path, script in (("description", "", None), ("search", "/search", search)):
+        pairs = [[node.load(1, f"/collections/r{path}?consistency=eventual", script, seconds=1) for node in (alone, follower)] for _ in range(2 * ROUNDS)]
+        assert not any(load.errors for pair in pairs for load in pair)
+        ratio = median([f.p50_us / a.p50_us for a, f in pairs])
+        print(f"an eventual {what}: p50 {median([a.p50_us for a, _ in pairs]):.0f} us alone, {median([f.p50_us for _, f in pairs]):.0f} us "
+              f"at a follower: {100 * (ratio - 1):+.0f} % (target +5 %)")
 
 
 def catch_up(root, nodes):
@@ -179,30 +194,26 @@ def catch_up(root, nodes):
 
 
 def idle(nodes):
-    time.sleep(5)
+    time.sleep(30)  # leaders spread
     before = [n.cpu_seconds() for n in nodes]
     time.sleep(IDLE_SECONDS)
     shares = [100 * (n.cpu_seconds() - b) / IDLE_SECONDS for n, b in zip(nodes, before)]
-    print("doing nothing: " + ", ".join(f"{s:.1f} %" for s in shares) + " of a core (target 2 % each, with 64 groups; there is one)")
+    print("doing nothing with 64 groups and default timeouts: " + ", ".join(f"{s:.1f} %" for s in shares) + " of a core (target 2 % each)")
 
 
 def main():
-    with data_directory() as root:
-        nodes = found(root)
-        try:
-            idle(nodes)
-            nodes[0].call("POST", "/collections", {"name": "k", "dimension": 2, "metric": "euclidean"})
-            for name, interrupt, times in (("killed", kill, KILLS), ("handed over", hand_over, HANDOVERS)):
-                pauses, reads, failed, acked, _ = interrupted(nodes, interrupt, times)
-                print(f"leader {name} {times} times under load, election timeout {TIMEOUT_MS} ms: writes pause "
-                      f"{median(pauses):.0f} ms, at most {pauses[-1]:.0f}; eventual reads at most {reads[-1]:.0f}; {failed} of {acked} requests failed")
-            with Node(f"{root}/alone", cores="0,1", port=15889) as alone:
-                replication_costs(nodes, alone)
-            catch_up(root, nodes)
-        finally:
-            for node in nodes:
-                if node.process.poll() is None:
-                    node.stop()
+    with three_nodes(["cluster.groups=64"]) as (_, nodes):
+        idle(nodes)
+    with three_nodes() as (root, nodes):
+        nodes[0].call("POST", "/collections", {"name": "k", "dimension": 2, "metric": "euclidean"})
+        time.sleep(1)  # until eventual reads find it
+        for name, interrupt, times in (("killed", kill, KILLS), ("handed over", hand_over, HANDOVERS)):
+            pauses, reads, failed, acked, _ = interrupted(nodes, interrupt, times)
+            print(f"leader {name} {times} times under load, election timeout {TIMEOUT_MS} ms: writes pause "
+                  f"{median(pauses):.0f} ms, at most {pauses[-1]:.0f}; eventual reads at most {reads[-1]:.0f}; {failed} of {acked} requests failed")
+        with Node(f"{root}/alone", cores="0,1", port=15889) as alone:
+            replication_costs(nodes, alone)
+        catch_up(root, nodes)
 
 
 if __name__ == "__main__":

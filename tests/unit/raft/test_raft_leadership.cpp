@@ -1,6 +1,8 @@
 // What a leader may rely on, and members that come and go.
 #include <doctest/doctest.h>
 
+#include <algorithm>
+
 #include "raft_world.hpp"
 
 using namespace waggle;
@@ -405,4 +407,22 @@ TEST_CASE("raft: nobody is removed without whom the others could decide nothing"
   CHECK(a.core->remove_member(away, ignore).has_value());
   pass(w, 100);
   CHECK(a.core->members().size() == 2);
+}
+
+TEST_CASE("raft: followers hear of a commit with a heartbeat that is not due") {
+  world w(1);
+  auto& leader = elect(w);
+  write(w, leader, "first");
+  const auto applied_while_time_stands = [&w](std::uint64_t index) {
+    for (int round = 0; round < 10; ++round) {
+      for (auto& p : w.peers)
+        if (p->disk.waiting()) p->disk.complete();
+      w.deliver(false);
+    }
+    return std::ranges::count(w.peers, index, [](const auto& p) { return p->applied; });
+  };
+  const auto index = leader.propose({"second"}).value();
+  CHECK(applied_while_time_stands(index) == 1);
+  leader.core->beat();
+  CHECK(applied_while_time_stands(index) == 3);
 }

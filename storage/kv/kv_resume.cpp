@@ -124,7 +124,8 @@ result<void> kv_store::resume() {
 }
 
 result<void> kv_store::rest() {
-  constexpr std::uint64_t hardly_written = 1u << 20, hardly_read = 100, worth_it = 4u << 20;
+  constexpr std::uint64_t hardly_written = 1u << 20, worth_it = 4u << 20;
+  constexpr std::uint64_t hardly_read = 2000;  // blocks; a node looks for work of its own every second
   const auto& counts = *impl_->parts.statistics;
   const auto written = counts.getTickerCount(rocksdb::BYTES_WRITTEN);
   const auto read = counts.getTickerCount(rocksdb::BLOCK_CACHE_HIT) + counts.getTickerCount(rocksdb::BLOCK_CACHE_MISS);

@@ -249,6 +249,15 @@ result<void> kv_store::multi_get(kv_family family, std::span<const std::string> 
   return {};
 }
 
+namespace {
+bool is_large(rocks_database& base, kv_family family, std::string_view begin, std::string_view end) {
+  constexpr std::uint64_t large_bytes = 1u << 20;  // in files
+  const rocksdb::Range range(to_slice(begin), to_slice(end));
+  std::uint64_t bytes = 0;
+  return end.empty() || (base.db->GetApproximateSizes(base.of(family), &range, 1, &bytes).ok() && bytes >= large_bytes);
+}
+}  // namespace
+
 result<void> kv_store::scan(kv_family family, std::string_view begin, std::string_view end, visitor visit,
                             const kv_snapshot* snapshot) const {
   const auto from = impl_->find(family, begin, snapshot);
@@ -258,9 +267,19 @@ result<void> kv_store::scan(kv_family family, std::string_view begin, std::strin
   rocksdb::ReadOptions read;
   if (!end.empty()) read.iterate_upper_bound = &upper;
   if (snapshot) read.snapshot = snapshot->impl_->at;
-  const std::unique_ptr<rocksdb::Iterator> it(from->base->db->NewIterator(read, from->base->of(family)));
+  const auto first = [&] {
+    std::unique_ptr<rocksdb::Iterator> it(from->base->db->NewIterator(read, from->base->of(family)));
+    it->Seek(to_slice(begin));
+    return it;
+  };
+  auto it = first();
+  // One pass over a large collection would push all other tenants' blocks out of the cache.
+  if (family != kv_family::meta && it->Valid() && is_large(*from->base, family, begin, end)) {
+    read.fill_cache = false;
+    it = first();
+  }
   value_reader plain(impl_->values.get());
-  for (it->Seek(to_slice(begin)); it->Valid(); it->Next()) {
+  for (; it->Valid(); it->Next()) {
     const auto value = plain(family, view(it->key()), view(it->value()));
     if (!value) return value.error();
     if (!visit(view(it->key()), *value)) break;

@@ -5,6 +5,7 @@
 #include <iostream>
 #include <optional>
 
+#include "actors/runtime/spare_memory.hpp"
 #include "base/log.hpp"
 #include "net/config/config.hpp"
 #include "tools/waggled/node.hpp"
@@ -57,6 +58,14 @@ config_sources sources_of(const arguments& a, std::vector<std::string>& bad) {
   return s;
 }
 
+/// This thread has opened the store: what it took for that, only it can give back.
+int next_of(const sigset_t& signals) {
+  const timespec rest{std::chrono::seconds(spare_memory_kept).count(), 0};
+  int s = 0;
+  while ((s = sigtimedwait(&signals, nullptr, &rest)) < 0) give_back_spare_memory();
+  return s;
+}
+
 /// One life of the node; the process's exit code. None: it begins another one, with the state that was copied to it.
 /// `chosen` gets the port on which it listens.
 std::optional<int> live(settings& chosen, std::vector<embedding_provider> providers, sigset_t& signals, config& loaded,
@@ -67,7 +76,7 @@ std::optional<int> live(settings& chosen, std::vector<embedding_provider> provid
   if (started) {
     log_event(log_level::info, "node", "listening",
               {{"host", chosen.server.host}, {"port", n.port()}, {"data_dir", chosen.data_dir}, {"version", waggle_version}});
-    while (sigwait(&signals, &s) == 0 && (s == SIGHUP || s == SIGUSR2) && !n.wants_restart())
+    for (s = next_of(signals); (s == SIGHUP || s == SIGUSR2) && !n.wants_restart(); s = next_of(signals))
       if (s == SIGHUP) reload_config(n, loaded, sources);
   }
   if (n.wants_restart() && s != SIGTERM && s != SIGINT) {

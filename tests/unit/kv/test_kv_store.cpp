@@ -7,6 +7,7 @@
 #include <random>
 #include <thread>
 
+#include "base/crypto.hpp"
 #include "child_process.hpp"
 #include "kv_support.hpp"
 
@@ -349,7 +350,8 @@ TEST_CASE("kv: a store at rest gives back its memory, and loses nothing") {
   CHECK(kv->stats().memtable_bytes < full / 4);
   const auto read_all = [&] {
     int found = 0;
-    REQUIRE(kv->scan(kv_family::points, "", "", [&](auto, auto) { return ++found, true; }).has_value());
+    std::string value;
+    for (int i = 0; i < count; ++i) found += kv->get(kv_family::points, padded(i), value).value();
     return found;
   };
   CHECK(read_all() == count);
@@ -359,6 +361,21 @@ TEST_CASE("kv: a store at rest gives back its memory, and loses nothing") {
   REQUIRE(kv->rest().has_value());
   CHECK(kv->stats().block_cache_bytes < cached / 4);
   CHECK(read_all() == count);
+}
+
+TEST_CASE("kv: a scan of many points leaves the cache to others") {
+  temp_dir dir;
+  auto kv = open_at(dir.path());
+  for (int i = 0; i < 2000; ++i) put(*kv, kv_family::points, padded(i), random_bytes(4000));
+  REQUIRE(kv->flush_memtables().has_value());
+  const auto cached_by_scan_of = [&kv](int count) {
+    int found = 0;
+    REQUIRE(kv->scan(kv_family::points, padded(0), padded(count), [&](auto, auto) { return ++found, true; }).has_value());
+    CHECK(found == count);
+    return kv->stats().block_cache_bytes;
+  };
+  CHECK(cached_by_scan_of(2000) < 200'000);
+  CHECK(cached_by_scan_of(100) > 400'000);
 }
 
 TEST_CASE("kv: without fsync, kv_sync::yes doesn't sync, sync_wal does") {

@@ -76,6 +76,7 @@ std::vector<usage_writer::entry> usage_writer::take_one(const tenant_id& tenant)
 
 /// Under lock_.
 std::vector<usage_writer::entry> usage_writer::keep(std::vector<count_reads_op::line> lines) {
+  std::ranges::sort(lines, {}, &count_reads_op::line::tenant);  // as their accounts lie in the store
   std::map<group_id, std::vector<count_reads_op::line>> by_home;
   for (auto& line : lines) {
     line.cpu_us = rt_.take_cpu_us(line.tenant);

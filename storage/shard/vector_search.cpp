@@ -348,8 +348,9 @@ class vector_search {
     }
     explain_.distances += near;
     const auto as_of = parts_[p].as_of;
+    const bool all_visible = parts_[p].live() == parts_[p].count();
     for (std::size_t i = 0; i < near; ++i) {
-      if (distances[i] > ranking_.bound() || !s.visible(offsets[i], as_of)) continue;
+      if (distances[i] > ranking_.bound() || (!all_visible && !s.visible(offsets[i], as_of))) continue;
       const auto row = static_cast<std::uint32_t>(s.first + offsets[i]);
       if (accept_.accepts_all())
         ranking_.offer(p, row, distances[i]);

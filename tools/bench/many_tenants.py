@@ -1,26 +1,29 @@
 #!/usr/bin/env python3
 """Many tenants on one node in cluster mode: what one costs that sleeps, its first request, a restart; throughput when requests come
 from one, from hundred and from ten thousand of them (Zipf); and how often HiveHub (mock-hub) is asked.
-`./waggle bench many_tenants`; BENCH_TENANTS (100000) of 100 points each."""
+`./waggle bench many_tenants`; BENCH_TENANTS (100000) of 100 points each, with BENCH_DIMENSION (16)."""
+import concurrent.futures
 import http.client
 import json
 import os
 import random
 import subprocess
-import threading
 import time
 import uuid
 
 from support.harness import Node, data_directory, program
 
 TENANTS = int(os.environ.get("BENCH_TENANTS", "100000"))
-POINTS, DIMENSION, FIRST_REQUESTS, KEYED, ZIPF_ROUNDS = 100, 16, 2000, 100, 31
+DIMENSION = int(os.environ.get("BENCH_DIMENSION", "16"))
+POINTS, FIRST_REQUESTS, KEYED, ZIPF_ROUNDS = 100, 2000, 100, 31
 SERVICE_KEY, SECRET = "bench-service-key", "inbound-secret-of-the-bench-0123456789"
 SETTINGS = {"hub.enabled": "true", "hub.paths.get_quota": "", "hub.paths.get_user": "", "tenancy.idle_hibernate_seconds": 20,
             "rate_limiting.default_requests_per_minute": 10**9, "rate_limiting.default_requests_per_hour": 10**9,
             "rate_limiting.default_requests_per_day": 10**9, "quotas.defaults.collection_count": 10**6,
+            "quotas.defaults.vector_count": 10**9, "quotas.defaults.storage_bytes": 2**40,
             "metrics.tenant_labels": "none", "hub.usage_report_interval": 3600}
 ENVIRONMENT = {"HIVEHUB_SERVICE_API_KEY": SERVICE_KEY, "HIVEHUB_INBOUND_SERVICE_SECRET": SECRET}
+QUERY = json.dumps({"vector": [0.5] * DIMENSION, "limit": 10})
 OPERATOR = {"x-hivehub-service": SECRET}
 
 
@@ -33,11 +36,8 @@ def acting(n):
 
 
 def in_threads(count, work):
-    threads = [threading.Thread(target=work, args=(i,)) for i in range(count)]
-    for t in threads:
-        t.start()
-    for t in threads:
-        t.join()
+    with concurrent.futures.ThreadPoolExecutor(count) as threads:
+        list(threads.map(work, range(count)))  # what fails there, fails here
 
 
 def points_of(n):
@@ -77,11 +77,10 @@ def sleep_all(node):
 
 def first_requests(node):
     rng, times = random.Random(4), []
-    body = json.dumps({"vector": [0.5] * DIMENSION, "limit": 10})
     connection = node.connect()
     for n in rng.sample(range(TENANTS), min(TENANTS, FIRST_REQUESTS)):
         began = time.perf_counter()
-        answer = node.call("POST", "/collections/c/search", body, connection=connection, headers=acting(n))
+        answer = node.call("POST", "/collections/c/search", QUERY, connection=connection, headers=acting(n))
         times.append(1000 * (time.perf_counter() - began))
         assert len(answer["results"]) == 10
     times.sort()
@@ -90,14 +89,25 @@ def first_requests(node):
 
 
 def zipf_script(places):
-    """Searches in these (tenant, collection), the first most often."""
-    weights = [1 / (i + 1) for i in range(len(places))]
-    chosen = ",".join(f"{{'{t}','{c}'}}" for t, c in random.Random(5).choices(places, weights, k=20_000))
-    body = json.dumps({"vector": [0.5] * DIMENSION, "limit": 10})
-    return (f"local places = {{{chosen}}}\nlocal n = 0\nlocal body = [[{body}]]\n"
-            "request = function() n = n + 1\n local p = places[n % 20000 + 1]\n"
-            f" return wrk.format('POST', '/collections/' .. p[2] .. '/search', {{['x-hivehub-service'] = '{SECRET}',"
-            " ['x-hivehub-user-id'] = p[1], ['Content-Type'] = 'application/json'}, body) end\n")
+    """Searches in these (tenant, collection), the nth a nth as often as the first. Each run draws anew, so all of them are asked."""
+    listed = ",".join(f"{{'{t}','{c}'}}" for t, c in places)
+    return f"""
+        local requests, sums = {{}}, {{[0] = 0}}
+        init = function()
+          math.randomseed(os.time())
+          for n, p in ipairs({{{listed}}}) do
+            local headers = {{['x-hivehub-service'] = '{SECRET}', ['x-hivehub-user-id'] = p[1], ['Content-Type'] = 'application/json'}}
+            requests[n], sums[n] = wrk.format('POST', '/collections/' .. p[2] .. '/search', headers, [[{QUERY}]]), sums[n - 1] + 1 / n
+          end
+        end
+        request = function()
+          local low, high, drawn = 1, #requests, math.random() * sums[#requests]
+          while low < high do
+            local middle = math.floor((low + high) / 2)
+            if sums[middle] < drawn then low = middle + 1 else high = middle end
+          end
+          return requests[low]
+        end"""
 
 
 def fill_one(node, collections):
@@ -113,6 +123,13 @@ def fill_one(node, collections):
     in_threads(16, work)
 
 
+def wake(node, count):
+    connection = node.connect()
+    for n in range(count):
+        node.call("POST", "/collections/c/search", QUERY, connection=connection, headers=acting(n))
+        node.call("POST", f"/collections/c{n}/search", QUERY, connection=connection, headers=acting(TENANTS))
+
+
 def zipf(node):
     """In turn, a second each, because a host's mood lasts longer than that."""
     most = min(10_000, TENANTS)
@@ -121,12 +138,13 @@ def zipf(node):
     one = "1 tenants"
     scripts[f"1 tenant, {most} collections"] = zipf_script([(tenant(TENANTS), f"c{n}") for n in range(most)])
 
-    def searches(who, seconds):
-        return node.load(16, "/", scripts[who], headers={}, seconds=seconds).rate
+    def searches(who):
+        load = node.load(16, "/", scripts[who], headers={}, seconds=1)
+        assert not load.errors
+        return load.rate
 
-    for who in scripts:
-        searches(who, 5)  # awake
-    rounds = [{who: searches(who, 1) for who in scripts} for _ in range(ZIPF_ROUNDS)]
+    wake(node, most)
+    rounds = [{who: searches(who) for who in scripts} for _ in range(ZIPF_ROUNDS)]
     print(f"searches/s, 16 connections, Zipf, medians of {ZIPF_ROUNDS} rounds (target for {most} tenants: within 10 % of as many collections of one)")
     for who in scripts:
         rate, share = (sorted(f)[ZIPF_ROUNDS // 2] for f in ([r[who] for r in rounds], [r[who] / r[one] for r in rounds]))
@@ -179,6 +197,7 @@ def main():
             first_requests(node)
             node.stop()
             node.command[2] = "0"  # throughput on one core
+            node.command[node.command.index("tenancy.idle_hibernate_seconds=20")] = "tenancy.idle_hibernate_seconds=0"  # of tenants that are awake
             node.start()
             zipf(node)
             hub_calls(node, control)

@@ -124,6 +124,10 @@ layer_reading read_command_line_layer(const config_sources& sources) {
       out.problems.push_back({"command line", 0, path, unknown_message(path)});
       continue;
     }
+    if (!text.empty() && (key->kind == value_kind::secret || key->kind == value_kind::secret_list) && !secret) {
+      out.problems.push_back({"command line", 0, path, "is a secret, and others can read a command line; use " + path + "_file or " + environment_name(key->path)});
+      continue;
+    }
     out.assignments.push_back(
         make_assignment(*key, path, secret != nullptr, text, {config_layer::command_line, "--set", 0}));
   }

@@ -77,7 +77,7 @@ def test_the_shipped_configuration_starts(make_world):
     ({"cluster.trust": "local", "cluster.enabled": "true", "auth.enabled": "false"}, "needs auth.enabled"),
     ({"cluster.trust": "local", "cluster.enabled": "true", "hub.enabled": "true"}, "contradicts hub.enabled"),
     ({"cluster.enabled": "true"}, "hub.service_api_key"),
-    ({"auth.jwt_secret": "too short"}, "at least 32 bytes"),
+    ({"auth.jwt_secret": "s" * 48}, "others can read a command line"),
     ({"auth.root_user": "a b"}, "auth.root_user"),
     ({"hub.signing.required": "all"}, "can't be all with auth.enabled"),
 ])

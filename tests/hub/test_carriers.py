@@ -57,7 +57,7 @@ def test_a_key_in_the_query_reaches_no_log(start_world):
 
 @pytest.fixture
 def scraped(start_world):
-    return start_world(**{"metrics.scrape_token": TOKEN})
+    return start_world(environment={"WAGGLE_METRICS__SCRAPE_TOKEN": TOKEN})
 
 
 def test_the_scrape_token_reads_metrics_and_nothing_else(scraped):

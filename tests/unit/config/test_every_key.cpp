@@ -111,7 +111,10 @@ TEST_CASE("every key: file, environment, --set, and by its alias and other varia
     }
     l.environment = {};
     l.command_line = {{std::string(key.path), text}};
-    check_set(key, l.load(""), config_layer::command_line, "--set " + std::string(key.path));
+    if (key.kind == value_kind::secret || key.kind == value_kind::secret_list)
+      CHECK(has(l.problems(""), "others can read a command line"));
+    else
+      check_set(key, l.load(""), config_layer::command_line, "--set " + std::string(key.path));
   }
 }
 

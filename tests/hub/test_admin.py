@@ -216,3 +216,14 @@ def test_recount_of_a_stopped_node(world, tmp_path):
     assert missing.returncode == 2 and not (tmp_path / "none").exists()
     world.node.start()
     assert world.service().ok("GET", f"/hub/tenant/{acme}/stats")["total_vectors"] == account["total_vectors"]
+
+
+def test_the_cluster_routes_below_api_v1(world):
+    client, operator, acme = world.client("acme"), world.service(), world.users["acme"]
+    client.ok("POST", "/insert", {"collection": "docs", "text": "bee"})
+    assert operator.ok("GET", "/api/v1/cluster/health")["cluster_mode"] is True
+    assert [t["tenant_id"] for t in operator.ok("GET", "/api/v1/cluster/tenants")["tenants"]] == [acme]
+    assert client.ok("GET", "/api/v1/cluster/usage")["vectors"] == 1
+    assert client.ok("POST", "/api/v1/cluster/keys/validate", {"api_key": world.keys["acme"]["key"]})["valid"] is True
+    for path in ("/api/v1/cluster/health", "/api/v1/cluster/tenants"):
+        assert (world.node.client().get(path).status, client.get(path).status) == (401, 403)

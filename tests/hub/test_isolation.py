@@ -1,7 +1,10 @@
 """The isolation matrix: every route of the node's own document, asked by those who must not get through, and about what is
 another tenant's. New routes join by existing."""
+import itertools
 import json
 import re
+import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -9,6 +12,8 @@ SUFFICIENT = {"R": "READ_ONLY", "A": "READ_ONLY", "P": "READ_ONLY", "W": "READ_W
               "T": "ADMIN", "O": None}
 OF_THE_NODE = {"metrics"}  # functions that show the whole node: the operator's, whatever their class says
 METHODS = {"get", "post", "put", "patch", "delete"}
+CREATING = {"/insert", "/insert_texts", "/batch_insert", "/insert_vectors", "/collections", "/embed",
+            "/collections/{name}/points", "/collections/{name}/vectors", "/qdrant/collections/{name}", "/hub/backups/upload"}
 
 
 class Route:
@@ -18,6 +23,8 @@ class Route:
         self.permission = "O" if self.function in OF_THE_NODE else operation["x-waggle-permission"]
         content = operation.get("requestBody", {}).get("content", {})
         self.example = content.get("application/json", {}).get("example")
+        self.named = "{name}" in path or '"docs"' in json.dumps(self.example)
+        self.creating = path in CREATING and method in ("POST", "PUT")  # may make the collection that it names
 
     def ask(self, client, name="docs", id="v1", **headers):
         """The route with `name` wherever a collection is named."""
@@ -118,13 +125,9 @@ def same_but_for(name, answer):
 
 def test_what_is_anothers_is_what_is_not_there(world):
     acme, birch = world.client("acme"), world.client("birch")
-    # Collections that a stranger's write would create are no concern here: what is asked must name one that is there.
-    creating = {"/insert", "/insert_texts", "/batch_insert", "/insert_vectors", "/collections", "/embed",
-                "/collections/{name}/points", "/collections/{name}/vectors", "/qdrant/collections/{name}", "/hub/backups/upload"}
     checked = 0
     for route in routes_of(world):
-        named = "{name}" in route.path or (route.example and '"docs"' in json.dumps(route.example))
-        if not named or (route.path in creating and route.method in ("POST", "PUT")):
+        if not route.named or route.creating:
             continue
         acme.request("DELETE", "/collections/theirs")
         fill(acme, "theirs")
@@ -136,6 +139,50 @@ def test_what_is_anothers_is_what_is_not_there(world):
         checked += 1
     assert checked > 30
     assert birch.ok("GET", "/collections")["total"] == 0
+
+
+def test_who_creates_under_anothers_name_touches_nothing_of_theirs(world):
+    acme, birch = world.client("acme"), world.client("birch")
+    fill(acme, "theirs")
+
+    def theirs():
+        return acme.ok("GET", "/collections/theirs/vectors"), [c["name"] for c in acme.ok("GET", "/collections")["collections"]]
+
+    def outcome(route, name):
+        answer = route.ask(birch, name)
+        made = birch.ok("GET", "/collections")["collections"]
+        for collection in made:
+            birch.ok("DELETE", f"/collections/{collection['name']}")
+        return answer.status, answer.code, [(c["owner_id"], c["vector_count"]) for c in made]
+
+    before, created = theirs(), 0
+    for route in routes_of(world):
+        if route.named and route.creating:
+            for prefix in ("", f"user_{world.users['acme']}:", f"{world.users['acme']}:"):
+                absent = outcome(route, prefix + "absent")
+                assert outcome(route, prefix + "theirs") == absent and theirs() == before, f"{route} about {prefix}theirs"
+                created += len(absent[2])
+    assert created >= 5
+
+
+def only(kind):
+    return {"must": [{"key": "kind", "match": {"value": kind}}]}
+
+
+def test_the_same_question_finds_only_what_is_ones_own(world):
+    """Same collection, alias, id, text and filter; twice, for whatever is remembered."""
+    clients = {who: world.client(who) for who in world.users}
+    for who, client in clients.items():
+        client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+        client.ok("PUT", "/collections/docs/points", {"points": [{"id": 1, "vector": [1, 0], "payload": {"kind": who, "content": "bee"}}]})
+        client.ok("POST", "/qdrant/collections/aliases", {"actions": [{"create_alias": {"alias_name": "now", "collection_name": "docs"}}]})
+    for path, body in (("/collections/docs/search", {"vector": [1, 0]}), ("/collections/docs/search/text", {"query": "bee"}),
+                       ("/qdrant/collections/now/points/scroll", {"with_payload": True})):
+        for kind, _, who in itertools.product((None, *clients), range(2), clients):
+            found = json.dumps(clients[who].ok("POST", path, {**body, **({"filter": only(kind)} if kind else {})}))
+            assert set(re.findall(r'"kind": "(\w+)"', found)) == ({who} if kind in (None, who) else set()), (path, kind, who)
+    clients["birch"].ok("POST", "/qdrant/collections/now/points/delete?wait=true", {"filter": only("acme")})
+    assert [client.ok("GET", "/collections/docs")["vector_count"] for client in clients.values()] == [1, 1]
 
 
 def test_two_tenants_use_one_name(world):
@@ -159,35 +206,65 @@ def test_two_tenants_use_one_name(world):
     assert clients["birch"].ok("GET", "/collections/docs")["vector_count"] == 6
 
 
+def history(client, between):
+    """The answers to fixed requests, byte for byte but for times."""
+    # An operation's id is its time, and the bytes that went out count the digits of durations.
+    times = r'"(created_at|updated_at|last_updated|at|start_time|end_time|uptime_seconds|cpu_us|operation_id|bytes_out)":("[^"]*"|\w+)'
+    told = []
+
+    def ask(method, path, body=None, status=200):
+        between()
+        answer = client.request(method, path, body)
+        assert answer.status == status, f"{path}: {answer!r}"
+        told.append((path, re.sub(times, "", same_but_for("\0", answer)[1])))
+        return answer.json()
+
+    ask("POST", "/collections", {"name": "docs", "dimension": 2})
+    for n in range(20):
+        ask("POST", "/insert", {"collection": "docs", "id": f"t{n}", "text": f"bee number {n % 7} and honey"})
+        ask("PUT", "/collections/docs/points", {"points": [{"id": f"v{n}", "vector": [1, n], "payload": {"kind": "ab"[n % 2]}}]})
+        ask("POST", "/collections/docs/search/text", {"query": "honey bee", "limit": 3})
+        ask("POST", "/collections/docs/search", {"vector": [1, 2]})
+        ask("POST", "/collections/docs/search", {"vector": [1, 2], "filter": only("a")})
+    ask("DELETE", "/collections/docs/vectors/t3")
+    cursor = ask("GET", "/collections/docs/vectors?limit=5")["next_cursor"]
+    for path in (f"/collections/docs/vectors?cursor={cursor}", "/collections", "/collections/docs", "/collections/empty",
+                 "/indexing/progress", "/stats", "/hub/usage/statistics"):
+        ask("GET", path)
+    ask("GET", "/collections/c0", status=404)
+    return told
+
+
 def test_one_tenants_answers_do_not_depend_on_another(start_world):
-    """A fixed history of one tenant gives the same answers, whatever the other tenant does meanwhile."""
-    def history(world, between):
-        client, told = world.client("acme"), []
-        def ask(method, path, body=None):
-            between()
-            told.append(same_but_for("\0", client.request(method, path, body)))
-        ask("POST", "/collections", {"name": "docs", "dimension": 2})
-        for n in range(20):
-            ask("POST", "/insert", {"collection": "docs", "id": f"t{n}", "text": f"bee number {n % 7} and honey"})
-            ask("POST", "/collections/docs/search/text", {"query": "honey bee", "limit": 3, "include_vectors": False})
-        ask("DELETE", "/collections/docs/vectors/t3")
-        for path in ("/collections/docs/vectors", "/collections/empty", "/indexing/progress"):
-            ask("GET", path)
-        ask("GET", "/collections/none")
-        # The users of two worlds have different ids, which cursors depend on, too.
-        times = r'"(created_at|updated_at|last_updated|at|start_time|end_time|next_cursor)":("[^"]*"|null)'
-        uuids = r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}"
-        return [(status, re.sub(uuids, "", re.sub(times, "", text))) for status, text in told]
+    """One user asks the same of two nodes: one is idle, on the other a second tenant works under the same names."""
+    idle, world = start_world(), start_world()
+    alone = history(idle.client("acme"), lambda: None)
+    done, steps = threading.Event(), threading.Semaphore(0)
+    world.client("birch").ok("POST", "/collections", {"name": "docs", "dimension": 2})
 
-    alone = history(start_world(), lambda: None)
-    world = start_world()
-    other = world.client("birch")
-    steps = iter(range(1000))
+    def busy(name):
+        other = world.client("birch")
+        for n in itertools.count():
+            for request in (("POST", "/insert", {"collection": name, "text": "honey"}),
+                            ("POST", "/insert", {"collection": "docs", "id": f"t{n}", "text": f"honey bee {n}"}),
+                            ("PUT", "/collections/docs/points", {"points": [{"id": f"v{n}", "vector": [1, 2], "payload": {"kind": "a"}}]}),
+                            ("POST", "/collections/docs/search/text", {"query": "honey bee", "limit": 3}),
+                            ("POST", "/collections/docs/search", {"vector": [1, 2], "filter": only("a")}),
+                            ("DELETE", f"/collections/{name}")):
+                if done.is_set():
+                    return
+                other.ok(*request)
+                steps.release()
 
-    def busy():
-        n = next(steps)
-        other.request("POST", "/insert", {"collection": "docs" if n % 2 else f"c{n % 5}", "text": f"honey bee {n}"})
-        if n % 10 == 9:
-            other.request("DELETE", f"/collections/c{n % 5}")
+    def keep_step():
+        assert steps.acquire(timeout=60), others
 
-    assert history(world, busy) == alone
+    with ThreadPoolExecutor(3) as pool:
+        others = [pool.submit(busy, f"c{n}") for n in range(3)]
+        try:
+            together = history(world.client(idle.keys["acme"]), keep_step)
+        finally:
+            done.set()
+    for other in others:
+        other.result()
+    assert together == alone

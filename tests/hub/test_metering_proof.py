@@ -5,12 +5,14 @@ import random
 import threading
 import time
 
-from client import Disconnected
+from client import Client, Disconnected
+from mock_hub import bearer
 from test_usage_reports import COUNTERS, report_all, stats, told_of
 
 OPERATIONS = 100_000
 CLIENTS = 8
 KILLS = 5
+FAULTS = ({"kind": "status", "status": 503}, {"kind": "reset", "when": "after"}, {"kind": "duplicate"})  # the reset loses the reply
 
 
 class Writer(threading.Thread):
@@ -25,6 +27,12 @@ class Writer(threading.Thread):
         self.operations = 0
         self.requests = 0
         self.failed = None
+        self.connect()
+
+    def connect(self):
+        """Not one of the node's clients: whoever stops the node closes those, in the middle of a request."""
+        if port := self.world.node.port:  # another one after each start
+            self.client = Client(port, headers=bearer(self.world.keys[self.who]))
 
     def send(self, method, path, body, repeat=True):
         """Until it is answered, whatever happens to the node."""
@@ -41,13 +49,11 @@ class Writer(threading.Thread):
                 if not repeat:
                     return None
             time.sleep(0.05)
-            if self.world.node.port:  # another one after each start
-                self.client = self.world.client(self.who)
+            self.connect()
         raise AssertionError("the node never came back")
 
     def run(self):
         try:
-            self.client = self.world.client(self.who)
             self.send("POST", "/collections", {"name": self.name, "dimension": 2})
             self.done["collections_created"] += 1
             while self.operations < self.share:
@@ -76,28 +82,30 @@ class Writer(threading.Thread):
 
 def test_the_bill_is_right_to_the_unit(start_world):
     world = start_world(**{"hub.usage_report_interval": "10"})
-    rng = random.Random(7)
     writers = [Writer(world, ("acme", "birch")[n % 2], n, OPERATIONS // CLIENTS) for n in range(CLIENTS)]
     for writer in writers:
         writer.start()
-    kills = 0
-    while any(writer.is_alive() for writer in writers):
-        time.sleep(rng.uniform(0.5, 1.5))
+    for kill in range(KILLS):
+        due = OPERATIONS * (kill + 1) / (KILLS + 1)
+        while sum(writer.operations for writer in writers) < due and any(writer.is_alive() for writer in writers):
+            time.sleep(0.01)
+        world.node.kill9()
         world.hub.heal()
-        fault = rng.choice([None, {"kind": "status", "status": 503, "probability": .5}, {"kind": "duplicate"}, {"kind": "reset", "when": "after"}])
-        if fault:
-            world.hub.fault(operation="report_usage", **fault)
-        progress = sum(writer.operations for writer in writers)
-        if kills < KILLS and progress > OPERATIONS * kills / KILLS:
-            world.node.kill9()
-            world.node.start()
-            kills += 1
+        world.hub.fault(operation="report_usage", **FAULTS[kill % len(FAULTS)])
+        world.node.start()
+        stats(world.client("acme"))  # something to report, whatever the writers got done
+        report_all(world)
+        fault, = world.hub.control("GET", "/faults")["faults"]
+        assert fault["fired"] > 0, fault
+    for writer in writers:
+        writer.join()
     failed = [writer.failed for writer in writers if writer.failed]
     assert not failed, failed[0]
-    assert kills >= KILLS - 1 and sum(writer.operations for writer in writers) >= OPERATIONS
+    assert sum(writer.operations for writer in writers) >= OPERATIONS
     world.hub.heal()
     counted = {who: stats(world.client(who)) for who in ("acme", "birch")}
     report_all(world)
+    assert told_of(world, "acme")["duplicates"] > 0
     for who in ("acme", "birch"):
         told, mine = told_of(world, who), [writer for writer in writers if writer.who == who]
         assert {name: told["totals"].get(name, 0) for name in COUNTERS} == {name: counted[who][name] for name in COUNTERS}

@@ -1,5 +1,6 @@
 """Quotas are exact: what fits is let in, what does not is refused whole, whoever races."""
 import threading
+from concurrent.futures import ThreadPoolExecutor, as_completed
 
 import pytest
 
@@ -113,6 +114,60 @@ def test_32_clients_race_to_exactly_the_limit(start_world, what):
     # Batches of up to three: whoever asked for one at the end got it.
     assert used == limit
     assert world.client("acme").ok("GET", "/collections")["total_collections"] == seen["total_collections"]
+
+
+def race_of_32(world, ask):
+    """The answers to ask(client, n) for n below 256."""
+    begin = threading.Barrier(32)
+
+    def race(first):
+        client = world.client("acme")
+        begin.wait()
+        return [ask(client, n) for n in range(first, 256, 32)]
+
+    with ThreadPoolExecutor(32) as pool:
+        return sum(pool.map(race, range(32)), [])
+
+
+def test_32_clients_race_to_the_last_byte(start_world):
+    limit = 100 * (2 * 4 + len("000") + len('{"x":"y"}'))
+    world = start_world(**{"quotas.defaults.storage_bytes": str(limit)})
+    client = world.client("acme")
+    for n in range(3):
+        client.ok("POST", "/collections", {"name": f"c{n}", "dimension": 2})
+    answers = race_of_32(world, lambda own, n: put(own, f"{n:03}", name=f"c{n % 3}", payload={"x": "y"}))
+    assert sorted(answer.status for answer in answers) == [200] * 100 + [429] * 156
+    assert {answer.json()["details"]["quota_type"] for answer in answers if answer.status == 429} == {"storage"}
+    assert (stats(client)["total_storage"], stats(client)["total_vectors"]) == (limit, 100)
+
+
+@pytest.mark.parametrize("setting, detail, value", [
+    ("rate_limiting.default_requests_per_minute", "window", "per_minute"),
+    ("rate_limiting.default_requests_per_hour", "window", "per_hour"),
+    ("rate_limiting.default_requests_per_day", "window", "per_day"),
+    ("quotas.defaults.requests_per_month", "quota_type", "requests_per_month")], ids=["minute", "hour", "day", "month"])
+def test_32_clients_race_to_the_last_request(start_world, setting, detail, value):
+    world = start_world(**{setting: "100"})
+    answers = race_of_32(world, lambda client, _: client.get("/collections"))
+    assert sorted(answer.status for answer in answers) == [200] * 100 + [429] * 156
+    assert {answer.json()["details"][detail] for answer in answers if answer.status == 429} == {value}
+    world.client("birch").ok("GET", "/collections")
+
+
+def test_32_clients_race_for_five_places(start_world):
+    """Those who are let in stay in for as long as HiveHub does not say whether they may grow."""
+    world = start_world(**{"limits.max_inflight_per_tenant": "5", "hub.use_check_quota": "true", "hub.inline_deadline_ms": "30000"})
+    world.hub.fault("hang", operation="check_quota")
+    with ThreadPoolExecutor(32) as pool:
+        answers = (asked.result() for asked in as_completed([
+            pool.submit(world.client("acme").post, "/collections", {"name": f"c{n}", "dimension": 2}) for n in range(32)]))
+        for _ in range(27):
+            refused = next(answers)
+            assert refused.status == 429 and refused.code == "CONCURRENCY_LIMIT" and int(refused.headers["Retry-After"]) >= 1
+        world.client("birch").ok("GET", "/collections")
+        world.hub.fault("refuse")  # the node's own limits decide
+        assert [answer.status for answer in answers] == [200] * 5
+    assert world.client("acme").ok("GET", "/collections")["total"] == 5
 
 
 def test_usage_survives_a_kill_and_the_limit_still_holds(world):

@@ -7,6 +7,8 @@ import time
 
 import pytest
 
+from mcp_client import Mcp
+
 COUNTERS = ("vectors_inserted", "vectors_deleted", "storage_added", "storage_freed", "search_count",
             "collections_created", "collections_deleted", "api_requests")
 
@@ -81,6 +83,25 @@ def test_a_report_says_what_was_used(world):
     # Nobody else used anything, and nothing new means no new report.
     report_all(world)
     assert told_of(world, "acme")["reports"] == told["reports"]
+
+
+@pytest.mark.parametrize("front", ["mcp", "qdrant"])
+def test_other_fronts_are_billed_alike(world, front):
+    client = world.client("acme")
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    for ids in ((1, 2, 3), (3, 4, 5)):
+        if front == "mcp":
+            Mcp(client).use("insert_vectors", collection="docs", vectors=[{"id": str(i), "vector": [1, i]} for i in ids])
+            Mcp(client).use("search", collection="docs", vector=[1, 0])
+        else:
+            client.ok("PUT", "/qdrant/collections/docs/points?wait=true", {"points": [{"id": i, "vector": [1, i]} for i in ids]})
+            client.ok("POST", "/qdrant/collections/docs/points/search", {"vector": [1, 0], "limit": 3})
+    counted = stats(client)
+    assert (counted["vectors_inserted"], counted["search_count"], counted["api_requests"]) == (5, 2, 1 + 4 + 1)
+    assert counted["storage_added"] - counted["storage_freed"] == counted["total_storage"] > 5 * 8
+    assert world.node.stop() == 0
+    told = told_of(world, "acme")["totals"]
+    assert {name: told.get(name, 0) for name in COUNTERS} == {name: counted[name] for name in COUNTERS}
 
 
 def test_bytes_are_those_of_bodies_and_time_goes_on(world):

@@ -1,4 +1,5 @@
 """A data directory of an earlier release opens: what it holds is there, is found, and is counted."""
+import json
 import pathlib
 import subprocess
 import sys
@@ -6,6 +7,8 @@ import tarfile
 
 import pytest
 
+from cluster_world import World
+from mock_hub import MockHub
 from node import TENANT, built
 
 FIXTURES = pathlib.Path(__file__).resolve().parents[1] / "fixtures"
@@ -16,13 +19,16 @@ from fill_earlier_node import vector  # noqa: E402
 NEAR = {"docs": 8, "wide": 16}
 
 
-@pytest.fixture
-def earlier(make_node):
-    node = make_node()
+def unpack(node):
     with tarfile.open(FIXTURES / "data-4299cda.tar.gz") as archive:
         archive.extractall(node.directory)
     assert node.data_dir.is_dir()
     return node
+
+
+@pytest.fixture
+def earlier(make_node):
+    return unpack(make_node())
 
 
 def look(client):
@@ -64,3 +70,33 @@ def test_an_earlier_data_directory_opens(earlier):
     told = subprocess.run([built("tools/wagglectl/wagglectl"), "usage", "--data-dir", str(earlier.data_dir)],
                           capture_output=True, text=True)
     assert told.returncode == 0 and TENANT in told.stdout, told
+
+
+def test_an_earlier_data_directory_is_given_to_a_tenant(earlier, make_node):
+    before = look(earlier.start().client())
+    with MockHub() as hub:
+        node = unpack(make_node(settings=hub.settings(**{"hub.paths.get_quota": ""}), environment=hub.environment))
+        world = World(hub, node.start())
+        key = hub.key(world.users["birch"], "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")["key"]
+        endpoint = f"http://127.0.0.1:{node.port}"
+
+        def run(*words):
+            told = subprocess.run([built("tools/wagglectl/wagglectl"), "--endpoint", endpoint, "--output", "json", *words],
+                                  capture_output=True, text=True, env={"WAGGLE_TOKEN": key})
+            assert told.returncode == 0, told
+            return json.loads(told.stdout)
+
+        assert {c["name"] for c in run("migrate", "scan")["collections"]} == set(before)
+        for ending in (["rollback"], ["finish", "--yes"]):
+            assert world.client("acme").ok("GET", "/collections")["total"] == 0
+            plan = run("migrate", "plan", "--default-owner", world.users["acme"])["id"]
+            assert run("migrate", "execute", plan)["succeeded"] == 3
+            run("migrate", *ending, plan)
+        assert run("migrate", "scan")["collections"] == []
+        node.restart()
+        client = world.client("acme")
+        assert look(client) == before and world.client("birch").ok("GET", "/collections")["total"] == 0
+        assert client.ok("POST", "/collections/texts/search/text", {"query": "danc*"})["results"][0]["id"] == "t1"
+        assert node.stop() == 0
+        held = {t["tenant_id"]: t["account"]["vectors"] for t in run("usage", "--data-dir", str(node.data_dir))["tenants"]}
+        assert held[world.users["acme"]] == sum(held.values()) == 302

@@ -158,6 +158,17 @@ result<void> complete_from_store(kv_store& kv, const tenant_keyspace& keys, shar
       },
       snapshot);
 }
+
+/// What a restore has brought beside the points. They can do without it.
+void take_carried_graph(const kv_store& kv, const tenant_keyspace& keys, shard_core& core, const kv_snapshot* snapshot) {
+  const auto [begin, end] = keys.range(core.config().key.collection, core.config().key.shard, 'G');
+  std::vector<std::string> pieces;
+  const auto keep = [&pieces](std::string_view, std::string_view piece) {
+    pieces.emplace_back(piece);
+    return true;
+  };
+  if (kv.scan(points, begin, end, keep, snapshot) && !pieces.empty()) core.carry_graph(std::move(pieces));
+}
 }  // namespace
 
 loaded_shard load_shard(kv_store& kv, shard_config config) {
@@ -202,6 +213,7 @@ loaded_shard load_shard(kv_store& kv, shard_config config) {
     out.status = done.error();
     return out;
   }
+  if (count >= opened.core.config().bounds.graph_rows_min) take_carried_graph(kv, keys, opened.core, snapshot.get());
   delete_unlisted(opened.core.config().directory, opened.core.manifest());
   out.core = std::make_unique<shard_core>(std::move(opened.core));
   return out;
@@ -220,6 +232,12 @@ recorded_manifest record_manifest(kv_store& kv, const manifest_update& update) {
   }
   kv_batch batch;
   batch.put(points, keys.manifest(collection, shard), encode_manifest(update.manifest));
+  const auto [graph_begin, graph_end] = keys.range(collection, shard, 'G');
+  out.status = kv.scan(points, graph_begin, graph_end, [&batch](std::string_view piece, std::string_view) {
+    batch.erase(points, piece);
+    return true;
+  });
+  if (!out.status) return out;
   if (update.rewritten) {
     // A tombstone is needed while some file holds its row.
     const auto kept = [&](std::uint64_t seq) {

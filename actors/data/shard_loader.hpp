@@ -35,7 +35,7 @@ struct recorded_manifest {
   result<void> status;
   std::vector<std::string> deleted;  ///< obsolete files that are gone
 };
-/// Records durably, then deletes obsolete files.
+/// Records durably, and forgets a carried graph; then deletes obsolete files.
 recorded_manifest record_manifest(kv_store& kv, const manifest_update& update);
 
 }  // namespace waggle

@@ -40,7 +40,7 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const segment_built& m) { built(*m.build); },
         [this](const manifest_recorded& m) { recorded(*m.manifest); },
         [this](const look_for_builds&) { look(); },
-        [this](const take_more_rows&) { take_rows(limits::shard_turn_bytes_max); },
+        [this](const take_more_rows&) { take_rows(); },
     };
   }
 
@@ -69,14 +69,13 @@ class shard_state final : public shard_actor::base, public tenanted {
   caf::typed_response_promise<wake_reply> wake() {
     auto promise = make_response_promise<wake_reply>();
     resting_ = false;
-    if (phase_ == phase::awake && core_->next_end_ms() <= node_.time.unix_ms()) take_rows(all_bytes);
-    if (phase_ == phase::awake) {
-      if (core_->next_end_ms() <= node_.time.unix_ms()) publish();
+    if (phase_ == phase::awake && core_->next_end_ms() > node_.time.unix_ms()) {
       promise.deliver(wake_reply(cell_));
       return promise;
     }
-    waiting_.push_back(promise);
+    waiting_.push_back(promise);  // for the next view
     if (phase_ == phase::asleep) load();
+    if (phase_ == phase::awake) publish();
     return promise;
   }
 
@@ -139,8 +138,6 @@ class shard_state final : public shard_actor::base, public tenanted {
       if (auto room = all_bytes; !apply(one, room)) log_event(log_level::error, "shard", "a change is missing in memory until the next restart");
     publish();
     for (auto& one : early) one.shown.deliver(result<bool>(true));
-    for (auto& p : waiting_) p.deliver(wake_reply(cell_));
-    waiting_.clear();
     look();
   }
 
@@ -153,12 +150,13 @@ class shard_state final : public shard_actor::base, public tenanted {
       return promise;
     }
     coming_.push_back({delta, promise});
-    if (coming_.size() == 1) take_rows(limits::shard_turn_bytes_max);
+    if (coming_.size() == 1) take_rows();
     return promise;
   }
 
-  /// So many bytes of rows, and the rest in later turns: searches need the worker, too. A view shows a delta whole or not at all.
-  void take_rows(std::size_t room) {
+  /// Some rows, and the rest in later turns: searches need the worker, too. A view shows a delta whole or not at all.
+  void take_rows() {
+    std::size_t room = limits::shard_turn_bytes_max;
     while (phase_ == phase::awake && !coming_.empty()) {
       auto& next = coming_.front();
       if (!apply(next, room)) return load();
@@ -269,6 +267,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       build_failed();
       return;
     }
+    if (build.outcome->carried) tell_of_carried_graph(*build.outcome->carried);
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
     core_->install(std::move(*build.outcome));
     publish();
@@ -277,6 +276,16 @@ class shard_state final : public shard_actor::base, public tenanted {
       caf::anon_send(self, manifest_recorded{std::make_shared<recorded_manifest>(record_manifest(kv, update))});
     };
     if (!node_.rt.submit_blocking(std::move(fn))) building_ = false;
+  }
+
+  void tell_of_carried_graph(const result<std::size_t>& rows) const {
+    if (rows)
+      log_event(log_level::info, "shard", "a segment was built on the graph of a backup",
+                {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"rows", *rows}});
+    else
+      log_event(log_level::warn, "shard", "the graph of a backup was of no use; its rows were linked anew",
+                {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)},
+                 {"why", rows.error().log_text.empty() ? rows.error().message : rows.error().log_text}});
   }
 
   void recorded(recorded_manifest& manifest) {
@@ -305,6 +314,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     show_size(view.get());
     cell_->publish(std::move(view));
     cell_->good_until_ms = core_->next_end_ms();
+    for (auto& p : std::exchange(waiting_, {})) p.deliver(wake_reply(cell_));
   }
 
   void show_size(const shard_view* view) {

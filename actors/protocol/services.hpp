@@ -50,6 +50,8 @@ struct node_services : group_services {
   index_figures& index;
   int idle_hibernate_seconds = limits::idle_hibernate_seconds_default;  ///< without a request; 0: tenants never sleep
   recall_sampler* recall = nullptr;  ///< may be missing
+  /// Whether the programs of all nodes of the cluster understand so much (peer_wire::speaks).
+  std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
 };
 
 /// {data_dir}/{tenant uuid}/{collection}/{shard}

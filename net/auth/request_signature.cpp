@@ -83,7 +83,7 @@ result<void> may_be_signed(const signing_policy& policy, const signed_request& r
   const auto at = read_timestamp(*request.timestamp);
   if (!at) return refused("Invalid timestamp format");
   // The timestamp is no less than 0, so nothing overflows.
-  if (*at < unix_seconds - policy.max_skew_seconds || *at > unix_seconds + policy.max_skew_seconds)
+  if (*at < std::max(policy.not_before, unix_seconds - policy.max_skew_seconds) || *at > unix_seconds + policy.max_skew_seconds)
     return refused("Request timestamp expired or too far in future");
   if (!read_version(policy, request) || !is_nonce(*request.nonce)) return invalid();
   return {};

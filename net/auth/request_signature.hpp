@@ -36,6 +36,7 @@ struct signing_policy {
   std::vector<std::string> secrets;  ///< decoded; each may have signed
   bool accept_v1 = true;
   int max_skew_seconds = 300;
+  std::int64_t not_before = 0;  ///< unix seconds since which nonces are remembered
 };
 
 /// The part of `check_signature` that needs no body: all but the signature itself and the nonce's freshness.

@@ -14,4 +14,18 @@ result<std::unique_ptr<archive_reader>> archive_reader::open(const std::vector<s
   return json_archive_reader::open(std::move(*in), std::move(limits));
 }
 
+result<std::vector<archived_collection>> contents_of(const result<std::unique_ptr<archive_reader>>& reader, const work_watch& watch) {
+  if (!reader) return reader.error();
+  std::vector<archived_collection> list;
+  while (true) {
+    if (watch.stopped()) return failure(ec::shutting_down);
+    watch.give_way();
+    auto part = (*reader)->next();
+    if (!part) return part.error();
+    watch.did(part->points.size());
+    if (part->ended) list.push_back(std::move(*part->ended));
+    if (part->end) return list;
+  }
+}
+
 }  // namespace waggle

@@ -9,11 +9,14 @@
 #include <vector>
 
 #include "net/backups/collection_settings.hpp"
+#include "net/backups/native_codec.hpp"
+#include "net/backups/work_watch.hpp"
 
 namespace waggle {
 
 struct archive_part {
   std::vector<point> points;                 ///< of one collection
+  std::optional<native::graph_piece> graph;  ///< of it, behind its points
   std::optional<archived_collection> ended;  ///< these were its last
   bool end = false;                          ///< there is no other collection
 };
@@ -25,6 +28,7 @@ class archive_reader {
     bool foreign = false;  ///< also refuse what unpacks to more than 200 times its size, or to more than:
     std::uint64_t unpacked_bytes_max = 0;
     bool hash = false;     ///< compare the points with what the file says of them
+    bool graphs = true;    ///< else they are checked, and left out
     collection_default_settings defaults;
   };
   /// Of an incremental backup `files` begins with its own, and the one that each adds to follows it.
@@ -37,5 +41,8 @@ class archive_reader {
  protected:
   static constexpr std::size_t page_bytes = 512u << 10, page_points = 512;
 };
+
+/// Everything that it has, checked point by point. SHUTTING_DOWN once `watch` says so.
+result<std::vector<archived_collection>> contents_of(const result<std::unique_ptr<archive_reader>>& reader, const work_watch& watch);
 
 }  // namespace waggle

@@ -77,11 +77,13 @@ void describe(backup_record& about, const selection& what) {
 
 /// What the disk then has was read again and compared.
 result<file_facts> write_part(const std::filesystem::path& part, const selection& what, backup_record about, const native_base* base, int level,
-                              const work_watch& watch) {
+                              const graph_source& graphs, const work_watch& watch) {
   auto out = packed_output::create(part, about.native ? 0 : level);
   if (!out) return out.error();
   about.status = backup_status::active;
-  if (auto done = write_content(what.view, what.what, about, base, **out, watch); !done) return done.error();
+  const auto done = about.native ? write_native_archive(what.view, what.what, about, base, graphs, **out, watch)
+                                 : write_archive(what.view, what.what, about, **out, watch);
+  if (!done) return done.error();
   auto written = (*out)->finish();
   if (!written) return written;
   const auto there = facts_of(part, watch);
@@ -178,7 +180,7 @@ backup_keeper::reply<backup_record> backup_keeper::make(backup_record about, bac
   };
   auto write = [this, &about, &what, &base, &part = mine->part, watch = work_watch(mine->stop, &mine->points, &pace_)]() -> result<file_facts> {
     if (auto made = folder_.prepare(about.user); !made) return made.error();
-    return write_part(part, what, about, base->get(), with_.backup.compression_level, watch);
+    return write_part(part, what, about, base->get(), with_.backup.compression_level, own_graphs(with_.node), watch);
   };
   result<file_facts> facts = file_facts();
   if (*base) {
@@ -242,7 +244,7 @@ backup_keeper::reply<backup_record> backup_keeper::write_for(backup_order order,
   const auto part = folder_.own_part(about.user, about.id);
   auto write = [this, &about, &what, &part, watch = work_watch(mine->stop, &mine->points, &pace_)]() -> result<void> {
     if (auto made = folder_.prepare(about.user); !made) return made.error();
-    const auto facts = write_part(part, what, about, nullptr, with_.backup.compression_level, watch);
+    const auto facts = write_part(part, what, about, nullptr, with_.backup.compression_level, with_.replicas->graphs_of_leader(), watch);
     if (facts) {
       about.bytes = facts->bytes;
       about.checksum = facts->sha256;

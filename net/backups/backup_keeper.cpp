@@ -220,6 +220,7 @@ backup_keeper::reply<std::shared_ptr<void>> backup_keeper::end_all(tenant_id use
   const auto done = [](const result<void>& what) { return what || what.error().code == ec::tenant_unavailable; };
   auto mine = co_await take_turn(user, with_.node.time.steady_us() + std::int64_t{1000} * limits::ask_deadline_ms_max, {}, true);
   if (!mine) co_return failure(ec::conflict, "A backup or restore of this tenant did not end in time");
+  if (const bool leads = co_await still_leads(user); !leads) co_return another_leads();
   if (auto dropped = co_await entries_.drop_all_aside(user); !done(dropped)) co_return dropped.error();
   auto clear = [this, user] { return folder_.remove_parts(user); };
   if (const auto cleared = co_await run_blocking(with_.node.rt, std::move(clear)); !cleared) co_return cleared.error();
@@ -228,6 +229,7 @@ backup_keeper::reply<std::shared_ptr<void>> backup_keeper::end_all(tenant_id use
   if (!delete_them) co_return mine;
   const auto all = co_await list(user);
   if (!all) co_return all.error();
+  if (const bool leads = co_await still_leads(user); !leads) co_return another_leads();  // else these may have been made since
   for (const auto& one : *all)
     if (const auto gone = co_await forget(one); !gone) co_return gone.error();
   if (const auto held = co_await hold(user, 0); !done(held)) co_return held.error();

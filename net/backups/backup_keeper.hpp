@@ -193,7 +193,6 @@ class backup_keeper {
   reply<restore_report> carry_out(tenant_id user, running_restore& running, work& mine);
   reply<saved_points> find_saved(tenant_id user, const restore_wish& wish, const std::atomic<bool>& stop);
   reply<restore_report> bring_all_back(tenant_id user, saved_points& from, const restore_wish& wish, work& mine);
-  reply<void> pour(archive_reader& reader, const collection_record* into, work& mine);
   /// Without a name, and as it was saved.
   reply<collection_record> build(tenant_id user, archive_reader& reader, const archived_collection& saved, work& mine);
 

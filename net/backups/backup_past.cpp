@@ -44,7 +44,11 @@ backup_keeper::reply<saved_points> backup_keeper::find_saved(tenant_id user, con
     auto whole = co_await whole_chain(backup);
     if (!whole) co_return whole.error();
     to.bytes = whole->bytes;
-    to.open = [paths = std::move(whole->paths)](archive_reader::bounds bounds) { return archive_reader::open(paths, std::move(bounds)); };
+    // Links that somebody has made up can keep a build busy for hours, and only building shows that.
+    to.open = [paths = std::move(whole->paths), made_here = backup.lsn > 0](archive_reader::bounds bounds) {
+      bounds.graphs = made_here;
+      return archive_reader::open(paths, std::move(bounds));
+    };
     co_return result<void>();
   };
   co_return from;

@@ -6,6 +6,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/asio/use_future.hpp>
 
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
@@ -15,7 +16,7 @@
 namespace waggle {
 namespace {
 /// The first byte; what is below is about files (backup_copies).
-enum class question : std::uint8_t { write = 3, give_up = 4 };
+enum class question : std::uint8_t { write = 3, give_up = 4, graph = 5 };
 enum class state : std::uint8_t { at_work, done, failed };
 
 constexpr int call_timeout_ms = 10'000;
@@ -49,6 +50,25 @@ result<backup_order> read_order(byte_reader& r) {
   while (order.collections && r.ok() && r.left() > 0) order.collections->emplace_back(r.text());
   if (!r.done()) return failure(ec::bad_request);
   return order;
+}
+
+std::string text_of(const graph_piece_place& place) {
+  std::string body;
+  byte_writer w(body);
+  w.fixed(static_cast<std::uint8_t>(question::graph));
+  for (const auto byte : place.shard.owner.bytes) w.fixed(byte);
+  w.fixed(place.shard.collection.value);
+  for (const auto n : {place.shard.shard.value, place.built_with.m, place.built_with.ef_construction, place.first}) w.fixed(n);
+  return body;
+}
+
+result<graph_piece_place> read_place(byte_reader r) {
+  graph_piece_place place;
+  for (auto& byte : place.shard.owner.bytes) byte = r.fixed<std::uint8_t>();
+  place.shard.collection = collection_id(r.fixed<std::uint64_t>());
+  for (auto* n : {&place.shard.shard.value, &place.built_with.m, &place.built_with.ef_construction, &place.first}) *n = r.fixed<std::uint32_t>();
+  if (!r.done()) return failure(ec::bad_request);
+  return place;
 }
 
 std::string answer_of(state now, std::uint64_t points, std::string_view text = {}) {
@@ -126,7 +146,24 @@ backup_replicas::reply<backup_record> backup_replicas::write_at(std::uint64_t no
   co_return failure(ec::shutting_down);
 }
 
+backup_replicas::reply<std::string> backup_replicas::answer_about_graph(std::string_view asked) {
+  const auto place = read_place(byte_reader(asked));
+  if (!place) co_return place.error();
+  auto read = [this, &place] { return read_graph_piece(shard_directory(node_, place->shard), *place); };
+  co_return co_await run_blocking(node_.rt, std::move(read));
+}
+
 // ---- who does not -------------------------------------------------------------------------------------------------------
+
+graph_source backup_replicas::graphs_of_leader() {
+  if (!carries_graphs(node_)) return {};
+  return [this](const graph_piece_place& place) -> result<std::string> {
+    auto told = boost::asio::co_spawn(node_.rt.context(0), ask(groups_.home_of(place.shard.owner).status->leader, text_of(place)), boost::asio::use_future);
+    while (told.wait_for(look_again) != std::future_status::ready)
+      if (stopping_) return failure(ec::shutting_down);
+    return told.get();
+  };
+}
 
 bool backup_replicas::is_asked(std::string_view body) {
   return !body.empty() && static_cast<std::uint8_t>(body.front()) >= static_cast<std::uint8_t>(question::write);
@@ -141,6 +178,7 @@ void backup_replicas::stop() {
 backup_replicas::reply<std::string> backup_replicas::answer(std::uint64_t from, std::string body) {
   byte_reader r(body);
   const auto what = static_cast<question>(r.fixed<std::uint8_t>());
+  if (what == question::graph) co_return co_await answer_about_graph(r.raw(r.left()));
   std::shared_ptr<errand> mine;
   // Only the same order is the same errand: whoever leads later orders the same backup of a later state.
   const auto id = std::to_string(from) + " " + body.substr(what == question::give_up ? 1 : 0);
@@ -159,8 +197,8 @@ backup_replicas::reply<std::string> backup_replicas::answer(std::uint64_t from, 
       mine->asked_us = system_clock().steady_us();
     }
     if (fresh) {
-      boost::asio::co_spawn(rt_.context(0), look_after(id, from, mine, order->about.user), boost::asio::detached);
-      boost::asio::co_spawn(rt_.context(0), run(std::move(*order), mine), boost::asio::detached);
+      boost::asio::co_spawn(node_.rt.context(0), look_after(id, from, mine, order->about.user), boost::asio::detached);
+      boost::asio::co_spawn(node_.rt.context(0), run(std::move(*order), mine), boost::asio::detached);
     }
   } else if (what == question::give_up) {
     const std::lock_guard guard(lock_);
@@ -197,7 +235,7 @@ boost::asio::awaitable<void> backup_replicas::run(backup_order order, std::share
   auto at = co_await state_of(home, order.index, mine->stop);
   result<backup_record> made = failure(ec::not_ready);
   if (at) {
-    if (kv_.has_tenant_databases()) at->reset();
+    if (node_.kv.has_tenant_databases()) at->reset();
     made = co_await write_(std::move(order), std::move(*at), mine);
   } else {
     made = at.error();
@@ -221,7 +259,7 @@ backup_replicas::reply<std::shared_ptr<const kv_snapshot>> backup_replicas::stat
       auto keep = [seen](std::shared_ptr<kv_snapshot> now) { *seen = std::move(now); };
       show_state wanted{applied + (goes_on ? ahead : 0), system_clock().steady_us() + entry_us,
                         std::make_shared<const std::function<void(std::shared_ptr<kv_snapshot>)>>(std::move(keep))};
-      const auto shown = co_await waggle::ask<bool>(rt_, home.actor, std::move(wanted), limits::ask_deadline_ms_max);
+      const auto shown = co_await waggle::ask<bool>(node_.rt, home.actor, std::move(wanted), limits::ask_deadline_ms_max);
       if (shown && *seen) co_return std::move(*seen);
       goes_on = !shown && shown.error().code == ec::conflict;
     }
@@ -257,7 +295,7 @@ boost::asio::awaitable<void> backup_replicas::look_after(std::string id, std::ui
     if (*mine->outcome) file = (*mine->outcome)->id;
   }
   auto remove = [this, &user, &file] { return file.empty() ? result<void>() : folder_.remove(user, file); };
-  static_cast<void>(co_await run_blocking(rt_, std::move(remove)));
+  static_cast<void>(co_await run_blocking(node_.rt, std::move(remove)));
   const std::lock_guard guard(lock_);
   errands_.erase(id);
 }

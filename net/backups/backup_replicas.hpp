@@ -4,6 +4,7 @@
 //
 //   leader ── "backup B, of entry N or later" ──▶ replica: has applied N ─▶ view of the store ─▶ file in its place
 //          ── the same question, again and again ──▶ how far it is │ what is in it │ why not
+//          ◀── "a shard's graph from row R" ── a replica that nobody searches has built none
 //
 // A replica that is not asked any more gives up: the leader is gone.
 #include <atomic>
@@ -14,7 +15,9 @@
 #include <optional>
 
 #include "actors/protocol/groups.hpp"
+#include "actors/protocol/services.hpp"
 #include "net/backups/backup_file.hpp"
+#include "net/backups/graph_source.hpp"
 #include "net/peers/peer_lines.hpp"
 #include "storage/kv/kv_store.hpp"
 
@@ -41,13 +44,16 @@ class backup_replicas {
   /// Writes the file, under a name that nobody else has: the record's id. `at`: null where the tenant has a database of its own.
   using writer = std::function<reply<backup_record>(backup_order order, std::shared_ptr<const kv_snapshot> at, std::shared_ptr<errand> mine)>;
 
-  backup_replicas(runtime& rt, peer_lines& lines, const member_book& book, const group_set& groups, const kv_store& kv, backup_folder folder)
-      : rt_(rt), lines_(lines), book_(book), groups_(groups), kv_(kv), folder_(std::move(folder)) {}
+  backup_replicas(node_services& node, peer_lines& lines, const member_book& book, const group_set& groups, backup_folder folder)
+      : node_(node), lines_(lines), book_(book), groups_(groups), folder_(std::move(folder)) {}
   /// Before anybody asks.
   void write_by(writer how) { write_ = std::move(how); }
 
   /// `about` as it is when the file is on the node that it names. NOT_READY: no replica could; then nothing is left of it, as when `stop` says so.
   reply<backup_record> write(backup_order order, const std::atomic<bool>& stop, std::atomic<std::uint64_t>& points);
+
+  /// For the thread that writes a file here.
+  graph_source graphs_of_leader();
 
   /// Whether a question of another node is one of these.
   static bool is_asked(std::string_view question);
@@ -58,17 +64,17 @@ class backup_replicas {
   std::vector<std::uint64_t> able(const group_set::group& home) const;
   reply<backup_record> write_at(std::uint64_t node, const backup_order& order, const std::atomic<bool>& stop, std::atomic<std::uint64_t>& points);
   reply<std::string> ask(std::uint64_t node, std::string question);
+  reply<std::string> answer_about_graph(std::string_view place);
   boost::asio::awaitable<void> run(backup_order order, std::shared_ptr<errand> mine);
   /// The state behind an entry that is not before `index`.
   reply<std::shared_ptr<const kv_snapshot>> state_of(const group_set::group& home, std::uint64_t index, const std::atomic<bool>& stop);
   /// Ends an errand that nobody asks for, or whose giver leads the tenant no more.
   boost::asio::awaitable<void> look_after(std::string id, std::uint64_t from, std::shared_ptr<errand> mine, tenant_id user);
 
-  runtime& rt_;
+  node_services& node_;
   peer_lines& lines_;
   const member_book& book_;
   const group_set& groups_;
-  const kv_store& kv_;
   const backup_folder folder_;
   writer write_;
   std::atomic<bool> stopping_{false};

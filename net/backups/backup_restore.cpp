@@ -27,43 +27,8 @@ struct target {
   std::vector<std::string> aliases;  ///< those that nobody has
 };
 
-struct growth {
-  std::uint64_t collections = 0, points = 0, bytes = 0;
-};
-
-/// Nothing is begun that can't end well. The entries themselves decide exactly.
-result<void> check_room(const quota_limits& limits, const usage_mark& now, const growth& more, const growth& less) {
-  const auto check = [&](quota_type type, const std::optional<std::uint64_t>& limit, std::uint64_t held, std::uint64_t in,
-                         std::uint64_t out) -> result<void> {
-    if (!limit || in <= out || held + in - out <= *limit) return {};
-    quota_refusal why{type, *limit, held, in - out};
-    why.bytes_limit = limits.bytes.value_or(0);
-    why.bytes_used = now.bytes;
-    why.bytes_requested = more.bytes > less.bytes ? more.bytes - less.bytes : 0;
-    return refusal_of(why);
-  };
-  if (auto ok = check(quota_type::collection_count, limits.collections, now.collections, more.collections, less.collections); !ok) return ok;
-  if (auto ok = check(quota_type::vector_count, limits.points, now.points, more.points, less.points); !ok) return ok;
-  return check(quota_type::storage, limits.bytes, now.bytes, more.bytes, less.bytes);
-}
-
 std::string shown(const std::string& name, const failure& why) {
   return name + ": " + (info(why.code).name == "INTERNAL_ERROR" ? std::string(info(ec::backup_restore_error).text) : why.message);
-}
-
-/// Everything that the file has, checked point by point.
-result<std::vector<archived_collection>> contents_of(const result<std::unique_ptr<archive_reader>>& reader, const work_watch& watch) {
-  if (!reader) return reader.error();
-  std::vector<archived_collection> list;
-  while (true) {
-    if (watch.stopped()) return failure(ec::shutting_down);
-    watch.give_way();
-    auto part = (*reader)->next();
-    if (!part) return part.error();
-    watch.did(part->points.size());
-    if (part->ended) list.push_back(std::move(*part->ended));
-    if (part->end) return list;
-  }
 }
 
 /// The plan: names, what is there already, and whether there is room.
@@ -253,7 +218,7 @@ backup_keeper::reply<restore_report> backup_keeper::bring_all_back(tenant_id use
     const auto& to = (*targets)[i];
     const auto& one = (*saved)[i];
     if (!to.wanted || is_skipped(to) || !one.problem.empty()) {
-      done[i] = co_await pour(**reader, nullptr, mine);
+      done[i] = co_await entries_.pour(**reader, nullptr, work_watch(mine.stop, &mine.points));
       if (done[i] && to.wanted && !is_skipped(to)) done[i] = failure(ec::invalid_backup, one.problem);
     } else if (auto aside = co_await build(user, **reader, one, mine)) {
       built[i] = std::move(*aside);
@@ -293,31 +258,10 @@ backup_keeper::reply<restore_report> backup_keeper::bring_all_back(tenant_id use
   co_return report;
 }
 
-/// Reads one collection to its end, whatever happens. `into`: null when it is left out.
-backup_keeper::reply<void> backup_keeper::pour(archive_reader& reader, const collection_record* into, work& mine) {
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  result<void> going;
-  for (bool ended = false; !ended;) {
-    if (mine.stop) co_return failure(ec::shutting_down);
-    auto next = [&reader] { return reader.next(); };
-    auto part = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(next));
-    if (!part && part.error().code == ec::queue_full) {
-      pause.expires_after(std::chrono::seconds(1));
-      co_await pause.async_wait(boost::asio::use_awaitable);
-      continue;
-    }
-    if (!part) co_return part.error();
-    ended = part->ended || part->end;
-    mine.points += part->points.size();
-    if (into && going && !part->points.empty()) going = co_await entries_.fill(*into, std::move(part->points));
-  }
-  co_return going;
-}
-
 backup_keeper::reply<collection_record> backup_keeper::build(tenant_id user, archive_reader& reader, const archived_collection& saved, work& mine) {
   auto config = saved.config;
   auto aside = co_await entries_.build_aside(user, std::move(config));
-  auto done = co_await pour(reader, aside ? &*aside : nullptr, mine);
+  auto done = co_await entries_.pour(reader, aside ? &*aside : nullptr, work_watch(mine.stop, &mine.points));
   if (!aside) co_return aside;
   if (done) {
     // Requests go first, but how fast backups may read is nothing to somebody who waits for data.

@@ -142,19 +142,30 @@ boost::asio::awaitable<void> backup_keeper::look_after(tenant_id user, const std
 
 boost::asio::awaitable<result<void>> backup_keeper::sweep(tenant_id user, std::int64_t unix_ms) {
   if (with_.backup.shared) co_return result<void>();
-  const auto known = co_await list(user);
-  if (!known) co_return known.error();
-  auto remove = [this, user, unix_ms, &known]() -> result<void> {
+  auto look = [this, user, unix_ms] {
     const std::chrono::system_clock::time_point before{std::chrono::milliseconds(unix_ms)};
+    std::vector<std::filesystem::path> old;
     std::error_code none;
-    for (const auto& file : std::filesystem::directory_iterator(folder_.root() / to_string(user), none)) {
-      const auto id = file.path().filename().string().substr(0, 36);
-      const bool stays = std::ranges::count(*known, id, &backup_record::id) > 0 || std::chrono::file_clock::to_sys(file.last_write_time()) >= before;
-      if (!stays && file.is_regular_file()) std::filesystem::remove(file.path());
-    }
-    return {};
+    for (const auto& file : std::filesystem::directory_iterator(folder_.of(user), none))
+      if (file.is_regular_file(none) && std::chrono::file_clock::to_sys(file.last_write_time(none)) < before) old.push_back(file.path());
+    return old;
   };
-  co_return co_await run_blocking(with_.node.rt, std::move(remove));
+  const auto old = co_await run_blocking(with_.node.rt, std::move(look));
+  if (!old) co_return old.error();
+  for (const auto& file : *old) {
+    // That time is of another node's clock. A backup made since is a job before it has a file, and has its record when the job ends.
+    const auto id = file.filename().string().substr(0, 36);
+    const auto job = co_await find_job(user, id);
+    const auto backup = co_await find(user, id);
+    if (backup || (job && job->state == job_state::running)) continue;
+    if (backup.error().code != ec::backup_not_found) co_return backup.error();
+    auto remove = [&file]() -> result<void> {
+      backup_folder::drop(file);
+      return std::filesystem::exists(file) ? failure::internal(file.string() + " can't be removed") : result<void>();
+    };
+    if (const auto gone = co_await run_blocking(with_.node.rt, std::move(remove)); !gone) co_return gone;
+  }
+  co_return result<void>();
 }
 
 /// Those that are too many or too old, but never the newest one, nor the newest that is whole. Whoever calls has the turn.

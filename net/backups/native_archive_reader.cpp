@@ -51,6 +51,7 @@ result<void> native_archive_reader::begin_collection() {
     one = &*base;
     lanes_.push_back({native::entry_cursor(files_[i], *one, limits_.hash)});
   }
+  graphs_.emplace(files_[lanes_.size() - 1], *one);
   points_ = bytes_ = 0;
   return {};
 }
@@ -87,12 +88,7 @@ result<archive_part> native_archive_reader::next() {
   for (std::size_t bytes = 0; bytes < page_bytes && part.points.size() < page_points;) {
     const auto entry = next_live();
     if (!entry) return entry.error();
-    if (!*entry) {
-      auto ended = finish_collection();
-      if (!ended) return ended.error();
-      part.ended = std::move(*ended);
-      return part;
-    }
+    if (!*entry) return with_rest(std::move(part));
     auto p = native::read_point(**entry, dimension, limits_.foreign, limits_.payload_bytes_max);
     if (!p) return p.error();
     const auto size = logical_bytes(*p);
@@ -101,6 +97,19 @@ result<archive_part> native_archive_reader::next() {
     ++points_;
     part.points.push_back(std::move(*p));
   }
+  return part;
+}
+
+result<archive_part> native_archive_reader::with_rest(archive_part part) {
+  auto piece = graphs_->next();
+  if (!piece) return piece.error();
+  if (*piece) {
+    if (limits_.graphs) part.graph = std::move(*piece);
+    return part;
+  }
+  auto ended = finish_collection();
+  if (!ended) return ended.error();
+  part.ended = std::move(*ended);
   return part;
 }
 

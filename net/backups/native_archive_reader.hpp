@@ -29,12 +29,15 @@ class native_archive_reader final : public archive_reader {
   result<void> begin_collection();
   /// The next point that there is. None: that was the last.
   result<const native::entry*> next_live();
+  /// Behind its points: a piece of a graph, or its end.
+  result<archive_part> with_rest(archive_part part);
   result<archived_collection> finish_collection();
 
   const std::vector<native::file> files_;  ///< the newest first
   const bounds limits_;
   std::size_t at_ = 0;       ///< the collection that is being read
   std::vector<lane> lanes_;  ///< empty between collections; the newest first
+  std::optional<native::graph_cursor> graphs_;  ///< in the file of the last lane
   merkle_root root_;
   std::uint64_t points_ = 0, bytes_ = 0;
   std::set<std::string> names_;

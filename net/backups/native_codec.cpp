@@ -50,7 +50,7 @@ bool is_written_as(const point& p, std::string_view bytes) {
 }
 }  // namespace
 
-std::string header() {
+std::string header(std::uint32_t version) {
   std::string out(magic);
   byte_writer w(out);
   w.fixed(version);
@@ -58,14 +58,14 @@ std::string header() {
   return out;
 }
 
-result<void> check_header(std::string_view bytes) {
+result<std::uint32_t> read_header(std::string_view bytes) {
   byte_reader r(bytes);
   if (r.raw(magic.size()) != magic) return damaged("The file is no native backup");
   const auto said = r.fixed<std::uint32_t>();
   const auto sum = r.fixed<std::uint32_t>();
   if (!r.ok() || sum != crc32c(bytes.substr(0, header_bytes - sizeof sum))) return damaged("The header of the backup is damaged");
-  if (said != version) return damaged("The backup is of a later format version");
-  return {};
+  if (said < first_version || said > version_with_graphs) return damaged("The backup is of a later format version");
+  return said;
 }
 
 std::string pack_frame(frame_kind kind, std::string_view content) {
@@ -85,7 +85,7 @@ result<frame_head> read_frame_head(std::string_view bytes) {
   frame_head head{static_cast<frame_kind>(r.fixed<std::uint32_t>()), 0, 0};
   head.packed_bytes = r.fixed<std::uint32_t>();
   head.bytes = r.fixed<std::uint32_t>();
-  if (!r.ok() || head.kind < frame_kind::about || head.kind > frame_kind::end)
+  if (!r.ok() || head.kind < frame_kind::about || head.kind > frame_kind::graph)
     return damaged("The backup is damaged: a part of it is of no known kind");
   return head;
 }

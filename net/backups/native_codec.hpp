@@ -12,14 +12,15 @@
 namespace waggle::native {
 
 inline constexpr std::string_view magic = "WGLBAK\r\n";
-inline constexpr std::uint32_t version = 1;
+inline constexpr std::uint32_t first_version = 1, version_with_graphs = 2;
 inline constexpr std::size_t header_bytes = 16;
-std::string header();
+std::string header(std::uint32_t version);
 /// The file says that it is a native backup: whatever is wrong with it is said by its reader.
 inline bool is_native(std::string_view first_bytes) { return first_bytes.starts_with(magic); }
-result<void> check_header(std::string_view bytes);
+/// Its version.
+result<std::uint32_t> read_header(std::string_view bytes);
 
-enum class frame_kind : std::uint32_t { about = 1, collection = 2, entries = 3, collection_end = 4, end = 5 };
+enum class frame_kind : std::uint32_t { about = 1, collection = 2, entries = 3, collection_end = 4, end = 5, graph = 6 };
 /// kind · size of what is packed · size unpacked: enough to know where the next frame begins.
 inline constexpr std::size_t frame_head_bytes = 12;
 /// Beside what is packed.
@@ -34,6 +35,12 @@ std::string pack_frame(frame_kind kind, std::string_view content);
 result<frame_head> read_frame_head(std::string_view bytes);
 /// What is in a whole frame.
 result<std::string> unpack_frame(std::string_view frame, std::size_t bytes_max);
+
+/// What a frame of kind `graph` has.
+struct graph_piece {
+  shard_id shard;
+  std::string bytes;  ///< storage/segment/carried_graph.hpp
+};
 
 /// One of a collection's entries, as a view of its frame.
 struct entry {

@@ -32,6 +32,16 @@ std::vector<std::uint64_t> numbers_in(json_value list) {
     if (!json_value(one).get_uint64(out.emplace_back())) return {};
   return out;
 }
+
+/// `open`: the collection that has begun, and not ended.
+bool may_come(frame_kind kind, const std::optional<file::section>& open, std::uint32_t version) {
+  switch (kind) {
+    case frame_kind::entries: return open && open->graphs_at == 0;
+    case frame_kind::graph: return open && !open->since && version >= version_with_graphs;
+    case frame_kind::collection_end: return open.has_value();
+    default: return !open;
+  }
+}
 }  // namespace
 
 result<file> file::open(source from, std::uint64_t bytes, bounds limits) {
@@ -91,11 +101,13 @@ result<file::section> file::read_head(const std::string& text, std::uint64_t at)
   return one;
 }
 
-/// about · (collection · entries… · its end)… · end, and nothing else.
+/// about · (collection · entries… · graphs… · its end)… · end, and nothing else.
 result<void> file::look_through() {
   const auto start = from_(0, header_bytes);
   if (!start) return start.error();
-  if (auto good = check_header(*start); !good) return good;
+  const auto version = read_header(*start);
+  if (!version) return version.error();
+  version_ = *version;
   merkle_root all;
   std::uint64_t at = header_bytes, unpacked = 0;
   std::optional<section> open;
@@ -110,10 +122,10 @@ result<void> file::look_through() {
       return invalid_backup("limit", "The backup unpacks to more than backup.max_unpacked_gb");
     if (limits_.foreign && unpacked > ratio_max * bytes_ + ratio_free_bytes)
       return invalid_backup("limit", "The backup unpacks to more than 200 times its size");
-    const bool inside = head->kind == frame_kind::entries || head->kind == frame_kind::collection_end;
-    if (first != (head->kind == frame_kind::about) || inside != open.has_value())
+    if (first != (head->kind == frame_kind::about) || !may_come(head->kind, open, version_))
       return damaged("The parts of the backup are not in their order");
-    if (head->kind == frame_kind::entries) {
+    if (head->kind == frame_kind::graph && open->graphs_at == 0) open->graphs_at = at;
+    if (head->kind == frame_kind::entries || head->kind == frame_kind::graph) {
       if (head->whole() > bytes_ - at) return damaged("The backup ends too early");
       at += head->whole();
       continue;
@@ -145,6 +157,7 @@ result<void> file::look_through() {
     } else {
       open->entries = r.fixed<std::uint64_t>();
       take_hash(open->root);
+      if (open->graphs_at != 0) take_hash(open->graphs_root);
       if (!r.done()) return damaged("The end of collection '" + open->name + "' is damaged");
       sections_.push_back(std::move(*open));
       open.reset();
@@ -162,7 +175,7 @@ result<const entry*> entry_cursor::next() {
   while (rest_.ok() && rest_.left() == 0) {
     auto part = file_.read(next_at_);
     if (!part) return part.error();
-    if (part->kind == frame_kind::collection_end) {
+    if (part->kind == frame_kind::collection_end || part->kind == frame_kind::graph) {
       if (seen_ != section_.entries)
         return damaged("Collection '" + section_.name + "' has not as many entries as the backup says");
       if (hash_ && root_.take() != section_.root)
@@ -184,6 +197,23 @@ result<const entry*> entry_cursor::next() {
     root_.add(leaf_);
   }
   return &now_;
+}
+
+result<std::optional<graph_piece>> graph_cursor::next() {
+  if (next_at_ == 0) return std::nullopt;
+  const auto part = file_.read(next_at_);
+  if (!part) return part.error();
+  if (part->kind != frame_kind::graph) {
+    next_at_ = 0;
+    if (root_.take() == section_.graphs_root) return std::nullopt;
+    return invalid_backup("checksum", "The graphs of collection '" + section_.name + "' are not those that were saved");
+  }
+  next_at_ = part->behind;
+  root_.add(merkle_root::of_leaf(part->content));
+  byte_reader r(part->content);
+  const shard_id shard(r.fixed<std::uint32_t>());
+  if (!r.ok() || shard.value >= section_.at.shards.size()) return damaged("Collection '" + section_.name + "' has a graph of no shard");
+  return graph_piece{shard, std::string(r.raw(r.left()))};
 }
 
 }  // namespace waggle::native

@@ -1,5 +1,5 @@
 #pragma once
-// What is in a native backup (docs/formats/backup.md). Opening it walks over its frames and reads all that are no points: which
+// What is in a native backup (docs/formats/backup.md). Opening it walks over its frames and reads all that are neither points nor graphs: which
 // collections there are, and that nothing is missing, exchanged or behind the end. Points are read and checked as they are asked for.
 // Memory is bounded by a frame, and by what names and hashes of the collections take. Blocking as its source is; one thread at a time.
 #include <functional>
@@ -37,11 +37,14 @@ class file {
     std::uint64_t head_at = 0, entries_at = 0;         ///< offsets
     std::uint64_t entries = 0;
     merkle_root::hash root{};  ///< of the entries
+    std::uint64_t graphs_at = 0;  ///< offset; 0: it has none
+    merkle_root::hash graphs_root{};
   };
 
   /// INVALID_BACKUP with a reason.
   static result<file> open(source from, std::uint64_t bytes, bounds limits);
 
+  std::uint32_t version() const { return version_; }
   const std::string& id() const { return id_; }  ///< of the backup when it was made
   const std::string& base_id() const { return base_id_; }            ///< likewise, of the one that it adds to; "": it has all
   const std::string& base_checksum() const { return base_checksum_; }
@@ -68,6 +71,7 @@ class file {
   source from_;
   std::uint64_t bytes_;
   bounds limits_;
+  std::uint32_t version_ = 0;
   std::string id_, base_id_, base_checksum_;
   std::uint64_t from_lsn_ = 0;
   std::int64_t taken_ms_ = 0;
@@ -95,6 +99,21 @@ class entry_cursor {
   std::uint64_t seen_ = 0;
   merkle_root root_;
   merkle_root::hash leaf_{};
+};
+
+/// The pieces of a collection's graphs, likewise.
+class graph_cursor {
+ public:
+  /// Both outlive the cursor.
+  graph_cursor(const file& from, const file::section& of) : file_(from), section_(of), next_at_(of.graphs_at) {}
+  /// None: that was all.
+  result<std::optional<graph_piece>> next();
+
+ private:
+  const file& file_;
+  const file::section& section_;
+  std::uint64_t next_at_;  ///< 0: at the end
+  merkle_root root_;
 };
 
 }  // namespace waggle::native

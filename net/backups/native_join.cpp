@@ -31,6 +31,7 @@ result<std::vector<archived_collection>> write_joined(const std::vector<std::fil
   bounds.hash = true;
   const auto newest = open_native_file(files.front(), {limits.payload_bytes_max, limits.foreign, limits.unpacked_bytes_max});
   if (!newest) return newest.error();
+  bounds.graphs = newest->version() >= native::version_with_graphs;
   const auto reader = archive_reader::open(files, std::move(bounds));
   if (!reader) return reader.error();
   native_output to(out, watch);
@@ -39,7 +40,7 @@ result<std::vector<archived_collection>> write_joined(const std::vector<std::fil
   w.begin_object();
   write_backup_members(w, about);
   w.member("taken_ms", newest->taken_ms()).end_object();
-  if (auto begun = to.begin(text); !begun) return begun.error();
+  if (auto begun = to.begin(newest->version(), text); !begun) return begun.error();
   std::vector<archived_collection> all;
   for (const auto& one : newest->sections()) {
     const auto head = head_without_since(*newest, one);
@@ -50,6 +51,8 @@ result<std::vector<archived_collection>> write_joined(const std::vector<std::fil
       if (!part) return part.error();
       for (const auto& p : part->points)
         if (auto added = to.add(p); !added) return added.error();
+      if (part->graph)
+        if (auto added = to.add_graph(*part->graph); !added) return added.error();
       ended = part->ended.has_value();
       if (ended) all.push_back(std::move(*part->ended));
     }

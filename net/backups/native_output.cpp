@@ -9,12 +9,12 @@ void append(byte_writer& w, const merkle_root::hash& root) { w.raw({reinterpret_
 
 result<void> native_output::put(native::frame_kind kind, const std::string& content) {
   if (watch_.stopped()) return failure(ec::shutting_down);
-  if (kind != native::frame_kind::entries) parts_.add(merkle_root::of_leaf(content));
+  if (kind != native::frame_kind::entries) (kind == native::frame_kind::graph ? graphs_ : parts_).add(merkle_root::of_leaf(content));
   return out_.write(native::pack_frame(kind, content));
 }
 
-result<void> native_output::begin(const std::string& about) {
-  if (auto written = out_.write(native::header()); !written) return written;
+result<void> native_output::begin(std::uint32_t version, const std::string& about) {
+  if (auto written = out_.write(native::header(version)); !written) return written;
   return put(native::frame_kind::about, about);
 }
 
@@ -31,6 +31,17 @@ result<void> native_output::add_gone(std::string_view id) {
   return take_entry(at);
 }
 
+result<void> native_output::add_graph(const native::graph_piece& piece) {
+  if (auto written = put_page(); !written) return written;
+  std::string content;
+  byte_writer w(content);
+  w.fixed(piece.shard.value);
+  w.raw(piece.bytes);
+  watch_.give_way();
+  watch_.did(0, content.size());
+  return put(native::frame_kind::graph, content);
+}
+
 result<void> native_output::take_entry(std::size_t at) {
   root_.add(merkle_root::of_leaf(byte_reader(std::string_view(page_).substr(at)).text()));
   if (root_.leaves() % 16 == 0) watch_.give_way();
@@ -38,6 +49,7 @@ result<void> native_output::take_entry(std::size_t at) {
 }
 
 result<void> native_output::put_page() {
+  if (page_.empty()) return {};
   auto written = put(native::frame_kind::entries, page_);
   watch_.did(2 * (live_ - told_), page_.size());
   told_ = live_;
@@ -46,12 +58,12 @@ result<void> native_output::put_page() {
 }
 
 result<void> native_output::end_collection(std::uint64_t points) {
-  if (!page_.empty())
-    if (auto written = put_page(); !written) return written;
+  if (auto written = put_page(); !written) return written;
   std::string content;
   byte_writer w(content);
   w.fixed(root_.leaves());
   append(w, root_.take());
+  if (graphs_.leaves() > 0) append(w, graphs_.take());
   ++collections_;
   auto written = put(native::frame_kind::collection_end, content);
   watch_.did(points > told_ ? 2 * (points - told_) : 0);

@@ -1,7 +1,7 @@
 #pragma once
 // Writes the frames of a native backup (docs/formats/backup.md) in their order. Memory is bounded by one of them. Blocking; one thread.
 //
-//   begin ─▶ (begin_collection ─▶ add… ─▶ end_collection)… ─▶ end
+//   begin ─▶ (begin_collection ─▶ add… ─▶ add_graph… ─▶ end_collection)… ─▶ end
 #include "net/backups/backup_file.hpp"
 #include "net/backups/native_codec.hpp"
 #include "net/backups/native_merkle.hpp"
@@ -15,11 +15,12 @@ class native_output {
   native_output(packed_output& out, const work_watch& watch) : out_(out), watch_(watch) {}
 
   /// `about`, `head`: JSON.
-  result<void> begin(const std::string& about);
+  result<void> begin(std::uint32_t version, const std::string& about);
   result<void> begin_collection(const std::string& head) { return put(native::frame_kind::collection, head); }
   /// By id.
   result<void> add(const point& p);
   result<void> add_gone(std::string_view id);
+  result<void> add_graph(const native::graph_piece& piece);
   std::uint64_t entries() const { return root_.leaves(); }  ///< of the collection so far
   /// `points`: how many it has, also those that need not be here.
   result<void> end_collection(std::uint64_t points);
@@ -34,7 +35,8 @@ class native_output {
   const work_watch& watch_;
   std::string page_;
   merkle_root root_;   ///< of the collection's entries
-  merkle_root parts_;  ///< of all frames without entries
+  merkle_root graphs_;  ///< of its frames with graphs
+  merkle_root parts_;  ///< of all frames with neither
   std::uint64_t collections_ = 0;
   std::uint64_t live_ = 0;  ///< points of the collection that were written
   std::uint64_t told_ = 0;  ///< and that `watch_` has heard of

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/limits.hpp"
+#include "base/log.hpp"
 #include "net/backups/archive_writer.hpp"
 #include "net/backups/collection_settings.hpp"
 #include "net/backups/native_output.hpp"
@@ -10,7 +12,8 @@ namespace waggle {
 namespace {
 class native_writer {
  public:
-  native_writer(const tenant_view& view, packed_output& out, const work_watch& watch) : view_(view), out_(out, watch) {}
+  native_writer(const tenant_view& view, const graph_source& graphs, packed_output& out, const work_watch& watch)
+      : view_(view), graphs_(graphs), out_(out, watch) {}
 
   result<void> begin(const backup_record& about, const native_base* base) {
     std::string text;
@@ -19,7 +22,7 @@ class native_writer {
     write_backup_members(w, about);
     if (base) w.member("base_checksum", base->checksum);
     w.member("taken_ms", view_.now_ms()).end_object();
-    return out_.begin(text);
+    return out_.begin(graphs_ ? native::version_with_graphs : native::first_version, text);
   }
 
   result<void> write(const viewed_collection& one, const native_base* base) {
@@ -39,6 +42,9 @@ class native_writer {
     }
     if (auto begun = begin_collection(one, *now, changed ? &before->at : nullptr); !begun) return begun;
     if (auto written = changed ? write_changes(one.record, *changed) : write_all(one); !written) return written;
+    if (graphs_ && !changed && one.points >= limits::graph_rows_min)
+      for (std::uint32_t shard = 0; shard < one.record.config.shard_count; ++shard)
+        if (auto written = write_graph(one.record, shard_id(shard)); !written) return written;
     return out_.end_collection(one.points);
   }
 
@@ -84,24 +90,40 @@ class native_writer {
     return {};
   }
 
+  /// No backup fails for want of a graph, which can be built again. Of one that breaks off nothing is used.
+  result<void> write_graph(const collection_record& record, shard_id shard) {
+    graph_piece_place place{{record.owner, record.id, shard}, record.config.hnsw};
+    for (std::optional<graph_piece_head::whole> graph; !graph || place.first < graph->rows;) {
+      auto piece = graphs_(place);
+      if (!graph && piece && piece->empty()) break;
+      const auto head = piece ? head_of_graph_piece(*piece) : piece.error();
+      if (!head || head->first != place.first || (graph && head->graph != *graph)) {
+        log_event(log_level::warn, "backups", "a backup has a shard's points without their graph",
+                  {{"tenant", to_string(record.owner)}, {"collection", to_string(record.id)},
+                   {"why", piece ? "its segment was merged meanwhile" : piece.error().message + " " + piece.error().log_text}});
+        break;
+      }
+      graph = head->graph;
+      place.first = head->end;
+      if (auto added = out_.add_graph({shard, std::move(*piece)}); !added) return added;
+    }
+    return {};
+  }
+
   const tenant_view& view_;
+  const graph_source& graphs_;
   native_output out_;
 };
 
 }  // namespace
 
 result<void> write_native_archive(const tenant_view& view, const std::vector<const viewed_collection*>& what, const backup_record& about,
-                                  const native_base* base, packed_output& out, const work_watch& watch) {
-  native_writer writer(view, out, watch);
+                                  const native_base* base, const graph_source& graphs, packed_output& out, const work_watch& watch) {
+  native_writer writer(view, graphs, out, watch);
   if (auto begun = writer.begin(about, base); !begun) return begun;
   for (const auto* one : what)
     if (auto written = writer.write(*one, base); !written) return written;
   return writer.end();
-}
-
-result<void> write_content(const tenant_view& view, const std::vector<const viewed_collection*>& what, const backup_record& about,
-                           const native_base* base, packed_output& out, const work_watch& watch) {
-  return about.native ? write_native_archive(view, what, about, base, out, watch) : write_archive(view, what, about, out, watch);
 }
 
 result<std::pair<std::uint64_t, std::string>> merkle_root_of(point_cursor& points, const work_watch& watch) {

@@ -3,6 +3,7 @@
 // changed. Blocking; one thread.
 #include "net/backups/backup_file.hpp"
 #include "net/backups/backup_record.hpp"
+#include "net/backups/graph_source.hpp"
 #include "net/backups/native_changes.hpp"
 #include "net/backups/work_watch.hpp"
 
@@ -14,13 +15,10 @@ struct native_base {
   std::vector<native::file::section> sections;
 };
 
-/// In the format that `about` names.
-result<void> write_content(const tenant_view& view, const std::vector<const viewed_collection*>& what, const backup_record& about,
-                           const native_base* base, packed_output& out, const work_watch& watch);
 /// `about`: what is known before the file is there. `base`: null for a full one. SHUTTING_DOWN once `watch` says so. It hears of
 /// each point twice, as of one that is written as JSON.
 result<void> write_native_archive(const tenant_view& view, const std::vector<const viewed_collection*>& what, const backup_record& about,
-                                  const native_base* base, packed_output& out, const work_watch& watch);
+                                  const native_base* base, const graph_source& graphs, packed_output& out, const work_watch& watch);
 
 /// How many points there are, and their Merkle root, as in a file of them.
 result<std::pair<std::uint64_t, std::string>> merkle_root_of(point_cursor& points, const work_watch& watch);

@@ -8,6 +8,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
 #include "net/backups/built_aside.hpp"
+#include "net/backups/graph_source.hpp"
 
 namespace waggle {
 namespace {
@@ -84,6 +85,37 @@ tenant_entries::reply<void> tenant_entries::fill(const collection_record& aside,
   for (const auto& item : done->items)
     if (item.code != ec::ok) co_return failure(item.code);
   co_return result<void>();
+}
+
+tenant_entries::reply<void> tenant_entries::carry(const collection_record& aside, native::graph_piece piece) {
+  const auto head = head_of_graph_piece(piece.bytes);
+  if (!head) co_return head.error();
+  std::vector<shard_ops> parts;
+  parts.push_back({piece.shard, {carry_graph_op{head->first, std::move(piece.bytes)}}});
+  const auto done = co_await enter(aside.owner, aside.id, std::move(parts), true);
+  if (!done) co_return done.error();
+  co_return result<void>();
+}
+
+tenant_entries::reply<void> tenant_entries::pour(archive_reader& reader, const collection_record* aside, work_watch watch) {
+  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  result<void> going;
+  for (bool ended = false; !ended;) {
+    if (watch.stopped()) co_return failure(ec::shutting_down);
+    auto next = [&reader] { return reader.next(); };
+    auto part = co_await run_on(node_.rt, pool_kind::long_work, std::move(next));
+    if (!part && part.error().code == ec::queue_full) {
+      pause.expires_after(between_attempts);
+      co_await pause.async_wait(boost::asio::use_awaitable);
+      continue;
+    }
+    if (!part) co_return part.error();
+    ended = part->ended || part->end;
+    watch.did(part->points.size());
+    if (aside && going && !part->points.empty()) going = co_await fill(*aside, std::move(part->points));
+    if (aside && going && part->graph && carries_graphs(node_)) going = co_await carry(*aside, std::move(*part->graph));
+  }
+  co_return going;
 }
 
 tenant_entries::reply<write_outcome> tenant_entries::take_place(const collection_record& aside, std::string name, bool replace,

@@ -4,6 +4,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/protocol/services.hpp"
+#include "net/backups/archive_reader.hpp"
 #include "net/bridge/ledger.hpp"
 #include "net/usage/limits_source.hpp"
 
@@ -20,6 +21,8 @@ class tenant_entries {
   reply<void> hold(tenant_id owner, std::uint64_t backup_bytes);
   reply<collection_record> build_aside(tenant_id owner, collection_config config);
   reply<void> fill(const collection_record& aside, std::vector<point> points);
+  /// Reads one collection to its end, also when it can't be written. `aside`: null when it is left out. `watch` hears of each point.
+  reply<void> pour(archive_reader& reader, const collection_record* aside, work_watch watch);
   /// What a collection has beside its configuration.
   struct belongings {
     std::string notes;
@@ -35,6 +38,7 @@ class tenant_entries {
   reply<void> drop_all_aside(tenant_id owner);
 
  private:
+  reply<void> carry(const collection_record& aside, native::graph_piece piece);
   /// Tries again while the node can't write.
   reply<write_outcome> enter(tenant_id owner, collection_id collection, std::vector<shard_ops> parts, bool grows);
   reply<write_outcome> enter_one(tenant_id owner, collection_id collection, operation what, bool grows);

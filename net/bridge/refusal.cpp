@@ -51,4 +51,19 @@ failure refusal_of(const quota_refusal& q) {
   return f;
 }
 
+result<void> check_room(const quota_limits& limits, const usage_mark& now, const growth& more, const growth& less) {
+  const auto check = [&](quota_type type, const std::optional<std::uint64_t>& limit, std::uint64_t held, std::uint64_t in,
+                         std::uint64_t out) -> result<void> {
+    if (!limit || in <= out || held + in - out <= *limit) return {};
+    quota_refusal why{type, *limit, held, in - out};
+    why.bytes_limit = limits.bytes.value_or(0);
+    why.bytes_used = now.bytes;
+    why.bytes_requested = more.bytes > less.bytes ? more.bytes - less.bytes : 0;
+    return refusal_of(why);
+  };
+  if (auto ok = check(quota_type::collection_count, limits.collections, now.collections, more.collections, less.collections); !ok) return ok;
+  if (auto ok = check(quota_type::vector_count, limits.points, now.points, more.points, less.points); !ok) return ok;
+  return check(quota_type::storage, limits.bytes, now.bytes, more.bytes, less.bytes);
+}
+
 }  // namespace waggle

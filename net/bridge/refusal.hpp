@@ -12,4 +12,10 @@ failure refusal_of(const quota_refusal& quota);
 /// For an outcome whose code is not ok. QUOTA_EXCEEDED says which quota, how much of it is used, and how many bytes are.
 failure refusal_of(const write_outcome& outcome);
 
+struct growth {
+  std::uint64_t collections = 0, points = 0, bytes = 0;
+};
+/// For work of several entries, so that nothing is begun that can't end well. The entries themselves decide exactly. QUOTA_EXCEEDED.
+result<void> check_room(const quota_limits& limits, const usage_mark& now, const growth& more, const growth& less = {});
+
 }  // namespace waggle

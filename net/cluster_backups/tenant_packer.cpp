@@ -1,9 +1,6 @@
 #include "net/cluster_backups/tenant_packer.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/jobs.hpp"
 #include "base/checksum.hpp"
@@ -48,7 +45,7 @@ result<saved_tenant> write_file(const node_services& node, const std::string& ba
   constexpr int as_it_is = 0;
   auto file = packed_output::create(into, as_it_is);
   if (!file) return file.error();
-  if (auto written = write_native_archive(*view, all, about, nullptr, **file, watch); !written) return written.error();
+  if (auto written = write_native_archive(*view, all, about, nullptr, own_graphs(node), **file, watch); !written) return written.error();
   const auto written = (*file)->finish();
   if (!written) return written.error();
   const auto there = facts_of(into, watch);
@@ -56,21 +53,6 @@ result<saved_tenant> write_file(const node_services& node, const std::string& ba
   if (there->sha256 != written->sha256) return failure(ec::io_error, "The disk did not keep what was written");
   out.file = *written;
   return out;
-}
-
-/// What the file has, every point checked.
-result<std::vector<archived_collection>> contents_of(const std::filesystem::path& file, archive_reader::bounds bounds, const std::atomic<bool>& stop) {
-  bounds.hash = true;
-  const auto reader = archive_reader::open({file}, std::move(bounds));
-  if (!reader) return reader.error();
-  std::vector<archived_collection> list;
-  while (!stop) {
-    auto part = (*reader)->next();
-    if (!part) return part.error();
-    if (part->ended) list.push_back(std::move(*part->ended));
-    if (part->end) return list;
-  }
-  return failure(ec::shutting_down);
 }
 
 /// Time stands still: so usage is entered for the month to which it belongs.
@@ -149,7 +131,11 @@ tenant_packer::reply<void> tenant_packer::unpack(std::string backup, saved_tenan
 tenant_packer::reply<void> tenant_packer::bring_collections(const saved_tenant& saved, std::filesystem::path from) {
   // An attempt that broke off may have left some.
   if (const auto dropped = co_await entries_.drop_all_aside(saved.tenant); !dropped) co_return dropped;
-  auto read = [this, from] { return contents_of(from, with_.bounds, stopping_); };
+  auto read = [this, from] {
+    auto hashed = with_.bounds;
+    hashed.hash = true;
+    return contents_of(archive_reader::open({from}, hashed), stopping_);
+  };
   const auto all = co_await threads_.run(saved.tenant, small, std::move(read), stopping_);
   if (!all) co_return all.error();
   auto open = [this, from] { return archive_reader::open({from}, with_.bounds); };
@@ -157,25 +143,6 @@ tenant_packer::reply<void> tenant_packer::bring_collections(const saved_tenant& 
   if (!reader) co_return reader.error();
   for (const auto& one : *all)
     if (const auto brought = co_await bring_one(saved, **reader, one); !brought) co_return brought;
-  co_return result<void>();
-}
-
-tenant_packer::reply<void> tenant_packer::pour(archive_reader& reader, const collection_record* into) {
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  for (bool ended = false; !ended;) {
-    if (stopping_) co_return failure(ec::shutting_down);
-    auto next = [&reader] { return reader.next(); };
-    auto part = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(next));
-    if (!part && part.error().code == ec::queue_full) {
-      pause.expires_after(std::chrono::seconds(1));
-      co_await pause.async_wait(boost::asio::use_awaitable);
-      continue;
-    }
-    if (!part) co_return part.error();
-    ended = part->ended || part->end;
-    if (into && !part->points.empty())
-      if (const auto filled = co_await entries_.fill(*into, std::move(part->points)); !filled) co_return filled;
-  }
   co_return result<void>();
 }
 
@@ -205,7 +172,7 @@ tenant_packer::reply<void> tenant_packer::bring_one(const saved_tenant& saved, a
     const auto same = co_await threads_.run(saved.tenant, small, std::move(compare), stopping_);
     if (!same) co_return same.error();
     if (*same) {
-      if (const auto passed = co_await pour(reader, nullptr); !passed) co_return passed;
+      if (const auto passed = co_await entries_.pour(reader, nullptr, stopping_); !passed) co_return passed;
       co_return co_await adopt_uuid(**there, saved);
     }
     // Other tenants are kept out until they have everything.
@@ -215,7 +182,7 @@ tenant_packer::reply<void> tenant_packer::bring_one(const saved_tenant& saved, a
   auto config = one.config;
   const auto aside = co_await entries_.build_aside(saved.tenant, std::move(config));
   if (!aside) co_return aside.error();
-  if (const auto filled = co_await pour(reader, &*aside); !filled) co_return filled;
+  if (const auto filled = co_await entries_.pour(reader, &*aside, stopping_); !filled) co_return filled;
   if (!with_.book.groups().leads(saved.tenant)) co_return failure(ec::not_ready, "Another node leads the tenant now");
   auto compare = is_like_saved(*aside);
   const auto same = co_await threads_.run(saved.tenant, small, std::move(compare), stopping_);

@@ -42,8 +42,6 @@ class tenant_packer {
   reply<void> wait_for_all(tenant_id tenant);
   reply<void> bring_collections(const saved_tenant& saved, std::filesystem::path from);
   reply<void> bring_one(const saved_tenant& saved, archive_reader& reader, const archived_collection& one);
-  /// Reads one collection to its end. `into`: null when it is left out.
-  reply<void> pour(archive_reader& reader, const collection_record* into);
   reply<void> adopt_uuid(const collection_record& placed, const saved_tenant& saved);
   reply<void> bring_usage(const std::string& backup, const saved_tenant& saved);
   /// HiveHub is not told again what it was told by the cluster that is gone.

@@ -12,6 +12,7 @@
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
+#include "net/bridge/refusal.hpp"
 #include "net/tenants/collection_transfer.hpp"
 #include "storage/apply/account.hpp"
 
@@ -76,7 +77,7 @@ result<std::vector<collection_move>> moves_for(const node_services& node, const 
       continue;
     }
     auto& account = target->account;
-    if (auto room = check_room(limits, account, source.points, source.bytes); !room) return room.error();
+    if (auto room = check_room(limits, account, {1, source.points, source.bytes}); !room) return room.error();
     ++account.collections;
     account.points += source.points;
     account.bytes += source.bytes;

@@ -44,9 +44,10 @@ std::size_t hub_client::digest_hash::operator()(const digest& d) const {
   return h;
 }
 
-hub_client::hub_client(const hub_settings& config, const clock& time, metric_registry& metrics)
+hub_client::hub_client(const hub_settings& config, const clock& time, status_memory& statuses, metric_registry& metrics)
     : config_(config),
       time_(time),
+      statuses_(statuses),
       unchecked_(metrics.counter("waggle_hub_unchecked_users_total",
                                  "Service requests let in though HiveHub has never said whether their user is active")),
       key_lookups_(lookup_cells(metrics)),
@@ -95,9 +96,9 @@ void hub_client::register_gauges(metric_registry& metrics) {
       });
 }
 
-result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config, const clock& time,
+result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config, const clock& time, status_memory& statuses,
                                                      metric_registry& metrics) {
-  std::unique_ptr<hub_client> made(new hub_client(config, time, metrics));
+  std::unique_ptr<hub_client> made(new hub_client(config, time, statuses, metrics));
   const auto key_path = read_hub_path("validate_key", config.validate_key_path, "POST", config.service_name);
   if (!key_path) return key_path.error();
   auto url = made->url_of(*key_path);
@@ -181,7 +182,10 @@ boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(
   const auto called = co_await key_line_.call(std::move(request), std::move(read), trace);
   if (!called) co_return called.error();
   // The user's status is part of it: known, should the other question find HiveHub silent.
-  if (said->value && said->value->tenant) users_.learn(*said->value->tenant, !said->value->suspended);
+  if (said->value && said->value->tenant) {
+    users_.learn(*said->value->tenant, !said->value->suspended);
+    statuses_.note(*said->value->tenant, !said->value->suspended);
+  }
   co_return std::move(said);
 }
 
@@ -189,11 +193,11 @@ boost::asio::awaitable<bool> hub_client::is_active(tenant_id user, std::string_v
   ++asked_;
   auto known = users_.known(user);
   if (known.age == freshness::fresh) co_return known.value;
-  if (get_user_path_.empty()) co_return known.age == freshness::absent || known.value;
+  if (get_user_path_.empty()) co_return known.age == freshness::absent ? !statuses_.is_inactive(user) : known.value;
   auto ask = [this, user, trace = std::string(trace)] { return look_up(user, trace); };
   const auto active = co_await users_.ask(user, std::move(known), std::move(ask));
   if (active) co_return *active;
-  if (active.error().code != ec::hub_unavailable) co_return false;
+  if (active.error().code != ec::hub_unavailable || statuses_.is_inactive(user)) co_return false;
   unchecked_.add();
   co_return true;
 }
@@ -218,6 +222,7 @@ void hub_client::learn_status(const tenant_id& user, bool active) {
   forget_keys_of(user);
   users_.forget_if([&](const tenant_id& known, bool) { return known == user; });
   users_.learn(user, active);
+  statuses_.note(user, active);
 }
 
 boost::asio::awaitable<result<hub_verdict<bool>>> hub_client::look_up(const tenant_id& user, const std::string& trace) {
@@ -234,6 +239,7 @@ boost::asio::awaitable<result<hub_verdict<bool>>> hub_client::look_up(const tena
   };
   const auto called = co_await user_line_.call(std::move(request), std::move(read), trace);
   if (!called) co_return called.error();
+  if (!said->refusal) statuses_.note(user, said->value);
   co_return std::move(said);
 }
 

@@ -11,6 +11,7 @@
 
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_question.hpp"
+#include "net/hub/status_memory.hpp"
 
 namespace waggle {
 
@@ -18,7 +19,7 @@ class hub_client {
  public:
   using collection_uuid_bytes = std::array<std::uint8_t, 16>;
   /// VALIDATION_ERROR that names the key of the configuration which can't be used.
-  static result<std::unique_ptr<hub_client>> make(const hub_settings& config, const clock& time,
+  static result<std::unique_ptr<hub_client>> make(const hub_settings& config, const clock& time, status_memory& statuses,
                                                   metric_registry& metrics);
 
   /// Who the key belongs to. AUTH_INVALID_FORMAT (without a call), AUTH_INVALID_KEY, AUTH_KEY_EXPIRED, FORBIDDEN, or
@@ -71,7 +72,7 @@ class hub_client {
     std::size_t operator()(const digest& d) const;
   };
 
-  hub_client(const hub_settings& config, const clock& time, metric_registry& metrics);
+  hub_client(const hub_settings& config, const clock& time, status_memory& statuses, metric_registry& metrics);
   void register_gauges(metric_registry& metrics);
   result<http_client_url> url_of(const std::string& path) const;
   boost::asio::awaitable<result<hub_verdict<principal_ptr>>> validate(const std::string& key, const std::string& trace);
@@ -83,6 +84,7 @@ class hub_client {
 
   const hub_settings config_;
   const clock& time_;
+  status_memory& statuses_;
   http_client_url validate_key_url_;
   std::string get_user_path_;      ///< "": not asked
   std::string get_quota_path_;     ///< likewise

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/error.hpp"
+#include "net/auth/auth_failures.hpp"
 #include "net/http/types.hpp"
 
 namespace waggle {
@@ -14,5 +15,11 @@ namespace waggle {
 /// AUTH_INVALID_FORMAT: another scheme than Bearer, or an empty value. The view lives as long as the request.
 /// `in_query`: `?api_key=` carries one, too (auth.allow_query_api_key); else nobody looks there.
 result<std::optional<std::string_view>> find_key(const http_request& request, bool in_query);
+
+/// Wrong keys that begin alike are blocked after as many as four addresses may try.
+inline auth_failure_limits limits_of_prefixes(auth_failure_limits of_addresses) {
+  of_addresses.failures *= 4;
+  return of_addresses;
+}
 
 }  // namespace waggle

@@ -1,5 +1,7 @@
 #include "net/identity/hub_authenticator.hpp"
 
+#include <thread>
+
 #include "base/crypto.hpp"
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
@@ -11,6 +13,12 @@ std::array<counter_cell*, 3> proof_cells(metric_registry& metrics) {
   auto& requests = metrics.family(metric_kind::counter, "waggle_service_requests_total",
                                   "Service requests that were let in, by what proved them", {"proof"});
   return {&requests.counter({"secret"}), &requests.counter({"literal"}), &requests.counter({"signature"})};
+}
+
+/// Stands for the first half of the key: all of HiveHub's begin with the same word. "": there is none.
+std::string prefix_shown(const http_request& request, bool in_query) {
+  const auto key = find_key(request, in_query);
+  return key && *key ? sha256_hex((*key)->substr(0, (*key)->size() / 2)) : std::string();
 }
 }  // namespace
 
@@ -24,7 +32,8 @@ hub_authenticator::hub_authenticator(hub_client& hub, const settings& config, co
       signing_{{}, config.inbound.accept_v1, config.inbound.max_skew_seconds},
       nonces_(config.inbound.nonce_ttl_seconds, config.inbound.nonces_max),
       failures_(config.auth.failures),
-      guesses_(config.auth.failures) {}
+      guesses_(config.auth.failures),
+      prefixes_(limits_of_prefixes(config.auth.failures)) {}
 
 result<std::unique_ptr<hub_authenticator>> hub_authenticator::make(hub_client& hub, const settings& config,
                                                                    const clock& time, metric_registry& metrics) {
@@ -36,6 +45,11 @@ result<std::unique_ptr<hub_authenticator>> hub_authenticator::make(hub_client& h
   }
   if (config.inbound.every_request_signed && made->signing_.secrets.empty())
     return failure::validation("hub.signing.required", "all needs hub.signing.secrets");
+  if (!made->signing_.secrets.empty()) {
+    // The process before this one may have taken requests of this very second.
+    made->signing_.not_before = time.unix_ms() / 1000 + 1;
+    std::this_thread::sleep_for(std::chrono::milliseconds(1000 * made->signing_.not_before - time.unix_ms()));
+  }
   metrics.family(metric_kind::gauge, "waggle_auth_failing_addresses", "Addresses with failed authentications of late")
       .sampled({}, [door = made.get()] { return static_cast<double>(door->failures_.entries() + door->guesses_.entries()); });
   return made;
@@ -58,7 +72,8 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::identify(http_r
   const auto from = failure_key(request.client);
   const auto now_us = time_.steady_us();
   const bool spared = contains(inbound_.allowed_peers, request.peer);
-  const int wait_seconds = spared ? 0 : failures_.retry_after_seconds(from, now_us);
+  const auto prefix = request.header("x-hivehub-service") ? std::string() : prefix_shown(request, query_key_);
+  const int wait_seconds = spared ? 0 : std::max(failures_.retry_after_seconds(from, now_us), prefixes_.retry_after_seconds(prefix, now_us));
   auto who = co_await look(request, wait_seconds > 0);
   if (who) {
     failures_.succeeded(from, now_us);
@@ -66,6 +81,7 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::identify(http_r
   }
   auto why = who.error();
   if (is_guess(why.code) && !request.identified_before) failures_.failed(from, now_us);
+  if (why.code == ec::auth_invalid_key && !prefix.empty() && !request.identified_before) prefixes_.failed(prefix, now_us);
   if (why.code == ec::auth_rate_limit) why.retry_after_seconds = wait_seconds;
   co_return why;
 }

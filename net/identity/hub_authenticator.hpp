@@ -13,7 +13,7 @@ namespace waggle {
 
 class hub_authenticator final : public authenticator {
  public:
-  /// VALIDATION_ERROR that names the key of the configuration which can't be used.
+  /// VALIDATION_ERROR that names the key of the configuration which can't be used. Where requests may be signed it waits for the next second.
   static result<std::unique_ptr<hub_authenticator>> make(hub_client& hub, const settings& config, const clock& time,
                                                          metric_registry& metrics);
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request) override;
@@ -21,7 +21,7 @@ class hub_authenticator final : public authenticator {
                                                           std::string_view key) override;
   bool suspended(const tenant_id& tenant) override { return hub_.known_inactive(tenant); }
   door_counts counts() const override {
-    return {failures_.blocks_total() + guesses_.blocks_total(), spoofed_user_ids_};
+    return {failures_.blocks_total() + guesses_.blocks_total() + prefixes_.blocks_total(), spoofed_user_ids_};
   }
   bool mandatory() const override { return true; }
 
@@ -53,6 +53,7 @@ class hub_authenticator final : public authenticator {
   nonce_store nonces_;
   auth_failures failures_;
   auth_failures guesses_;  ///< at `check_key`: the good key that such a request comes with makes up for none of them
+  auth_failures prefixes_;  ///< wrong keys that begin alike, from wherever
 };
 
 }  // namespace waggle

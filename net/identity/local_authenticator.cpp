@@ -10,6 +10,13 @@ bool is_bearer(const http_request& request) {
   const auto value = request.header("authorization");
   return value && value->size() > 7 && equals_ignoring_case(value->substr(0, 7), "bearer ");
 }
+
+/// "": no local key.
+std::string_view key_id_shown(const http_request& request, bool in_query) {
+  const auto shown = find_key(request, in_query);
+  const auto key = shown && *shown ? parse_local_key(**shown) : std::nullopt;
+  return key ? key->id : std::string_view();
+}
 }  // namespace
 
 bool local_authenticator::is_shown_by(const http_request& request) const {
@@ -22,7 +29,8 @@ boost::asio::awaitable<result<principal_ptr>> local_authenticator::identify(http
   const auto from = failure_key(request.client);
   const auto now_us = time_.steady_us();
   auto& failures = identity_.failures();
-  const int wait_s = failures.retry_after_seconds(from, now_us);
+  const auto id = key_id_shown(request, query_key_);
+  const int wait_s = std::max(failures.retry_after_seconds(from, now_us), prefixes_.retry_after_seconds(id, now_us));
   auto who = look(request, wait_s > 0);
   if (who) {
     failures.succeeded(from, now_us);
@@ -33,6 +41,7 @@ boost::asio::awaitable<result<principal_ptr>> local_authenticator::identify(http
   if (is_guess(why.code) && why.code != ec::auth_key_expired && !request.identified_before) {
     if (wait_s > 0) why = failure(ec::auth_rate_limit);
     failures.failed(from, now_us);
+    if (!id.empty()) prefixes_.failed(id, now_us);
   }
   if (why.code == ec::auth_rate_limit) why.retry_after_seconds = wait_s;
   co_return why;
@@ -75,7 +84,7 @@ boost::asio::awaitable<result<principal_ptr>> local_authenticator::check_key(con
 }
 
 door_counts local_authenticator::counts() const {
-  return {identity_.failures().blocks_total() + guesses_.blocks_total(), spoofed_user_ids_};
+  return {identity_.failures().blocks_total() + guesses_.blocks_total() + prefixes_.blocks_total(), spoofed_user_ids_};
 }
 
 bool local_authenticator::admits_address(const principal& who, const ip_address& client) const {

@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "net/identity/authenticator.hpp"
+#include "net/identity/credentials.hpp"
 #include "net/identity/local_identity.hpp"
 
 namespace waggle {
@@ -14,7 +15,8 @@ class local_authenticator final : public authenticator {
         cluster_mode_(config.cluster.enabled),
         query_key_(config.auth.allow_query_api_key),
         time_(time),
-        guesses_(config.auth.failures) {}
+        guesses_(config.auth.failures),
+        prefixes_(limits_of_prefixes(config.auth.failures)) {}
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request) override;
   boost::asio::awaitable<result<principal_ptr>> check_key(const http_request& request, const principal& asker,
                                                           std::string_view key) override;
@@ -35,6 +37,7 @@ class local_authenticator final : public authenticator {
   const clock& time_;
   std::atomic<std::uint64_t> spoofed_user_ids_{0};
   auth_failures guesses_;  ///< at `check_key`: the good key that such a request comes with makes up for none of them
+  auth_failures prefixes_;  ///< wrong keys that begin alike, from wherever
 };
 
 /// Cluster mode with `auth.enabled`: HiveHub vouches for tenants, local accounts operate the node.

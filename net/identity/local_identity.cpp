@@ -74,6 +74,17 @@ boost::asio::awaitable<result<void>> local_identity::set_addresses(tenant_id ten
   co_return co_await records_.write(std::move(changes), !none);
 }
 
+boost::asio::awaitable<result<void>> local_identity::erase_all_of(tenant_id tenant) {
+  std::vector<operation> changes;
+  for (const auto& key : book_.keys())
+    if (key->record.tenant == tenant) changes.push_back(erase_record_op{std::string(keys_space), key->id});
+  for (const auto& user : book_.users())
+    if (user->record.tenant == tenant) changes.push_back(erase_record_op{std::string(users_space), user->name});
+  if (book_.find_addresses(tenant)) changes.push_back(erase_record_op{std::string(addresses_space), to_string(tenant)});
+  if (changes.empty()) co_return result<void>();
+  co_return co_await records_.write(std::move(changes), false);
+}
+
 result<void> local_identity::load() {
   for (const auto space : {keys_space, users_space, revoked_tokens_space, addresses_space}) {
     const auto list = records_.read(space);

@@ -35,6 +35,8 @@ class local_identity {
   /// From where the tenant's own clients may come, effective when answered; empty lists: from anywhere. VALIDATION_ERROR names
   /// the list that holds something else.
   boost::asio::awaitable<result<void>> set_addresses(tenant_id tenant, addresses_record wanted);
+  /// Its keys, users and addresses.
+  boost::asio::awaitable<result<void>> erase_all_of(tenant_id tenant);
   /// Failed credentials per client address, of keys and log-ins together.
   auth_failures& failures() { return failures_; }
 

@@ -8,8 +8,8 @@ namespace waggle::peer_wire {
 /// What a node understands; its record says it. 2: each node has every shard. 3: shards are on some nodes, copies of a state may be packed.
 /// 4: aliases and notes of collections, points that end, graphs that are built again,
 /// backups, and collections that are built aside. 5: tenants' history. 6: collections that
-/// are encoded otherwise.
-inline constexpr std::uint32_t speaks = 6;
+/// are encoded otherwise. 7: graphs in backups; erasures that spare later collections.
+inline constexpr std::uint32_t speaks = 7;
 
 // From a client they are nothing, and are not passed on.
 /// raft | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | yield | moved | removed; none: a client's request

@@ -1,5 +1,6 @@
 // Several writes in one request: each is its own route's work, as that route's caller, once all of them are well-formed.
 #include "net/qdrant/write_bodies.hpp"
+#include "net/rest/growth.hpp"
 #include "net/rest/route_caller.hpp"
 
 namespace waggle::qdrant {
@@ -26,6 +27,7 @@ const std::vector<operation_route>& operation_routes() {
 struct batched {
   const operation_route* to = nullptr;
   json_value body;
+  std::vector<point> points = {};  ///< of an upsert that was checked
 };
 
 result<batched> read_operation(const json_value& json) {
@@ -41,17 +43,31 @@ result<batched> read_operation(const json_value& json) {
 }
 
 /// All that its route will refuse for its form.
-result<void> check(const handler_context& c, const batched& one, const open_collection& in) {
+result<void> check(const handler_context& c, batched& one, const open_collection& in) {
   const auto fine = [](const auto& read) { return read ? result<void>() : result<void>(read.error()); };
   const auto name = one.to->name;
   if (name == "delete_vectors") return failure(ec::not_implemented, "A point without its vector is not available");
-  if (name == "upsert") return fine(read_upsert(c, one.body, in));
+  if (name == "upsert") {
+    auto points = read_upsert(c, one.body, in);
+    if (points) one.points = std::move(*points);
+    return fine(points);
+  }
   if (name == "update_vectors") return fine(read_vectors(c, one.body, in));
   if (const auto whom = read_target(c, one.body); !whom) return whom.error();
   if (name == "set_payload") return fine(read_payload_part(one.body));
   if (name == "overwrite_payload") return fine(read_whole_payload(c, one.body));
   if (name == "delete_payload") return fine(read_keys(one.body["keys"], "keys"));
   return {};
+}
+
+/// Those that come before anything may make room for them.
+std::vector<const point*> first_points(const std::vector<batched>& operations) {
+  std::vector<const point*> points;
+  for (const auto& one : operations) {
+    if (one.to->name != "upsert" && one.to->name != "update_vectors") break;
+    for (const auto& p : one.points) points.push_back(&p);
+  }
+  return points;
 }
 
 }  // namespace
@@ -71,7 +87,7 @@ answer update_batch(handler_context& c) {
     auto one = read_operation(json_value(element));
     if (!one) co_return one.error();
     if (auto fine = check(c, *one, *in); !fine) co_return fine.error();
-    operations.push_back(*one);
+    operations.push_back(std::move(*one));
   }
   const auto segments_of = [&c](const batched& one) {
     std::vector<std::string> segments{"qdrant", "collections", c.scope.path_value(0), "points"};
@@ -81,6 +97,7 @@ answer update_batch(handler_context& c) {
   // Nothing is done of what the key may not do whole.
   for (const auto& one : operations)
     if (auto may = c.routes.admit(*c.who, *rest::match_route(one.to->method, segments_of(one)).found); !may) co_return may.error();
+  if (const auto room = co_await rest::check_room_for(c, first_points(operations), in->reader); !room) co_return room.error();
   std::string out;
   json_writer w(out);
   w.begin_array();

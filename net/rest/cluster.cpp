@@ -161,7 +161,8 @@ answer tenant_stats(handler_context& c) {
   const auto account = co_await account_of(c, *tenant);
   if (!account) co_return account.error();
   // Of a quarantined tenant nobody can read the names; what it holds by its account is still shown.
-  const auto names = co_await c.tenants.roll.collections(*tenant);
+  auto names = co_await c.tenants.roll.collections(*tenant);
+  if (names) std::erase_if(*names, [&c](const std::string& name) { return !c.scope.may_use(name); });
   const bool unreadable = !names && names.error().code == ec::tenant_unavailable;
   if (!names && !unreadable) co_return names.error();
   const auto limits = co_await c.tenants.limits.find(*tenant);

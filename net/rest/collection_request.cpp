@@ -11,6 +11,12 @@ void read_hnsw(decoder& fields, hnsw_params& p) {
   p.ef_search = static_cast<std::uint32_t>(fields.integer({"ef_search"}, p.ef_search, 0, limits::ef_search_max));
 }
 
+std::optional<std::string> read_description(decoder& fields) {
+  auto text = fields.optional_text({"description"});
+  if (text && text->size() > 4096) fields.refuse("description", "must be at most 4096 bytes");
+  return text;
+}
+
 result<collection_config> read_config(json_value root, const collection_default_settings& defaults,
                                       const name_reduction& reduce) {
   decoder body(root);
@@ -31,8 +37,7 @@ result<collection_config> read_config(json_value root, const collection_default_
     config.measure = *m;
   else
     body.refuse(body.used({"metric", "similarity_metric", "distance"}), "must be cosine, euclidean or dot");
-  config.description = body.optional_text({"description"}).value_or("");
-  if (config.description.size() > 4096) body.refuse("description", "must be at most 4096 bytes");
+  config.description = read_description(body).value_or("");
   config.embedding_provider = body.optional_text({"embedding_provider"}).value_or(defaults.embedding_provider);
   config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};
   if (const auto hnsw = body.object({"hnsw", "hnsw_config"}); hnsw.present()) {

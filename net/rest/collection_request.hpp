@@ -11,6 +11,9 @@ namespace waggle::rest {
 /// Replaces what is given: m, ef_construction, ef_search.
 void read_hnsw(decoder& fields, hnsw_params& params);
 
+/// At most 4096 bytes: it counts for no quota.
+std::optional<std::string> read_description(decoder& fields);
+
 /// What a name that a client wrote comes to: a tenant's canonical name to its bare one.
 using name_reduction = std::function<std::string(std::string_view)>;
 result<collection_config> read_config(json_value root, const collection_default_settings& defaults,

@@ -76,7 +76,7 @@ answer update_collection(handler_context& c) {
   const auto& config = (*reader)->record().config;
   decoder fields(body->root());
   update_collection_op op;
-  op.description = fields.optional_text({"description"});
+  op.description = read_description(fields);
   if (const auto rf = fields.optional_integer({"replication_factor"}, 1, 16))
     op.replication_factor = static_cast<std::uint32_t>(*rf);
   if (const auto hnsw = fields.object({"hnsw"}); hnsw.present()) {
@@ -317,20 +317,28 @@ void write_snapshot(json_writer& w, const snapshot_record& s, std::string_view c
   w.member("created_at", format_rfc3339(s.created_ms)).member("size_bytes", s.bytes);
   w.member("points", s.points).member("status", "completed").end_object();
 }
+
+database::reply<std::vector<snapshot_record>> snapshots_of(handler_context& c) {
+  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) co_return reader.error();
+  auto work = c.db.read_disk(c.scope, [r = *reader] { return r->snapshots(); });
+  co_return co_await std::move(work);
+}
 }  // namespace
 
 answer create_snapshot(handler_context& c) {
+  constexpr std::size_t snapshots_max = 1000;  // those without points count for no quota
   const auto name = c.scope.path_value(0);
   const auto id = new_id(c);
+  const auto before = co_await snapshots_of(c);
+  if (before && before->size() >= snapshots_max && std::ranges::count(*before, id, &snapshot_record::id) == 0)
+    co_return failure(ec::conflict, "The collection has 1000 snapshots");
   create_snapshot_op op;
   op.snapshot = id;
   auto wanted = command_of(c, std::move(op));
   auto done = co_await c.db.write(c.scope, name, std::move(wanted));
   if (!done) co_return done.error();
-  auto reader = co_await c.db.open(c.scope, name, false);
-  if (!reader) co_return reader.error();
-  auto work = c.db.read_disk(c.scope, [r = *reader] { return r->snapshots(); });
-  auto list = co_await std::move(work);
+  const auto list = co_await snapshots_of(c);
   if (!list) co_return list.error();
   const snapshot_record* made = nullptr;
   for (const auto& s : *list)

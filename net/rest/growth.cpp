@@ -126,4 +126,27 @@ database::reply<write_outcome> insert_points(handler_context& c, std::string nam
   return insert_plain(c, std::move(name), std::move(command));
 }
 
+database::reply<void> check_room_for(handler_context& c, std::vector<const point*> points, std::shared_ptr<const collection_reader> into) {
+  const auto limits = c.scope.limits();
+  if (!limits.points && !limits.bytes) co_return result<void>();
+  const auto account = co_await c.db.account(c.scope);
+  if (!account) co_return account.error();
+  std::map<std::string, std::uint64_t> sizes;  // of a point that comes twice the later one counts
+  for (const auto* p : points) sizes[p->id.str()] = logical_bytes(*p);
+  auto work = c.db.read_disk(c.scope, [limits, now = account->now, sizes = std::move(sizes), into]() -> result<void> {
+    growth more{.points = sizes.size()}, less;
+    for (const auto& [id, bytes] : sizes) more.bytes += bytes;
+    if (auto fits = check_room(limits, now, more, less); fits || !into) return fits;
+    for (const auto& [id, bytes] : sizes) {
+      const auto there = into->get(id);
+      if (!there) return there.error();
+      if (!*there) continue;
+      ++less.points;
+      less.bytes += logical_bytes((*there)->data);
+    }
+    return check_room(limits, now, more, less);
+  });
+  co_return co_await std::move(work);
+}
+
 }  // namespace waggle::rest

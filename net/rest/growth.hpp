@@ -12,4 +12,7 @@ database::reply<write_outcome> make_collection(handler_context& c, collection_co
 /// As database::write, for a command that may bring points.
 database::reply<write_outcome> insert_points(handler_context& c, std::string name, std::shared_ptr<write_command> command);
 
+/// Before the first entry of a request that has several: QUOTA_EXCEEDED if these points would not fit now. `into`: null for a new collection.
+database::reply<void> check_room_for(handler_context& c, std::vector<const point*> points, std::shared_ptr<const collection_reader> into);
+
 }  // namespace waggle::rest

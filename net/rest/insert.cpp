@@ -37,10 +37,13 @@ boost::asio::awaitable<result<void>> embed_and_open(handler_context& c, std::str
   }
   auto vectors = co_await c.db.embed(c.scope, config->embedding_provider, std::move(texts), config->dimension);
   if (!vectors) co_return vectors.error();
-  std::size_t at = 0;
+  std::vector<const point*> coming;
   for (auto* item : items)
-    for (auto& p : item->points) p.vector = std::move((*vectors)[at++]);
-  auto reader = co_await open_or_create(c, std::move(name), std::nullopt);
+    for (auto& p : item->points) {
+      p.vector = std::move((*vectors)[coming.size()]);
+      coming.push_back(&p);
+    }
+  auto reader = co_await open_or_create(c, std::move(name), std::move(coming));
   if (!reader) co_return reader.error();
   co_return result<void>{};
 }
@@ -187,16 +190,17 @@ answer insert_vector_batch(handler_context& c, bool named) {
   batch_answer answer{name, "insert", "inserted", 0, 0, {}};
   upsert_points_op op;
   std::vector<std::size_t> rows;
-  std::shared_ptr<const collection_reader> reader;
+  std::vector<const point*> coming;
+  for (const auto& p : batch->points)
+    if (p) coming.push_back(&*p);
+  // With nothing to write, the collection has to exist all the same.
+  auto opening = coming.empty() ? c.db.open(c.scope, name, false) : open_or_create(c, name, std::move(coming));
+  const auto reader = co_await std::move(opening);
+  if (!reader) co_return reader.error();
   for (auto& p : batch->points) {
     batch_item row{.index = answer.items.size()};
-    if (p && !reader) {
-      auto opened = co_await open_or_create(c, name, p->vector.size());
-      if (!opened) co_return opened.error();
-      reader = *opened;
-    }
     if (p)
-      if (auto fine = check_vector(reader->record().config, p->vector); !fine) p = fine.error();
+      if (auto fine = check_vector((*reader)->record().config, p->vector); !fine) p = fine.error();
     if (!p) {
       set_error(row, p.error());
     } else {
@@ -205,11 +209,6 @@ answer insert_vector_batch(handler_context& c, bool named) {
       op.points.push_back(std::move(*p));
     }
     answer.items.push_back(std::move(row));
-  }
-  if (!reader) {
-    // Nothing to write: the collection has to exist all the same.
-    auto opened = co_await c.db.open(c.scope, name, false);
-    if (!opened) co_return opened.error();
   }
   if (!op.points.empty()) {
     auto wanted = command_of(c, std::move(op));
@@ -246,10 +245,10 @@ answer upsert_points(handler_context& c) {
   const auto& name = c.scope.path_value(0);
   if (points->size() > c.config.limits.batch_items_max)
     co_return failure::validation("points", "holds more than limits.max_batch items");
-  std::optional<std::size_t> dimension;
-  if (!points->empty()) dimension = points->front().vector.size();
+  std::vector<const point*> coming;
+  for (const auto& p : *points) coming.push_back(&p);
   const bool must_exist = points->empty() || c.http().parameter("create") == "false";
-  auto opening = must_exist ? c.db.open(c.scope, name, false) : open_or_create(c, name, dimension);
+  auto opening = must_exist ? c.db.open(c.scope, name, false) : open_or_create(c, name, std::move(coming));
   auto reader = co_await std::move(opening);
   if (!reader) co_return reader.error();
   for (const auto& p : *points)

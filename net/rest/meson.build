@@ -19,7 +19,7 @@ backup_files_lib = static_library('waggle_backup_files',
 backup_files_dep = declare_dependency(link_with: backup_files_lib, dependencies: backup_files_deps)
 backups = files('../backups/backup_arrival.cpp', '../backups/backup_consolidate.cpp', '../backups/backup_copies.cpp', '../backups/backup_create.cpp', '../backups/backup_jobs.cpp', '../backups/backup_keeper.cpp',
   '../backups/backup_offsite.cpp', '../backups/backup_past.cpp', '../backups/backup_replicas.cpp', '../backups/backup_restore.cpp', '../backups/backup_schedules.cpp', '../backups/backup_threads.cpp', '../backups/backup_upkeep.cpp', '../backups/backup_upload.cpp',
-  '../backups/job_routes.cpp', '../backups/native_chain.cpp', '../backups/past_routes.cpp', '../backups/remote_copies.cpp', '../backups/routes.cpp', '../backups/schedule_routes.cpp', '../backups/tenant_entries.cpp')
+  '../backups/graph_source.cpp', '../backups/job_routes.cpp', '../backups/native_chain.cpp', '../backups/past_routes.cpp', '../backups/remote_copies.cpp', '../backups/routes.cpp', '../backups/schedule_routes.cpp', '../backups/tenant_entries.cpp')
 cluster_backups = files('../cluster_backups/cluster_calls.cpp', '../cluster_backups/cluster_create.cpp', '../cluster_backups/cluster_folder.cpp',
   '../cluster_backups/cluster_job.cpp', '../cluster_backups/cluster_keeper.cpp', '../cluster_backups/cluster_manifest.cpp',
   '../cluster_backups/cluster_restore.cpp', '../cluster_backups/routes.cpp', '../cluster_backups/tenant_packer.cpp')

@@ -214,7 +214,7 @@ constexpr route_schema schemas[] = {
     {"GET /hub/usage/quota", "{success: boolean, message: string, quota: Quota}", "", ""},
     {"POST /hub/validate-key", "{valid: boolean, tenant_id: string | null, tenant_name: string, permissions: [string], allowed_functions: [string] | null, expires_at: string | null, validated_at: string}", "{key?: string}?", ""},
     {"POST /hub/events", "{accepted: integer, duplicates: integer, failed: [string]}", "{events: [{id: string, type: string, tenant_id?: string, key_id?: string, key_sha256?: string}]}", ""},
-    {"POST /hub/tenant/cleanup", "{tenant_id: string, collections_deleted: integer, vectors_deleted: integer, bytes_freed: integer, receipt: string, message: string}", "{tenant_id: string, confirm: boolean}", ""},
+    {"POST /hub/tenant/cleanup", "{tenant_id: string, collections_deleted: integer, vectors_deleted: integer, bytes_freed: integer, receipt: string, certificate: string, signature?: string, signed_by?: string, message: string}", "{tenant_id: string, confirm: boolean, delete_backups?: boolean}", ""},
     {"GET /hub/tenant/{id}/stats", "{tenant_id: string, collection_count: integer, collections: [string], total_vectors: integer, storage_bytes: integer, state: string, leader: string, replicas: [string],"
      " quota: Quota, last_request_at: string | null}", "", ""},
     {"POST /hub/tenant/{id}/migrate", "{success: boolean, tenant_id: string, migration_type: string, target_tenant_id?: string, export_path?: string, node_id?: string, collections_migrated: integer,"

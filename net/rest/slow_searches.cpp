@@ -38,6 +38,11 @@ void slow_searches::set(const tenant_id& tenant, const rule& wanted) {
   least_us_ = std::min(least_us_.load(), 1000 * wanted.threshold_ms);
 }
 
+void slow_searches::forget(const tenant_id& tenant) {
+  const std::lock_guard guard(lock_);
+  by_tenant_.erase(tenant);
+}
+
 std::pair<slow_searches::rule, std::deque<slow_searches::entry>> slow_searches::of(const tenant_id& tenant) const {
   const std::lock_guard guard(lock_);
   const auto found = by_tenant_.find(tenant);

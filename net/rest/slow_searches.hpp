@@ -26,6 +26,7 @@ class slow_searches {
 
   void note(const tenant_id& tenant, std::int64_t took_us, const std::string& collection, std::size_t k);
   void set(const tenant_id& tenant, const rule& wanted);
+  void forget(const tenant_id& tenant);
   std::pair<rule, std::deque<entry>> of(const tenant_id& tenant) const;
 
  private:

@@ -3,9 +3,11 @@
 
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
+#include "net/audit/audit_key.hpp"
 #include "net/http/target.hpp"
 #include "net/http/types.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/rest/node_lines.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/usage_shapes.hpp"
@@ -153,13 +155,22 @@ answer tenant_cleanup(handler_context& c) {
     if (!there) co_return there.error();
     backups = *there;
   }
-  const auto done = co_await c.tenants.keeper.erase(*tenant, backups_too, c.scope.deadline_ms());
+  // Read first: nothing is erased that can't be certified.
+  auto reading = c.db.read_disk(c.scope, [file = c.config.audit.signing_key_file] {
+    return file.empty() ? result<audit_key::pointer>() : audit_key::load_private(file);
+  });
+  const auto key = co_await std::move(reading);
+  if (!key) co_return key.error();
+  std::string request(c.scope.request_key());
+  const auto done = co_await c.tenants.keeper.erase(*tenant, backups_too, std::move(request), c.scope.deadline_ms());
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);
   w.begin_object().member("tenant_id", to_string(*tenant)).member("collections_deleted", done->erased.collections);
   w.member("vectors_deleted", done->erased.vectors).member("bytes_freed", done->erased.bytes).member("backups_deleted", backups);
-  w.member("erase_mode", shreds ? "crypto_shred" : "erase").key("nodes").begin_array().value(c.node.node_id).end_array();
+  w.member("erase_mode", shreds ? "crypto_shred" : "erase").key("nodes").value(place_of(c.node, *tenant).replicas);
+  w.member("certificate", done->certificate);
+  if (*key) w.member("signature", (*key)->sign(done->certificate)).member("signed_by", c.node.node_id);
   w.member("receipt", done->receipt).member("message", "The tenant is erased").end_object();
   co_return json_response(std::move(out));
 }

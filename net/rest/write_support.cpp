@@ -53,13 +53,15 @@ bool may_create(handler_context& c) {
 }  // namespace
 
 boost::asio::awaitable<result<std::shared_ptr<const collection_reader>>> open_or_create(
-    handler_context& c, std::string name, std::optional<std::size_t> dimension) {
+    handler_context& c, std::string name, std::vector<const point*> coming) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (reader || reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader;
   auto valid = collection_name::parse(name);
   if (!valid) co_return reader;
-  auto config = default_config(c, valid->str(), dimension.value_or(c.config.collections.dimension));
+  auto config = default_config(c, valid->str(), coming.empty() ? c.config.collections.dimension : coming.front()->vector.size());
   if (!config) co_return config.error();
+  std::erase_if(coming, [&config](const point* p) { return !check_vector(*config, p->vector); });
+  if (const auto room = co_await check_room_for(c, std::move(coming), nullptr); !room) co_return room.error();
   auto made = co_await make_collection(c, std::move(*config), "create");
   // Somebody else may have made it meanwhile: then it is there.
   if (!made && made.error().code != ec::collection_already_exists) co_return made.error();

@@ -22,9 +22,10 @@ class stopwatch {
 
 /// The body's `collection`, else header X-Waggle-Collection, else 400.
 result<std::string> collection_of(handler_context& c, json_value root);
-/// Opens the collection; makes it with the configured defaults (and `dimension`, when given) if it is missing.
+/// Opens the collection. If it is missing, and the tenant has room for the points that are `coming`, it is made with the configured defaults and
+/// the dimension of the first of them.
 boost::asio::awaitable<result<std::shared_ptr<const collection_reader>>> open_or_create(
-    handler_context& c, std::string name, std::optional<std::size_t> dimension);
+    handler_context& c, std::string name, std::vector<const point*> coming);
 /// The configuration of the collection, or the one that `open_or_create` would give it.
 boost::asio::awaitable<result<collection_config>> config_or_defaults(handler_context& c, std::string name);
 /// Dimension (400 DIMENSION_MISMATCH with details{expected,actual}) and, for cosine, a length that is not zero.

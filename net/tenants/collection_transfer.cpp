@@ -18,21 +18,7 @@ constexpr std::chrono::seconds between_attempts{1};
 bool passes(ec code) {
   return code == ec::not_ready || code == ec::queue_full || code == ec::deadline_exceeded || code == ec::no_quorum;
 }
-
-failure over(quota_type type, std::uint64_t limit, std::uint64_t used, std::uint64_t requested) {
-  return refusal_of(quota_refusal{type, limit, used, requested});
-}
 }  // namespace
-
-result<void> check_room(const quota_limits& limits, const usage_mark& account, std::uint64_t points, std::uint64_t bytes) {
-  if (limits.collections && account.collections >= *limits.collections)
-    return over(quota_type::collection_count, *limits.collections, account.collections, 1);
-  if (limits.points && points > 0 && account.points + points > *limits.points)
-    return over(quota_type::vector_count, *limits.points, account.points, points);
-  if (limits.bytes && bytes > 0 && account.bytes + bytes > *limits.bytes)
-    return over(quota_type::storage, *limits.bytes, account.bytes, bytes);
-  return {};
-}
 
 collection_transfer::reply<void> collection_transfer::copy(std::string plan, collection_move& move, note write_down) {
   if (book_.groups().home_of(move.owner).status->elsewhere)
@@ -107,7 +93,7 @@ collection_transfer::reply<collection_record> collection_transfer::make_copy(std
   if (there->taken) co_return failure(ec::collection_already_exists);
   const auto limits = co_await limits_.find(move.owner);
   // What would not fit is not begun; what others take meanwhile is refused by the entries themselves.
-  const auto room_left = check_room(limits.quota, there->account.now, there->source.points, there->source.bytes);
+  const auto room_left = check_room(limits.quota, there->account.now, {1, there->source.points, there->source.bytes});
   if (!room_left) co_return room_left.error();
   auto config = source.config;
   config.name = unfinished_name(plan, source.id);

@@ -50,7 +50,4 @@ class collection_transfer {
   const std::atomic<bool>& stop_;
 };
 
-/// QUOTA_EXCEEDED when an account can't take one more collection of this size.
-result<void> check_room(const quota_limits& limits, const usage_mark& account, std::uint64_t points, std::uint64_t bytes);
-
 }  // namespace waggle

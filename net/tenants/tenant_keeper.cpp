@@ -5,7 +5,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <future>
 #include <utility>
 
 #include "actors/runtime/ask.hpp"
@@ -25,8 +24,8 @@ result<void> unless_leaving(const tenant_standing& standing) {
   return standing.state == tenant_state::deleting ? failure(ec::tenant_not_found) : result<void>();
 }
 
-/// What was removed, in a form that anybody can check against the audit log, which has the same line.
-std::string receipt_of(const tenant_id& tenant, const tenant_standing& s, std::string_view node_id, bool shredded) {
+/// What was removed, as it is signed. The audit log has its hash, the receipt.
+std::string certificate_of(const tenant_id& tenant, const tenant_standing& s, std::string_view node_id, bool shredded) {
   std::string text;
   json_writer w(text);
   w.begin_object().member("tenant_id", to_string(tenant)).member("deleted_at", format_rfc3339(s.since_ms))
@@ -34,7 +33,20 @@ std::string receipt_of(const tenant_id& tenant, const tenant_standing& s, std::s
       .member("vectors_deleted", s.erased.vectors).member("bytes_freed", s.erased.bytes).member("node_id", node_id);
   if (shredded) w.member("erase_mode", "crypto_shred");
   w.end_object();
-  return "sha256:" + sha256_hex(text);
+  return text;
+}
+
+/// Nobody gets in from here on.
+void begin_deleting(tenant_standing& s, std::int64_t now_ms) {
+  if (s.state == tenant_state::deleting) return;
+  s.state = tenant_state::deleting;
+  s.since_ms = now_ms;
+  s.limits.reset();
+  s.erased = {};
+}
+
+result<void> unless_over(const tenant_standing& s, std::uint64_t before) {
+  return s.state == tenant_state::deleting && s.deletions == before ? result<void>() : failure(ec::tenant_not_found);
 }
 }  // namespace
 
@@ -116,7 +128,8 @@ tenant_keeper::reply<std::vector<bool>> tenant_keeper::awake(std::vector<tenant_
 
 // ---- erasure ----------------------------------------------------------------------------------------------------------
 
-tenant_keeper::reply<tenant_standing> tenant_keeper::erase(tenant_id tenant, bool delete_backups, int deadline_ms) {
+tenant_keeper::reply<tenant_standing> tenant_keeper::erase(tenant_id tenant, bool delete_backups, std::string request_key, int deadline_ms) {
+  const auto until_us = with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms;
   if (tenant.is_nil()) co_return failure(ec::tenant_not_found);
   const auto standing = with_.standings.find(tenant);
   if (standing.version == 0) {
@@ -124,30 +137,38 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::erase(tenant_id tenant, boo
     if (!account) co_return account.error();
     if (!*account) co_return failure(ec::tenant_not_found);
   }
-  if (delete_backups) {
-    auto note = [](tenant_standing& s) -> result<void> {
-      s.delete_backups = true;
-      return {};
-    };
-    if (const auto noted = co_await change(tenant, std::move(note)); !noted) co_return noted.error();
+  const auto request = request_key.empty() ? request_key : sha256_hex(request_key + (delete_backups ? " with backups" : ""));
+  auto decide = [&request, delete_backups, now = with_.node.time.unix_ms()](tenant_standing& s) -> result<void> {
+    if (!request.empty() && s.request == request) return {};
+    const bool decided = s.state == tenant_state::deleting || s.delete_at_ms > 0;
+    s.delete_backups = delete_backups || (decided && s.delete_backups);
+    if (!decided || !request.empty()) s.request = request;
+    s.delete_at_ms = now;
+    begin_deleting(s, now);
+    return {};
+  };
+  const auto decided = co_await change(tenant, std::move(decide));
+  if (!decided || decided->state != tenant_state::deleting) co_return decided;
+  if (with_.groups.leads(tenant)) {
+    auto waiting = std::make_shared<answers<tenant_standing>>(1);
+    begin_erasure(tenant, waiting);
+    co_await completion::wait(waiting, std::max(1, static_cast<int>((until_us - with_.node.time.steady_us()) / 1000)));
+    const auto own = waiting->take_one(ec::deadline_exceeded);
+    if (own ? own->deletions > decided->deletions : own.error().code != ec::tenant_not_found) co_return own;
   }
-  if (!with_.groups.leads(tenant)) co_return co_await erased_elsewhere(tenant, deadline_ms);
-  auto waiting = std::make_shared<answers<tenant_standing>>(1);
-  begin_erasure(tenant, waiting);
-  co_await completion::wait(waiting, std::max(1, deadline_ms));
-  co_return waiting->take_one(ec::deadline_exceeded);
+  co_return co_await wait_for_erasure(tenant, decided->deletions, until_us);
 }
 
-tenant_keeper::reply<tenant_standing> tenant_keeper::erased_elsewhere(tenant_id tenant, int deadline_ms) {
+tenant_keeper::reply<tenant_standing> tenant_keeper::wait_for_erasure(tenant_id tenant, std::uint64_t before, std::int64_t until_us) {
   constexpr std::chrono::milliseconds look_again{20};
-  const auto until_us = with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms;
-  const auto before = with_.standings.find(tenant).standing.deletions;
-  const auto begun = co_await erase_at(tenant, with_.node.time.unix_ms());
-  if (!begun) co_return begun.error();
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   while (with_.node.time.steady_us() < until_us) {
     auto now = with_.standings.find(tenant).standing;
-    if (now.deletions > before) co_return now;
+    if (now.deletions > before) {
+      auto as_it_is = [](tenant_standing&) { return result<void>(); };  // who writes it waits until all nodes show it
+      static_cast<void>(co_await change(tenant, std::move(as_it_is)));
+      co_return now;
+    }
     timer.expires_after(look_again);
     co_await timer.async_wait(boost::asio::use_awaitable);
   }
@@ -180,11 +201,15 @@ void tenant_keeper::begin_erasure(const tenant_id& tenant, done waiting) {
 }
 
 boost::asio::awaitable<void> tenant_keeper::run_erasure(tenant_id tenant) {
-  auto outcome = co_await carry_out(tenant);
-  // The backups shall go, too, and that was not known when it began.
-  while (outcome && outcome->delete_backups) outcome = co_await carry_out(tenant);
-  if (!outcome)
-    log_event(log_level::error, "tenants", "a tenant's erasure did not finish; it goes on when it is asked for again, or at a start",
+  const auto before = with_.standings.find(tenant).standing.deletions;
+  result<tenant_standing> outcome = failure(ec::conflict);
+  for (int attempt = 0; attempt < changes_max && !outcome && outcome.error().code == ec::conflict; ++attempt) outcome = co_await carry_out(tenant, before);
+  if (!outcome) {
+    admit_tenant admit{tenant};  // another node may finish it; until then the door keeps everybody out
+    static_cast<void>(co_await tell_directory(std::move(admit)));
+  }
+  if (!outcome && outcome.error().code != ec::tenant_not_found)
+    log_event(log_level::error, "tenants", "a tenant's erasure did not finish; whoever leads the tenant goes on with it",
               {{"tenant", to_string(tenant)}, {"why", outcome.error().log_text + outcome.error().message}});
   std::vector<done> waiting;
   {
@@ -194,21 +219,19 @@ boost::asio::awaitable<void> tenant_keeper::run_erasure(tenant_id tenant) {
   for (auto& w : waiting) w->put(0, outcome);
 }
 
-tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant) {
-  auto fence = [now = with_.node.time.unix_ms()](tenant_standing& s) -> result<void> {
-    s.delete_at_ms = 0;
-    if (s.state == tenant_state::deleting) return {};
-    s.state = tenant_state::deleting;
-    s.since_ms = now;
-    s.limits.reset();
-    s.erased = {};
-    return {};
+tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant, std::uint64_t before) {
+  auto fence = [before, now = with_.node.time.unix_ms()](tenant_standing& s) {
+    if (const auto due = std::exchange(s.delete_at_ms, 0); due > 0 && due <= now) begin_deleting(s, now);
+    return unless_over(s, before);
   };
   auto standing = co_await change(tenant, std::move(fence));
   if (!standing) co_return standing.error();
   bar_tenant bar{tenant};
   if (const auto barred = co_await tell_directory(std::move(bar)); !barred) co_return barred.error();
   co_await with_.reads.flush(tenant);
+  if (const auto going = unless_over(with_.standings.find(tenant).standing, before); !going) co_return going.error();
+  if (end_access_)
+    if (const auto ended = co_await end_access_(tenant); !ended) co_return ended.error();
 
   std::shared_ptr<void> no_backups;  // a restore would bring back what goes now
   bool done_with_backups = !end_backups_ || standing->delete_backups;
@@ -221,19 +244,18 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant)
 
   const auto account = co_await with_.roll.account(tenant);
   if (!account) co_return account.error();
-  if (*account && (*account)->now.collections > 0) {
-    // On record before it happens: a second attempt finds nothing to count.
-    auto note = [&now = (*account)->now, kept = (*account)->backup_bytes](tenant_standing& s) -> result<void> {
-      s.erased = {now.collections, now.points, now.bytes - kept};
-      return {};
-    };
-    if (standing = co_await change(tenant, std::move(note)); !standing) co_return standing.error();
-  }
-  auto erased = co_await enter_erasure(tenant);
+  // On record before it happens: a second attempt finds nothing to count. Once that is written, the account is known to be of this erasure.
+  const auto held = account->value_or(tenant_record{});
+  auto note = [&held, before](tenant_standing& s) {
+    if (held.now.collections > 0) s.erased = {held.now.collections, held.now.points, held.now.bytes - held.backup_bytes};
+    return unless_over(s, before);
+  };
+  if (standing = co_await change(tenant, std::move(note)); !standing) co_return standing.error();
+  auto erased = co_await enter_erasure(tenant, held.last_collection);
   if (!erased && erased.error().code == ec::tenant_unavailable) {
     if (const auto gone = co_await drop_unusable(tenant); !gone) co_return gone.error();
     done_with_backups = !end_backups_;  // its account could not say so
-    erased = co_await enter_erasure(tenant);
+    erased = co_await enter_erasure(tenant, held.last_collection);
   }
   if (!erased) co_return erased.error();
   end_tenant end{tenant};
@@ -246,16 +268,23 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant)
   // Until it is `deleted` the door keeps everybody out.
   admit_tenant admit{tenant};
   if (const auto admitted = co_await tell_directory(std::move(admit)); !admitted) co_return admitted.error();
+  no_backups.reset();
+  co_return co_await finish_erasure(tenant, before, done_with_backups);
+}
 
-  auto finish = [this, tenant, done_with_backups, now = with_.node.time.unix_ms()](tenant_standing& s) -> result<void> {
+tenant_keeper::reply<tenant_standing> tenant_keeper::finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups) {
+  auto finish = [this, tenant, before, done_with_backups, now = with_.node.time.unix_ms()](tenant_standing& s) -> result<void> {
+    if (auto going = unless_over(s, before); !going) return going;
+    if (std::exchange(s.delete_backups, false) && !done_with_backups) return failure(ec::conflict);  // that was not known when it began
     s.state = tenant_state::deleted;
-    if (done_with_backups) s.delete_backups = false;
     s.since_ms = now;
+    s.delete_at_ms = 0;
     ++s.deletions;
-    s.receipt = receipt_of(tenant, s, with_.node_id, shreds());
+    s.certificate = certificate_of(tenant, s, with_.node_id, shreds());
+    s.receipt = "sha256:" + sha256_hex(s.certificate);
     return {};
   };
-  standing = co_await change(tenant, std::move(finish));
+  const auto standing = co_await change(tenant, std::move(finish));
   if (!standing) co_return standing.error();
   log_event(log_level::warn, "tenants", "a tenant was erased",
             {{"tenant", to_string(tenant)}, {"collections", standing->erased.collections},
@@ -264,10 +293,13 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant)
   co_return standing;
 }
 
-tenant_keeper::reply<write_outcome> tenant_keeper::enter_erasure(tenant_id tenant) {
-  std::vector<operation> all{erase_tenant_op{}};
-  const request_id once;
-  co_return co_await with_.book.enter(tenant, std::move(all), once);
+tenant_keeper::reply<write_outcome> tenant_keeper::enter_erasure(tenant_id tenant, collection_id last) {
+  constexpr std::uint32_t heeded_since = 7;  // peer_wire::speaks
+  log_entry entry;
+  entry.owner = tenant;
+  if (with_.node.peers && with_.node.all_speak(heeded_since)) entry.collection = collection_id(last.value + 1);
+  entry.parts.push_back({shard_id{}, {erase_tenant_op{}}});
+  return with_.book.enter(std::move(entry), false);
 }
 
 bool tenant_keeper::shreds() const { return guard_of(with_.node.data_dir).has_value(); }
@@ -335,15 +367,6 @@ result<void> tenant_keeper::open() {
   const auto list = with_.records.read(standings_space);
   if (!list) return list.error();
   with_.standings.take(*list);
-  for (const auto& tenant : with_.standings.select([](const auto& s) { return s.state == tenant_state::deleting; })) {
-    std::promise<result<bool>> barred;
-    auto bar = [&]() -> boost::asio::awaitable<void> {
-      bar_tenant message{tenant};
-      barred.set_value(co_await tell_directory(std::move(message)));
-    };
-    boost::asio::co_spawn(with_.node.rt.context(0), bar, boost::asio::detached);
-    if (const auto done = barred.get_future().get(); !done) return done.error();
-  }
   return {};
 }
 
@@ -355,19 +378,11 @@ void tenant_keeper::start() {
 
 boost::asio::awaitable<void> tenant_keeper::beat() {
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  for (std::vector<bool> led(with_.groups.size()); !stopping_;) {
+  while (!stopping_) {
     const auto now = with_.node.time.unix_ms();
-    const auto due = with_.standings.select([&](const auto& s) { return s.delete_at_ms > 0 && s.delete_at_ms <= now; });
+    const auto due = with_.standings.select([&](const auto& s) { return s.state == tenant_state::deleting || (s.delete_at_ms > 0 && s.delete_at_ms <= now); });
     for (const auto& tenant : due)
       if (with_.groups.leads(tenant)) begin_erasure(tenant, nullptr);
-    for (const auto& group : with_.groups) {
-      const bool leading = with_.groups.leads(group);
-      // What the node that led before did not finish; or this one, before it was started.
-      if (leading && !led[group.id.value])
-        for (const auto& tenant : with_.standings.select([](const auto& s) { return s.state == tenant_state::deleting; }))
-          if (&with_.groups.home_of(tenant) == &group) begin_erasure(tenant, nullptr);
-      led[group.id.value] = leading;
-    }
     timer.expires_after(beat_every);
     co_await timer.async_wait(boost::asio::use_awaitable);
   }

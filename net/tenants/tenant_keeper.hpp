@@ -6,7 +6,8 @@
 //          ─▶ actor ended ─▶ log forgotten ─▶ files removed, keys purged from the disk ─▶ standing `deleted`, receipt
 //          (a tenant's own database that is damaged takes no entry: it is removed first, then the entry erases the account)
 //
-// Each step may be done twice: what a crash interrupts, the next start goes on with.
+// Each step may be done twice: what a crash interrupts, whoever leads the tenant goes on with. A node that stood still meanwhile
+// ends at its next step: each is of the n-th erasure, and of the collections that there were.
 #include <boost/asio/awaitable.hpp>
 #include <filesystem>
 #include <functional>
@@ -56,7 +57,8 @@ class tenant_keeper {
   /// Which of them have an actor now.
   reply<std::vector<bool>> awake(std::vector<tenant_id> tenants);
   /// When nothing can serve its data any more and no file has it. TENANT_NOT_FOUND; DEADLINE_EXCEEDED: it goes on.
-  reply<tenant_standing> erase(tenant_id tenant, bool delete_backups, int deadline_ms);
+  /// With the `request_key` of the last one, it is that one.
+  reply<tenant_standing> erase(tenant_id tenant, bool delete_backups, std::string request_key, int deadline_ms);
   /// The same, for HiveHub: begins at that time on the node that leads the tenant, and nobody waits.
   reply<void> erase_at(tenant_id tenant, std::int64_t unix_ms, bool delete_backups = false);
 
@@ -71,6 +73,10 @@ class tenant_keeper {
 
   /// Whom to tell of a tenant that was erased; called on a worker.
   void when_erased(std::function<void(const tenant_id&, const tenant_standing&)> tell) { tell_ = std::move(tell); }
+  /// Takes an erased tenant out of what this node has in memory; on every node. Before `start`.
+  void forget_by(std::function<void(const tenant_id&)> how) { forget_ = std::move(how); }
+  /// Deletes the keys and users that the node itself has given a tenant. Before `start`.
+  void end_access_by(std::function<reply<void>(tenant_id)> how) { end_access_ = std::move(how); }
   /// Ends what is at work on a tenant's backups, and deletes them if they go with it: nothing else begins while what is given back lives.
   /// Before `start`.
   using backup_end = std::function<reply<std::shared_ptr<void>>(tenant_id, bool delete_them)>;
@@ -78,7 +84,7 @@ class tenant_keeper {
   /// Deletes this node's files of backups that are not on record, and were written before that moment. Before `start`.
   using backup_sweep = std::function<reply<void>(tenant_id, std::int64_t unix_ms)>;
   void sweep_backups_by(backup_sweep how) { sweep_backups_ = std::move(how); }
-  /// Reads the standings; bars those whose erasure was interrupted. Blocking: before anybody is let in.
+  /// Reads the standings. Blocking: before anybody is let in.
   result<void> open();
   /// Goes on with what was interrupted, and begins what is due.
   void start();
@@ -94,8 +100,10 @@ class tenant_keeper {
   }
   void begin_erasure(const tenant_id& tenant, done waiting);
   boost::asio::awaitable<void> run_erasure(tenant_id tenant);
-  reply<tenant_standing> carry_out(tenant_id tenant);
-  reply<write_outcome> enter_erasure(tenant_id tenant);
+  /// `before`: how many erasures the tenant has had. TENANT_NOT_FOUND: the next one is not due, or over. CONFLICT: begin again.
+  reply<tenant_standing> carry_out(tenant_id tenant, std::uint64_t before);
+  reply<write_outcome> enter_erasure(tenant_id tenant, collection_id last);
+  reply<tenant_standing> finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups);
   reply<void> drop_unusable(tenant_id tenant);
   /// What the tenant had up to that entry of its group leaves the log and the store; its directory, too, while it `is_barred`.
   reply<void> remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred = true);
@@ -103,7 +111,7 @@ class tenant_keeper {
   boost::asio::awaitable<void> purge_again(tenant_id tenant, std::uint64_t position);
   void resume_purges();
   /// Until the node that leads the tenant has done it.
-  reply<tenant_standing> erased_elsewhere(tenant_id tenant, int deadline_ms);
+  reply<tenant_standing> wait_for_erasure(tenant_id tenant, std::uint64_t before, std::int64_t until_us);
   boost::asio::awaitable<void> beat();
   boost::asio::awaitable<void> clean_up_now_and_then();
   boost::asio::awaitable<void> clean_up();
@@ -114,6 +122,8 @@ class tenant_keeper {
 
   parts with_;
   std::function<void(const tenant_id&, const tenant_standing&)> tell_ = [](const tenant_id&, const tenant_standing&) {};
+  std::function<void(const tenant_id&)> forget_ = [](const tenant_id&) {};
+  std::function<reply<void>(tenant_id)> end_access_;  ///< none where it gives none
   backup_end end_backups_;  ///< none where there are no backups
   std::mutex lock_;
   std::map<tenant_id, std::vector<done>> running_;  ///< erasures, and who waits for each

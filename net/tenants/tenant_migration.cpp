@@ -10,6 +10,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "net/bridge/refusal.hpp"
 #include "storage/apply/account.hpp"
 
 namespace waggle {
@@ -136,7 +137,7 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
     if (!target) co_return target.error();
     auto& account = accounts.try_emplace(move.owner, target->second).first->second;
     const auto limits = co_await limits_.find(move.owner);
-    const auto room = check_room(limits.quota, account, source.points, source.bytes);
+    const auto room = check_room(limits.quota, account, {1, source.points, source.bytes});
     if (target->first || !room) {
       move.status = target->first ? move_status::skipped : move_status::failed;
       move.error = shown(target->first ? failure(ec::collection_already_exists) : room.error());

@@ -35,6 +35,8 @@ std::string encode_standing(const tenant_standing& s) {
   w.member("deletions", s.deletions).key("erased").begin_object().member("collections", s.erased.collections);
   w.member("vectors", s.erased.vectors).member("bytes", s.erased.bytes).end_object();
   if (!s.receipt.empty()) w.member("receipt", s.receipt);
+  if (!s.certificate.empty()) w.member("certificate", s.certificate);
+  if (!s.request.empty()) w.member("request", s.request);
   w.end_object();
   return out;
 }
@@ -67,6 +69,8 @@ result<tenant_standing> decode_standing(std::string_view json) {
     if (!erased.ok()) in.fail();
   }
   out.receipt = in.text_or_none("receipt");
+  out.certificate = in.text_or_none("certificate");
+  out.request = in.text_or_none("request");
   return in.finish(std::move(out), "a tenant's standing");
 }
 

@@ -38,7 +38,9 @@ struct tenant_standing {
   std::optional<limits_override> limits;
   std::uint64_t deletions = 0;  ///< finished ones: the tenant's generation
   erased_amounts erased;        ///< by the one that goes on, or the last
-  std::string receipt;          ///< of the last one
+  std::string receipt;          ///< of the last one: the hash of
+  std::string certificate;
+  std::string request;          ///< stands for the id of the request that has asked for one last; "": it had none
 };
 std::string encode_standing(const tenant_standing& standing);
 /// ec::corrupt_data.

@@ -48,8 +48,8 @@ std::vector<std::filesystem::path> contents_of(const std::filesystem::path& dire
 }
 
 result<void> purge(kv_store& kv, const tenant_id& tenant) {
-  // What HiveHub was told has lost the collections' names; what it was before is still on the disk.
-  for (const auto& [begin, end] : {tenant_route::reported(tenant), tenant_keyspace::of_verified_owner(tenant).owner_range()})
+  // What HiveHub was told has lost the collections' names; what it was before is still on the disk. So are records of keys, users and backups.
+  for (const auto& [begin, end] : {tenant_route::reported(tenant), tenant_keyspace::node_records_range(""), tenant_keyspace::of_verified_owner(tenant).owner_range()})
     if (auto purged = kv.purge(begin, end); !purged) return purged;
   return {};
 }
@@ -77,6 +77,7 @@ boost::asio::awaitable<void> tenant_keeper::stir(group_id group) {
 }
 
 tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred) {
+  forget_(tenant);
   const auto& home = with_.groups.home_of(tenant);
   boost::asio::co_spawn(with_.node.rt.context(0), stir(home.id), boost::asio::detached);
   forget_log message{erased_at};
@@ -112,6 +113,9 @@ boost::asio::awaitable<void> tenant_keeper::purge_again(tenant_id tenant, std::u
     };
     const auto done = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
     if (done) co_return;
+    if (done.error().code != ec::not_ready)
+      log_event(log_level::error, "tenants", "an erased tenant's points can't be removed from the store's files; it is tried again",
+                {{"tenant", to_string(tenant)}, {"why", done.error().log_text}});
   }
 }
 

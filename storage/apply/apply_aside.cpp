@@ -18,6 +18,12 @@ result<void> state_machine::runner::operator()(const build_aside_op& op) {
   return {};
 }
 
+result<void> state_machine::runner::operator()(const carry_graph_op& op) {
+  if (!collection_->aside()) return refuse(ec::conflict, "The collection has a place");
+  tx_.overlay.put(kv_family::points, keys_.graph_piece(collection_->id, shard_, op.first_row), op.piece);
+  return {};
+}
+
 void state_machine::runner::drop_aside() {
   const auto& record = *collection_;
   for (std::uint32_t s = 0; s < record.config.shard_count; ++s) tx_.forget({record.owner, record.id, shard_id(s)});

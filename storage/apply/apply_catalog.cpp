@@ -228,6 +228,8 @@ result<void> state_machine::runner::drop_collection(const std::shared_ptr<const 
 result<void> state_machine::runner::operator()(const erase_tenant_op&) {
   // The nil tenant's keys hold the node's own records, too.
   if (entry_.owner.is_nil()) return refuse(ec::tenant_not_found);
+  // The entry names the first collection that it does not mean: whoever is late with it finds a tenant that has come back.
+  if (entry_.collection != collection_id{} && tenant_->last_collection >= entry_.collection) return refuse(ec::conflict);
   drop_history();
   auto collections = collections_of(tx_.overlay, keys_);
   if (!collections) return collections.error();

@@ -13,8 +13,10 @@ char kind_of(std::string_view key) {
 }
 /// Which files a shard has.
 bool is_own_business(kv_family family, std::string_view key) { return family == kv_family::points && kind_of(key) == 'M'; }
-/// What is gone from files, which each node forgets when it has built new ones.
-bool is_forgotten_in_time(kv_family family, std::string_view key) { return family == kv_family::points && kind_of(key) == 'T'; }
+/// What is gone from files, and graphs that are in none yet: each node forgets them when it has built new ones.
+bool is_forgotten_in_time(kv_family family, std::string_view key) {
+  return family == kv_family::points && (kind_of(key) == 'T' || kind_of(key) == 'G');
+}
 }  // namespace
 
 result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,

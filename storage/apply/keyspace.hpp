@@ -27,6 +27,7 @@ class tenant_keyspace {
   std::string parent_count(collection_id c, shard_id s, std::string_view parent) const { return key(c, s, 'R', parent); }
   std::string snapshot_point(collection_id c, shard_id s, std::string_view snapshot, std::string_view id) const;
   std::string manifest(collection_id c, shard_id s) const { return key(c, s, 'M', {}); }
+  std::string graph_piece(collection_id c, shard_id s, std::uint64_t first_row) const { return key(c, s, 'G', be64(first_row)); }
   /// Of a point that has an end: by that, then by version.
   std::string expiry(collection_id c, shard_id s, std::int64_t expires_ms, seq_no seq) const {
     return key(c, s, 'X', be64(static_cast<std::uint64_t>(expires_ms)) + be64(seq.value));

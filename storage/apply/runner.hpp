@@ -29,6 +29,7 @@ class state_machine::runner {
   result<void> operator()(const delete_unchanged_op& op);
   // Built aside: apply_aside.cpp.
   result<void> operator()(const build_aside_op& op);
+  result<void> operator()(const carry_graph_op& op);
   result<void> operator()(const take_place_op& op);
   // One shard's points: apply_points.cpp.
   result<void> operator()(const upsert_points_op& op);

@@ -150,6 +150,10 @@ struct op_writer {
     w.fixed(static_cast<std::uint8_t>(op.replace));
   }
   void operator()(const set_encoding_op& op) { w.text(op.quantization); }
+  void operator()(const carry_graph_op& op) {
+    w.varint(op.first_row);
+    w.text(op.piece);
+  }
 };
 
 update_collection_op get_update_collection(byte_reader& r) {
@@ -287,6 +291,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
       return take_place_op{std::move(name), r.fixed<std::uint8_t>() != 0};
     }
     case 28: return set_encoding_op{std::string(r.text())};
+    case 29: return carry_graph_op{r.varint(), std::string(r.text())};
     default: r.fail(); return delete_collection_op{};
   }
 }

@@ -146,6 +146,12 @@ struct hold_backups_op {
 struct build_aside_op {
   collection_config config;  ///< without a name
 };
+/// A piece of a graph of the shard's points (storage/segment/carried_graph.hpp), in a collection that is built aside. Each replica
+/// keeps it until it has built its first segment.
+struct carry_graph_op {
+  std::uint64_t first_row = 0;
+  std::string piece;
+};
 /// The entry's collection, built aside, gets a name. With `replace` whoever has it goes in the same moment.
 struct take_place_op {
   std::string name;
@@ -194,7 +200,7 @@ using operation = std::variant<create_collection_op, update_collection_op, delet
                                copy_points_op, create_snapshot_op, restore_snapshot_op, put_record_op, erase_record_op,
                                count_reads_op, begin_report_op, end_report_op, erase_tenant_op, adopt_collection_uuid_op,
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
-                               delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op>;
+                               delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op>;
 
 struct shard_ops {
   shard_id shard;

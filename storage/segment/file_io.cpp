@@ -88,42 +88,6 @@ result<void> write_sealed(const std::string& path, const std::string& to, std::s
   ::unlink(to.c_str());
   return io_failure(error, "write", to);
 }
-
-/// What is in the sealed file, in pages of the process's own.
-result<void> read_sealed(int fd, std::uint64_t size, const file_guard& guard, const std::string& path, void*& base, std::size_t& text_bytes) {
-  const auto damaged = [&path] {
-    failure f(ec::corrupt_data);
-    f.log_text = path + ": not encrypted with its tenant's key, or damaged";
-    return f;
-  };
-  const auto key = guard.keys->key_of(guard.owner);
-  if (!key) return key.error();
-  const auto bytes = sealed_file::text_bytes_of(size);
-  if (!bytes) return damaged();
-  std::string head(sealed_file::head_bytes, '\0');
-  if (const int error = read_all(fd, head.data(), head.size(), 0)) return io_failure(error, "read", path);
-  const auto cipher = sealed_file::cipher_of(*key, head);
-  if (!cipher) return damaged();
-  text_bytes = static_cast<std::size_t>(*bytes);
-  base = own_pages(std::max<std::size_t>(text_bytes, 1));
-  if (!base) return io_failure(ENOMEM, "read", path);
-  std::string sealed;
-  std::uint64_t offset = head.size();
-  const auto pieces = sealed_file::pieces_of(text_bytes);
-  result<void> done;
-  for (std::uint64_t n = 0; n < pieces && done; ++n) {
-    const auto at = n * sealed_file::piece_bytes;
-    sealed.resize(std::min<std::size_t>(text_bytes - at, sealed_file::piece_bytes) + piece_cipher::tag_size);
-    if (const int error = read_all(fd, sealed.data(), sealed.size(), offset))
-      done = io_failure(error, "read", path);
-    else if (!cipher->open(n, n + 1 == pieces, sealed, static_cast<char*>(base) + at))
-      done = damaged();
-    offset += sealed.size();
-  }
-  if (done) ::mprotect(base, text_bytes, PROT_READ);
-  if (!done) ::munmap(base, std::max<std::size_t>(text_bytes, 1));
-  return done;
-}
 }  // namespace
 
 failure io_failure(int error, std::string_view act, const std::string& path) {
@@ -206,28 +170,84 @@ result<void> durable_file::commit() {
   return {};
 }
 
-result<mapped_file> mapped_file::open(const std::string& path) {
+file_reader::file_reader(int fd, std::string path) : fd_(fd), path_(std::move(path)) {}
+
+file_reader::file_reader(file_reader&& other) noexcept
+    : fd_(std::exchange(other.fd_, -1)), path_(std::move(other.path_)), size_(other.size_), cipher_(std::move(other.cipher_)) {}
+
+file_reader::~file_reader() {
+  if (fd_ >= 0) ::close(fd_);
+}
+
+failure file_reader::damaged() const {
+  failure f(ec::corrupt_data);
+  f.log_text = path_ + ": not encrypted with its tenant's key, or damaged";
+  return f;
+}
+
+result<file_reader> file_reader::open(const std::string& path) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return io_failure(errno, "open", path);
+  file_reader file(fd, path);
   struct stat status {};
-  int error = ::fstat(fd, &status) == 0 ? 0 : errno;
-  if (!error && !S_ISREG(status.st_mode)) error = EINVAL;
-  auto size = static_cast<std::size_t>(status.st_size);
-  const void* base = nullptr;
-  if (const auto guard = guard_of(path); guard && !error) {
-    void* text = nullptr;
-    const auto opened = read_sealed(fd, size, *guard, path, text, size);
-    ::close(fd);
-    if (!opened) return opened.error();
-    return mapped_file(text, size, false);
+  if (::fstat(fd, &status) != 0) return io_failure(errno, "open", path);
+  if (!S_ISREG(status.st_mode)) return io_failure(EINVAL, "open", path);
+  file.size_ = static_cast<std::uint64_t>(status.st_size);
+  const auto guard = guard_of(path);
+  if (!guard) return file;
+  const auto key = guard->keys->key_of(guard->owner);
+  if (!key) return key.error();
+  const auto text_bytes = sealed_file::text_bytes_of(file.size_);
+  if (!text_bytes) return file.damaged();
+  const auto head = file.read(0, sealed_file::head_bytes);
+  if (!head) return head.error();
+  auto cipher = sealed_file::cipher_of(*key, *head);
+  if (!cipher) return file.damaged();
+  file.cipher_ = std::make_unique<piece_cipher>(std::move(*cipher));
+  file.size_ = *text_bytes;
+  return file;
+}
+
+result<void> file_reader::unseal(std::uint64_t first, std::uint64_t last, char* to) const {
+  using namespace sealed_file;
+  std::string sealed;
+  for (auto n = first; n < last; ++n) {
+    sealed.resize(std::min<std::size_t>(size_ - n * piece_bytes, piece_bytes) + piece_cipher::tag_size);
+    if (const int error = read_all(fd_, sealed.data(), sealed.size(), head_bytes + n * (piece_bytes + piece_cipher::tag_size)))
+      return io_failure(error, "read", path_);
+    if (!cipher_->open(n, n + 1 == pieces_of(size_), sealed, to + (n - first) * piece_bytes)) return damaged();
   }
-  if (!error && size > 0) {
-    base = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, fd, 0);
-    if (base == MAP_FAILED) error = errno;
+  return {};
+}
+
+result<std::string> file_reader::read(std::uint64_t offset, std::uint64_t length) const {
+  if (offset > size_ || length > size_ - offset) return io_failure(EIO, "read behind the end of", path_);
+  if (!cipher_) {
+    std::string bytes(length, '\0');
+    if (const int error = read_all(fd_, bytes.data(), length, offset)) return io_failure(error, "read", path_);
+    return bytes;
   }
-  ::close(fd);
-  if (error) return io_failure(error, "map", path);
-  return mapped_file(base, size, true);
+  const auto first = offset / sealed_file::piece_bytes, last = sealed_file::pieces_of(offset + length);
+  std::string pieces((last - first) * sealed_file::piece_bytes, '\0');
+  if (const auto opened = unseal(first, last, pieces.data()); !opened) return opened.error();
+  return pieces.substr(offset % sealed_file::piece_bytes, length);
+}
+
+result<mapped_file> mapped_file::open(const std::string& path) {
+  const auto file = file_reader::open(path);
+  if (!file) return file.error();
+  const auto size = static_cast<std::size_t>(file->size());
+  if (!file->cipher_) {
+    const void* base = size == 0 ? nullptr : ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file->fd_, 0);
+    if (base == MAP_FAILED) return io_failure(errno, "map", path);
+    return mapped_file(base, size, true);
+  }
+  void* base = own_pages(std::max<std::size_t>(size, 1));
+  if (!base) return io_failure(ENOMEM, "read", path);
+  mapped_file text(base, size, false);
+  if (const auto opened = file->unseal(0, sealed_file::pieces_of(size), static_cast<char*>(base)); !opened) return opened.error();
+  ::mprotect(base, size, PROT_READ);
+  return text;
 }
 
 void mapped_file::release(std::string_view part) const {
@@ -242,7 +262,7 @@ mapped_file::mapped_file(mapped_file&& other) noexcept
     : base_(std::exchange(other.base_, nullptr)), size_(std::exchange(other.size_, 0)), shows_file_(other.shows_file_) {}
 
 mapped_file::~mapped_file() {
-  if (base_) ::munmap(const_cast<void*>(base_), size_);
+  if (base_) ::munmap(const_cast<void*>(base_), std::max<std::size_t>(size_, 1));
 }
 
 }  // namespace waggle

@@ -1,8 +1,10 @@
 #pragma once
-// The two things a segment file needs from the operating system: a file that appears whole or not at all, and a
-// read-only mapping. The door to POSIX files of this folder. One thread per object; a finished mapping: any thread.
+// What a segment file needs from the operating system: a file that appears whole or not at all, a read-only
+// mapping, and parts of it without one.
+// The door to POSIX files of this folder. One thread per object; a finished mapping: any thread.
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -45,6 +47,30 @@ class durable_file {
   bool committed_ = false;
   failure error_;
   bool failed_ = false;
+};
+
+class piece_cipher;
+
+/// Reads parts of a file, sealed or not. Errors: not_found, io_error, corrupt_data.
+class file_reader {
+ public:
+  static result<file_reader> open(const std::string& path);
+  ~file_reader();
+  file_reader(file_reader&& other) noexcept;
+  std::uint64_t size() const { return size_; }
+  /// All of `length`, or an error.
+  result<std::string> read(std::uint64_t offset, std::uint64_t length) const;
+
+ private:
+  friend class mapped_file;
+  file_reader(int fd, std::string path);
+  /// Pieces `first .. last-1` of a sealed file.
+  result<void> unseal(std::uint64_t first, std::uint64_t last, char* to) const;
+  failure damaged() const;
+  int fd_;
+  std::string path_;
+  std::uint64_t size_ = 0;                ///< of what is in it
+  std::unique_ptr<piece_cipher> cipher_;  ///< null: in clear
 };
 
 /// A read-only mapping of a whole file, kept until destruction.

@@ -52,9 +52,9 @@ result<segment_header> read_fields(std::string_view bytes, std::uint32_t& sectio
   return h;
 }
 
-/// Walks the table in file order; sections may neither overlap nor leave anything but zeros between them.
-result<void> read_sections(std::string_view file, std::uint32_t count, segment_layout& out) {
-  byte_reader in(file.substr(table_offset, segment_header_bytes - table_offset));
+/// Walks the table in file order; sections may neither overlap nor leave room between them.
+result<void> read_table(std::string_view header, std::uint32_t count, std::uint64_t file_bytes, section_table& out) {
+  byte_reader in(header.substr(table_offset));
   std::uint64_t at = segment_header_bytes;
   for (std::uint32_t i = 0; i < count; ++i) {
     const auto kind = in.fixed<std::uint32_t>();
@@ -63,18 +63,15 @@ result<void> read_sections(std::string_view file, std::uint32_t count, segment_l
     const auto size = in.fixed<std::uint64_t>();
     if (kind == 0 || kind > section_kinds) return corrupt_segment("section table", "unknown section");
     const auto name = name_of(static_cast<section>(kind));
-    auto& slot = out.sections[kind];
-    if (slot) return corrupt_segment(name, "appears twice");
+    if (out.find(static_cast<section>(kind))) return corrupt_segment(name, "appears twice");
     if (offset % segment_alignment != 0 || offset < at || offset - at >= segment_alignment)
       return corrupt_segment(name, "is not where the one before ends");
-    if (offset > file.size() || size > file.size() - offset) return corrupt_segment(name, "ends outside the file");
-    if (!all_zero(file.substr(at, offset - at))) return corrupt_segment(name, "gap before it is not zero");
-    slot = file.substr(offset, size);
-    if (checksum_of(*slot) != crc) return corrupt_segment(name, "checksum differs");
+    if (offset > file_bytes || size > file_bytes - offset) return corrupt_segment(name, "ends outside the file");
+    out.entries[out.count++] = {static_cast<section>(kind), crc, offset, size};
     at = offset + size;
   }
   if (!all_zero(in.raw(in.left()))) return corrupt_segment("section table", "unused entries are not zero");
-  if (at != file.size()) return corrupt_segment("header", "bytes after the last section");
+  if (at != file_bytes) return corrupt_segment("header", "bytes after the last section");
   return {};
 }
 }  // namespace
@@ -166,20 +163,45 @@ std::string encode_header(const segment_header& h, const section_table& table, s
   return bytes;
 }
 
-result<segment_layout> read_layout(std::string_view file) {
-  if (file.size() < segment_header_bytes) return corrupt_segment("header", "file is shorter than its header");
-  const auto header = file.substr(0, segment_header_bytes);
+const section_entry* section_table::find(section kind) const {
+  for (std::uint32_t i = 0; i < count; ++i)
+    if (entries[i].kind == kind) return &entries[i];
+  return nullptr;
+}
+
+std::string segment_ending(const hnsw_params& graph) {
+  return "-m" + std::to_string(graph.m) + "-e" + std::to_string(graph.ef_construction) + ".segment";
+}
+
+result<segment_outline> read_outline(std::string_view first_bytes, std::uint64_t file_bytes) {
+  if (first_bytes.size() < segment_header_bytes) return corrupt_segment("header", "file is shorter than its header");
+  const auto header = first_bytes.substr(0, segment_header_bytes);
   std::uint32_t section_count = 0;
-  std::uint64_t file_bytes = 0;
-  auto fields = read_fields(header, section_count, file_bytes);
+  std::uint64_t said_bytes = 0;
+  auto fields = read_fields(header, section_count, said_bytes);
   if (!fields) return fields.error();
   byte_reader crc(header.substr(crc_offset));
   if (crc.fixed<std::uint32_t>() != header_crc(header)) return corrupt_segment("header", "checksum differs");
-  if (file_bytes != file.size()) return corrupt_segment("header", "file size differs");
+  if (said_bytes != file_bytes) return corrupt_segment("header", "file size differs");
   if (section_count > section_kinds) return corrupt_segment("header", "too many sections");
-  segment_layout layout;
-  layout.header = *fields;
-  if (auto done = read_sections(file, section_count, layout); !done) return done.error();
+  segment_outline outline{*fields, {}};
+  if (auto done = read_table(header, section_count, file_bytes, outline.table); !done) return done.error();
+  return outline;
+}
+
+result<segment_layout> read_layout(std::string_view file) {
+  const auto outline = read_outline(file, file.size());
+  if (!outline) return outline.error();
+  segment_layout layout{outline->header, {}};
+  std::uint64_t at = segment_header_bytes;
+  for (std::uint32_t i = 0; i < outline->table.count; ++i) {
+    const auto& [kind, crc, offset, size] = outline->table.entries[i];
+    if (!all_zero(file.substr(at, offset - at))) return corrupt_segment(name_of(kind), "gap before it is not zero");
+    const auto bytes = file.substr(offset, size);
+    if (checksum_of(bytes) != crc) return corrupt_segment(name_of(kind), "checksum differs");
+    layout.sections[static_cast<std::size_t>(kind)] = bytes;
+    at = offset + size;
+  }
   return layout;
 }
 

@@ -70,6 +70,8 @@ struct section_entry {
 struct section_table {
   std::array<section_entry, section_kinds> entries;
   std::uint32_t count = 0;
+  /// Null: there is none.
+  const section_entry* find(section kind) const;
 };
 
 /// Checksum of a section: crc32c over the little-endian crc32c values of its 1 MiB pieces.
@@ -87,6 +89,17 @@ std::uint32_t checksum_of(std::string_view section_bytes);
 
 /// Exactly segment_header_bytes long.
 std::string encode_header(const segment_header& header, const section_table& table, std::uint64_t file_bytes);
+
+/// What the first bytes of a file say. Its sections lie inside it, one behind the other; what is in them was not looked at.
+struct segment_outline {
+  segment_header header;
+  section_table table;
+};
+/// Errors: corrupt_data.
+result<segment_outline> read_outline(std::string_view first_bytes, std::uint64_t file_bytes);
+
+/// How the name of a file ends whose graph was to be built so: "-m16-e200.segment".
+std::string segment_ending(const hnsw_params& graph);
 
 /// The sections of a file whose header, bounds, padding and every checksum hold.
 struct segment_layout {

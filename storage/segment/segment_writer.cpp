@@ -139,10 +139,8 @@ class writer {
     auto written = mapped_file::open(file_.temp_path());
     if (!written) return written.error();
     const auto at = [&](section kind) -> const float* {
-      for (std::uint32_t i = 0; i < table_.count; ++i)
-        if (table_.entries[i].kind == kind)
-          return reinterpret_cast<const float*>(written->bytes().data() + table_.entries[i].offset);
-      return nullptr;
+      const auto* entry = table_.find(kind);
+      return entry ? reinterpret_cast<const float*>(written->bytes().data() + entry->offset) : nullptr;
     };
     vector_block block;
     block.data = at(section::vectors);

@@ -1,9 +1,16 @@
 #include "storage/shard/build_job.hpp"
 
-#include "storage/index/graph_build.hpp"
+#include <algorithm>
+
+#include "storage/segment/carried_graph.hpp"
 #include "storage/segment/segment_writer.hpp"
 
 namespace waggle {
+namespace {
+std::size_t rows_in(const earlier_graph& graph) {
+  return graph.rows.size() - static_cast<std::size_t>(std::count(graph.rows.begin(), graph.rows.end(), no_row));
+}
+}  // namespace
 
 std::size_t build_job::rows() const {
   std::size_t rows = 0;
@@ -33,6 +40,13 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   if (rows.empty() && !written_) return built;
   const auto path = config_.directory + "/" + target_.file;
   if (!written_) {
+    result<carried_graph> carried;
+    if (carried_ && !earlier) {
+      carried = carried_graph::join(*carried_, config_.hnsw);
+      if (carried) earlier = carried->laid_over(rows);
+      if (carried && !earlier) carried = failure(ec::conflict, "Most of its points have changed");
+      built.carried = carried ? result<std::size_t>(rows_in(*earlier)) : carried.error();
+    }
     segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt, earlier ? &*earlier : nullptr, config_.vectors_as == encoding::pq};
     if (rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
     const auto written = write_segment(path, plan, rows, cancel);

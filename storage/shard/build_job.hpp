@@ -4,6 +4,7 @@
 // liveness that is atomic.
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct built_segment {
   std::shared_ptr<const segment> file;
   segment_ref ref;
   std::vector<std::shared_ptr<const row_run>> sources;
+  std::optional<result<std::size_t>> carried;  ///< where a graph was carried: how many rows have its links, or why none has
 };
 
 class build_job {
@@ -29,6 +31,10 @@ class build_job {
   /// `written`: the target is the file of the only source, which is opened again as the configuration says now.
   build_job(shard_config config, segment_ref target, std::vector<source> sources, bool written = false)
       : config_(std::move(config)), target_(std::move(target)), sources_(std::move(sources)), written_(written) {}
+
+  using graph_pieces = std::shared_ptr<const std::vector<std::string>>;
+  /// A carried graph of the rows, for want of a source's; may be null.
+  void begin_with(graph_pieces graph) { carried_ = std::move(graph); }
 
   const segment_ref& target() const { return target_; }
   std::size_t rows() const;
@@ -44,6 +50,7 @@ class build_job {
   segment_ref target_;
   std::vector<source> sources_;
   bool written_;
+  graph_pieces carried_;
 };
 
 }  // namespace waggle

@@ -16,17 +16,12 @@ namespace {
 
 bool overlap(const seq_range& a, const seq_range& b) { return a.first <= b.last && b.first <= a.last; }
 
-/// How a graph in the file was to be built.
-std::string ending(const hnsw_params& graph) {
-  return "-m" + std::to_string(graph.m) + "-e" + std::to_string(graph.ef_construction) + ".segment";
-}
-
 /// "00000000000000ff-0000000000000fff-12-m16-e200.segment": unique within a shard by the third number, which only grows.
 std::string file_name(const seq_range& range, std::uint64_t number, const hnsw_params& graph) {
   char name[96];
   std::snprintf(name, sizeof name, "%016llx-%016llx-%llu", static_cast<unsigned long long>(range.first.value),
                 static_cast<unsigned long long>(range.last.value), static_cast<unsigned long long>(number));
-  return name + ending(graph);
+  return name + segment_ending(graph);
 }
 
 /// The number in a file's name; 0 when it was not made by file_name.
@@ -278,7 +273,7 @@ bool shard_core::is_outdated(const unit& u) const {
   const auto* graph = u.file.empty() ? nullptr : u.run->file()->graph();
   if (!graph) return false;
   // Files of earlier versions don't say it in their names.
-  return u.file.find("-m") == u.file.npos ? graph->m != config_.hnsw.m : !u.file.ends_with(ending(config_.hnsw));
+  return u.file.find("-m") == u.file.npos ? graph->m != config_.hnsw.m : !u.file.ends_with(segment_ending(config_.hnsw));
 }
 
 bool shard_core::is_opened_otherwise(const unit& u) const {
@@ -320,11 +315,19 @@ std::optional<build_job> shard_core::next_build() {
   const auto kept = graph_to_keep(runs, *plan);
   for (auto i = plan->first; i < plan->last; ++i) sources.push_back({units_[i].run, units_[i].rows, i == kept});
   const seq_range range{units_[plan->first].range.first, units_[plan->last - 1].range.last};
-  return build_job(config_, {file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
+  build_job job(config_, {file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
+  job.begin_with(carried_);
+  return job;
+}
+
+void shard_core::carry_graph(std::vector<std::string> pieces) {
+  carried_ = std::make_shared<const std::vector<std::string>>(std::move(pieces));
+  freeze();
 }
 
 void shard_core::install(built_segment built) {
   job_out_ = false;
+  carried_.reset();
   // A build that was given up may still arrive: it counts only while its sources are where they were.
   const auto same = [](const unit& u, const auto& source) { return u.run == source; };
   const auto first = std::search(units_.begin(), units_.end(), built.sources.begin(), built.sources.end(), same);

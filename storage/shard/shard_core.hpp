@@ -68,6 +68,8 @@ class shard_core {
 
   /// Seals what is in memory at the next job even though it is not full.
   void freeze();
+  /// The same, and that job begins with this graph (storage/segment/carried_graph.hpp).
+  void carry_graph(std::vector<std::string> pieces);
   /// The next build that is due; none while one is out. Its result goes to `install`, its failure to `give_up`.
   std::optional<build_job> next_job();
   /// Puts the built segment in the place of its sources; publish afterwards to let searches use it. One that was given
@@ -120,6 +122,7 @@ class shard_core {
   std::set<seq_no> hidden_;                            // ended, and not deleted yet
   std::uint64_t files_made_ = 0;
   bool job_out_ = false;
+  build_job::graph_pieces carried_;
   std::shared_ptr<ef_choice> choice_;  ///< used while `hnsw.ef_search` is 0
 };
 

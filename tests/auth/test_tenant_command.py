@@ -64,7 +64,8 @@ def test_cleanup_asks_first(tenants, acme):
     code, said = run(tenants, "cleanup", tenant)
     assert code == 2 and "--yes" in said and client.ok("GET", "/collections")["total"] == 1
     assert "would erase" in run(tenants, "cleanup", tenant, "--dry-run")[1]
-    code, told = run(tenants, "cleanup", tenant, "--yes")
-    assert code == 0 and told["vectors_deleted"] == 3 and told["receipt"].startswith("sha256:")
-    assert client.ok("GET", "/collections")["total"] == 0
+    client.ok("POST", "/hub/backups", {"name": "daily"})
+    code, told = run(tenants, "cleanup", tenant, "--yes", "--delete-backups")
+    assert code == 0 and told["vectors_deleted"] == 3 and told["receipt"].startswith("sha256:") and told["backups_deleted"] == 1
+    assert tenants.key_client(tenant_id=tenant, permissions=["ADMIN"]).ok("GET", "/collections")["total"] == 0
     assert run(tenants, "cleanup", new_tenant(), "--yes")[0] == 5

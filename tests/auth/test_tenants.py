@@ -159,3 +159,44 @@ def test_nobody_logs_in_where_there_are_no_users(hub, make_node):
     for path in ("/auth/keys", "/auth/me"):
         assert key.get(path).code == "ROUTE_NOT_FOUND"
     assert key.get("/auth/audit").status == 200, "the audit log is there without local accounts"
+
+
+def test_keys_and_users_are_erased_with_their_tenant(two):
+    world, ids, keys = two
+    mark = new_tenant().replace("-", "")
+    login = world.user(f"u{mark}", tenant_id=ids[0])
+    client = world.client(keys[0])
+    world.key(by=client, name=mark)
+    client.ok("POST", "/collections/docs/points", {"points": [{"id": 1, "vector": [1, 0]}]})
+    client.ok("POST", "/hub/backups", {"name": mark})
+    client.ok("POST", "/slow_queries/config", {"threshold_ms": 0})
+    client.ok("POST", "/collections/docs/search", {"vector": [1, 0]})
+
+    def in_the_store():
+        return any(mark.encode() in file.read_bytes() for file in (world.node.data_dir / "_node" / "kv").iterdir())
+
+    assert client.ok("GET", "/slow_queries")["entries"] and in_the_store()
+    world.root().ok("POST", "/hub/tenant/cleanup", {"tenant_id": ids[0], "confirm": True, "delete_backups": True})
+    assert [client.get("/collections").status, world.login(*login).status, world.client(keys[1]).get("/collections").status] == [401, 401, 200]
+    assert not world.key_client(tenant_id=ids[0], permissions=["ADMIN"]).ok("GET", "/slow_queries")["entries"]
+    world.node.kill9()
+    assert not in_the_store()
+
+
+def test_stats_name_only_what_the_key_may_see(two):
+    world, ids, keys = two
+    admin = world.client(keys[0])
+    for name in ("docs", "hidden"):
+        admin.ok("POST", "/collections", {"name": name, "dimension": 2})
+    scoped = world.key_client(by=admin, permissions=["ADMIN"], scopes=[{"collection": "docs", "permissions": ["read"]}])
+    assert scoped.ok("GET", f"/hub/tenant/{ids[0]}/stats")["collections"] == ["docs"]
+
+
+def test_guesses_at_one_key_from_many_addresses(two):
+    world, _, keys = two
+    world.node.settings |= {"auth.brute_force.failures": "2", "security.trusted_proxies": "127.0.0.1"}
+    world.node.restart()
+    assert world.client(keys[0]).get("/collections").status == 200
+    guesses = [world.client(f"{keys[0][:-8]}{n:08}", **{"X-Forwarded-For": f"10.0.0.{n}"}).get("/collections").status for n in range(10)]
+    assert guesses == [401] * 8 + [429] * 2
+    assert [world.client(key).get("/collections").status for key in keys] == [200, 200]

@@ -3,7 +3,7 @@ import hashlib
 import json
 import struct
 
-ABOUT, COLLECTION, ENTRIES, COLLECTION_END, END = range(1, 6)
+ABOUT, COLLECTION, ENTRIES, COLLECTION_END, END, GRAPH = range(1, 7)
 HEADER_BYTES = 16
 
 TABLE = []
@@ -57,7 +57,7 @@ def pack_lz4(data):
 
 def frames(data):
     """(kind, content) of each, with everything around them checked."""
-    assert data[:8] == b"WGLBAK\r\n" and struct.unpack("<II", data[8:16]) == (1, crc32c(data[:12]))
+    assert data[:8] == b"WGLBAK\r\n" and struct.unpack("<II", data[8:16]) == (2, crc32c(data[:12]))
     at, found = HEADER_BYTES, []
     while at < len(data):
         kind, packed, size = struct.unpack_from("<III", data, at)
@@ -71,11 +71,11 @@ def frames(data):
     return found
 
 
-def pack(found):
+def pack(found, version=1):
     """A file of these frames, with the checksums and the last root that they need."""
-    header = b"WGLBAK\r\n" + struct.pack("<I", 1)
+    header = b"WGLBAK\r\n" + struct.pack("<I", version)
     out = header + struct.pack("<I", crc32c(header))
-    kept = [content for kind, content in found if kind not in (ENTRIES, END)]
+    kept = [content for kind, content in found if kind not in (ENTRIES, END, GRAPH)]
     collections = sum(kind == COLLECTION for kind, _ in found)
     for kind, content in [*(f for f in found if f[0] != END), (END, struct.pack("<Q", collections) + merkle_root(kept))]:
         packed = pack_lz4(content)
@@ -94,15 +94,42 @@ def merkle_root(leaves):
     return hashlib.sha256(b"\1" + merkle_root(leaves[:left]) + merkle_root(leaves[left:])).digest()
 
 
-def text(data, at):
-    size = shift = 0
+def varint(data, at):
+    number = shift = 0
     while True:
         byte = data[at]
         at += 1
-        size |= (byte & 127) << shift
+        number |= (byte & 127) << shift
         shift += 7
         if byte < 128:
-            return data[at:at + size], at + size
+            return number, at
+
+
+def text(data, at):
+    size, at = varint(data, at)
+    return data[at:at + size], at + size
+
+
+def hash_of_row(id, vector):
+    data, half = struct.pack(f"<{len(vector)}f", *vector), 2 * len(vector)
+    return hashlib.sha256(id.encode() + struct.pack("<II", crc32c(data[:half]), crc32c(data[half:]))).digest()[:8]
+
+
+def graphs(data):
+    """{hash of a row: hashes of its neighbours}, of all shards of a file with one collection."""
+    shards = {}
+    for content in (content for kind, content in frames(data) if kind == GRAPH):
+        shard, *_, first, end = struct.unpack_from("<7I", content)
+        rows, at = shards.setdefault(shard, []), 28
+        assert first == len(rows)
+        for _ in range(first, end):
+            rows.append((content[at:at + 8], []))
+            count, at = varint(content, at + 8)
+            for _ in range(count):
+                rows[-1][1].append(int.from_bytes(content[at:at + 3], "little"))
+                at += 3
+        assert at == len(content)
+    return {row: {rows[to][0] for to in links} for rows in shards.values() for row, links in rows}
 
 
 def read_entry(entry, dimension):
@@ -125,11 +152,13 @@ def read(data):
     """about, {collection: (what it is, {id: point}, root in hex)}"""
     found = frames(data)
     about, collections = json.loads(found[0][1]), {}
-    kept = [content for kind, content in found if kind not in (ENTRIES, END)]
+    kept = [content for kind, content in found if kind not in (ENTRIES, END, GRAPH)]
     assert found[-1][1][8:] == merkle_root(kept)
     for kind, content in found:
         if kind == COLLECTION:
-            head, leaves = json.loads(content), []
+            head, leaves, pieces = json.loads(content), [], []
+        elif kind == GRAPH:
+            pieces.append(content)
         elif kind == ENTRIES:
             at = 0
             while at < len(content):
@@ -137,7 +166,7 @@ def read(data):
                 leaves.append(entry)
         elif kind == COLLECTION_END:
             root = merkle_root(leaves)
-            assert content == struct.pack("<Q", len(leaves)) + root
+            assert content == struct.pack("<Q", len(leaves)) + root + (merkle_root(pieces) if pieces else b"")
             collections[head["name"]] = head, dict(read_entry(leaf, head["dimension"]) for leaf in leaves), root.hex()
     assert struct.unpack_from("<Q", found[-1][1])[0] == len(collections)
     return about, collections

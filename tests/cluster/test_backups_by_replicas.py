@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+import carried_graphs
 from client import Disconnected
 from cluster_nodes import Cluster
 
@@ -67,6 +68,20 @@ def test_a_follower_writes_it(make_cluster, tmp_path, how, shared):
     assert vectors_and_payloads(cluster, leader) == truth
     client.ok("DELETE", f"/hub/backups/{made['id']}")
     assert not any(files_of(node) for node in cluster.nodes) and not list((tmp_path / "all").glob("*/*"))
+
+
+def test_the_leaders_graph_reaches_every_replica(make_cluster):
+    cluster = make_cluster()
+    leader = cluster.leader()
+    client = leader.client()
+    carried_graphs.fill(client)
+    made = client.ok("POST", "/hub/backups", {"name": "daily", "format": "native"})["backup"]
+    assert writers(cluster)
+    assert client.ok("POST", "/hub/backups/restore", {"backup_id": made["id"], "overwrite": True})["success"]
+    leader.kill9()
+    successor = cluster.leader()
+    carried_graphs.seal(successor.client())
+    assert carried_graphs.rows_carried(successor) == carried_graphs.POINTS
 
 
 def test_it_has_all_that_was_acknowledged(make_cluster):

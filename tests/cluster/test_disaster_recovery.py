@@ -11,6 +11,7 @@ import uuid
 
 import pytest
 
+import carried_graphs
 from client import Disconnected
 from cluster_nodes import Cluster
 from mock_hub import bearer
@@ -298,6 +299,19 @@ def test_the_implicit_tenant_and_the_schedule(make_cluster, make_node, tmp_path)
     cluster.all_agree("docs")
     cluster.any().ok("DELETE", f"/cluster/backups/{other['backup_id']}")
     assert len(cluster.any().ok("GET", "/cluster/backups")["backups"]) == 2
+
+
+def test_graphs_come_back(make_node, tmp_path):
+    def wait_for(client, job):
+        Cluster.wait_until(lambda: any(j["id"] == job["id"] and j["state"] == "completed" for j in client.ok("GET", "/cluster/backups")["jobs"]))
+        return job["backup_id"]
+
+    old, new = (make_node({"backup.cluster_dir": str(tmp_path / "shared")}).start() for _ in range(2))
+    carried_graphs.fill(old.client())
+    backup = wait_for(old.client(), begin(old.client()))
+    wait_for(new.client(), begin(new.client(), f"/cluster/backups/{backup}/restore"))
+    carried_graphs.seal(new.client())
+    assert carried_graphs.rows_carried(new) == carried_graphs.POINTS
 
 
 def test_hivehub_is_not_told_twice(company, tmp_path):

@@ -1,9 +1,13 @@
 """An erased tenant leaves every node's disk, whatever happens to the nodes meanwhile."""
+import concurrent.futures
 import secrets
+import signal
+import time
 
 import pytest
 
 from mock_hub import bearer
+from test_shards import SHARDS, spread
 from traces import check, found, leave
 
 
@@ -74,3 +78,34 @@ def test_a_node_that_was_down_does_with_backups_what_the_others_did(company, del
     cluster.wait_until(lambda: list(away.data_dir.glob("_node/erased/*")))
     assert bool(files(away)) != delete_backups
     assert not found(away.data_dir, "old")
+
+
+def test_a_leader_that_stood_still_does_not_erase_what_came_afterwards(company):
+    world = company(**{"cluster.groups": SHARDS})
+    cluster = world.cluster
+    spread(world)
+    world.node = cluster.leader()
+    name, user = next((name, user) for name, user in world.users.items() if cluster.leader_of(user) is not world.node)
+    leave(world.client(name), "old")
+    stands = cluster.leader_of(user)
+    # A key of the tenant is refused by the node that it is shown to.
+    there = stands.client(headers=bearer(world.keys[name]))
+    wish = {"tenant_id": user, "confirm": True, "delete_backups": True}
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        erased = threads.submit(cluster.wait_until, lambda: world.service().post("/hub/tenant/cleanup", wish, headers={"X-Waggle-Request-Id": "once"}).status == 200)
+        while there.get("/collections/docs").status == 200:
+            pass
+        while list(stands.data_dir.rglob("*.backup.gz")) and not erased.done():  # the first thing that it deletes
+            pass
+        stands.process.send_signal(signal.SIGSTOP)
+        try:
+            erased.result()
+            cluster.wait_until(lambda: world.client(name).get("/collections").status == 200)
+            world.client(name).ok("PUT", "/collections/new/points", {"points": [{"id": 1, "vector": [1, 2]}]})
+        finally:
+            stands.process.send_signal(signal.SIGCONT)
+    cluster.wait_until(lambda: list(stands.data_dir.glob("_node/erased/*")))
+    time.sleep(2)
+    cluster.wait_until(lambda: there.get("/collections/new/vectors/1?consistency=eventual").status == 200)
+    assert world.client(name).ok("GET", "/collections/new")["vector_count"] == 1
+    assert sum(event["message"] == "a tenant was erased" for node in cluster.nodes for event in node.log_events()) <= 1

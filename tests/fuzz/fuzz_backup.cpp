@@ -22,25 +22,27 @@ std::string with_root(std::uint64_t count, const merkle_root::hash& root) {
 }
 
 std::string pack(std::string_view input) {
-  auto out = native::header();
-  merkle_root all, entries;
+  auto out = native::header(native::version_with_graphs);
+  merkle_root all, entries, graphs;
   std::uint64_t collections = 0;
   const auto put = [&](native::frame_kind kind, std::string content) {
     if (kind == native::frame_kind::collection_end) {
       const auto count = entries.leaves();
       content = with_root(count, entries.take());
+      if (graphs.leaves() > 0) content += with_root(0, graphs.take()).substr(sizeof count);
       ++collections;
     }
     if (kind == native::frame_kind::entries) {
       native::entry one;
       for (byte_reader r(content); r.left() > 0 && native::read_entry(r, one);) entries.add(merkle_root::of_leaf(one.bytes));
     } else {
-      all.add(merkle_root::of_leaf(content));
+      (kind == native::frame_kind::graph ? graphs : all).add(merkle_root::of_leaf(content));
     }
     out += native::pack_frame(kind, content);
   };
   while (input.size() >= 3) {
-    const auto kind = static_cast<native::frame_kind>(1 + fuzz::take_choice(input) % 4);
+    const auto choice = fuzz::take_choice(input);
+    const auto kind = choice >= 200 ? native::frame_kind::graph : static_cast<native::frame_kind>(1 + choice % 4);
     const std::size_t low = fuzz::take_choice(input), high = fuzz::take_choice(input);
     const auto size = std::min(input.size(), low + 256 * high);
     put(kind, std::string(input.substr(0, size)));
@@ -74,6 +76,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   for (const auto& section : file->sections()) {
     native::entry_cursor entries(*file, section, true);
+    native::graph_cursor graphs(*file, section);
+    for (auto piece = graphs.next(); piece && *piece; piece = graphs.next())
+      require((*piece)->shard.value < section.at.shards.size(), "a graph is of a shard that there is");
     std::string last;
     while (true) {
       const auto next = entries.next();

@@ -1,4 +1,5 @@
 """Signed checkpoints: who can write the audit files, and has no key, can't make a chain that passes."""
+import base64
 import hashlib
 import json
 import subprocess
@@ -198,3 +199,26 @@ def test_a_key_file_that_others_can_read_is_refused(hub, make_node, keys, tmp_pa
     public.chmod(0o600)
     node = make_node(settings=hub.settings(**{"audit.signing_key_file": str(public)}), environment=hub.environment).spawn()
     assert node.wait() != 0 and "no Ed25519 private key" in node.log_tail()
+
+
+def test_the_certificate_of_an_erasure(start_world, keys, tmp_path):
+    world = start_world(**{"audit.signing_key_file": str(keys[0])})
+    client = world.client("acme")
+
+    def write_and_erase():
+        client.ok("PUT", "/collections/docs/points", {"points": [{"id": 1, "vector": [1, 2]}]})
+        return world.service().post("/hub/tenant/cleanup", {"tenant_id": world.users["acme"], "confirm": True}, headers={"X-Waggle-Request-Id": "once"}).json()
+
+    def holds(text, key):
+        (tmp_path / "certificate").write_text(text)
+        (tmp_path / "signature").write_bytes(base64.urlsafe_b64decode(done["signature"] + "=="))
+        command = ["openssl", "pkeyutl", "-verify", "-rawin", "-pubin", "-inkey", key, "-in", "certificate", "-sigfile", "signature"]
+        return subprocess.run(command, cwd=tmp_path, capture_output=True).returncode == 0
+
+    done = write_and_erase()
+    text = done["certificate"]
+    assert json.loads(text).items() >= {"tenant_id": world.users["acme"], "generation": 1, "vectors_deleted": 1}.items()
+    assert done["receipt"] == "sha256:" + hashlib.sha256(text.encode()).hexdigest()
+    assert holds(text, keys[1]) and not holds(text, keys[2]) and not holds(text.replace('"generation":1', '"generation":2'), keys[1])
+    # The same request is the same erasure.
+    assert write_and_erase() == done and client.ok("GET", "/collections/docs")["vector_count"] == 1

@@ -8,6 +8,7 @@ import time
 
 import pytest
 
+import carried_graphs
 from node import built
 from test_own_stores import upsert
 from traces import check, found, leave
@@ -254,3 +255,13 @@ def test_data_of_before_is_encrypted_while_the_node_stands(place):
     assert at.world.client("acme").ok("POST", f"/hub/backups/{backup['id']}/verify")["verified"]
     at.node.stop()
     assert "already" in at.wagglectl("tenancy", "encrypt", "--data-dir", str(at.data_dir)).stdout
+
+
+def test_a_backup_has_the_graph_of_a_sealed_segment(place):
+    at = place()
+    client = at.world.client("acme")
+    carried_graphs.fill(client)
+    made = client.ok("POST", "/hub/backups", {"name": "daily", "format": "native"})["backup"]
+    assert client.ok("POST", "/hub/backups/restore", {"backup_id": made["id"], "overwrite": True})["success"]
+    carried_graphs.seal(client)
+    assert carried_graphs.rows_carried(at.node) == carried_graphs.POINTS

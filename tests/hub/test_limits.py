@@ -79,6 +79,15 @@ def test_brute_force(start_world):
     assert world.client("birch").get("/collections").status == 200
 
 
+def test_guesses_at_one_key_from_many_addresses(start_world):
+    world = start_world(**{"auth.brute_force.failures": "2", "security.trusted_proxies": "127.0.0.1"})
+    key = world.keys["acme"]["key"]
+    assert world.client("acme").get("/collections").status == 200
+    guesses = [world.client({"key": f"{key[:-8]}{n:08}"}, **{"X-Forwarded-For": f"10.0.0.{n}"}).get("/collections").status for n in range(10)]
+    assert guesses == [401] * 8 + [429] * 2
+    assert [world.client(who).get("/collections").status for who in ("acme", "birch")] == [200, 200]
+
+
 def test_missing_keys_block_nobody(start_world):
     world = start_world(**{"auth.brute_force.failures": "3"})
     for _ in range(10):
@@ -125,6 +134,15 @@ def test_signed_service_requests(signing_world):
             (signed("GET", "/collections", user=acme, **{"x-hivehub-timestamp": "now"}), "Invalid timestamp format")):
         answer = client.get("/collections", headers=headers)
         assert answer.status == 401 and answer.code == "AUTH_SIGNATURE_INVALID" and answer.json()["message"] == message
+
+
+def test_a_restart_lets_no_request_in_again(signing_world):
+    node, acme = signing_world.node, signing_world.users["acme"]
+    ask = signed("GET", "/collections", user=acme, version=1)
+    assert node.client().get("/collections", headers=ask).status == 200
+    node.kill9()
+    assert node.start().client().get("/collections", headers=ask).code == "AUTH_SIGNATURE_INVALID"
+    assert node.client().get("/collections", headers=signed("GET", "/collections", user=acme)).status == 200
 
 
 def test_every_request_signed(start_world):

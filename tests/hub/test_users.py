@@ -100,3 +100,16 @@ def test_a_status_that_is_not_asked_for(start_world):
     world.hub.act("users", world.users["acme"], "suspend")
     assert outcome(world.service(world.users["acme"])) == (200, None)
     assert world.hub.asked("get_user") == 0
+
+
+def test_the_last_word_outlasts_a_restart(world):
+    acme = world.users["acme"]
+    for word, wanted in (("suspend", (403, "TENANT_SUSPENDED")), ("resume", (200, None))):
+        world.hub.heal()
+        world.hub.act("users", acme, word)
+        eventually(lambda: outcome(world.service(acme)), wanted)
+        world.client("birch").ok("POST", "/collections", {"name": word, "dimension": 2})  # behind it in the log
+        world.hub.fault("status", status=503, operation="get_user")
+        world.node.kill9()
+        world.node.start()
+        assert outcome(world.service(acme)) == wanted

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Backups of 100,000 x 128 with payloads: native and JSON, one that adds 1 % of changes, the memory they take, and searches meanwhile.
+"""Backups of 100,000 x 128 with payloads: native and JSON, one that adds 1 % of changes, the memory they take, searches meanwhile, and a restore.
 `./waggle bench backups`."""
 import json
 import os
@@ -148,19 +148,60 @@ def beside(node):
           f"({median(meanwhile) / median(alone):.1f} x, target 1.5 x)")
 
 
+def seal(node, name):
+    while not node.call("POST", f"/collections/{name}/force-save")["flushed"]:
+        pass
+
+
+def restore(node):
+    """Beside an import of the same points, whose requests are ready before it begins. Builds give way to it: it does not wait for a graph."""
+    rng = random.Random(1)
+    batches = [json.dumps({"points": [point(i, rng) for i in range(at, at + 1000)]}) for at in range(0, ROWS, 1000)]
+    queries = [{"vector": vector(rng), "limit": 10} for _ in range(100)]
+    made = save(node, format="native")[0]
+
+    def by_import():
+        node.call("POST", "/collections", {"name": "c2", "dimension": DIMENSION})
+        for batch in batches:
+            node.call("PUT", "/collections/c2/points", batch)
+
+    def by_restore():
+        assert node.call("POST", "/hub/backups/restore", {"backup_id": made["id"], "target_suffix": "2"})["success"]
+
+    def ids(query, **params):
+        return {hit["id"] for hit in node.call("POST", "/collections/c2/search", {**query, "params": params})["results"]}
+
+    def figures(fill):
+        began, seconds = time.perf_counter(), []
+        for step in (fill, lambda: ids(queries[0]), lambda: seal(node, "c2")):
+            step()
+            seconds.append(time.perf_counter() - began)
+        recall = sum(len(ids(q, ef=200) & ids(q, exact=True)) for q in queries) / (10 * len(queries))
+        node.call("DELETE", "/collections/c2")
+        let_rest(node)
+        return *seconds, recall
+
+    rounds = [(figures(by_import), figures(by_restore)) for _ in range(3)]
+    imported, restored = ([median(column) for column in zip(*way)] for way in zip(*rounds))
+    print("seconds until   written   first search   all is in a graph   recall@10 at ef 200")
+    for name, row in (("import", imported), ("restore", restored)):
+        print("{:13s} {:9.2f} {:14.2f} {:19.2f} {:21.3f}".format(name, *row))
+    print(f"a restore until its first search takes {restored[1] / imported[0]:.1f} x an import until it is written (target 2 x)")
+    forget(node, made)
+
+
 def main():
     os.sched_setaffinity(0, {1})  # the node has core 0 to itself
     with data_directory() as root, Node(f"{root}/data", "backup.max_backups_per_user=0") as node:
-        # A light graph: it is in no backup, and takes the longest to build.
-        node.call("POST", "/collections", {"name": "c", "dimension": DIMENSION, "hnsw_config": {"m": 8, "ef_construction": 32}})
+        node.call("POST", "/collections", {"name": "c", "dimension": DIMENSION})
         raw = put(node, range(ROWS), 1)
-        while not node.call("POST", "/collections/c/force-save")["flushed"]:
-            pass
+        seal(node, "c")
         node.restart()  # memory that filling it took is no longer there to be used again
         print(f"{ROWS} x {DIMENSION} with payloads, {raw / 1e6:.0f} MB of data, one core, medians, and the most memory", flush=True)
         let_rest(node)
         full = formats(node, raw)
         beside(node)
+        restore(node)
         incremental(node, full)
 
 

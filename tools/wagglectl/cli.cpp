@@ -66,6 +66,7 @@ struct command_line {
   CLI::App* tenant_show = nullptr;
   CLI::App* tenant_quota = nullptr;
   CLI::App* tenant_cleanup = nullptr;
+  bool delete_backups = false;
   std::vector<CLI::App*> tenant_acts;
   std::optional<tenant_copy_commands> tenant_copies;
   std::optional<tenancy_commands> tenancy;
@@ -246,6 +247,7 @@ struct command_line {
     tenant_list = tenant->add_subcommand("list", "List all, with what they hold");
     tenant_show = tenant->add_subcommand("show", "Show one");
     tenant_cleanup = tenant->add_subcommand("cleanup", "Erase one with everything it has");
+    tenant_cleanup->add_flag("--delete-backups", delete_backups, "Its backups go, too");
     for (auto* command : {tenant_show, tenant_cleanup}) command->add_option("tenant", tenant_id, "UUID of the tenant")->required();
     const std::pair<const char*, const char*> acts[] = {{"suspend", "Keep one out; its data stays"},
                                                         {"resume", "Let a suspended one in again"},
@@ -444,7 +446,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.tenant_list->parsed()) return run_tenant_list(*context);
   if (line.tenant_show->parsed()) return run_tenant_show(*context, line.tenant_id);
   if (line.tenant_quota->parsed()) return run_tenant_quota(*context, line.quota);
-  if (line.tenant_cleanup->parsed()) return run_tenant_cleanup(*context, line.tenant_id);
+  if (line.tenant_cleanup->parsed()) return run_tenant_cleanup(*context, line.tenant_id, line.delete_backups);
   if (line.tenant_copies->parsed()) return line.tenant_copies->run(*context);
   for (const auto* act : line.tenant_acts)
     if (act->parsed()) return run_tenant_act(*context, line.tenant_id, act->get_name());

@@ -117,15 +117,15 @@ outcome<exit_code> run_tenant_quota(command_context& context, const tenant_quota
   return answer(context, api.get(route_of(options.tenant, "stats")), [&](json_value t) { print_quota(context.io.out, t["quota"]); });
 }
 
-outcome<exit_code> run_tenant_cleanup(command_context& context, const std::string& tenant) {
-  const auto stake = "tenant " + printable(tenant) + " with everything it has";
+outcome<exit_code> run_tenant_cleanup(command_context& context, const std::string& tenant, bool delete_backups) {
+  const auto stake = "tenant " + printable(tenant) + " with everything it has" + (delete_backups ? ", and its backups" : "");
   if (context.global.dry_run) {
     context.io.out << "would erase " << stake << '\n';
     return exit_code::ok;
   }
   if (auto agreed = confirm(context.io, "Erase " + stake, context.global.yes); !agreed) return agreed.error();
   std::string body;
-  json_writer(body).begin_object().member("tenant_id", tenant).member("confirm", true).end_object();
+  json_writer(body).begin_object().member("tenant_id", tenant).member("confirm", true).member("delete_backups", delete_backups).end_object();
   auto api = context.api();
   const auto root = api.post("/hub/tenant/cleanup", std::move(body));
   return answer(context, root, [&](json_value t) {
@@ -133,7 +133,9 @@ outcome<exit_code> run_tenant_cleanup(command_context& context, const std::strin
                                  {"collections erased", shown(t["collections_deleted"])},
                                  {"vectors erased", shown(t["vectors_deleted"])},
                                  {"bytes freed", shown_bytes(t["bytes_freed"])},
-                                 {"receipt", shown(t["receipt"])}});
+                                 {"receipt", shown(t["receipt"])},
+                                 {"certificate", shown(t["certificate"])},
+                                 {"signature", shown(t["signature"])}});
   });
 }
 

@@ -170,7 +170,8 @@ result<void> node::open_door() {
 }
 
 result<std::unique_ptr<authenticator>> node::hub_door() {
-  auto hub = hub_client::make(config_.hub, clock_, metrics_);
+  if (auto opened = inactive_.open(*runtime_, *records_); !opened) return opened.error();
+  auto hub = hub_client::make(config_.hub, clock_, inactive_, metrics_);
   if (!hub) return hub.error();
   hub_ = std::move(*hub);
   auto door = hub_authenticator::make(*hub_, config_, clock_, metrics_);
@@ -216,20 +217,6 @@ result<void> node::open_audit() {
   const bool blocks = config_.cluster.enabled && config_.audit.on_failure == "block";
   audit_ = std::make_unique<rest::audit_trail>(*audit_log_, clock_, blocks);
   return {};
-}
-
-/// What operators and HiveHub have decided about tenants.
-result<void> node::open_tenants() {
-  limits_source& limits = hub_limits_ ? static_cast<limits_source&>(*hub_limits_) : *limits_;
-  overridden_ = std::make_unique<overridden_limits>(limits, standings_, clock_);
-  migration_ = std::make_unique<tenant_migration>(*services_, *ledger_, *records_, *overridden_, standings_);
-  keeper_->when_erased([this](const tenant_id& tenant, const tenant_standing& standing) {
-    if (hub_) hub_->forget_keys_of(tenant);
-    if (audit_) audit_->record_done("TENANT_ERASED", "tenant.cleanup", tenant, standing.receipt);
-  });
-  if (auto opened = keeper_->open(); !opened || !hub_) return opened;
-  hub_events_ = std::make_unique<hub_events>(*hub_, *keeper_, *records_, events_seen_, clock_, config_.tenancy.delete_grace_seconds);
-  return hub_events_->open();
 }
 
 result<void> node::open_store() {
@@ -305,6 +292,7 @@ result<void> node::start_actors() {
     if (book_) book_->take(changes);
     standings_.take(changes);
     restoring_.take(changes);
+    inactive_.take(changes);
     events_seen_.take(changes);
   };
   services_->take_catalog = [this](const auto& changes) { collection_news_.take(changes); };

@@ -40,6 +40,7 @@
 #include "net/tenants/ended_points.hpp"
 #include "net/tenants/history_upkeep.hpp"
 #include "net/tenants/hub_events.hpp"
+#include "net/tenants/inactive_users.hpp"
 #include "net/tenants/overridden_limits.hpp"
 #include "net/tenants/tenant_keeper.hpp"
 #include "net/tenants/tenant_migration.hpp"
@@ -106,6 +107,7 @@ class node {
   std::unique_ptr<identity_book> book_;  ///< none without auth.enabled; the group writes to it
   standing_book standings_;  ///< the group writes to these, too
   restore_watch restoring_;
+  inactive_users inactive_;
   event_book events_seen_;
   collection_news collection_news_;
   std::unique_ptr<group_set> groups_;

@@ -9,6 +9,7 @@ boost::asio::awaitable<result<std::string>> refuse_question() { co_return failur
 }
 
 void node::open_backups() {
+  services_->all_speak = [this](std::uint32_t speaks) { return !membership_ || membership_->who_lacks(speaks) == 0; };
   if (config_.cluster.enabled) {
     auto write_down = [this](const copy_job& job) {
       if (audit_) audit_->record_done("TENANT_COPIED", "tenant.migrate", job.from, outcome_of(job));
@@ -19,13 +20,12 @@ void node::open_backups() {
   }
   const auto& config = config_.backup;
   constexpr std::uint32_t keeps_history = 5;  // peer_wire::speaks
-  history_ = std::make_unique<history_upkeep>(*services_, *ledger_, kept_.past,
-                                              [this] { return !membership_ || membership_->who_lacks(keeps_history) == 0; });
+  history_ = std::make_unique<history_upkeep>(*services_, *ledger_, kept_.past, [this] { return services_->all_speak(keeps_history); });
   if (!config.enabled) return;
   if (lines_) {
     const backup_folder folder(config.directory);
     if (!config.shared) backup_copies_ = std::make_unique<backup_copies>(*runtime_, *lines_, members_, folder);
-    backup_replicas_ = std::make_unique<backup_replicas>(*runtime_, *lines_, members_, *groups_, *kv_, folder);
+    backup_replicas_ = std::make_unique<backup_replicas>(*services_, *lines_, members_, *groups_, folder);
     backup_replicas_->write_by([this](backup_order order, std::shared_ptr<const kv_snapshot> at, std::shared_ptr<backup_replicas::errand> mine) {
       return backups_->write_for(std::move(order), std::move(at), std::move(mine));
     });
@@ -40,7 +40,7 @@ void node::open_backups() {
   bounds.payload_bytes_max = config_.limits.payload_bytes_max;
   bounds.defaults = config_.collections;
   open_cluster_backups(bounds);
-  auto all_understand = [this] { return !membership_ || membership_->who_lacks(keeps_backups) == 0; };
+  auto all_understand = [this] { return services_->all_speak(keeps_backups); };
   auto when_retired = [this](const backup_record& backup) {
     if (audit_) audit_->record_retirement(backup.user, backup.id);
   };
@@ -71,7 +71,7 @@ void node::open_backups() {
 
 void node::open_cluster_backups(archive_reader::bounds bounds) {
   if (const auto records = records_->read(cluster_backups_space)) restoring_.take(*records);
-  auto all_understand = [this] { return !membership_ || membership_->who_lacks(keeps_backups) == 0; };
+  auto all_understand = [this] { return services_->all_speak(keeps_backups); };
   cluster_keeper_ = std::make_unique<cluster_keeper>(
       cluster_keeper::parts{*services_, *ledger_, *records_, *roll_, lines_.get(), members_, kept_.cluster, std::move(bounds),
                             state_.node_id, metrics_, std::move(all_understand), restoring_});

@@ -1,6 +1,7 @@
 // Collections that are built aside: nobody's until they take their place, then all at once; and what backups take of the storage.
 #include "machine_world.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/group_scan.hpp"
 
 using namespace waggle;
 using namespace apply_test;
@@ -161,4 +162,32 @@ TEST_CASE("backups take of the storage, by their sum, and outlive the tenant's c
   check_no_drift(w, who);
   CHECK(hold(0).bytes_freed == 1000);
   CHECK(account(w, who).now.bytes == 0);
+}
+
+TEST_CASE("aside: it alone takes a graph, and replicas are alike with it and without") {
+  machine_world w;
+  const auto aside = build(w, owner(1), 3);
+  CHECK(w.one(entry(owner(2), aside.id, carry_graph_op{0, "another's"})).code == ec::collection_not_found);
+  CHECK(w.one(entry(owner(1), aside.id, carry_graph_op{0, "links"})).code == ec::ok);
+  w.one(entry(owner(1), aside.id, take_place_op{"docs", false}));
+  CHECK(w.one(entry(owner(1), aside.id, carry_graph_op{0, "late"})).code == ec::conflict);
+  check_no_drift(w, owner(1));
+  const auto key = tenant_keyspace::of_verified_owner(owner(1)).graph_piece(aside.id, {}, 0);
+  CHECK(write_overlay(w.kv()).get(kv_family::points, key).value() == "links");
+  const auto digest = [&w] { return digest_of_group(w.kv(), nullptr, {}, 1, [] { return false; }).value(); };
+  const auto with = digest();
+  kv_batch used;
+  used.erase(kv_family::points, key);
+  REQUIRE(w.kv().write(used, kv_sync::no).has_value());
+  CHECK(digest() == with);
+}
+
+TEST_CASE("an erasure that is late spares a tenant that has come back, or is being restored") {
+  machine_world w;
+  const auto erasure = entry(owner(1), collection_id(build(w, owner(1), 3).id.value + 1), erase_tenant_op{});
+  CHECK(w.one(erasure).code == ec::ok);
+  CHECK(w.one(erasure).code == ec::ok);
+  const auto later = build(w, owner(1), 2);
+  CHECK(w.one(erasure).code == ec::conflict);
+  CHECK(w.one(entry(owner(1), later.id, take_place_op{"docs", false})).inserted == 2);
 }

@@ -58,7 +58,7 @@ inline std::filesystem::path save(const tenant_view& view, const std::filesystem
   auto out = packed_output::create(path, 0);
   REQUIRE(out.has_value());
   const std::atomic<bool> stop{false};
-  REQUIRE(write_native_archive(view, what, about, base.empty() ? nullptr : &before, **out, stop).has_value());
+  REQUIRE(write_native_archive(view, what, about, base.empty() ? nullptr : &before, {}, **out, stop).has_value());
   REQUIRE((*out)->finish().has_value());
   return path;
 }
@@ -66,6 +66,7 @@ inline std::filesystem::path save(const tenant_view& view, const std::filesystem
 struct saved {
   archived_collection is;
   std::vector<point> points;
+  std::vector<native::graph_piece> graphs;
 };
 /// By name; the error that was met.
 inline result<std::map<std::string, saved>> read(const paths& files, bool foreign = true) {
@@ -82,6 +83,7 @@ inline result<std::map<std::string, saved>> read(const paths& files, bool foreig
     auto part = (*reader)->next();
     if (!part) return part.error();
     for (auto& p : part->points) now.points.push_back(std::move(p));
+    if (part->graph) now.graphs.push_back(std::move(*part->graph));
     if (part->ended) {
       now.is = std::move(*part->ended);
       const auto name = now.is.config.name;

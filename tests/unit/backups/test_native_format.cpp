@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "backup_world.hpp"
+#include "net/backups/native_output.hpp"
 
 using namespace waggle;
 using namespace backup_test;
@@ -220,4 +221,30 @@ TEST_CASE("native backup: the golden file of version 1 is read, and written alik
   CHECK(docs.points[1].payload == R"({"k":1,"s":"ü"})");
   CHECK(docs.points[2].expires_ms == 1'800'000'000'000);
   CHECK(back->at("bare").points.empty());
+}
+
+TEST_CASE("native backup: the golden file of version 2 has graphs, and none of its bytes can change") {
+  machine_world world;
+  const auto made = world.directory() / "graphs.wgb";
+  const auto file = packed_output::create(made, 0).value();
+  const std::atomic<bool> stop{false};
+  const work_watch watch(stop);
+  native_output out(*file, watch);
+  const std::string head = R"({"name":"docs","dimension":2,"metric":"Cosine","metadata":{"vector_count":1},"state":{"collection":1,"shards":[1,0]}})";
+  REQUIRE((out.begin(native::version_with_graphs, "{}") && out.begin_collection(head) && out.add(make_point("a", 1)) &&
+           out.add_graph({shard_id(0), "one"}) && out.add_graph({shard_id(1), "two"}) && out.end_collection(1) && out.end() && file->finish()));
+  const std::filesystem::path golden = WAGGLE_GOLDEN_DIR "/backup_v2.wgb";
+  if (std::getenv("WAGGLE_GOLDEN_WRITE")) std::filesystem::copy_file(made, golden, std::filesystem::copy_options::overwrite_existing);
+  CHECK(contents(golden) == contents(made));
+  const auto graphs = read({golden}).value().at("docs").graphs;
+  REQUIRE(graphs.size() == 2);
+  CHECK((graphs[1].shard == shard_id(1) && graphs[1].bytes == "two"));
+  std::ifstream in(golden, std::ios::binary);
+  const std::string bytes(std::istreambuf_iterator<char>(in), {});
+  for (std::size_t at = 0; at < bytes.size(); ++at) {
+    auto changed = bytes;
+    changed[at] ^= 1;
+    std::ofstream(made, std::ios::binary) << changed;
+    REQUIRE_MESSAGE(!read({made}).has_value(), at);
+  }
 }

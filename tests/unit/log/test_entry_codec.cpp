@@ -108,12 +108,12 @@ log_entry operations_of_backups() {
   return e;
 }
 
-log_entry other_encoding() {
+log_entry entry_with(operation op) {
   log_entry e;
   e.owner.bytes.fill(7);
   e.collection = collection_id(3);
   e.time_ms = 1700000000123;
-  e.parts.push_back({shard_id{}, {set_encoding_op{"binary"}}});
+  e.parts.push_back({shard_id{}, {std::move(op)}});
   return e;
 }
 
@@ -173,7 +173,8 @@ TEST_CASE("version 4 reads and writes the golden bytes") {
                                                      {"/log_entry_v4_catalog.bin", catalog_operations()},
                                                      {"/log_entry_v4_records.bin", records_of_the_node()},
                                                      {"/log_entry_v4_backups.bin", operations_of_backups()},
-                                                     {"/log_entry_v4_encoding.bin", other_encoding()}};
+                                                     {"/log_entry_v4_encoding.bin", entry_with(set_encoding_op{"binary"})},
+                                                     {"/log_entry_v4_graph.bin", entry_with(carry_graph_op{70000, "links"})}};
   for (const auto& [name, entry] : files) {
     if (std::getenv("WAGGLE_GOLDEN_WRITE")) std::ofstream(WAGGLE_GOLDEN_DIR + name, std::ios::binary) << encode_entry(entry);
     const auto golden = read_file(WAGGLE_GOLDEN_DIR + name);

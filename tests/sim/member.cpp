@@ -52,6 +52,7 @@ void member::die(bool without_power) {
   const disk::in_use mine(disk_);
   ++life_;
   if (without_power) disk_.cut_power();
+  to_do_.clear();  // a write that is kept would hold up a later store at the same address
   part_.reset();
   services_.reset();
   incoming_.reset();
@@ -98,8 +99,10 @@ void member::load_shards() {
 }
 
 void member::later(std::int64_t us, std::function<void()> what) {
-  time_.after(us, [this, life = life_, what = std::move(what)]() mutable {
+  time_.after(us, [this, life = life_, place = to_do_.insert(to_do_.end(), std::move(what))] {
     if (life != life_) return;
+    auto what = std::move(*place);
+    to_do_.erase(place);
     if (const auto wait = paused_until_us_ - time_.now_us(); wait > 0) return later(wait, std::move(what));
     const disk::in_use mine(disk_);
     what();

@@ -1,6 +1,7 @@
 #pragma once
 // One node: the product's replica, state machine, log and store, on simulated time, disk and network.
 #include <array>
+#include <list>
 #include <memory>
 
 #include "actors/protocol/peer_network.hpp"
@@ -79,6 +80,7 @@ class member final : private replica_world, private peer_network {
   node_clock clock_;
   disk disk_;
   std::uint64_t life_ = 0;
+  std::list<std::function<void()>> to_do_;  ///< in this life
   std::int64_t paused_until_us_ = 0;
   std::map<tenant_id, std::int64_t> told_at_us_;  ///< by shard: each hears in order, one sooner than another
   int telling_ = 0;

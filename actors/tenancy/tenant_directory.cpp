@@ -38,10 +38,7 @@ class directory_state final : public tenant_directory_actor::base {
           return tell(m.owner, close_door{});
         },
         [this](const end_tenant& m) { return end(m.owner); },
-        [this](const admit_tenant& m) -> result<bool> {
-          barred_.erase(m.owner);
-          return true;
-        },
+        [this](const admit_tenant& m) { return admit(m.owner); },
         [this](const close_group& m) -> result<std::vector<tenant_id>> {
           closed_.insert(m.group);
           std::vector<tenant_id> awake;
@@ -101,6 +98,14 @@ class directory_state final : public tenant_directory_actor::base {
     }
     ending_.emplace(owner, reply);
     caf::anon_send_exit(it->second, caf::exit_reason::user_shutdown);
+    return reply;
+  }
+
+  /// An actor whose door was closed never opens it again.
+  promise admit(const tenant_id& owner) {
+    if (barred_.erase(owner) > 0) return end(owner);
+    auto reply = make_response_promise<result<bool>>();
+    reply.deliver(result<bool>(true));
     return reply;
   }
 

@@ -79,9 +79,14 @@ boost::asio::awaitable<void> tenant_keeper::stir(group_id group) {
 tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred) {
   forget_(tenant);
   const auto& home = with_.groups.home_of(tenant);
-  boost::asio::co_spawn(with_.node.rt.context(0), stir(home.id), boost::asio::detached);
-  forget_log message{erased_at};
-  auto forgotten = co_await ask<bool>(with_.node.rt, home.actor, std::move(message), limits::ask_deadline_ms_max);
+  // A follower has to apply one entry behind it, and then hear of another.
+  constexpr int stir_every_ms = 1000;
+  result<bool> forgotten = failure(ec::deadline_exceeded);
+  for (int waited = 0; waited < limits::ask_deadline_ms_max && !forgotten && forgotten.error().code == ec::deadline_exceeded; waited += stir_every_ms) {
+    boost::asio::co_spawn(with_.node.rt.context(0), stir(home.id), boost::asio::detached);
+    forget_log message{erased_at};
+    forgotten = co_await ask<bool>(with_.node.rt, home.actor, std::move(message), stir_every_ms);
+  }
   if (!forgotten) co_return forgotten.error();
   auto work = [this, &node = with_.node, tenant, erased_at, is_barred]() -> result<void> {
     // First the key: whatever stops this later, the data is noise. In a shared database it went with the entry of the erasure, and the tenant may
@@ -144,7 +149,7 @@ boost::asio::awaitable<void> tenant_keeper::clean_up() {
       known.done = deletion;
     else
       log_event(log_level::error, "tenants", "what is left of an erased tenant can't be removed; it is tried again",
-                {{"tenant", to_string(tenant)}, {"why", removed.error().log_text}});
+                {{"tenant", to_string(tenant)}, {"why", removed.error().log_text + removed.error().message}});
   }
 }
 

@@ -197,7 +197,7 @@ def main():
             first_requests(node)
             node.stop()
             node.command[2] = "0"  # throughput on one core
-            node.command[node.command.index("tenancy.idle_hibernate_seconds=20")] = "tenancy.idle_hibernate_seconds=0"  # of tenants that are awake
+            node.command[node.command.index("tenancy.idle_hibernate_seconds=20")] = "tenancy.idle_hibernate_seconds=3600"  # of tenants that are awake
             node.start()
             zipf(node)
             hub_calls(node, control)

@@ -69,7 +69,8 @@ result<std::uint32_t> read_header(std::string_view bytes) {
 }
 
 std::string pack_frame(frame_kind kind, std::string_view content) {
-  const auto packed = pack_lz4(content);
+  constexpr int acceleration = 8;  // most of it is vectors, in which there is little to find
+  const auto packed = pack_lz4(content, acceleration);
   std::string out;
   out.reserve(packed.size() + frame_extra_bytes);
   byte_writer w(out);

@@ -6,13 +6,13 @@
 
 namespace waggle {
 
-std::string pack_lz4(std::string_view bytes) {
+std::string pack_lz4(std::string_view bytes, int acceleration) {
   std::string out;
   byte_writer(out).fixed(static_cast<std::uint32_t>(bytes.size()));
   const auto head = out.size();
   const int room = LZ4_compressBound(static_cast<int>(bytes.size()));
   out.resize(head + static_cast<std::size_t>(room));
-  const int n = LZ4_compress_default(bytes.data(), out.data() + head, static_cast<int>(bytes.size()), room);
+  const int n = LZ4_compress_fast(bytes.data(), out.data() + head, static_cast<int>(bytes.size()), room, acceleration);
   out.resize(head + static_cast<std::size_t>(n));
   return out;
 }

@@ -7,7 +7,8 @@
 
 namespace waggle {
 
-std::string pack_lz4(std::string_view bytes);
+/// With an `acceleration` above 1 it looks for fewer matches: faster, and larger.
+std::string pack_lz4(std::string_view bytes, int acceleration = 1);
 /// CORRUPT_DATA for what is no such block, or is larger than `bytes_max` unpacked.
 result<std::string> unpack_lz4(std::string_view packed, std::size_t bytes_max);
 

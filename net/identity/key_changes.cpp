@@ -15,9 +15,16 @@ put_record_op put_key(const std::string& id, const key_record& record, std::uint
 failure changed_meanwhile(const failure& why) {
   return why.code == ec::conflict ? failure(ec::conflict, "The key was changed at the same time") : why;
 }
+
+/// A key that is limited to some collections knows of no key that reaches others.
+bool is_within(const std::vector<collection_scope>& own, const wanted_grant& grant) {
+  const auto has = [&](const auto& scope) { return std::ranges::count(own, scope.collection, &collection_scope::collection) > 0; };
+  return grant.scopes && std::ranges::all_of(*grant.scopes, has);
+}
 }  // namespace
 
 bool key_changes::sees(const principal& by, const key_record& key) const {
+  if (by.scopes && !is_within(*by.scopes, key.grant)) return false;
   if (!book_.policy().cluster_mode || (by.may.operator_scope && !by.tenant)) return true;
   return by.tenant && key.tenant == by.tenant;
 }

@@ -105,6 +105,12 @@ def test_a_key_for_some_collections(world):
     assert maker.post("/auth/keys", {**wanted, "scopes": [{"collection": "more"}]}).code == "FORBIDDEN"
     assert maker.post("/auth/keys", {**wanted, "scopes": [{"collection": "docs", "permissions": ["write"]}]}).code == "FORBIDDEN"
     assert maker.post("/auth/keys", {**wanted, "scopes": [{"collection": "docs"}]}).status == 200
+    # Nor does it know of keys for others, whose scopes would name them.
+    wide = world.key(permissions=["read"])
+    assert [[s["collection"] for s in key["scopes"] or ()] for key in maker.ok("GET", "/auth/keys")["keys"]] == [["docs"]] * 2
+    assert maker.delete(f"/auth/keys/{wide['id']}").code == "KEY_NOT_FOUND"
+    assert maker.put(f"/auth/keys/{wide['id']}/permissions", {**wanted, "scopes": [{"collection": "docs"}]}).code == "KEY_NOT_FOUND"
+    assert world.client(wide["api_key"]).get("/collections/secret").status == 200
 
 
 def test_such_a_key_and_backups(make_world):

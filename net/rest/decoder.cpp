@@ -63,16 +63,16 @@ std::uint64_t decoder::integer(aliases names, std::uint64_t otherwise, std::uint
                                bool clamp) {
   const auto value = member(names);
   if (!value.present()) return otherwise;
-  const auto in_range = "must be an integer between " + std::to_string(least) + " and " + std::to_string(most);
+  const auto in_range = [=] { return "must be an integer between " + std::to_string(least) + " and " + std::to_string(most); };
   std::uint64_t v = 0;
   if (!value.get_uint64(v)) {
     std::int64_t negative = 0;
     if (clamp && value.get_int64(negative)) return least;
-    refuse(used(names), clamp ? "must be an integer" : in_range);
+    refuse(used(names), clamp ? "must be an integer" : in_range());
     return otherwise;
   }
   if (clamp) return std::clamp(v, least, most);
-  if (v < least || v > most) refuse(used(names), in_range);
+  if (v < least || v > most) refuse(used(names), in_range());
   return v;
 }
 

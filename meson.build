@@ -38,6 +38,7 @@ raft_dep = dependency('raft')
 lz4_dep = dependency('liblz4')
 # The node's malloc. A sanitizer brings its own.
 mimalloc_dep = get_option('b_sanitize') == 'none' ? cpp.find_library('mimalloc') : declare_dependency()
+roaring_dep = cpp.find_library('roaring')
 zlib_dep = dependency('zlib')
 hwy_dep = dependency('libhwy')
 faiss_dep = declare_dependency(dependencies: [

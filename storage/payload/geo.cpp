@@ -52,6 +52,16 @@ bool geo_box::contains(geo_point p) const {
   return lon && p.lat > south && p.lat < north;
 }
 
+latitudes geo_circle::band() const {
+  constexpr double degree_m = 111'000;  // a little less than it is
+  return {center.lat - radius_m / degree_m, center.lat + radius_m / degree_m};
+}
+
+latitudes geo_polygon::band() const {
+  const auto [south, north] = std::ranges::minmax(exterior, {}, &geo_point::lat);
+  return {south.lat, north.lat};
+}
+
 bool geo_polygon::contains(geo_point p) const {
   if (locate(exterior, p) != side::inside) return false;
   return std::all_of(interiors.begin(), interiors.end(),

@@ -22,15 +22,22 @@ std::optional<geo_point> read_place(const json_value& value);
 /// Great-circle distance in metres on a sphere of the mean Earth radius 6,371,008.8 m (haversine).
 double haversine_m(geo_point a, geo_point b);
 
+/// No place of an area lies outside of its `band`.
+struct latitudes {
+  double south, north;
+};
+
 /// `west > east` means the box crosses the antimeridian.
 struct geo_box {
   double west = 0, east = 0, south = 0, north = 0;
+  latitudes band() const { return {south, north}; }
   bool contains(geo_point p) const;
 };
 
 struct geo_circle {
   geo_point center;
   double radius_m = 0;
+  latitudes band() const;
   bool contains(geo_point p) const { return haversine_m(center, p) < radius_m; }
 };
 
@@ -40,6 +47,7 @@ struct geo_polygon {
   using ring = std::vector<geo_point>;
   ring exterior;
   std::vector<ring> interiors;
+  latitudes band() const;
   bool contains(geo_point p) const;
 };
 

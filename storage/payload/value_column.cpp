@@ -9,15 +9,28 @@ namespace waggle {
 namespace {
 
 constexpr std::uint32_t rows_between_checks = 256;
+constexpr std::uint32_t places_between_checks = 16;  // a polygon may have 65,536 corners
 // Bits of a stretch take a 64th of a segment's rows in words: four times fewer than there are rows in it.
 constexpr std::uint32_t stretches_of_segment = 16;
 constexpr std::uint32_t indexed_rows_min = 1024;
+// A bitmap of fewer rows is no smaller than their list.
+constexpr std::size_t frequent_rows_min = 256;
+// What a value takes beside its text, at most.
+constexpr std::size_t value_bytes = 16;
 
 /// One value on its own.
 json_value read_value(std::string_view text) {
   thread_local json_parser parser;
   return parser.parse(text).value();
 }
+
+std::optional<long double> number_in(std::string_view text) {
+  const char first = text.front();
+  return first == '-' || (first >= '0' && first <= '9') ? std::optional(exact_number(read_value(text))) : std::nullopt;
+}
+
+/// Nothing in a time needs an escape.
+std::optional<instant> time_in(std::string_view text) { return text.front() == '"' ? parse_instant(text.substr(1, text.size() - 2)) : std::nullopt; }
 
 }  // namespace
 
@@ -37,13 +50,13 @@ void row_list::select(std::uint32_t first, std::uint32_t end, row_bits& out) con
       for (std::size_t i = 0; i < words_; ++i) out[i] |= bits[i];
       first = next;
     }
-    for (; first < next; ++first) out[rows_[first] / 64] |= std::uint64_t{1} << (rows_[first] % 64);
+    for (; first < next; ++first) set_bit(out, rows_[first]);
   }
 }
 
 value_collector::state value_collector::go_on(std::chrono::steady_clock::time_point until, std::size_t text_max) {
   for (; next_ < rows_; ++next_) {
-    if (next_ % rows_between_checks == 0) {
+    if (words_ || next_ % rows_between_checks == 0) {
       work_limit::check();
       if (std::chrono::steady_clock::now() >= until || text_bytes_ > text_max) return state::going_on;
     }
@@ -51,17 +64,31 @@ value_collector::state value_collector::go_on(std::chrono::steady_clock::time_po
     if (text.empty()) continue;
     const auto parsed = parser_.parse_padded(text);
     if (!parsed) return state::useless;
+    int strings = 0;
     path_.any(*parsed, [&](const json_value& value) {
       return any_element(value, [&](const json_value& one) {
-        const auto [at, added] = known_.try_emplace(one.to_text(), static_cast<std::uint32_t>(known_.size()));
-        if (added) text_bytes_ += at->first.size() + 1;
-        if (found_.empty() || found_.back() != std::pair{at->second, next_}) found_.emplace_back(at->second, next_);
+        if (!words_) {
+          add(one.to_text(), one.is_object() ? sizeof(value_column::place) : 0);
+        } else if (one.is_string()) {
+          several_strings_ |= ++strings > 1;
+          for (auto& word : words_(one.as_string())) add(std::move(word), 0);
+        }
         return false;
       });
     });
-    if (text_bytes_ + known_.size() * 16 + found_.size() * 2 * row_list::bytes_per_row > bytes_max_) return state::useless;
+    const auto row_bytes = sizeof(std::uint32_t) + (words_ ? 0 : row_list::bytes_per_row);
+    if (text_bytes_ + other_bytes_ + found_.size() * row_bytes > bytes_max_) return state::useless;
   }
   return state::complete;
+}
+
+void value_collector::add(std::string text, std::size_t more_bytes) {
+  const auto [at, added] = known_.try_emplace(std::move(text), static_cast<std::uint32_t>(known_.size()));
+  if (added) {
+    text_bytes_ += at->first.size() + 1;
+    other_bytes_ += value_bytes + more_bytes;
+  }
+  if (found_.empty() || found_.back() != std::pair{at->second, next_}) found_.emplace_back(at->second, next_);
 }
 
 value_column value_collector::take() {
@@ -72,36 +99,60 @@ value_column value_collector::take() {
   std::vector<std::uint32_t> place(sorted.size());
   out.texts_.reserve(text_bytes_ + 2 + json_parser::padding);
   out.texts_ = "[";
-  std::vector<long double> numbers(sorted.size());
   for (std::uint32_t i = 0; i < sorted.size(); ++i) {
-    const auto& text = sorted[i]->first;
     place[sorted[i]->second] = i;
-    out.texts_ += text;
+    out.texts_ += sorted[i]->first;
     out.text_ends_.push_back(static_cast<std::uint32_t>(out.texts_.size()));
     out.texts_ += ',';
-    const char first = text.front();
-    if (first != '-' && (first < '0' || first > '9')) continue;
-    numbers[i] = exact_number(read_value(text));
-    out.numbers_.push_back(i);
   }
   if (sorted.empty()) out.texts_ += ',';
   out.texts_.back() = ']';
   out.texts_.append(json_parser::padding, ' ');
-  std::sort(out.numbers_.begin(), out.numbers_.end(), [&](auto a, auto b) { return numbers[a] < numbers[b]; });
 
-  out.row_ends_.resize(sorted.size() + 1);
-  for (const auto& [value, row] : found_) ++out.row_ends_[place[value] + 1];
-  std::partial_sum(out.row_ends_.begin(), out.row_ends_.end(), out.row_ends_.begin());
-  std::vector<std::uint32_t> rows(found_.size()), of_numbers;
-  for (const auto& [value, row] : found_) rows[out.row_ends_[place[value]]++] = row;
-  out.row_ends_.pop_back();
-  for (const auto value : out.numbers_) {
-    for (auto i = out.rows_before(value); i < out.row_ends_[value]; ++i) of_numbers.push_back(rows[i]);
-    out.number_row_ends_.push_back(static_cast<std::uint32_t>(of_numbers.size()));
+  std::vector<std::uint32_t> starts(sorted.size() + 2), rows(found_.size());
+  for (const auto& [value, row] : found_) ++starts[place[value] + 2];
+  std::partial_sum(starts.begin(), starts.end(), starts.begin());
+  for (const auto& [value, row] : found_) rows[starts[place[value] + 1]++] = row;
+  const auto rows_of = [&](std::uint32_t value) { return std::span(rows).subspan(starts[value], starts[value + 1] - starts[value]); };
+  for (std::uint32_t value = 0; value < out.values(); ++value) {
+    if (const auto its = rows_of(value); its.size() >= frequent_rows_min)
+      out.frequent_.emplace(value, its);
+    else
+      out.rows_.insert(out.rows_.end(), its.begin(), its.end());
+    out.row_ends_.push_back(static_cast<std::uint32_t>(out.rows_.size()));
   }
-  out.rows_ = {std::move(rows), rows_};
-  out.number_rows_ = {std::move(of_numbers), rows_};
+  out.rows_.shrink_to_fit();
+  out.several_strings_ = several_strings_;
+  if (words_) return out;
+
+  const auto in_order = [&]<class T>(std::optional<T> (*read)(std::string_view)) {
+    std::vector<std::pair<T, std::uint32_t>> keys;
+    for (std::uint32_t value = 0; value < out.values(); ++value)
+      if (const auto key = read(out.text(value))) keys.emplace_back(*key, value);
+    std::sort(keys.begin(), keys.end());
+    value_column::sorted_range range;
+    std::vector<std::uint32_t> all;
+    for (const auto& [key, value] : keys) {
+      std::ranges::copy(rows_of(value), std::back_inserter(all));
+      range.values.push_back(value);
+      range.row_ends.push_back(static_cast<std::uint32_t>(all.size()));
+    }
+    range.rows = {std::move(all), rows_};
+    return range;
+  };
+  out.numbers_ = in_order(number_in);
+  out.times_ = in_order(time_in);
+  for (std::uint32_t value = 0; value < out.values(); ++value)
+    if (const auto at = out.text(value).front() == '{' ? read_place(read_value(out.text(value))) : std::nullopt) out.places_.push_back({*at, value});
+  std::sort(out.places_.begin(), out.places_.end(), [](const auto& a, const auto& b) { return a.at.lat < b.at.lat; });
   return out;
+}
+
+std::size_t value_column::bytes() const {
+  auto all = texts_.size() + (text_ends_.size() + row_ends_.size() + rows_.size()) * sizeof(std::uint32_t) + numbers_.bytes() + times_.bytes() +
+             places_.size() * sizeof(place);
+  for (const auto& [value, rows] : frequent_) all += rows.bytes();
+  return all;
 }
 
 std::string_view value_column::text(std::uint32_t value) const {
@@ -110,57 +161,81 @@ std::string_view value_column::text(std::uint32_t value) const {
 }
 
 void value_column::select(std::uint32_t value, row_bits& out) const {
-  rows_.select(rows_before(value), row_ends_[value], out);
+  const auto first = value == 0 ? 0 : row_ends_[value - 1];
+  if (first == row_ends_[value]) frequent_.at(value).select(out);
+  for (auto i = first; i < row_ends_[value]; ++i) set_bit(out, rows_[i]);
 }
 
-void value_column::select_listed(const value_set& set, row_bits& out) const {
-  for (const auto& wanted : set.texts()) {
-    std::uint32_t first = 0;
-    for (std::uint32_t left = values(); left > 0;) {
-      const auto half = left / 2;
-      if (text(first + half) < wanted) {
-        first += half + 1;
-        left -= half + 1;
-      } else {
-        left = half;
-      }
+void value_column::select_text(std::string_view wanted, row_bits& out) const {
+  const auto value_of = [this](const std::uint32_t& end) { return static_cast<std::uint32_t>(&end - text_ends_.data()); };
+  const auto at = std::partition_point(text_ends_.begin(), text_ends_.end(), [&](const std::uint32_t& end) { return text(value_of(end)) < wanted; });
+  if (at != text_ends_.end() && text(value_of(*at)) == wanted) select(value_of(*at), out);
+}
+
+bool value_column::select_words(const has_words& test, row_bits& out) const {
+  const bool one_will_do = test.how == has_words::mode::any || test.words.size() <= 1;
+  for (const auto& word : test.words) {
+    work_limit::check();
+    if (one_will_do || &word == &test.words.front()) {
+      select_text(word, out);
+      continue;
     }
-    if (first < values() && text(first) == wanted) select(first, out);
+    row_bits with_word(out.size());
+    select_text(word, with_word);
+    for (std::size_t i = 0; i < out.size(); ++i) out[i] &= with_word[i];
   }
+  return one_will_do || (test.how == has_words::mode::every && !several_strings_);
 }
 
-void value_column::select_numbers(const bounds<long double>& range, row_bits& out) const {
-  const auto number = [this](std::uint32_t value) { return exact_number(read_value(text(value))); };
-  const auto begin = std::partition_point(numbers_.begin(), numbers_.end(), [&](std::uint32_t value) {
-    const auto n = number(value);
-    return (range.gt && !(n > *range.gt)) || (range.gte && !(n >= *range.gte));
-  });
-  const auto end = std::partition_point(begin, numbers_.end(), [&](std::uint32_t value) { return range.hold(number(value)); });
-  const auto rows_before_place = [this](auto at) { return at == numbers_.begin() ? 0 : number_row_ends_[static_cast<std::size_t>(at - numbers_.begin()) - 1]; };
-  number_rows_.select(rows_before_place(begin), rows_before_place(end), out);
+template <class T, class Read>
+void value_column::select_range(const sorted_range& all, const bounds<T>& range, Read read, row_bits& out) const {
+  const bounds<T> from{range.gt, range.gte, {}, {}};
+  const auto begin = std::partition_point(all.values.begin(), all.values.end(), [&](std::uint32_t value) { return !from.hold(*read(text(value))); });
+  const auto end = std::partition_point(begin, all.values.end(), [&](std::uint32_t value) { return range.hold(*read(text(value))); });
+  const auto rows_before = [&](auto at) { return at == all.values.begin() ? 0 : all.row_ends[static_cast<std::size_t>(at - all.values.begin()) - 1]; };
+  all.rows.select(rows_before(begin), rows_before(end), out);
 }
 
-bool value_column::is_looked_up(const predicate& test) {
-  return std::holds_alternative<is_one_of>(test) || std::holds_alternative<in_number_range>(test);
+bool value_column::select_by(const is_one_of& test, row_bits& out) const {
+  for (const auto& wanted : test.set.texts()) select_text(wanted, out);
+  return true;
 }
 
-bool value_column::select(const predicate& test, row_bits& out) const {
-  if (const auto* listed = std::get_if<is_one_of>(&test)) return select_listed(listed->set, out), true;
-  if (const auto* range = std::get_if<in_number_range>(&test)) return select_numbers(range->range, out), true;
+bool value_column::select_by(const in_number_range& test, row_bits& out) const { return select_range(numbers_, test.range, number_in, out), true; }
+
+bool value_column::select_by(const in_time_range& test, row_bits& out) const { return select_range(times_, test.range, time_in, out), true; }
+
+template <class Area>
+bool value_column::select_by(const is_within<Area>& test, row_bits& out) const {
+  const latitudes band = test.area.band();
+  auto at = std::partition_point(places_.begin(), places_.end(), [&](const place& p) { return p.at.lat < band.south; });
+  for (std::uint32_t asked = 0; at != places_.end() && at->at.lat <= band.north; ++at) {
+    if (asked++ % places_between_checks == 0) work_limit::check();
+    if (test.area.contains(at->at)) select(at->value, out);
+  }
+  return true;
+}
+
+template <class Test>
+bool value_column::select_by(const Test& test, row_bits& out) const {
   thread_local json_parser parser;
   const auto all = parser.parse_padded(std::string_view(texts_).substr(0, texts_.size() - json_parser::padding));
   if (!all) return false;
-  std::visit(
-      [&](const auto& one) {
-        std::uint32_t value = 0;
-        for (const auto item : all->as_array()) {
-          if (value % rows_between_checks == 0) work_limit::check();
-          if (one.holds(json_value(item))) select(value, out);
-          ++value;
-        }
-      },
-      test);
+  std::uint32_t value = 0;
+  for (const auto item : all->as_array()) {
+    if (value % rows_between_checks == 0) work_limit::check();
+    if (test.holds(json_value(item))) select(value, out);
+    ++value;
+  }
   return true;
+}
+
+bool value_column::is_looked_up(const predicate& test) {
+  return std::visit([]<class T>(const T&) { return std::is_same_v<T, is_one_of> || requires { &T::range; } || requires { &T::area; }; }, test);
+}
+
+bool value_column::select(const predicate& test, row_bits& out) const {
+  return std::visit([&](const auto& one) { return select_by(one, out); }, test);
 }
 
 }  // namespace waggle

@@ -1,9 +1,15 @@
 #pragma once
 // What the rows of a segment have at one key: each value once, with the rows that have it. Elements of arrays are
 // values of their own, as conditions have it. Immutable; any thread.
+//
+//   keywords, uuids, integers, booleans   looked up among the sorted values; the rows of a frequent one are a bitmap
+//   ranges of numbers and of times        rows in the order of their values
+//   areas                                 places in the order of their latitudes
+//   words                                 a column of their own, whose values are the words of the key's strings
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -12,11 +18,9 @@
 
 #include "storage/payload/path.hpp"
 #include "storage/payload/predicate.hpp"
+#include "storage/payload/row_bitmap.hpp"
 
 namespace waggle {
-
-/// Bit r%64 of word r/64 stands for row r.
-using row_bits = std::vector<std::uint64_t>;
 
 /// The payload of a row: compact JSON or "", with json_parser::padding readable bytes behind it.
 using payload_of_row = std::function<std::string_view(std::uint32_t row)>;
@@ -42,44 +46,63 @@ class row_list {
 
 class value_column {
  public:
-  /// Conditions other than lists and number ranges are asked about each value: of columns with more text than this it costs less to ask rows.
+  /// Other conditions are asked about each value: of columns with more text than this it costs less to ask rows.
   static constexpr std::size_t asked_text_max = 256 << 10;
 
-  std::size_t bytes() const {
-    return texts_.size() + (text_ends_.size() + row_ends_.size() + numbers_.size() + number_row_ends_.size()) * sizeof(std::uint32_t) + rows_.bytes() +
-           number_rows_.bytes();
-  }
+  std::size_t bytes() const;
   bool can_tell(const predicate& test) const { return is_looked_up(test) || texts_.size() <= asked_text_max; }
   /// Sets the bits of rows with a value for which `test` holds. False: nothing is known, for want of memory. Requires can_tell.
   bool select(const predicate& test, row_bits& out) const;
+  /// Of a column of words, into bits of which none is set. False: these rows have the words, but maybe not in one string or side by side.
+  bool select_words(const has_words& test, row_bits& out) const;
   /// Whether values are found by order instead of being asked one by one.
   static bool is_looked_up(const predicate& test);
 
  private:
   friend class value_collector;
+  /// Values of one kind, ascending.
+  struct sorted_range {
+    std::vector<std::uint32_t> values;
+    std::vector<std::uint32_t> row_ends;  ///< in `rows`, of each
+    row_list rows;
+    std::size_t bytes() const { return 2 * values.size() * sizeof(std::uint32_t) + rows.bytes(); }
+  };
+  struct place {
+    geo_point at;
+    std::uint32_t value;
+  };
+
   std::uint32_t values() const { return static_cast<std::uint32_t>(text_ends_.size()); }
   std::string_view text(std::uint32_t value) const;
-  std::uint32_t rows_before(std::uint32_t value) const { return value == 0 ? 0 : row_ends_[value - 1]; }
   void select(std::uint32_t value, row_bits& out) const;
-  void select_listed(const value_set& set, row_bits& out) const;
-  void select_numbers(const bounds<long double>& range, row_bits& out) const;
+  void select_text(std::string_view wanted, row_bits& out) const;
+  template <class T, class Read>
+  void select_range(const sorted_range& all, const bounds<T>& range, Read read, row_bits& out) const;
+  bool select_by(const is_one_of& test, row_bits& out) const;
+  bool select_by(const in_number_range& test, row_bits& out) const;
+  bool select_by(const in_time_range& test, row_bits& out) const;
+  template <class Area>
+  bool select_by(const is_within<Area>& test, row_bits& out) const;
+  template <class Test>
+  bool select_by(const Test& test, row_bits& out) const;
 
-  std::string texts_;                     ///< of the values, ascending by bytes: one JSON array, and padding
+  std::string texts_;                     ///< of the values, ascending by bytes: one JSON array (but for words), and padding
   std::vector<std::uint32_t> text_ends_;  ///< in texts_, of each value
   std::vector<std::uint32_t> row_ends_;   ///< in rows_, of each value
-  row_list rows_;                         ///< of value 0, of value 1, …
-  std::vector<std::uint32_t> numbers_;    ///< values that are numbers, ascending
-  std::vector<std::uint32_t> number_row_ends_;  ///< in number_rows_, of each number
-  row_list number_rows_;                        ///< of the least number, of the next, …
+  std::vector<std::uint32_t> rows_;       ///< of value 0, of value 1, …; none of a frequent one
+  std::map<std::uint32_t, row_bitmap> frequent_;
+  sorted_range numbers_, times_;
+  std::vector<place> places_;
+  bool several_strings_ = false;  ///< words: some row has
 };
 
 /// Makes a column in one pass over the payloads, which may be interrupted and gone on with. One thread at a time.
 class value_collector {
  public:
   enum class state { going_on, complete, useless };
-  /// Useless: it would take more than `bytes_max`, or a payload is no JSON. `payload` outlives it.
-  value_collector(payload_path path, std::uint32_t rows, const payload_of_row& payload, std::size_t bytes_max)
-      : path_(std::move(path)), rows_(rows), payload_(payload), bytes_max_(bytes_max) {}
+  /// Useless: it would take more than `bytes_max`, or a payload is no JSON. `payload` outlives it. With `words`: a column of these.
+  value_collector(payload_path path, tokenizer words, std::uint32_t rows, const payload_of_row& payload, std::size_t bytes_max)
+      : path_(std::move(path)), words_(words), rows_(rows), payload_(payload), bytes_max_(bytes_max) {}
 
   /// Until then, or until there is more text than `text_max`. Calls `work_limit::check`; what was collected stays.
   state go_on(std::chrono::steady_clock::time_point until, std::size_t text_max);
@@ -88,12 +111,16 @@ class value_collector {
   value_column take();
 
  private:
+  void add(std::string text, std::size_t more_bytes);
+
   const payload_path path_;
+  const tokenizer words_;
   const std::uint32_t rows_;
   const payload_of_row& payload_;
   const std::size_t bytes_max_;
   std::uint32_t next_ = 0;
-  std::size_t text_bytes_ = 0;
+  std::size_t text_bytes_ = 0, other_bytes_ = 0;
+  bool several_strings_ = false;
   std::unordered_map<std::string, std::uint32_t> known_;
   std::vector<std::pair<std::uint32_t, std::uint32_t>> found_;  ///< value, row
   json_parser parser_;

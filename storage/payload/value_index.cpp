@@ -22,6 +22,7 @@ constexpr std::size_t kept_text_max = 1024;
 
 struct value_index::key {
   payload_path path;
+  tokenizer words = nullptr;
   std::optional<value_collector> collector;  ///< until it is done
   bool at_work = false;                      ///< somebody's: theirs alone
   column values;                             ///< null: not yet, or never
@@ -55,9 +56,13 @@ class value_index::selection {
   }
 
   selected_rows operator()(const value_condition& c) {
-    const auto column = index_.column_of(c.path, c.test);
     selected_rows out = none();
-    return column && column->select(c.test, out.bits) ? out : all(false);
+    if (const auto column = index_.column_of(c.path, c.test)) return column->select(c.test, out.bits) ? out : all(false);
+    const auto* test = std::get_if<has_words>(&c.test);
+    const auto words = test ? index_.column_of(c.path, c.test, test->tokens) : nullptr;
+    if (!words) return all(false);
+    out.exact = words->select_words(*test, out.bits);
+    return out;
   }
   selected_rows operator()(const constant_condition& c) { return c.value ? all(true) : none(); }
   selected_rows operator()(const group_condition& c) { return of(*c.clauses); }
@@ -122,21 +127,22 @@ void value_index::keep(std::string_view text, const selected& rows) const {
   kept_.insert(kept_.begin(), std::move(added));
 }
 
-value_index::column value_index::column_of(const payload_path& path, const predicate& test) const {
-  const auto text_max = value_column::is_looked_up(test) ? std::numeric_limits<std::size_t>::max() : value_column::asked_text_max;
+value_index::column value_index::column_of(const payload_path& path, const predicate& test, tokenizer words) const {
+  const auto text_max = words || value_column::is_looked_up(test) ? std::numeric_limits<std::size_t>::max() : value_column::asked_text_max;
   key* mine = nullptr;
   {
     const std::lock_guard hold(mutex_);
-    const auto known = std::find_if(keys_.begin(), keys_.end(), [&](const auto& k) { return k->path == path; });
+    const auto known = std::find_if(keys_.begin(), keys_.end(), [&](const auto& k) { return k->path == path && k->words == words; });
     if (known == keys_.end()) {
       if (keys_.size() == keys_max) return nullptr;
       mine = keys_.emplace_back(std::make_unique<key>()).get();
       mine->path = path;
-      mine->collector.emplace(path, rows_, payload_, bytes_max_ - std::min(bytes_max_, bytes()));
+      mine->words = words;
+      mine->collector.emplace(path, words, rows_, payload_, bytes_max_ - std::min(bytes_max_, bytes()));
     } else {
       mine = known->get();
     }
-    if (mine->values) return mine->values->can_tell(test) ? mine->values : nullptr;
+    if (mine->values) return words || mine->values->can_tell(test) ? mine->values : nullptr;
     if (!mine->collector || mine->at_work || mine->collector->text_bytes() > text_max) return nullptr;
     mine->at_work = true;
   }
@@ -153,7 +159,7 @@ value_index::column value_index::column_of(const payload_path& path, const predi
   mine->values = made;
   if (!made) return nullptr;
   bytes_ += made->bytes();
-  return made->can_tell(test) ? made : nullptr;
+  return words || made->can_tell(test) ? made : nullptr;
 }
 
 }  // namespace waggle

@@ -48,8 +48,8 @@ class value_index {
   };
   selected kept(std::string_view text) const;
   void keep(std::string_view text, const selected& rows) const;
-  /// Null: it can't tell, or not yet.
-  column column_of(const payload_path& path, const predicate& test) const;
+  /// Null: it can't tell, or not yet. With `words`: the column of these.
+  column column_of(const payload_path& path, const predicate& test, tokenizer words = nullptr) const;
 
   const std::uint32_t rows_;
   const payload_of_row payload_;

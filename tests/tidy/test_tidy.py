@@ -62,6 +62,7 @@ DOORS = {
     r"rocksdb/": ["storage/kv/"],
     r"lz4": ["storage/log/"],
     r"argon2": ["net/identity/password.cpp"],
+    r"roaring/": ["storage/payload/row_bitmap.cpp"],
     r"hwy/": ["storage/index/"],
     r"faiss/": ["storage/index/"],
     r"unicode/": ["storage/text/"],

@@ -1,4 +1,5 @@
 // Rows by their values: the same answers as the filter gives when it is asked row by row.
+#include <cstdio>
 #include <rapidcheck.h>
 
 #include <atomic>
@@ -174,4 +175,45 @@ TEST_CASE("rows by value: those of the last filters are kept, and no more") {
   // A filter that is too long is answered, too.
   const auto text = "{\"must\":[{\"key\":\"kind\",\"match\":{\"value\":\"" + std::string(2000, 'k') + "\"}}]}";
   CHECK(index.select(parsed(text))->count == 0);
+}
+
+TEST_CASE("rows by value: times, places and words of which each row has its own; values that many share") {
+  constexpr std::uint32_t rows = 70'000;  // more than one part of a bitmap holds
+  payloads all;
+  for (std::uint32_t i = 0; i < rows; ++i) {
+    char text[256];
+    std::snprintf(text, sizeof text,
+                  R"({"at":"2024-05-%02uT%02u:%02u:%02u%s","in":{"lat":%.3f,"lon":%.3f},"say":"a%u b%u c%u","two":["a%u c%u","b%u"],"odd":%s,"kind":%u})",
+                  1 + i % 28, i % 23, i % 59, i % 53, i % 3 == 0 ? "Z" : "+11:00", i * 7919 % 180'001 / 1000.0 - 90, i * 613 % 360'001 / 1000.0 - 180,
+                  i % 7, i % 400, i, i % 7, i, i % 400, i % 50 == 0 ? "false" : "true", i % 100);
+    all.add(text);
+  }
+  all.seal();
+  const auto index = all.index(1 << 26);
+  const auto agrees = [&](const std::string& condition, bool exact = true) {
+    CAPTURE(condition);
+    const auto f = parsed("{\"must\":[" + condition + "]}");
+    auto selected = index.select(f);
+    for (int more = 0; more < 100 && !selected; ++more) selected = index.select(f);
+    REQUIRE(selected);
+    CHECK(selected->exact == exact);
+    CHECK(selected->count > 0);
+    CHECK(selected->count < (exact ? rows : 100));
+    std::size_t wrong = 0;
+    for (std::uint32_t row = 0; row < rows; ++row) wrong += f.matches("x", all.at(row), true) ? !selected->has(row) : exact && selected->has(row);
+    CHECK(wrong == 0);
+  };
+  agrees(R"({"key":"odd","match":{"value":true}})");
+  CHECK(index.bytes() < rows / 2);
+  agrees(R"({"key":"kind","match":{"any":[3,99]}})");
+  agrees(R"({"key":"at","range":{"gt":"2024-05-01T00:00:00Z","lte":"2024-05-20T08:00:00-03:00"}})");
+  agrees(R"({"key":"at","range":{"lte":"2024-05-01"}})");
+  agrees(R"({"key":"in","geo_radius":{"center":{"lat":10,"lon":179},"radius":900000}})");
+  agrees(R"({"key":"in","geo_radius":{"center":{"lat":-88,"lon":0},"radius":900000}})");
+  agrees(R"({"key":"in","geo_bounding_box":{"top_left":{"lat":40,"lon":170},"bottom_right":{"lat":-5,"lon":-160}}})");
+  agrees(R"({"key":"in","geo_polygon":{"exterior":{"points":[{"lat":0,"lon":0},{"lat":50,"lon":9},{"lat":-9,"lon":70},{"lat":0,"lon":0}]}}})");
+  agrees(R"({"key":"say","match":{"text":"b7 a3"}})");
+  agrees(R"({"key":"say","match":{"text_any":"a3 c69999 nothing"}})");
+  agrees(R"({"key":"say","match":{"phrase":"a3 b7"}})", false);
+  agrees(R"({"key":"two","match":{"text":"a3 b7"}})", false);
 }

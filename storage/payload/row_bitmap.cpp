@@ -1,0 +1,36 @@
+// The door to CRoaring.
+#include "storage/payload/row_bitmap.hpp"
+
+#include <roaring/roaring.h>
+
+#include <algorithm>
+#include <cassert>
+#include <new>
+
+namespace waggle {
+
+row_bitmap::row_bitmap(std::span<const std::uint32_t> rows) : rows_(roaring_bitmap_of_ptr(rows.size(), rows.data()), roaring_bitmap_free) {
+  if (!rows_) throw std::bad_alloc();
+  roaring_bitmap_shrink_to_fit(rows_.get());
+}
+
+// Version 0.2 has no roaring_bitmap_to_bitset, and its iterators take a step for each row where a word has 64.
+void row_bitmap::select(row_bits& out) const {
+  const auto& parts = rows_->high_low_container;
+  for (std::int32_t i = 0; i < parts.size; ++i) {
+    const std::uint32_t first = std::uint32_t{parts.keys[i]} << 16;
+    if (parts.typecodes[i] == BITSET_CONTAINER_TYPE_CODE) {
+      const auto* words = static_cast<const bitset_container_t*>(parts.containers[i])->array;
+      const auto count = std::min<std::size_t>(BITSET_CONTAINER_SIZE_IN_WORDS, out.size() - first / 64);
+      for (std::size_t word = 0; word < count; ++word) out[first / 64 + word] |= words[word];
+    } else {
+      assert(parts.typecodes[i] == ARRAY_CONTAINER_TYPE_CODE);  // runs are made only on request
+      const auto* few = static_cast<const array_container_t*>(parts.containers[i]);
+      for (const auto low : std::span(few->array, static_cast<std::size_t>(few->cardinality))) set_bit(out, first + low);
+    }
+  }
+}
+
+std::size_t row_bitmap::bytes() const { return sizeof *rows_ + roaring_bitmap_portable_size_in_bytes(rows_.get()); }
+
+}  // namespace waggle

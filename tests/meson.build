@@ -1,6 +1,7 @@
 # Each suite is a doctest program; `./waggle check` runs them all and adds up their counts.
 doctest_main = static_library('doctest_main', 'support/doctest_main.cpp', dependencies: doctest_dep)
-test_dep = declare_dependency(link_with: doctest_main, dependencies: doctest_dep)
+# Tests themselves compile sooner with less optimising; what they test is built as for a release.
+test_dep = declare_dependency(link_with: doctest_main, dependencies: doctest_dep, compile_args: '-O1')
 subdir('support')
 foreach suite : ['base', 'seal', 'kv', 'log', 'payload', 'text', 'index', 'shard', 'apply', 'raft', 'replication', 'data', 'runtime', 'audit',
                  'auth', 'backups', 'config', 'graphql', 'http', 'hub', 'identity', 'mcp', 'peers', 'rest', 'tenants', 'usage', 'wagglectl', 'mock_hub']

@@ -72,7 +72,7 @@ DOORS = {
     # tools/mock-hub is the other side of the wire: it has doors of its own to HTTP, TLS and YAML.
     r"boost/beast": ["net/http/", "tools/wagglectl/http_client", "tools/mock-hub/server.cpp", "tools/mock-hub/event_sender.cpp"],
     r"boost/json": ["tools/mock-hub/json_access.hpp"],  # answers that are taken apart and spoiled need a model
-    r"openssl/|boost/asio/ssl": ["net/http/", "storage/seal/cipher.cpp", "net/audit/audit_key.cpp", "net/peers/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
+    r"openssl/|boost/asio/ssl": ["net/http/", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "net/audit/audit_key.cpp", "net/peers/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
     r"yaml-cpp": ["net/config/", "tools/mock-hub/seed_file.cpp"],
     r"prometheus/": ["net/metrics/"],
     r"CLI/": ["tools/wagglectl/", "tools/waggled/main.cpp", "tools/mock-hub/main.cpp"],

@@ -9,7 +9,6 @@
 #include <cryptopp/osrng.h>
 #include <cryptopp/sha.h>
 
-#include "base/checksum.hpp"
 #include "base/hex.hpp"
 
 namespace waggle {
@@ -23,25 +22,6 @@ std::string hex(const CryptoPP::byte* bytes, std::size_t size) {
   return text;
 }
 }  // namespace
-
-std::string sha256_hex(std::string_view bytes) {
-  const auto digest = sha256(bytes);
-  return hex(digest.data(), digest.size());
-}
-
-struct sha256_stream::state {
-  CryptoPP::SHA256 hash;
-};
-sha256_stream::sha256_stream() : state_(std::make_unique<state>()) {}
-sha256_stream::~sha256_stream() = default;
-sha256_stream::sha256_stream(sha256_stream&&) noexcept = default;
-sha256_stream& sha256_stream::operator=(sha256_stream&&) noexcept = default;
-void sha256_stream::add(std::string_view bytes) { state_->hash.Update(bytes_of(bytes), bytes.size()); }
-std::string sha256_stream::take_hex() {
-  CryptoPP::byte digest[CryptoPP::SHA256::DIGESTSIZE];
-  state_->hash.Final(digest);
-  return hex(digest, sizeof digest);
-}
 
 std::string hmac_sha256(std::string_view key, std::string_view message) {
   CryptoPP::HMAC<CryptoPP::SHA256> mac(bytes_of(key), key.size());

@@ -1,9 +1,12 @@
 #include "net/audit/audit_chain.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <vector>
 
+#include "base/checksum.hpp"
 #include "base/crypto.hpp"
+#include "base/hex.hpp"
 #include "base/plain_text.hpp"
 #include "base/text_out.hpp"
 
@@ -22,66 +25,53 @@ void append_canonical_string(std::string& out, std::string_view text) {
   }
 }
 
-/// A member's name as it stands in a line, up to the quote that begins a text: ,"name":"
-template <std::size_t N>
-struct member_label {
-  char bytes[N + 4] = {',', '"'};
-  consteval member_label(const char (&name)[N]) {
-    auto* end = std::copy_n(name, N - 1, bytes + 2);
-    std::copy_n("\":\"", 3, end);
-  }
-  std::string_view view() const { return {bytes, sizeof bytes}; }
-};
-
-/// Writes an object. Its members must come in ascending order.
-class canonical_object {
+/// Writes the pieces of a line into `room`, which it widens: every request has a line, and a line has sixty pieces.
+class line_writer {
  public:
-  explicit canonical_object(std::string& out) : out_(out) { out_ += '{'; }
-  void close() { out_ += '}'; }
-  template <member_label Name>
-  void key() {
-    begin(Name.view());
-    out_.pop_back();
+  explicit line_writer(std::string& room) : room_(room), at_(room.data()), end_(at_ + room.size()) {}
+
+  std::string_view written() const { return {room_.data(), at_}; }
+  [[gnu::always_inline]] line_writer& raw(std::string_view piece) {
+    if (piece.size() > static_cast<std::size_t>(end_ - at_)) widen(piece.size());
+    at_ += piece.copy(at_, piece.size());
+    return *this;
   }
-  template <member_label Name>
-  void text(std::string_view value) {
-    begin(Name.view());
+  /// What stands between the quotes.
+  line_writer& text(std::string_view value) {
     const auto looked_at = static_cast<std::ptrdiff_t>(plain_prefix<'"', '\\'>(value));
     const auto escapes = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; };
-    if (std::none_of(value.begin() + looked_at, value.end(), escapes)) {
-      out_.append(value).push_back('"');
-    } else {
-      out_.pop_back();
-      append_canonical_string(out_, value);
-    }
+    if (std::none_of(value.begin() + looked_at, value.end(), escapes)) return raw(value);
+    std::string quoted;
+    append_canonical_string(quoted, value);
+    return raw(std::string_view(quoted).substr(1, quoted.size() - 2));
   }
-  template <member_label Name>
-  void text_if_any(const std::optional<std::string>& value) {
-    if (value) text<Name>(*value);
+  line_writer& visible(std::string_view value) {
+    const auto hidden = [](char c) { return static_cast<unsigned char>(c) < 0x20 || static_cast<unsigned char>(c) > 0x7e; };
+    if (std::ranges::none_of(value, hidden)) return text(value);
+    std::string shown(value);
+    std::ranges::replace_if(shown, hidden, '?');
+    return text(shown);
   }
-  template <member_label Name>
-  void text_unless_empty(const std::string& value) {
-    if (!value.empty()) text<Name>(value);
-  }
-  template <member_label Name, class N>
-  void number(N value) {
-    key<Name>();
-    append_number(out_, value);
+  template <class N>
+  line_writer& number(N value) {
+    char digits[24];
+    return raw({digits, std::to_chars(digits, digits + sizeof digits, value).ptr});
   }
 
  private:
-  void begin(std::string_view label) {
-    if (out_.back() == '{') label.remove_prefix(1);
-    out_.append(label);
+  void widen(std::size_t needed) {
+    const auto bytes = written().size();
+    room_.resize(2 * (bytes + needed));
+    at_ = room_.data() + bytes;
+    end_ = room_.data() + room_.size();
   }
-  std::string& out_;
+  std::string& room_;
+  char *at_, *end_;
 };
 
 std::string link_hash(std::string_view prev_hash, std::string_view record) {
   return sha256_hex(std::string(prev_hash).append(record));
 }
-
-constexpr std::string_view hash_member(R"("hash":)");
 
 /// The canonical form of any value made of objects, texts and integers; false for anything else. Without the member
 /// `left_out` of the outermost object.
@@ -111,57 +101,51 @@ std::string text_of(json_value value) { return value.is_string() ? std::string(v
 
 }  // namespace
 
+/// Members in ascending order. Those before `event` end with their comma, those behind it begin with theirs.
 void append_audit_line(std::string& out, const audit_record& record, std::string_view node_id, chain_head& head) {
+  const auto* r = record.request ? &*record.request : nullptr;
+  const auto tenant = r && r->tenant ? to_string(*r->tenant) : std::string();
+  thread_local std::string room;
+  line_writer w(room);
+  const auto if_any = [&w](std::string_view label, const std::optional<std::string_view>& value) {
+    if (value) w.raw(label).text(*value).raw("\"");
+  };
   // What is hashed: the hash of the record before, and this one.
-  thread_local std::string text;
-  text = head.hash;
-  const auto* request = record.request ? &*record.request : nullptr;
-  canonical_object object(text);
-  if (request) {
-    object.text<"action">(request->action);
-    object.key<"actor">();
-    canonical_object actor(text);
-    actor.text<"id">(request->actor_id);
-    actor.text<"key_prefix">(request->actor_key_prefix);
-    actor.text<"kind">(request->actor_kind);
-    actor.close();
-    object.text<"class">(request->permission_class);
-    object.text<"client_ip">(request->client_ip);
-    object.text<"correlation_id">(request->correlation_id);
+  const auto begin = w.raw(head.hash).written().size();
+  w.raw("{");
+  if (r) {
+    w.raw(R"("action":")").text(r->action).raw(R"(","actor":{"id":")").visible(r->actor_id);
+    w.raw(R"(","key_prefix":")").visible(r->actor_key_prefix).raw(R"(","kind":")").text(r->actor_kind);
+    w.raw(R"("},"class":")").text(r->permission_class).raw(R"(","client_ip":")").text(r->client_ip);
+    w.raw(R"(","correlation_id":")").text(r->correlation_id).raw("\",");
   }
-  if (record.count) object.number<"count">(*record.count);
-  if (request) object.number<"duration_ms">(request->duration_ms);
-  object.text<"event">(record.event);
-  if (request) object.text<"function">(request->function);
-  const auto place_of_hash = text.size();
-  object.text_if_any<"head">(record.head);
-  if (request) object.text<"method">(request->method);
-  object.text<"node_id">(node_id);
-  if (request) object.text_unless_empty<"on_behalf_of">(request->on_behalf_of);
-  object.text<"prev_hash">(head.hash);
-  object.text_if_any<"previous_file">(record.previous_file);
-  object.text_if_any<"previous_hash">(record.previous_hash);
-  if (request) {
-    object.text<"protocol">(request->protocol);
-    object.text_unless_empty<"reason">(request->reason);
-    object.text<"result">(request->result);
-    object.text<"route">(request->route);
+  if (record.count) w.raw(R"("count":)").number(*record.count).raw(",");
+  if (r) w.raw(R"("duration_ms":)").number(r->duration_ms).raw(",");
+  w.raw(R"("event":")").text(record.event).raw("\"");
+  if (r) w.raw(R"(,"function":")").text(r->function).raw("\"");
+  const auto place_of_hash = w.written().size();
+  if_any(R"(,"head":")", record.head);
+  if (r) w.raw(R"(,"method":")").visible(r->method).raw("\"");
+  w.raw(R"(,"node_id":")").text(node_id);
+  if (r && r->on_behalf && r->tenant) w.raw(R"(","on_behalf_of":")").raw(tenant);
+  w.raw(R"(","prev_hash":")").raw(head.hash).raw("\"");
+  if_any(R"(,"previous_file":")", record.previous_file);
+  if_any(R"(,"previous_hash":")", record.previous_hash);
+  if (r) {
+    w.raw(R"(,"protocol":")").text(r->protocol);
+    if (!r->reason.empty()) w.raw(R"(","reason":")").text(r->reason);
+    w.raw(R"(","result":")").text(r->result).raw(R"(","route":")").text(r->route).raw("\"");
   }
-  object.number<"seq">(head.seq + 1);
-  object.text_if_any<"signature">(record.signature);
-  if (request) {
-    object.number<"status">(request->status);
-    object.text<"target">(request->target);
-    object.text<"tenant_id">(request->tenant_id);
-  }
-  object.text<"ts">(format_rfc3339(record.unix_ms));
-  if (request) object.text<"user_agent">(request->user_agent);
-  object.close();
-  const auto begin = head.hash.size();
-  head = {head.seq + 1, sha256_hex(text)};
-  // "event" stands before it, always: so there is a comma to follow.
-  out.append(text, begin, place_of_hash - begin).append(",").append(hash_member).append("\"").append(head.hash).append("\"");
-  out.append(text, place_of_hash).append("\n");
+  w.raw(R"(,"seq":)").number(++head.seq);
+  if_any(R"(,"signature":")", record.signature);
+  if (r) w.raw(R"(,"status":)").number(r->status).raw(R"(,"target":")").text(r->target).raw(R"(","tenant_id":")").raw(tenant).raw("\"");
+  w.raw(R"(,"ts":")").raw(format_rfc3339(record.unix_ms));
+  if (r) w.raw(R"(","user_agent":")").visible(r->user_agent);
+  const auto text = w.raw("\"}").written();
+  head.hash.clear();
+  append_hex(head.hash, sha256(text));
+  out.append(text.substr(begin, place_of_hash - begin)).append(R"(,"hash":")").append(head.hash).append("\"");
+  out.append(text.substr(place_of_hash)).append("\n");
 }
 
 std::optional<audit_link> read_audit_line(std::string_view line, json_parser& parser) {

@@ -7,29 +7,30 @@
 #include <string>
 #include <string_view>
 
+#include "base/ids.hpp"
 #include "base/json.hpp"
 
 namespace waggle {
 
-/// What a request was and how it ended. Texts are UTF-8; views are of static storage: a record is made for each request.
+/// What a request was and how it ended. Texts are UTF-8, but where it says otherwise.
 struct audit_request {
-  std::string_view function, action, protocol, route, result, actor_kind;
-  std::string permission_class, actor_id, actor_key_prefix;
-  std::string tenant_id;
-  std::string on_behalf_of;  ///< left out when empty
-  std::string target, method;
+  std::string_view function, permission_class, action, protocol, route, result, actor_kind;  ///< of static storage
+  std::optional<tenant_id> tenant;
+  bool on_behalf = false;  ///< who asks acts for `tenant`
+  std::string_view target, client_ip, correlation_id;
+  std::string_view actor_id, actor_key_prefix, method, user_agent;  ///< any bytes: what is no visible ASCII is written as '?'
   int status = 0;
-  std::string reason;  ///< left out when empty
-  std::string client_ip, user_agent, correlation_id;
+  std::string_view reason;  ///< left out when empty
   std::int64_t duration_ms = 0;
 };
 
+/// Owns nothing: who keeps one puts it into an `audit_batch`.
 struct audit_record {
   std::int64_t unix_ms = 0;
   std::string_view event;  ///< of static storage
   std::optional<audit_request> request;  ///< none: a record of the chain about itself
   // Of the chain's own records.
-  std::optional<std::string> previous_file, previous_hash, head, signature;
+  std::optional<std::string_view> previous_file, previous_hash, head, signature;
   std::optional<std::uint64_t> count;
 };
 

@@ -21,6 +21,8 @@ constexpr std::int64_t checkpoint_interval_ms = 60'000;
 constexpr std::int64_t day_ms = 86'400'000;
 /// Longer than any line.
 constexpr std::uint64_t tail_bytes = 64 * 1024;
+/// Lines are written as soon as there are so many: they are still in the cache, and push little else out of it.
+constexpr std::size_t piece_bytes = 128 * 1024;
 
 std::string name_of_day(std::int64_t unix_ms) { return "audit-" + format_rfc3339(unix_ms).substr(0, 10) + ".jsonl"; }
 
@@ -123,6 +125,19 @@ result<void> audit_file::use(const fs::path& file) {
   return {};
 }
 
+/// What is written to a file that somebody has removed or moved away, nobody finds. The chain goes on under the same name, where
+/// verification sees what is missing.
+result<void> audit_file::follow_removal() {
+  struct stat ours {}, named {};
+  const auto file = options_.directory / name_;
+  if (fd_ < 0 || (::fstat(fd_, &ours) == 0 && ::lstat(file.c_str(), &named) == 0 && ours.st_ino == named.st_ino)) return {};
+  ::mkdir(options_.directory.c_str(), 0700);
+  if (auto used = use(file); !used) return used;
+  log_event(log_level::error, "audit", "the audit log's file was removed or replaced", {{"file", name_}, {"seq", head_.seq}});
+  previous_name_ = name_;
+  return {};
+}
+
 /// A clock that goes back does not bring an old file back: the order of the files is the order of the chain.
 result<void> audit_file::roll(std::int64_t now_ms) {
   const auto today = name_of_day(now_ms);
@@ -135,6 +150,7 @@ result<void> audit_file::roll(std::int64_t now_ms) {
 
 result<void> audit_file::append(std::span<const audit_record> records, std::int64_t now_ms) {
   if (auto cut = cut_tail(); !cut) return cut;
+  if (auto followed = follow_removal(); !followed) return followed;
   if (auto rolled = roll(now_ms); !rolled) return rolled;
   auto next = begin_draft();
   const bool begins = size_ == 0;
@@ -154,6 +170,8 @@ result<void> audit_file::append(std::span<const audit_record> records, std::int6
   for (const auto& record : records) {
     add(next, record);
     if (++next.since_checkpoint == records_per_checkpoint) add_checkpoint(next, now_ms);
+    if (next.text.size() < piece_bytes) continue;
+    if (auto written = write(next); !written) return written;
   }
   if (next.checkpoint_ms == 0) next.checkpoint_ms = now_ms;
   if (next.since_checkpoint > 0 && now_ms - next.checkpoint_ms >= checkpoint_interval_ms) add_checkpoint(next, now_ms);
@@ -178,18 +196,23 @@ void audit_file::add_checkpoint(draft& to, std::int64_t now_ms) const {
   auto checkpoint = chain_record("chain.checkpoint", now_ms);
   checkpoint.head = to.head.hash;
   checkpoint.count = to.since_checkpoint;
-  if (options_.key) checkpoint.signature = options_.key->sign(checkpoint_text(options_.node_id, to.head.seq + 1, to.head.hash));
+  const auto signature = options_.key ? options_.key->sign(checkpoint_text(options_.node_id, to.head.seq + 1, to.head.hash)) : "";
+  if (options_.key) checkpoint.signature = signature;
   add(to, checkpoint);
   to.since_checkpoint = 0;
   to.checkpoint_ms = now_ms;
 }
 
 result<void> audit_file::commit(draft&& what) {
-  if (what.text.empty()) {
+  if (what.text.empty() && what.written == 0) {
     checkpoint_ms_ = what.checkpoint_ms;
     return {};
   }
-  if (auto written = write(what.text); !written) return written;
+  if (auto written = write(what); !written) return written;
+  // After a failed sync nobody knows what the disk has: the tail is cut and written anew.
+  if (::fdatasync(fd_) != 0) return fault("can't sync");
+  size_ += what.written;
+  has_tail_ = false;
   head_ = std::move(what.head);
   since_checkpoint_ = what.since_checkpoint;
   checkpoint_ms_ = what.checkpoint_ms;
@@ -198,18 +221,16 @@ result<void> audit_file::commit(draft&& what) {
   return {};
 }
 
-result<void> audit_file::write(std::string_view text) {
+result<void> audit_file::write(draft& what) {
   has_tail_ = true;
-  for (auto rest = text; !rest.empty();) {
+  for (std::string_view rest = what.text; !rest.empty();) {
     const auto n = ::write(fd_, rest.data(), rest.size());
     if (n < 0 && errno == EINTR) continue;
     if (n <= 0) return fault("can't write");
     rest.remove_prefix(static_cast<std::size_t>(n));
   }
-  // After a failed sync nobody knows what the disk has: the tail is cut and written anew.
-  if (::fdatasync(fd_) != 0) return fault("can't sync");
-  size_ += text.size();
-  has_tail_ = false;
+  what.written += what.text.size();
+  what.text.clear();
   return {};
 }
 

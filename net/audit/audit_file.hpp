@@ -37,19 +37,21 @@ class audit_file {
  private:
   result<void> resume(const std::filesystem::path& file);
   result<void> use(const std::filesystem::path& file);
+  result<void> follow_removal();
   result<void> roll(std::int64_t now_ms);
   /// What is to be written, and where the chain stands behind it.
   struct draft {
-    std::string text;
+    std::string text;           ///< not written yet
+    std::uint64_t written = 0;  ///< bytes before it, which are not synced
     chain_head head;
     std::uint64_t since_checkpoint = 0;
     std::int64_t checkpoint_ms = 0;
   };
-  draft begin_draft() const { return {"", head_, since_checkpoint_, checkpoint_ms_}; }
+  draft begin_draft() const { return {"", 0, head_, since_checkpoint_, checkpoint_ms_}; }
   void add(draft& to, const audit_record& record) const;
   void add_checkpoint(draft& to, std::int64_t now_ms) const;
   result<void> commit(draft&& what);
-  result<void> write(std::string_view text);
+  result<void> write(draft& what);
   result<void> cut_tail();
   void drop_old_files(std::int64_t now_ms);
   failure fault(std::string_view doing) const;

@@ -1,7 +1,6 @@
 #include "net/audit/audit_log.hpp"
 
 #include <chrono>
-#include <iterator>
 #include <utility>
 
 #include "base/limits.hpp"
@@ -44,11 +43,11 @@ audit_log::~audit_log() {
   thread_.join();
 }
 
-boost::asio::awaitable<result<void>> audit_log::append_durably(audit_record record) {
+boost::asio::awaitable<result<void>> audit_log::append_durably(const audit_record& record) {
   auto waiting = std::make_shared<answers<std::monostate>>(1);
   // The record is written when that is possible again; nobody waits for it.
   const bool known_to_fail = failing();
-  if (!enqueue(std::move(record), known_to_fail ? nullptr : waiting) || known_to_fail)
+  if (!enqueue(record, known_to_fail ? nullptr : waiting) || known_to_fail)
     co_return failure(ec::audit_unavailable);
   if (!waiting->ready()) co_await completion::wait(waiting, completion::no_deadline);
   auto done = waiting->take_one(ec::audit_unavailable);
@@ -56,10 +55,10 @@ boost::asio::awaitable<result<void>> audit_log::append_durably(audit_record reco
   co_return result<void>();
 }
 
-void audit_log::append(audit_record&& record) { enqueue(std::move(record), nullptr); }
+void audit_log::append(const audit_record& record) { enqueue(record, nullptr); }
 
 /// False when the queue is full or closed.
-bool audit_log::enqueue(audit_record&& record, std::shared_ptr<answers<std::monostate>> waiting) {
+bool audit_log::enqueue(const audit_record& record, std::shared_ptr<answers<std::monostate>> waiting) {
   bool wake = false;
   {
     const std::lock_guard lock(mutex_);
@@ -69,7 +68,7 @@ bool audit_log::enqueue(audit_record&& record, std::shared_ptr<answers<std::mono
       return false;
     }
     wake = queue_.records.empty() || queue_.records.size() + 1 == gather_records || (waiting && queue_.waiting.empty());
-    queue_.records.push_back(std::move(record));
+    queue_.records.add(record);
     if (waiting) queue_.waiting.emplace_back(std::move(waiting), 0, ec::audit_unavailable);
   }
   if (wake) came_.notify_one();
@@ -98,9 +97,9 @@ void audit_log::serve() {
 /// Under the lock: what waits goes behind what could not be written.
 void audit_log::take() {
   if (batch_.records.empty())
-    batch_.records.swap(queue_.records);
+    std::swap(batch_.records, queue_.records);
   else
-    std::move(queue_.records.begin(), queue_.records.end(), std::back_inserter(batch_.records));
+    for (const auto& record : queue_.records.all()) batch_.records.add(record);
   queue_.records.clear();
   batch_.waiting.swap(queue_.waiting);
   if (lost_ > 0 && !batch_.records.empty()) {
@@ -108,17 +107,17 @@ void audit_log::take() {
     lost.unix_ms = time_.unix_ms();
     lost.event = "chain.lost";
     lost.count = std::exchange(lost_, 0);
-    batch_.records.push_back(std::move(lost));
+    batch_.records.add(lost);
   }
   held_ = batch_.records.size();
 }
 
 void audit_log::write() {
-  const auto done = file_.append(batch_.records, time_.unix_ms());
+  const auto done = file_.append(batch_.records.all(), time_.unix_ms());
   if (done) {
     seq_.set(static_cast<double>(file_.head().seq));
     std::string_view event;
-    for (counter_cell* cell = nullptr; const auto& record : batch_.records) {
+    for (counter_cell* cell = nullptr; const auto& record : batch_.records.all()) {
       if (!cell || record.event != event) cell = &written_.counter({event = record.event});
       cell->add();
     }

@@ -19,6 +19,7 @@
 
 #include "actors/runtime/completion.hpp"
 #include "base/clock.hpp"
+#include "net/audit/audit_batch.hpp"
 #include "net/audit/audit_file.hpp"
 #include "net/metrics/metrics.hpp"
 
@@ -30,22 +31,22 @@ class audit_log {
   static result<std::unique_ptr<audit_log>> open(audit_file_options options, const clock& time, metric_registry& metrics);
   ~audit_log();
 
-  /// Returns when the record is on disk; AUDIT_UNAVAILABLE when that failed.
-  boost::asio::awaitable<result<void>> append_durably(audit_record record);
+  /// Returns when the record is on disk; AUDIT_UNAVAILABLE when that failed. Await it at once: the record owns nothing.
+  boost::asio::awaitable<result<void>> append_durably(const audit_record& record);
   /// The record is on disk within a second.
-  void append(audit_record&& record);
+  void append(const audit_record& record);
   /// The last attempt to write failed.
   bool failing() const { return failing_.load(std::memory_order_relaxed); }
 
  private:
   using waiter = owed_answer<std::monostate>;
   struct batch {
-    std::vector<audit_record> records;
+    audit_batch records;
     std::vector<waiter> waiting;
   };
 
   audit_log(audit_file_options options, const clock& time, metric_registry& metrics);
-  bool enqueue(audit_record&& record, std::shared_ptr<answers<std::monostate>> waiting);
+  bool enqueue(const audit_record& record, std::shared_ptr<answers<std::monostate>> waiting);
   void serve();
   void take();
   void write();

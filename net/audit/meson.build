@@ -4,7 +4,7 @@ audit_chain_lib = static_library('waggle_audit_chain', 'audit_chain.cpp', 'audit
   include_directories: root_inc, dependencies: [base_dep, openssl_dep])
 audit_chain_dep = declare_dependency(link_with: audit_chain_lib, dependencies: [base_dep, openssl_dep])
 audit_deps = [audit_chain_dep, actors_runtime_dep, net_metrics_dep]
-audit_lib = static_library('waggle_audit', 'audit_file.cpp', 'audit_log.cpp',
+audit_lib = static_library('waggle_audit', 'audit_batch.cpp', 'audit_file.cpp', 'audit_log.cpp',
   cpp_args: cpp.get_supported_arguments('-Wno-mismatched-new-delete'), include_directories: root_inc,
   dependencies: audit_deps)
 audit_dep = declare_dependency(link_with: audit_lib, dependencies: audit_deps)

@@ -6,20 +6,20 @@
 namespace waggle::rest {
 namespace {
 
-/// Visible ASCII of a header that may hold anything.
-std::string visible(std::string_view text) {
-  std::string out(text.substr(0, limits::audit_text_bytes_max));
-  for (auto& c : out)
-    if (const auto byte = static_cast<unsigned char>(c); byte < 0x20 || byte > 0x7e) c = '?';
-  return out;
-}
+/// Of a header that may hold anything.
+std::string_view beginning(std::string_view bytes) { return bytes.substr(0, limits::audit_text_bytes_max); }
 
 /// UTF-8 of which a whole number of characters is kept.
-std::string shortened(std::string_view text) {
-  if (text.size() <= limits::audit_text_bytes_max) return std::string(text);
+std::string_view shortened(std::string_view text) {
+  if (text.size() <= limits::audit_text_bytes_max) return text;
   auto end = limits::audit_text_bytes_max;
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
-  return std::string(text.substr(0, end));
+  return text.substr(0, end);
+}
+
+std::string_view name_of_class(char permission_class) {
+  constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+  return letters.substr(letters.find(permission_class), 1);
 }
 
 std::string_view action_of(char permission_class) {
@@ -40,10 +40,10 @@ std::string_view result_of(int status) {
 }
 
 /// The beginning of a key that let nobody in. A short text may be somebody's password: nothing of it is kept.
-std::string refused_prefix(const http_request& request) {
+std::string_view refused_prefix(const http_request& request) {
   constexpr std::size_t key_bytes_min = 24;
   const auto key = find_key(request, false);
-  return key && *key && (*key)->size() >= key_bytes_min ? visible(prefix_of_key(**key)) : std::string();
+  return key && *key && (*key)->size() >= key_bytes_min ? prefix_of_key(**key) : std::string_view();
 }
 
 /// The collection, key, user or tenant that the path names.
@@ -62,12 +62,12 @@ audit_record begin_record(const http_request& request, int status, ec why, std::
   auto& r = record.request.emplace();
   r.actor_kind = "anonymous";
   r.protocol = request.protocol;
-  r.method = visible(request.head ? "HEAD" : request.method);
+  r.method = beginning(request.head ? "HEAD" : request.method);
   r.status = status;
   r.result = result_of(status);
   if (status >= 400) r.reason = info(why).name;
   r.client_ip = request.client_address;
-  r.user_agent = visible(request.header("user-agent").value_or(""));
+  r.user_agent = beginning(request.header("user-agent").value_or(""));
   r.correlation_id = request.correlation_id;
   r.duration_ms = (now_steady_us - request.arrived_steady_us) / 1000;
   return record;
@@ -108,16 +108,17 @@ audit_record audit_record_of(const audited_request& what, std::int64_t now_unix_
   auto& r = *record.request;
   if (const auto* to = what.match.found) {
     r.function = to->function;
-    r.permission_class = std::string(1, cluster_class(*to));
-    r.action = action_of(cluster_class(*to));
+    const char needed = cluster_class(*to);
+    r.permission_class = name_of_class(needed);
+    r.action = action_of(needed);
     r.route = to->path;
   }
   if (what.who) {
     r.actor_kind = to_string(what.who->kind);
-    r.actor_id = what.who->key_id;
+    r.actor_id = beginning(what.who->key_id);
     r.actor_key_prefix = what.who->key_prefix;
-    if (what.who->tenant) r.tenant_id = to_string(*what.who->tenant);
-    if (what.who->on_behalf) r.on_behalf_of = r.tenant_id;
+    r.tenant = what.who->tenant;
+    r.on_behalf = what.who->on_behalf;
   } else {
     r.actor_key_prefix = refused_prefix(what.http);
   }
@@ -129,19 +130,20 @@ void audit_trail::record_answer_of_server(const http_request& request, int statu
   log_.append(audit_record_of(request, status, why, time_.unix_ms(), time_.steady_us()));
 }
 
-void audit_trail::record_done(std::string_view event, std::string_view function, const tenant_id& tenant, std::string outcome) {
+void audit_trail::record_done(std::string_view event, std::string_view function, const tenant_id& tenant, std::string_view outcome) {
   auto record = done_by_node(event, function, time_.unix_ms());
-  record.request->target = to_string(tenant);
-  record.request->reason = std::move(outcome);
-  log_.append(std::move(record));
+  const auto target = to_string(tenant);
+  record.request->target = target;
+  record.request->reason = outcome;
+  log_.append(record);
 }
 
 void audit_trail::record_retirement(const tenant_id& tenant, const std::string& backup) {
   auto record = done_by_node("BACKUP_RETIRED", "backup.delete", time_.unix_ms());
   record.request->action = action_of('D');
-  record.request->tenant_id = to_string(tenant);
+  record.request->tenant = tenant;
   record.request->target = backup;
-  log_.append(std::move(record));
+  log_.append(record);
 }
 
 bool audit_trail::record_later(const audited_request& what) {
@@ -151,8 +153,8 @@ bool audit_trail::record_later(const audited_request& what) {
 }
 
 boost::asio::awaitable<result<void>> audit_trail::record(audited_request what) {
-  auto record = audit_record_of(what, time_.unix_ms(), time_.steady_us());
-  const auto recorded = co_await log_.append_durably(std::move(record));
+  const auto record = audit_record_of(what, time_.unix_ms(), time_.steady_us());
+  const auto recorded = co_await log_.append_durably(record);
   if (recorded || !blocks_) co_return result<void>();
   co_return recorded.error();
 }

@@ -44,7 +44,7 @@ class audit_trail {
   void record_answer_of_server(const http_request& request, int status, ec why);
   /// What the node did with a whole tenant: no request has this line, and it may end long after the one that asked for it. `event` and
   /// `function` are of static storage.
-  void record_done(std::string_view event, std::string_view function, const tenant_id& tenant, std::string outcome);
+  void record_done(std::string_view event, std::string_view function, const tenant_id& tenant, std::string_view outcome);
   /// What the node did by itself with a backup that was too old, or one too many.
   void record_retirement(const tenant_id& tenant, const std::string& backup);
   /// Seals the positions in the records that readers hold.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "net/audit/audit_batch.hpp"
 #include "net/audit/audit_verify.hpp"
 
 using namespace waggle;
@@ -18,7 +19,7 @@ audit_record about_itself(std::string_view event) {
   return r;
 }
 
-audit_record request_record(std::string target, int status = 200) {
+audit_record request_record(std::string_view target, int status = 200) {
   auto r = about_itself("AUTH_SUCCESS");
   auto& q = r.request.emplace();
   q.function = "search";
@@ -27,8 +28,8 @@ audit_record request_record(std::string target, int status = 200) {
   q.actor_kind = "hub_key";
   q.actor_id = "k-1";
   q.actor_key_prefix = "hh_live_";
-  q.tenant_id = "t-1";
-  q.target = std::move(target);
+  q.tenant.emplace().bytes.back() = 1;
+  q.target = target;
   q.protocol = "rest";
   q.method = "POST";
   q.route = "/search";
@@ -90,7 +91,7 @@ TEST_CASE("audit chain: a request's line") {
         R"("client_ip":"127.0.0.1","correlation_id":"c-1","duration_ms":3,"event":"AUTH_SUCCESS","function":"search",)"
         R"("hash":")" + head.hash + R"(","method":"POST","node_id":"n1","prev_hash":")" + std::string(64, '0') +
             R"(","protocol":"rest","reason":"FORBIDDEN","result":"ok","route":"/search","seq":1,"status":200,)"
-            R"("target":"docs","tenant_id":"t-1","ts":"2026-01-01T00:00:00.000Z","user_agent":"test"})" "\n");
+            R"("target":"docs","tenant_id":"00000000-0000-0000-0000-000000000001","ts":"2026-01-01T00:00:00.000Z","user_agent":"test"})" "\n");
 }
 
 TEST_CASE("audit chain: texts are escaped as RFC 8785 says") {
@@ -103,6 +104,36 @@ TEST_CASE("audit chain: texts are escaped as RFC 8785 says") {
   const auto at = line.find("\\u001f");
   line[at + 5] = 'F';
   CHECK(verify(line)->kind == chain_fault_kind::altered);
+}
+
+TEST_CASE("audit chain: of what a client may fill with any bytes, visible ASCII is kept") {
+  std::string line;
+  chain_head head;
+  auto record = request_record("docs");
+  record.request->actor_id = record.request->user_agent = "a\xff\n\"b\x7f";
+  append_audit_line(line, record, "n1", head);
+  CHECK(line.ends_with(R"("user_agent":"a??\"b?"})" "\n"));
+  CHECK_FALSE(verify(line).has_value());
+}
+
+TEST_CASE("audit batch: records outlive the texts that they were made of") {
+  CHECK(rc::check([](const std::vector<std::uint16_t>& sizes) {
+    audit_batch batch;
+    std::string at_once, later;
+    chain_head head_at_once, head_later;
+    for (const auto size : sizes) {
+      std::string text(size % 2000, size % 2 ? 't' : '\n');
+      auto record = request_record(text);
+      auto& r = *record.request;
+      record.signature = r.client_ip = r.correlation_id = r.actor_id = r.actor_key_prefix = r.method = r.user_agent = r.reason = text;
+      append_audit_line(at_once, record, "n1", head_at_once);
+      batch.add(record);
+      std::ranges::fill(text, 'x');
+    }
+    for (const auto& record : batch.all()) append_audit_line(later, record, "n1", head_later);
+    RC_ASSERT(later == at_once);
+    RC_ASSERT(!verify(later).has_value());
+  }));
 }
 
 TEST_CASE("audit chain: an untouched file holds, from any record on") {

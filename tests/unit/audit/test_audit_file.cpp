@@ -217,6 +217,17 @@ TEST_CASE("audit file: what can't be read is no verdict") {
   CHECK(verify_audit_file(w.day("01"), {}).error().code == ec::io_error);
 }
 
+TEST_CASE("audit file: one that is removed is begun again, and what it held is missed") {
+  world w;
+  audit_file file({w.dir.path, "n1", 0});
+  REQUIRE(file.open().has_value());
+  REQUIRE(file.append(records(3, new_year_ms), new_year_ms).has_value());
+  fs::remove_all(w.dir.path);
+  REQUIRE(file.append(records(2, new_year_ms), new_year_ms).has_value());
+  CHECK(has(text_of(w.day("01")), R"("seq":7,)"));
+  CHECK(w.verify().fault.has_value());
+}
+
 TEST_CASE("audit file: a write that fails half way leaves no trace, and is repeated whole") {
   world w;
   audit_file file({w.dir.path, "n1", 0});
@@ -227,9 +238,12 @@ TEST_CASE("audit file: a write that fails half way leaves no trace, and is repea
   rlimit limit{};
   REQUIRE(::getrlimit(RLIMIT_FSIZE, &limit) == 0);
   auto small = limit;
-  small.rlim_cur = before.size() + 100;
+  std::size_t room = 100, count = 3;
+  SUBCASE("in its only piece") {}
+  SUBCASE("when some pieces are written") { room = 300'000, count = 3000; }
+  small.rlim_cur = before.size() + room;
   REQUIRE(::setrlimit(RLIMIT_FSIZE, &small) == 0);
-  const auto failed = file.append(records(3, new_year_ms), new_year_ms);
+  const auto failed = file.append(records(count, new_year_ms), new_year_ms);
   REQUIRE(::setrlimit(RLIMIT_FSIZE, &limit) == 0);
   std::signal(SIGXFSZ, handler);
   CHECK_FALSE(failed.has_value());

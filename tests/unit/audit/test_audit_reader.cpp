@@ -26,14 +26,15 @@ struct files {
     record.unix_ms = 1767225600000 + 86'400'000 * (std::stoi(day) - 1);
     record.event = "AUTH_SUCCESS";
     auto& r = record.request.emplace();
-    r.tenant_id = tenant;
+    const auto key = "key-of-" + tenant, agent = std::string(padding, 'u');
+    if (!tenant.empty()) REQUIRE(parse_uuid(tenant, r.tenant.emplace().bytes));
     r.correlation_id = name;
     r.function = "search";
     r.action = "read";
     r.actor_kind = "hub_key";
-    r.actor_id = "key-of-" + tenant;
+    r.actor_id = key;
     r.client_ip = "192.0.2.1";
-    r.user_agent = std::string(padding, 'u');
+    r.user_agent = agent;
     write(day, record);
   }
   void write(const std::string& day, const audit_record& record) {

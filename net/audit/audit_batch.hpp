@@ -1,0 +1,29 @@
+#pragma once
+// Records that wait for their lines, with copies of their texts. Every request adds one, so that takes no allocation of its own, and
+// whatever else a line needs is left to the log's thread. One thread at a time.
+#include <memory>
+#include <memory_resource>
+#include <span>
+#include <vector>
+
+#include "net/audit/audit_chain.hpp"
+
+namespace waggle {
+
+class audit_batch {
+ public:
+  void add(const audit_record& record);
+  void clear();
+  /// Valid until the next change.
+  std::span<const audit_record> all() const { return records_; }
+  std::size_t size() const { return records_.size(); }
+  bool empty() const { return records_.empty(); }
+
+ private:
+  void keep(std::string_view& text);
+
+  std::vector<audit_record> records_;
+  std::unique_ptr<std::pmr::monotonic_buffer_resource> texts_ = std::make_unique<std::pmr::monotonic_buffer_resource>();
+};
+
+}  // namespace waggle

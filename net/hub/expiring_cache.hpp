@@ -1,9 +1,9 @@
 #pragma once
 // A bounded cache whose entries age (contract hub.md §4): fresh until the refresh point (a fifth of the TTL before its end),
 // then worth a refresh, then stale, then gone. The least recently used entry makes room. Pure; one thread at a time.
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <list>
-#include <unordered_map>
 #include <utility>
 
 namespace waggle {
@@ -77,7 +77,7 @@ class expiring_cache {
   };
   cache_ages ages_;
   std::list<entry> order_;  ///< last used first
-  std::unordered_map<Key, typename std::list<entry>::iterator, Hash> places_;
+  boost::unordered_flat_map<Key, typename std::list<entry>::iterator, Hash> places_;
 };
 
 }  // namespace waggle

@@ -77,7 +77,8 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
               std::min(quota_wait_ms, config.inline_deadline_ms),
               metrics.counter("waggle_hub_stale_quotas_served_total",
                               "Requests held to a user's last known limits while HiveHub did not answer"),
-              joined_) {
+              joined_),
+      announced_({ms(config.user_ttl_seconds), 0, config.cache_entries_max}) {
   register_gauges(metrics);
 }
 
@@ -148,6 +149,8 @@ std::optional<result<principal_ptr>> hub_client::known_owner(std::string_view ke
   return unless_expired(std::move(known.value));
 }
 
+bool hub_client::remembers(std::string_view key) { return keys_.known(sha256(key)).age != freshness::absent; }
+
 boost::asio::awaitable<result<principal_ptr>> hub_client::identify(std::string_view key, bool known_only,
                                                                    std::string_view trace) {
   if (auto who = known_owner(key)) co_return std::move(*who);
@@ -182,7 +185,7 @@ boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(
   const auto called = co_await key_line_.call(std::move(request), std::move(read), trace);
   if (!called) co_return called.error();
   // The user's status is part of it: known, should the other question find HiveHub silent.
-  if (said->value && said->value->tenant) {
+  if (said->value && said->value->tenant && !is_announced_inactive(*said->value->tenant)) {
     users_.learn(*said->value->tenant, !said->value->suspended);
     statuses_.note(*said->value->tenant, !said->value->suspended);
   }
@@ -217,7 +220,17 @@ void hub_client::forget_quota(const tenant_id& user) {
   quotas_.forget_if([&](const tenant_id& known, const hub_quota&) { return known == user; });
 }
 
+bool hub_client::is_announced_inactive(const tenant_id& user) {
+  const std::lock_guard lock(announced_lock_);
+  const auto said = announced_.get(user, time_.steady_us() / 1000);
+  return said.age != freshness::absent && !said.value;
+}
+
 void hub_client::learn_status(const tenant_id& user, bool active) {
+  {
+    const std::lock_guard lock(announced_lock_);
+    announced_.put(user, active, time_.steady_us() / 1000);
+  }
   // The answers about its keys say how the user was.
   forget_keys_of(user);
   users_.forget_if([&](const tenant_id& known, bool) { return known == user; });

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <memory>
+#include <mutex>
 #include <regex>
 #include <vector>
 
@@ -28,6 +29,8 @@ class hub_client {
   boost::asio::awaitable<result<principal_ptr>> identify(std::string_view key, bool known_only, std::string_view trace);
   /// The same without waiting, when HiveHub has said so of late.
   std::optional<result<principal_ptr>> known_owner(std::string_view key);
+  /// HiveHub has vouched for the key, however long ago.
+  bool remembers(std::string_view key);
   /// Whether the user may use the node: false for a suspended user, and for one that HiveHub does not know. When HiveHub is
   /// silent, what it said last; true when it never said anything, for who asks is HiveHub's own service.
   boost::asio::awaitable<bool> is_active(tenant_id user, std::string_view trace);
@@ -62,6 +65,7 @@ class hub_client {
   void forget_key(std::string_view key_id, std::string_view sha256_hex);
   void forget_keys_of(const tenant_id& user);
   void forget_quota(const tenant_id& user);
+  /// That a user is not active holds for `user_ttl_seconds` at least, whatever HiveHub answers about its keys meanwhile.
   void learn_status(const tenant_id& user, bool active);
   /// False while calls are held back.
   bool reachable() { return !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open(); }
@@ -79,6 +83,7 @@ class hub_client {
   boost::asio::awaitable<result<hub_verdict<bool>>> look_up(const tenant_id& user, const std::string& trace);
   boost::asio::awaitable<result<hub_verdict<hub_quota>>> look_up_quota(const tenant_id& user, const std::string& trace);
   result<principal_ptr> unless_expired(principal_ptr who) const;
+  bool is_announced_inactive(const tenant_id& user);
   using quota_answer = hub_question<tenant_id, hub_quota>::known_answer;
   quota_answer quota_of(const tenant_id& user);
 
@@ -103,6 +108,8 @@ class hub_client {
   hub_question<digest, principal_ptr, digest_hash> keys_;
   hub_question<tenant_id, bool> users_;
   hub_question<tenant_id, hub_quota> quotas_;
+  std::mutex announced_lock_;
+  expiring_cache<tenant_id, bool> announced_;  ///< what events have said of users lately
 };
 
 }  // namespace waggle

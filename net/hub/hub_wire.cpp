@@ -151,6 +151,9 @@ result<key_verdict> read_key_answer(int status, std::string_view body, std::stri
   const auto expires = read_time(text_of(*root, "expires_at"));
   if (!expires) return malformed("expires_at is no time in UTC");
   who->expires_at = *expires;
+  // The end of its grace is its end, also while the answer is remembered.
+  if (const auto grace = read_time(who->deprecated_until); who->deprecated && grace && !grace->empty())
+    if (who->expires_at.empty() || *grace < who->expires_at) who->expires_at = *grace;
   const auto user_status = text_of(*root, "status");
   who->suspended = !user_status.empty() && user_status != "active";
   if (prefix.starts_with("hh_admin") && text_of(*root, "scope") == "operator") {

@@ -1,5 +1,8 @@
 #include "net/identity/hub_authenticator.hpp"
 
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <thread>
 
 #include "base/crypto.hpp"
@@ -33,7 +36,9 @@ hub_authenticator::hub_authenticator(hub_client& hub, const settings& config, co
       nonces_(config.inbound.nonce_ttl_seconds, config.inbound.nonces_max),
       failures_(config.auth.failures),
       guesses_(config.auth.failures),
-      prefixes_(limits_of_prefixes(config.auth.failures)) {}
+      prefixes_(limits_of_prefixes(config.auth.failures)),
+      attempts_(config.auth.failures.failures),
+      turn_wait_us_(std::int64_t{1000} * config.hub.inline_deadline_ms) {}
 
 result<std::unique_ptr<hub_authenticator>> hub_authenticator::make(hub_client& hub, const settings& config,
                                                                    const clock& time, metric_registry& metrics) {
@@ -64,15 +69,37 @@ principal_ptr hub_authenticator::known_owner(const http_request& request) {
   return who && *who && (accept_test_keys_ || !(**who)->is_test) ? **who : nullptr;
 }
 
+/// A wrong key counts when HiveHub has answered: without turns an address could ask for any number until then.
+boost::asio::awaitable<result<open_attempts::turn>> hub_authenticator::wait_for_turn(const std::string& from, std::string_view key) {
+  constexpr std::chrono::milliseconds look_again{5};
+  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
+  for (const auto until_us = time_.steady_us() + turn_wait_us_; time_.steady_us() < until_us;) {
+    if (hub_.remembers(key)) co_return open_attempts::turn();
+    if (auto turn = attempts_.begin(from, sha256_hex(key))) co_return turn;
+    timer.expires_after(look_again);
+    co_await timer.async_wait(boost::asio::use_awaitable);
+  }
+  failure busy(ec::hub_unavailable);
+  busy.retry_after_seconds = 1;
+  co_return busy;
+}
+
 boost::asio::awaitable<result<principal_ptr>> hub_authenticator::identify(http_request& request) {
   if (auto who = known_owner(request)) {
     if (failures_.entries() > 0) failures_.succeeded(failure_key(request.client), time_.steady_us());
     co_return who;
   }
   const auto from = failure_key(request.client);
-  const auto now_us = time_.steady_us();
   const bool spared = contains(inbound_.allowed_peers, request.peer);
   const auto prefix = request.header("x-hivehub-service") ? std::string() : prefix_shown(request, query_key_);
+  open_attempts::turn turn;
+  if (!spared && !prefix.empty()) {
+    const std::string_view key = **find_key(request, query_key_);
+    auto taken = co_await wait_for_turn(from, key);
+    if (!taken) co_return taken.error();
+    turn = std::move(*taken);
+  }
+  const auto now_us = time_.steady_us();
   const int wait_seconds = spared ? 0 : std::max(failures_.retry_after_seconds(from, now_us), prefixes_.retry_after_seconds(prefix, now_us));
   auto who = co_await look(request, wait_seconds > 0);
   if (who) {
@@ -90,6 +117,12 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::check_key(const
                                                                            const principal& asker, std::string_view key) {
   const auto from = failure_key(request.client);
   const bool spared = contains(inbound_.allowed_peers, request.peer);
+  open_attempts::turn turn;
+  if (!spared) {
+    auto taken = co_await wait_for_turn(from, key);
+    if (!taken) co_return taken.error();
+    turn = std::move(*taken);
+  }
   const int wait_seconds = spared ? 0 : guesses_.retry_after_seconds(from, time_.steady_us());
   auto who = co_await hub_.identify(key, wait_seconds > 0, trace_parent(request));
   if (who && (!may_learn_of(asker, **who) || ((*who)->is_test && !accept_test_keys_))) who = failure(ec::auth_invalid_key);
@@ -144,6 +177,8 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::service(const h
   if (!user) co_return user.error();
   const auto key_id = single_header(request, "x-hivehub-access-key-id");
   if (!key_id) co_return key_id.error();
+  if (std::array<std::uint8_t, 16> uuid; *key_id && !parse_uuid(**key_id, uuid))
+    co_return failure::validation("X-Hivehub-Access-Key-Id", "must be a UUID");
   auto who = std::make_shared<principal>();
   who->kind = principal_kind::service;
   who->may = {permission_set{permission::admin}, std::nullopt, !*user};

@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "net/auth/auth_failures.hpp"
+#include "net/auth/open_attempts.hpp"
 #include "net/auth/request_signature.hpp"
 #include "net/hub/hub_client.hpp"
 #include "net/identity/authenticator.hpp"
@@ -36,6 +37,8 @@ class hub_authenticator final : public authenticator {
   hub_authenticator(hub_client& hub, const settings& config, const clock& time, metric_registry& metrics);
   /// Most requests: a key that HiveHub has vouched for of late, and nothing else to look at. Null: look closer.
   principal_ptr known_owner(const http_request& request);
+  /// No turn for a key that HiveHub has vouched for. HUB_UNAVAILABLE when none comes in time.
+  boost::asio::awaitable<result<open_attempts::turn>> wait_for_turn(const std::string& from, std::string_view key);
   boost::asio::awaitable<result<principal_ptr>> look(http_request& request, bool blocked);
   boost::asio::awaitable<result<principal_ptr>> owner_of_key(const http_request& request, bool blocked);
   boost::asio::awaitable<result<principal_ptr>> service(const http_request& request);
@@ -54,6 +57,8 @@ class hub_authenticator final : public authenticator {
   auth_failures failures_;
   auth_failures guesses_;  ///< at `check_key`: the good key that such a request comes with makes up for none of them
   auth_failures prefixes_;  ///< wrong keys that begin alike, from wherever
+  open_attempts attempts_;
+  const std::int64_t turn_wait_us_;
 };
 
 }  // namespace waggle

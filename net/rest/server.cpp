@@ -33,8 +33,8 @@ answer health(handler_context& c) {
   json_writer w(out);
   w.begin_object().member("status", !ready ? "unhealthy" : fault.empty() ? "healthy" : "degraded");
   w.member("timestamp", format_rfc3339(now_ms())).member("version", c.node.version);
-  // Whoever may ask without a key learns no more.
-  if (c.config.cluster.enabled && !c.config.auth.protect_health) {
+  // Tenants, and whoever may ask without a key, learn no more.
+  if (c.config.cluster.enabled && !(c.config.auth.protect_health && c.who->may.operator_scope)) {
     w.end_object();
     co_return json_response(std::move(out), ready ? 200 : 503);
   }

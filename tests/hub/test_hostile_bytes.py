@@ -8,6 +8,7 @@ import pytest
 
 from client import Disconnected
 from node import built
+from test_cluster_backups import ctl
 
 FORGED = '{"ts":"2026-01-01T00:00:00.000Z","level":"error","component":"forged","event":"TENANT_ERASED","message":"forged"}'
 
@@ -48,6 +49,22 @@ def test_no_line_of_a_log_is_a_clients(world):
     done = subprocess.run([str(built("tools/wagglectl/wagglectl")), "audit", "verify", "--dir",
                            str(world.node.data_dir / "_node" / "audit")], capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_the_id_of_a_key_that_a_service_names_is_a_uuid(world):
+    service, named = world.service(world.users["acme"]), "55555555-5555-4555-8555-555555555555"
+    for wrong in ("\xff", "a" * 7000, "key-1"):
+        assert service.get("/collections", headers={"X-Hivehub-Access-Key-Id": wrong}).code == "VALIDATION_ERROR"
+    assert service.post("/collections", {"name": "docs", "dimension": 2}, headers={"X-Hivehub-Access-Key-Id": named}).status < 300
+    world.node.restart()
+    assert [json.loads(line)["function"] for line in lines_of_logs(world.node) if named.encode() in line] == ["create_collection"]
+
+
+def test_no_control_character_of_a_client_reaches_an_operators_terminal(world):
+    world.node.client().get("/collections/%C2%9B31mANON")
+    world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})  # on disk, with all before it
+    code, said = ctl(world, "audit", "tail")
+    assert code == 0 and "?31mANON" in said and "\x9b" not in said, said
 
 
 def rss_mib(node):

@@ -50,6 +50,16 @@ def test_users_come_and_go(long_memory):
     assert world.client("birch").get("/collections").status == 200
 
 
+def test_a_suspension_holds_while_hivehub_still_vouches_for_the_keys(world):
+    client, acme = world.client("acme"), world.users["acme"]
+    assert client.get("/collections").status == 200
+    send(world, event("user.suspended", tenant_id=acme))
+    for who in (client, client, world.service(acme), world.client(world.hub.key(acme, "ADMIN"))):
+        assert who.get("/collections").code == "TENANT_SUSPENDED"
+    send(world, event("user.resumed", tenant_id=acme))
+    assert client.get("/collections").status == 200
+
+
 def test_a_deleted_user_is_erased(long_memory):
     world = long_memory
     client, acme = world.client("acme"), world.users["acme"]

@@ -1,4 +1,5 @@
 """Keys, carriers, service requests, and what the node does when HiveHub does not answer."""
+import concurrent.futures
 import threading
 import time
 
@@ -99,6 +100,34 @@ def test_a_key_that_is_rotated_out_says_so(start_world):
     assert old.status == fresh.status == 200
     assert old.headers["X-API-Key-Deprecated"] == "true" and old.headers["X-API-Key-Expires"].endswith("Z")
     assert "X-API-Key-Deprecated" not in fresh.headers
+
+
+def test_a_key_that_is_remembered_ends_with_its_grace(world):
+    world.hub.control("POST", f"/keys/{world.keys['acme']['id']}/rotate", {"grace_seconds": 4})
+    client = world.client("acme")
+    assert client.get("/collections").status == 200
+    time.sleep(4)
+    assert client.get("/collections").code == "AUTH_KEY_EXPIRED"
+    assert world.hub.asked() == 1
+
+
+def test_a_tenant_learns_of_the_node_only_that_it_lives(world):
+    assert set(world.client("acme").ok("GET", "/health")) == {"status", "timestamp", "version"}
+    assert world.service().ok("GET", "/health")["hub"]["enabled"]
+
+
+def test_wrong_keys_that_come_at_once_count_as_those_that_come_in_turn(start_world):
+    world = start_world(**{"auth.brute_force.failures": None})
+
+    def at_once(keys):
+        with concurrent.futures.ThreadPoolExecutor(len(keys)) as threads:
+            return list(threads.map(lambda key: world.client({"key": key}).get("/collections").status, keys))
+    world.hub.fault("latency", ms=100, operation="validate_key")
+    assert set(at_once([world.hub.key(world.users["acme"], "ADMIN")["key"] for _ in range(12)])) == {200}
+    statuses = at_once([f"hh_test_{n:02}{'x' * 30}" for n in range(60)])
+    # Until the fifth has failed, another one begins for each that has.
+    assert 5 <= statuses.count(401) <= 9 and statuses.count(401) + statuses.count(429) == 60
+    assert world.hub.asked() == 12 + statuses.count(401)
 
 
 FAULTS = {"status 500": {"kind": "status", "status": 500}, "status 401": {"kind": "reject_key"},

@@ -49,7 +49,10 @@ std::string printable(std::string_view text, std::size_t columns) {
       ++used;
     }
     const auto byte = static_cast<unsigned char>(c);
-    out += byte < 0x20 || byte == 0x7f ? '?' : c;
+    if (byte < 0xa0 && out.ends_with('\xc2'))
+      out.back() = '?';  // U+0080 to U+009F are control characters, too
+    else
+      out += byte < 0x20 || byte == 0x7f ? '?' : c;
   }
   return out;
 }

@@ -5,7 +5,8 @@
 
 namespace waggle {
 
-backup_keeper::reply<backup_record> backup_keeper::consolidate(backup_record top, std::string request_key, int deadline_ms, bool begun_is_enough) {
+backup_keeper::reply<backup_record> backup_keeper::consolidate(backup_record top, std::string request_key, spared_backups spared, int deadline_ms,
+                                                               bool begun_is_enough) {
   if (top.base_id.empty()) co_return top;
   const bool may_be_there = !request_key.empty();
   if (may_be_there) request_key.insert(0, "consolidate ");  // a new backup may have the same key
@@ -18,7 +19,7 @@ backup_keeper::reply<backup_record> backup_keeper::consolidate(backup_record top
   making how = [this, top = std::move(top)](backup_record what, turn mine, begun_answer begun) {
     return join_chain(std::move(what), top, std::move(mine), std::move(begun));
   };
-  co_return co_await begin_making(std::move(about), std::move(how), may_be_there, deadline_ms, begun_is_enough);
+  co_return co_await begin_making(std::move(about), std::move(how), std::move(spared), may_be_there, deadline_ms, begun_is_enough);
 }
 
 backup_keeper::reply<backup_record> backup_keeper::join_chain(backup_record about, backup_record top, turn mine, begun_answer begun) {

@@ -110,12 +110,14 @@ backup_keeper::reply<backup_record> backup_keeper::create(tenant_id user, backup
   about.native = wish.kind.native;
   about.compressed = about.native || with_.backup.compression_level > 0;
   const bool may_be_there = !wish.request_key.empty();
+  auto spared = std::move(wish.spared);
   making how = [this, wish = std::move(wish)](backup_record what, turn mine, begun_answer begun) { return make(std::move(what), wish, std::move(mine), std::move(begun)); };
-  co_return co_await begin_making(std::move(about), std::move(how), may_be_there, deadline_ms, begun_is_enough);
+  co_return co_await begin_making(std::move(about), std::move(how), std::move(spared), may_be_there, deadline_ms, begun_is_enough);
 }
 
 /// Goes on when the deadline has passed, or when it has begun and that is enough. `may_be_there`: the same request may have come before.
-backup_keeper::reply<backup_record> backup_keeper::begin_making(backup_record about, making how, bool may_be_there, int deadline_ms, bool begun_is_enough) {
+backup_keeper::reply<backup_record> backup_keeper::begin_making(backup_record about, making how, spared_backups spared, bool may_be_there,
+                                                                int deadline_ms, bool begun_is_enough) {
   if (may_be_there)
     if (auto made = co_await find_made(about.user, about.id)) co_return made;
   auto mine = co_await take_turn(about.user, with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms / 2, about.id);
@@ -126,6 +128,7 @@ backup_keeper::reply<backup_record> backup_keeper::begin_making(backup_record ab
   }
   if (may_be_there)
     if (auto made = co_await find_made(about.user, about.id)) co_return made;
+  if (const auto room = co_await check_room(about.user, spared); !room) co_return room.error();
   about.created_ms = with_.node.time.unix_ms();
   about.status = backup_status::creating;
   {

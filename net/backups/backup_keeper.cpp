@@ -146,6 +146,11 @@ boost::asio::awaitable<void> backup_keeper::mark(backup_record backup, backup_st
   static_cast<void>(co_await write_down(std::move(backup)));
 }
 
+void backup_keeper::doubt(const backup_record& backup) {
+  const std::lock_guard guard(lock_);
+  checked_.erase(backup.id);
+}
+
 backup_keeper::reply<std::string> backup_keeper::read(backup_record backup, std::uint64_t offset, std::size_t length) {
   if (const auto whole = co_await have_whole(backup); !whole) co_return whole.error();
   auto read = [path = folder_.file(backup), offset, length]() -> result<std::string> {
@@ -156,10 +161,6 @@ backup_keeper::reply<std::string> backup_keeper::read(backup_record backup, std:
 }
 
 backup_keeper::reply<backup_verdict> backup_keeper::verify(backup_record backup) {
-  {
-    const std::lock_guard guard(lock_);
-    checked_.erase(backup.id);
-  }
   const auto whole = co_await whole_chain(backup);
   if (!whole && whole.error().code != ec::backup_corrupt) co_return whole.error();
   auto look = [this, &backup, &whole]() -> result<backup_verdict> {

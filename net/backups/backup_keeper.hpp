@@ -66,10 +66,12 @@ class backup_keeper {
   reply<void> remove(tenant_id user, std::string id);
   /// An incremental one and all that it adds to become a full one at the same position, as `create` makes one. One that is full already
   /// is given back. BACKUP_CORRUPT.
-  reply<backup_record> consolidate(backup_record top, std::string request_key, int deadline_ms, bool begun_is_enough = false);
+  reply<backup_record> consolidate(backup_record top, std::string request_key, spared_backups spared, int deadline_ms, bool begun_is_enough = false);
   /// Ends what is at work for a user who is being erased, and deletes all backups if they go, too. Nothing else begins while what is given back
   /// lives. CONFLICT: it did not end in time.
   reply<std::shared_ptr<void>> end_all(tenant_id user, bool delete_them);
+  /// Whoever needs its file next reads all of it, however lately somebody has: a file rots without a new time.
+  void doubt(const backup_record& backup);
   /// Bytes of the file, which was found to be whole. BACKUP_CORRUPT.
   reply<std::string> read(backup_record backup, std::uint64_t offset, std::size_t length);
   reply<backup_verdict> verify(backup_record backup);
@@ -136,7 +138,9 @@ class backup_keeper {
   /// Whoever wants to know that it has begun; none: nobody.
   using begun_answer = std::shared_ptr<answers<backup_record>>;
   using making = std::function<reply<backup_record>(backup_record, turn, begun_answer)>;
-  reply<backup_record> begin_making(backup_record about, making how, bool may_be_there, int deadline_ms, bool begun_is_enough);
+  reply<backup_record> begin_making(backup_record about, making how, spared_backups spared, bool may_be_there, int deadline_ms, bool begun_is_enough);
+  /// FORBIDDEN: one more would be the end of one of `spared`.
+  reply<void> check_room(tenant_id user, const spared_backups& spared);
   reply<backup_record> find_made(tenant_id user, std::string id);
   reply<backup_record> make(backup_record about, backup_wish wish, turn mine, begun_answer begun);
   /// By a replica; `about` then says what is in the file, which is here, too. False: nobody could.
@@ -159,7 +163,7 @@ class backup_keeper {
     std::vector<std::filesystem::path> paths;  ///< the newest first
     std::uint64_t bytes = 0;                   ///< of all
   };
-  /// Its file and those of all that it adds to, each as `have_whole` leaves it.
+  /// Its file and those of all that it adds to, each checked just now.
   reply<files> whole_chain(backup_record backup, const std::atomic<bool>* stop = nullptr);
   /// What the new backup adds to, which it then says; null: it is to have everything.
   reply<std::shared_ptr<const native_base>> base_of(backup_record& about, const backup_kind& kind);

@@ -168,6 +168,18 @@ boost::asio::awaitable<result<void>> backup_keeper::sweep(tenant_id user, std::i
   co_return result<void>();
 }
 
+/// Whoever calls has the turn.
+backup_keeper::reply<void> backup_keeper::check_room(tenant_id user, const spared_backups& spared) {
+  if (spared.empty() || with_.backup.per_user_max == 0) co_return result<void>();
+  const auto all = co_await list(user);
+  if (!all) co_return all.error();
+  std::size_t place = 1;  // the new one's
+  for (const auto& one : *all)
+    if (one.status != backup_status::failed && ++place > with_.backup.per_user_max && spared.contains(one.id))
+      co_return failure(ec::forbidden, "There are backup.max_backups_per_user backups, and this key has no right to the one that would go");
+  co_return result<void>();
+}
+
 /// Those that are too many or too old, but never the newest one, nor the newest that is whole. Whoever calls has the turn.
 boost::asio::awaitable<void> backup_keeper::retire(tenant_id user, std::string but) {
   const auto all = co_await list(user);

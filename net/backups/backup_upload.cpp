@@ -64,7 +64,7 @@ backup_keeper::reply<std::optional<backup_record>> backup_keeper::upload(tenant_
   making how = [this, checksum = std::move(wish.checksum), mine = std::move(mine)](backup_record what, turn work, begun_answer begun) {
     return take_in(std::move(what), checksum, std::move(work), std::move(begun));
   };
-  auto made = co_await begin_making(std::move(about), std::move(how), in_pieces, deadline_ms, begun_is_enough);
+  auto made = co_await begin_making(std::move(about), std::move(how), std::move(wish.spared), in_pieces, deadline_ms, begun_is_enough);
   if (!made) co_return made.error();
   co_return std::move(*made);
 }

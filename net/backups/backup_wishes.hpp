@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,12 +12,16 @@
 
 namespace waggle {
 
+/// Ids of backups that who asks for a new one has no right to: none of them may be retired for it.
+using spared_backups = std::set<std::string>;
+
 struct backup_wish {
   std::string name;
   std::optional<std::string> description;
   std::optional<std::vector<std::string>> collections;  ///< bare names; none: all
   std::string request_key;                              ///< the client's idempotency key; "" = none
   backup_kind kind;
+  spared_backups spared;
 };
 
 /// A file that comes at once, or in pieces.
@@ -29,6 +34,7 @@ struct upload_piece {
 struct upload_wish {
   std::string name;
   std::string checksum;  ///< SHA-256 that the file must have; "" = whatever it has
+  spared_backups spared;
 };
 
 struct restore_wish {

@@ -39,6 +39,7 @@ backup_keeper::reply<backup_keeper::files> backup_keeper::whole_chain(backup_rec
   auto all = co_await this->list(backup.user);
   if (!all) co_return all.error();
   while (true) {
+    doubt(backup);
     if (const auto whole = co_await have_whole(backup, stop); !whole) co_return whole.error();
     list.paths.push_back(folder_.file(backup));
     list.bytes += backup.bytes;

@@ -32,6 +32,17 @@ boost::asio::awaitable<result<backup_record>> backup_of_path(handler_context& c,
   co_return backup;
 }
 
+/// Those that the key does not see.
+boost::asio::awaitable<result<spared_backups>> out_of_reach(handler_context& c) {
+  spared_backups spared;
+  if (!c.scope.is_limited()) co_return spared;
+  const auto all = co_await c.tenants.backups->list(c.scope.who().tenant());
+  if (!all) co_return all.error();
+  for (const auto& one : *all)
+    if (!may_use(c, one.collections)) spared.insert(one.id);
+  co_return spared;
+}
+
 std::size_t characters_in(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count_if(text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
 }
@@ -237,6 +248,9 @@ answer create_backup(handler_context& c) {
   if (c.scope.is_limited()) wish.collections = std::move(names);
   if (!wish.kind.base_id.empty())
     if (const auto base = co_await find_backup(c, wish.kind.base_id); !base) co_return told(base.error(), ec::backup_create_error);
+  auto spared = co_await out_of_reach(c);
+  if (!spared) co_return told(spared.error(), ec::backup_create_error);
+  wish.spared = std::move(*spared);
   const auto& tenant = c.scope.who().tenant();
   const bool only_job = wants_job(c.http());
   const auto made = co_await c.tenants.backups->create(tenant, std::move(wish), c.scope.deadline_ms() - 100, only_job);
@@ -251,7 +265,9 @@ answer consolidate_backup(handler_context& c) {
   if (!top) co_return top.error();
   const bool only_job = wants_job(c.http());
   std::string key(c.scope.request_key());
-  const auto made = co_await c.tenants.backups->consolidate(*top, std::move(key), c.scope.deadline_ms() - 100, only_job);
+  auto spared = co_await out_of_reach(c);
+  if (!spared) co_return told(spared.error(), ec::backup_create_error);
+  const auto made = co_await c.tenants.backups->consolidate(*top, std::move(key), std::move(*spared), c.scope.deadline_ms() - 100, only_job);
   if (!made) co_return told(made.error(), ec::backup_create_error);
   if (only_job) co_return co_await job_of_backup(c, *made);
   if (made->id == top->id) co_return one_backup("Backup " + top->id + " has everything already", *made);
@@ -312,7 +328,8 @@ answer download_backup(handler_context& c) {
   if (range->partial)
     out.headers.push_back({"Content-Range", "bytes " + std::to_string(range->from) + "-" + std::to_string(range->to - 1) + "/" +
                                                 std::to_string(backup->bytes)});
-  // Whatever is wrong with the file is said before the first byte.
+  // Whatever is wrong with the file is said before the first byte. Who goes on with a download has had that.
+  if (range->from == 0) c.tenants.backups->doubt(*backup);
   auto first = co_await c.tenants.backups->read(*backup, range->from, 1);
   if (!first) co_return told(first.error(), ec::backup_download_error);
   if (range->to - range->from > piece_bytes) {
@@ -409,7 +426,9 @@ answer upload_backup(handler_context& c) {
   if (!piece) co_return piece.error();
   const auto have = piece->offset + piece->bytes.size(), size = piece->size;
   if (size > c.config.backup.upload_bytes_max) co_return failure(ec::payload_too_large, "The backup is larger than backup.max_upload_mb");
-  upload_wish wish{name, std::move(checksum)};
+  auto spared = co_await out_of_reach(c);
+  if (!spared) co_return told(spared.error(), ec::backup_upload_error);
+  upload_wish wish{name, std::move(checksum), std::move(*spared)};
   const bool only_job = wants_job(http);
   const auto taken = co_await c.tenants.backups->upload(c.scope.who().tenant(), std::move(*piece), std::move(wish), c.scope.deadline_ms() - 100, only_job);
   if (!taken) co_return told(taken.error(), ec::backup_upload_error);

@@ -69,9 +69,7 @@ answer set_backup_schedule(handler_context& c) {
   if (auto own = check_user(c, user); !d.failed() && !own) co_return own.error();
   auto schedule = read_schedule(c, d);
   if (d.failed()) co_return d.fault();
-  if (auto may = may_use(c, schedule.collections.value_or(std::vector<std::string>())); !may) co_return may.error();
-  const auto before = co_await schedule_there(c);
-  if (!before) co_return before.error();
+  if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key with scopes sets no schedule: its backups would push out all others");
   const auto set = co_await c.tenants.backups->schedules().set(std::move(schedule));
   if (!set) co_return told(set.error(), ec::backup_create_error);
   co_return one_schedule("Backups are made by themselves from now on", *set);

@@ -92,6 +92,8 @@ void pipeline::count(const route_match& match, const http_request& request, int 
       label = canonical_name(context_of(*outcome.who).tenant(), seen.collection);
     work_.count({m.work, label, status < 400, seconds, seen.results, seen.visited_nodes});
   }
+  if (constexpr std::string_view backups = "backup."; matched && outcome.who && !outcome.elsewhere && match.found->function.starts_with(backups))
+    count_backup_operation(metrics_, match.found->function.substr(backups.size()), status < 400);
   if (status >= 400) {
     const auto type = error_type_of(outcome.code);
     errors_.counter({matched ? route_table()[number].path : "unmatched", type, std::to_string(status)}).add();

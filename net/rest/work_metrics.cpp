@@ -1,5 +1,7 @@
 #include "net/rest/work_metrics.hpp"
 
+#include <algorithm>
+
 namespace waggle::rest {
 namespace {
 constexpr std::size_t series_max = 1000;  ///< collections × types; contract metrics.md §4
@@ -28,6 +30,14 @@ work_kind work_kind_of(std::string_view function) {
       function == "multi_collection_search")
     return work_kind::text_search;
   return function.find("insert") == function.npos ? work_kind::none : work_kind::insert;
+}
+
+void count_backup_operation(metric_registry& registry, std::string_view operation, bool ok) {
+  constexpr std::string_view counted[] = {"create", "list", "get", "download", "restore", "upload", "verify", "delete", "expire"};
+  if (std::ranges::count(counted, operation) == 0) return;
+  registry.family(metric_kind::counter, "vectorizer_hub_backup_operations_total", "What was done with users' backups", {"operation", "status"})
+      .counter({operation, ok ? "success" : "failure"})
+      .add();
 }
 
 work_metrics::work_metrics(metric_registry& registry)

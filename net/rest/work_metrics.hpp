@@ -23,6 +23,9 @@ struct work_done {
   std::uint64_t visited_nodes = 0;  ///< by its graph walks
 };
 
+/// `operation`: create, list, get, download, restore, upload, verify, delete or expire; others are not counted.
+void count_backup_operation(metric_registry& registry, std::string_view operation, bool ok);
+
 class work_metrics {
  public:
   explicit work_metrics(metric_registry& registry);

@@ -17,8 +17,8 @@ void standing_book::take(const std::vector<record_change>& changes) {
     }
     const std::lock_guard guard(mutex_);
     auto& known = entries_[tenant];
-    if (known.version > change.version) continue;
-    known = {*read, change.version};
+    if (known.changed > change.version) continue;
+    known = {*read, change.value ? change.version : 0, change.version};
     any_.store(true, std::memory_order_release);
   }
 }

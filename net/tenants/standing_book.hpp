@@ -17,6 +17,7 @@ class standing_book {
   struct entry {
     tenant_standing standing;
     std::uint64_t version = 0;  ///< of the record; 0: there is none
+    std::uint64_t changed = 0;  ///< log index of its last change, which may have erased it
   };
 
   /// Changes from the log, or what was read at start; each twice does no harm. Records of other spaces are ignored.

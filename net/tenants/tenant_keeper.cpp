@@ -56,9 +56,10 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::change(tenant_id tenant,
                                                             std::function<result<void>(tenant_standing&)> edit) {
   if (tenant.is_nil()) co_return failure(ec::tenant_not_found);
   for (int attempt = 0; attempt < changes_max; ++attempt) {
-    auto [standing, version] = with_.standings.find(tenant);
+    auto known = with_.standings.find(tenant);
+    auto& standing = known.standing;
     if (auto may = edit(standing); !may) co_return may.error();
-    put_record_op put{std::string(standings_space), to_string(tenant), encode_standing(standing), version};
+    put_record_op put{std::string(standings_space), to_string(tenant), encode_standing(standing), known.version};
     std::vector<operation> changes{std::move(put)};
     const auto written = co_await with_.records.write(std::move(changes), false);
     if (written) co_return standing;

@@ -378,3 +378,19 @@ def test_identity_is_recorded(world):
                     ("AUTH_SUCCESS", "delete_collection", "jwt", "docs", 200)]
     everything = json.dumps(lines)
     assert key["api_key"].rsplit("_", 1)[1] not in everything and "a wrong password" not in everything
+
+
+def test_a_key_with_scopes_pushes_out_no_backup_that_it_does_not_see(world):
+    root = world.key_client(permissions=["ADMIN"])
+    for name in ("open", "secret"):
+        root.ok("POST", "/collections", {"name": name, "dimension": 2})
+    both = root.ok("POST", "/hub/backups", {"name": "both"})["backup"]
+    limited = world.key_client(permissions=["READ_WRITE"], scopes=[{"collection": "open", "permissions": ["READ_WRITE"]}])
+    own = [limited.ok("POST", "/hub/backups", {"name": "own"})["backup"] for _ in range(9)]
+    file = limited.get(f"/hub/backups/{own[0]['id']}/download").body
+    assert limited.post("/hub/backups", {"name": "one more"}).code == "FORBIDDEN"
+    assert limited.request("POST", "/hub/backups/upload", file).code == "FORBIDDEN"
+    assert limited.put("/hub/backups/schedule", {"every_hours": 1, "collections": ["open"]}).code == "FORBIDDEN"
+    root.ok("DELETE", f"/hub/backups/{own[0]['id']}")
+    limited.ok("POST", "/hub/backups", {"name": "in its place"})
+    assert root.ok("GET", f"/hub/backups/{both['id']}")["backup"]["status"] == "active"

@@ -1,5 +1,6 @@
 """Native backups: the same as those of JSON, and incremental ones that need what they add to."""
 import json
+import os
 import random
 import struct
 
@@ -169,6 +170,21 @@ def test_a_damaged_base_is_named(client, node):
     for one in (base, made):
         assert client.post("/hub/backups", {"name": "x", "mode": "incremental", "base_id": one["id"]}).code == "VALIDATION_ERROR"
     assert create(client, mode="incremental")["kind"] == "full"
+
+
+@pytest.mark.parametrize("use", ["download", "restore"])
+def test_a_file_that_rots_after_it_was_found_whole_is_refused(client, node, use):
+    fill(client, "docs", 200)
+    made = create(client, format="native")
+    assert client.get(f"/hub/backups/{made['id']}/download").status == 200
+    file = node.data_dir / "hub_backups" / NIL / f"{made['id']}.wgb"
+    before, data = file.stat(), bytearray(file.read_bytes())
+    data[len(data) // 2] ^= 1
+    file.write_bytes(data)
+    os.utime(file, ns=(before.st_atime_ns, before.st_mtime_ns))
+    answer = (client.get(f"/hub/backups/{made['id']}/download") if use == "download"
+              else client.post("/hub/backups/restore", {"backup_id": made["id"], "overwrite": True}))
+    assert answer.code == "BACKUP_CORRUPT"
 
 
 def entry(id, vector, payload=b"", flags=0):

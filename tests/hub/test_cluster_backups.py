@@ -41,6 +41,38 @@ def start_anew(world):
     world.node.start()
 
 
+def test_who_came_back_can_be_suspended_and_erased(start_world, tmp_path):
+    world = start_world(**{"backup.cluster_dir": str(tmp_path / "safe")})
+    acme, birch = world.users["acme"], world.users["birch"]
+    for who in ("acme", "birch"):
+        fill(world.client(who))
+    saved = back_up(world.service())
+    start_anew(world)
+    code, said = ctl(world, "cluster", "restore", saved["backup_id"])
+    assert code == 0, said
+    world.service().ok("POST", f"/hub/tenant/{acme}/suspend")
+    assert world.client("acme").get("/collections").code == "TENANT_SUSPENDED"
+    world.service().ok("POST", "/hub/tenant/cleanup", {"tenant_id": birch, "confirm": True})
+    assert world.client("birch").ok("GET", "/collections")["total"] == 0
+
+
+def test_a_drill_in_a_scratch_user_takes_nothing_of_the_tenants_quota(start_world):
+    world = start_world(**{"quotas.defaults.vector_count": "8"})
+    client, acme, scratch = world.client("acme"), world.users["acme"], world.users["birch"]
+    fill(client)
+    client.ok("POST", "/hub/backups", {"name": "full", "format": "native"})
+    client.ok("POST", "/collections/docs/points", {"points": [{"id": "later", "vector": [-3, 1]}]})
+    made = client.ok("POST", "/hub/backups", {"name": "more", "mode": "incremental"})["backup"]
+    drill = ("backup", "--user", acme, "drill", made["id"])
+    code, said = ctl(world, *drill)
+    assert code == 1 and "QUOTA_EXCEEDED" in said, said
+    code, said = ctl(world, *drill, "--scratch-user", scratch)
+    assert code == 0 and "with 6 vectors came back" in said and "6 sample searches found the same" in said, said
+    assert world.client("birch").ok("GET", "/collections")["total"] == 0 and world.client("birch").ok("GET", "/hub/backups")["backups"] == []
+    assert ctl(world, *drill, "--scratch-user", acme)[0] == 6
+    assert len(client.ok("GET", "/hub/backups")["backups"]) == 2
+
+
 def test_a_damaged_tenant_is_named_and_the_others_are_saved(start_world, tmp_path):
     world = start_world(**{"hub.tenant_isolation": "storage", "backup.cluster_dir": str(tmp_path / "safe"), "backup.cluster_keep": "1"})
     acme, birch = world.users["acme"], world.users["birch"]

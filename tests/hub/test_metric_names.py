@@ -12,6 +12,7 @@ BOTH = {  # with and without the prefix vectorizer_: metrics.md §1
     "hub_quota_usage": ("gauge", "tenant_id quota_type"),
     "hub_active_tenants": ("gauge", ""),
     "hub_usage_reports_total": ("counter", "status"),
+    "hub_backup_operations_total": ("counter", "operation status"),
 }
 REQUIRED = {
     **BOTH,
@@ -36,6 +37,7 @@ REQUIRED = {
 def test_names_types_and_labels(start_world):
     world = start_world(**{"quotas.defaults.collection_count": "1", "rate_limiting.default_requests_per_minute": "3",
                            "hub.usage_report_interval": "10"})
+    assert world.client("birch").get("/hub/backups?user_id=" + world.users["birch"]).status == 200
     client = world.client("acme")
     for name in ("docs", "more", "again", "too-fast"):
         client.post("/collections", {"name": name, "dimension": 2})
@@ -50,3 +52,4 @@ def test_names_types_and_labels(start_world):
         labels[name] = " ".join(l for l in re.findall(r'(\w+)="', all_of_it) if l != "le")
     shown = {name: (kind, labels.get(name, labels.get(name + "_count"))) for name, kind in types.items() if name in REQUIRED}
     assert shown == REQUIRED
+    assert '\nhub_backup_operations_total{operation="list",status="success"} 1\n' in text

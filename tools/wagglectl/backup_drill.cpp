@@ -36,11 +36,10 @@ bool covers(const hits& other, const hits& found) {
 
 class reader {
  public:
-  reader(const command_context& context, const std::string& user)
-      : api_(context.api()), for_user_(user.empty() ? "" : "user_id=" + encode_segment(user)) {}
+  explicit reader(const command_context& context) : api_(context.api()) {}
 
   /// One point by its place among all; none: there are not so many. `total`: how many there are.
-  outcome<std::optional<std::pair<std::string, std::string>>> sample(const std::string& collection, std::uint64_t place, std::uint64_t& total) {
+  outcome<std::optional<std::pair<std::string, std::string>>> sample(const users_collection& collection, std::uint64_t place, std::uint64_t& total) {
     const auto root = api_.get(target(collection, "/vectors", "limit=1&offset=" + std::to_string(place)));
     if (!root) return root.error();
     total = 0;
@@ -50,7 +49,7 @@ class reader {
     return std::optional(std::pair(std::string(text_of(point["id"])), point["data"].to_text()));
   }
 
-  outcome<hits> search(const std::string& collection, const std::string& vector) {
+  outcome<hits> search(const users_collection& collection, const std::string& vector) {
     std::string body;
     json_writer w(body);
     w.begin_object().member_raw("vector", vector).member("limit", neighbours).key("params").begin_object().member("exact", true).end_object();
@@ -67,7 +66,7 @@ class reader {
   }
 
   /// What a point has; "" = it is not there.
-  outcome<std::string> content(const std::string& collection, const std::string& id) {
+  outcome<std::string> content(const users_collection& collection, const std::string& id) {
     const auto root = api_.get(target(collection, "/vectors/" + encode_segment(id)));
     if (!root && root.error().code == exit_code::not_found) return std::string();
     if (!root) return root.error();
@@ -75,17 +74,17 @@ class reader {
   }
 
  private:
-  std::string target(const std::string& collection, const std::string& rest, const std::string& query = {}) const {
-    const auto both = query.empty() || for_user_.empty() ? query + for_user_ : query + "&" + for_user_;
-    return "/collections/" + encode_segment(collection) + rest + (both.empty() ? "" : "?" + both);
+  static std::string target(const users_collection& collection, const std::string& rest, const std::string& query = {}) {
+    const auto for_user = collection.user.empty() ? "" : "user_id=" + encode_segment(collection.user);
+    const auto both = query.empty() || for_user.empty() ? query + for_user : query + "&" + for_user;
+    return "/collections/" + encode_segment(collection.name) + rest + (both.empty() ? "" : "?" + both);
   }
 
   node_api api_;
-  const std::string for_user_;
 };
 
 /// Exact searches can only find others where a point that one of them found is not the same in both.
-outcome<bool> was_changed(reader& from, const std::string& original, const std::string& copy, const hits& before, const hits& after) {
+outcome<bool> was_changed(reader& from, const users_collection& original, const users_collection& copy, const hits& before, const hits& after) {
   for (const auto* found : {&before, &after})
     for (const auto& one : *found) {
       if (has(before, one.id) && has(after, one.id)) continue;
@@ -99,9 +98,8 @@ outcome<bool> was_changed(reader& from, const std::string& original, const std::
 }
 }  // namespace
 
-outcome<search_comparison> compare_searches(const command_context& context, const std::string& user, const std::string& original,
-                                            const std::string& copy) {
-  reader from(context, user);
+outcome<search_comparison> compare_searches(const command_context& context, const users_collection& original, const users_collection& copy) {
+  reader from(context);
   search_comparison out;
   std::uint64_t total = samples;
   for (std::uint64_t i = 0; i < std::min(samples, total); ++i) {

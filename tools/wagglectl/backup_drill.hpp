@@ -10,8 +10,12 @@ struct search_comparison {
   std::string differs;        ///< id of a point whose neighbours are others without such a reason; "" = none
 };
 
-/// Exact searches for the neighbours of some points. Nothing is compared when there is no `original`. `user`: whose, for operators; "" = one's own.
-outcome<search_comparison> compare_searches(const command_context& context, const std::string& user, const std::string& original,
-                                            const std::string& copy);
+struct users_collection {
+  std::string user;  ///< for operators; "" = one's own
+  std::string name;
+};
+
+/// Exact searches for the neighbours of some points. Nothing is compared when there is no `original`.
+outcome<search_comparison> compare_searches(const command_context& context, const users_collection& original, const users_collection& copy);
 
 }  // namespace waggle::ctl

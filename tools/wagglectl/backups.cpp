@@ -5,16 +5,14 @@
 #include <optional>
 #include <ostream>
 
-#include "base/crypto.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "tools/wagglectl/backup_drill.hpp"
-#include "tools/wagglectl/backup_work.hpp"
+#include "tools/wagglectl/backup_transfer.hpp"
 #include "tools/wagglectl/json_access.hpp"
 
 namespace waggle::ctl {
 namespace {
-constexpr std::uint64_t part_bytes = 16u << 20;
 
 std::uint64_t number_of(json_value value) {
   std::uint64_t n = 0;
@@ -75,6 +73,13 @@ command_failure why_not(json_value job) {
   return {exit_code::failed, shown(job["error"]["message"]) + " (" + shown(job["error"]["code"]) + ")"};
 }
 
+/// `members`: what the request says besides the user.
+std::string request_for(const std::string& user, const std::string& members) {
+  std::string named;
+  if (!user.empty()) json_writer(named).begin_object().member("user_id", user).end_object();
+  return named.empty() ? "{" + members + "}" : named.substr(0, named.size() - 1) + "," + members + "}";
+}
+
 /// The backup that became of it.
 outcome<exit_code> tell_made(command_context& context, const outcome<json_value>& job) {
   if (!job) return job.error();
@@ -131,6 +136,7 @@ backup_commands::backup_commands(CLI::App& app) {
   schedule_.emplace(*all);
   points_ = command("restore-points", "From when on, and to which times, `restore --at` can go back");
   drill_ = command("drill", "Restore a backup under other names, compare, and remove that again");
+  drill_->add_option("--scratch-user", scratch_user_, "Into this user, whose quota it then takes; for operators")->type_name("UUID");
   remove_ = command("delete", "Delete a backup");
   for (auto* c : {consolidate_, drill_, remove_}) with_id(c);
   for (auto* c : {create_, restore_, consolidate_}) c->add_flag("--no-wait", no_wait_, "Return when it has begun; `backup job` tells how far it is");
@@ -162,15 +168,7 @@ outcome<exit_code> backup_commands::run(command_context& context) const {
   return drill_->parsed() ? drill(context) : remove(context);
 }
 
-std::string backup_commands::target(const std::string& rest) const {
-  return "/hub/backups" + rest + (user_.empty() ? "" : "?user_id=" + encode_segment(user_));
-}
-
-std::string backup_commands::request(const std::string& members) const {
-  std::string user;
-  if (!user_.empty()) json_writer(user).begin_object().member("user_id", user_).end_object();
-  return user.empty() ? "{" + members + "}" : user.substr(0, user.size() - 1) + "," + members + "}";
-}
+std::string backup_commands::target(const std::string& rest) const { return backups_target(user_, rest); }
 
 outcome<exit_code> backup_commands::create(command_context& context) const {
   std::string body;
@@ -183,7 +181,7 @@ outcome<exit_code> backup_commands::create(command_context& context) const {
   if (!base_.empty()) w.member("base_id", base_);
   w.end_object();
   backup_work work(context, user_);
-  auto job = work.begin("/hub/backups", request(body.substr(1, body.size() - 2)));
+  auto job = work.begin("/hub/backups", request_for(user_, body.substr(1, body.size() - 2)));
   if (job && !no_wait_) job = work.wait();
   if (!job) return job.error();
   return no_wait_ ? tell_job(context, *job) : tell_made(context, job);
@@ -224,50 +222,21 @@ outcome<exit_code> backup_commands::verify(command_context& context) const {
 }
 
 outcome<exit_code> backup_commands::download(command_context& context) const {
-  auto api = context.api();
-  const auto root = api.get(target("/" + encode_segment(id_)));
-  if (!root) return root.error();
-  const auto size = number_of((*root)["backup"]["size_bytes"]);
-  const std::string checksum(text_of((*root)["backup"]["checksum"]));
+  // A file that is there stays when the backup is not.
+  if (const auto root = context.api().get(target("/" + encode_segment(id_))); !root) return root.error();
   std::ofstream out(file_, std::ios::binary | std::ios::trunc);
-  sha256_stream hash;
-  for (std::uint64_t have = 0; have < size && out;) {
-    http_request part;
-    part.target = target("/" + encode_segment(id_) + "/download");
-    part.repeatable = true;
-    part.headers.emplace_back("Range", "bytes=" + std::to_string(have) + "-" + std::to_string(std::min(size, have + part_bytes) - 1));
-    const auto response = api.raw(part);
-    if (!response) return response.error();
-    if (response->status != 206) return failure_of(*response);
-    hash.add(response->body);
-    out << response->body;
-    have += response->body.size();
-  }
+  const auto size = download_backup(context, user_, id_, out);
+  if (!size) return size.error();
   out.close();
   if (!out) return command_failure(exit_code::failed, file_ + " can't be written");
-  if (hash.take_hex() != checksum) return command_failure(exit_code::failed, "What came is not what was saved: its checksum is another one");
-  context.io.out << file_ << ": " << format_bytes(size) << '\n';
+  context.io.out << file_ << ": " << format_bytes(*size) << '\n';
   return exit_code::ok;
 }
 
 outcome<exit_code> backup_commands::upload(command_context& context) const {
   std::ifstream in(file_, std::ios::binary);
-  sha256_stream hash;
-  std::uint64_t size = 0;
-  for (std::string piece(1u << 20, '\0'); in.read(piece.data(), static_cast<std::streamsize>(piece.size())) || in.gcount() > 0;) {
-    const auto read = static_cast<std::size_t>(in.gcount());
-    hash.add(std::string_view(piece).substr(0, read));
-    size += read;
-  }
-  if (!in.eof() || size == 0) return command_failure(exit_code::usage, file_ + " can't be read, or is empty");
-  in.clear();
-  auto where = target("/upload");
-  where += (user_.empty() ? "?" : "&") + ("checksum=" + hash.take_hex());
-  if (!name_.empty()) where += "&name=" + encode_segment(name_);
   backup_work work(context, user_);
-  auto job = work.upload(where, in, size);
-  if (job) job = work.wait();
-  return tell_made(context, job);
+  return tell_made(context, upload_backup(work, user_, in, name_));
 }
 
 outcome<exit_code> backup_commands::restore(command_context& context) const {
@@ -288,7 +257,7 @@ outcome<exit_code> backup_commands::restore(command_context& context) const {
   }
   w.end_object().end_object();
   backup_work work(context, user_);
-  auto job = work.begin("/hub/backups/restore", request(body.substr(1, body.size() - 2)));
+  auto job = work.begin("/hub/backups/restore", request_for(user_, body.substr(1, body.size() - 2)));
   if (job && !no_wait_) job = work.wait();
   if (!job) return job.error();
   if (no_wait_) return tell_job(context, *job);
@@ -336,6 +305,21 @@ outcome<exit_code> backup_commands::restore_points(command_context& context) con
 }
 
 outcome<exit_code> backup_commands::drill(command_context& context) const {
+  if (scratch_user_.empty()) return drill(context, user_, id_);
+  auto api = context.api();
+  const auto there = api.get(backups_target(scratch_user_, ""));
+  if (!there) return there.error();
+  if ((*there)["backups"].size() > 0)
+    return command_failure(exit_code::conflict, "The scratch user has backups, which those of the drill could push out", "name a user that has none");
+  std::vector<std::string> copies;
+  const auto copied = copy_backup(context, user_, id_, scratch_user_, copies);
+  const auto done = copied ? drill(context, scratch_user_, copies.back()) : copied.error();
+  for (; !copies.empty(); copies.pop_back())
+    if (const auto gone = api.del(backups_target(scratch_user_, "/" + copies.back())); !gone && done) return gone.error();
+  return done;
+}
+
+outcome<exit_code> backup_commands::drill(command_context& context, const std::string& into, const std::string& backup) const {
   auto api = context.api();
   const auto root = api.get(target("/" + encode_segment(id_)));
   if (!root) return root.error();
@@ -344,7 +328,7 @@ outcome<exit_code> backup_commands::drill(command_context& context) const {
   const auto vectors = number_of((*root)["backup"]["vector_count"]);
   std::string body;
   json_writer w(body);
-  w.begin_object().member("backup_id", id_).key("rename").begin_object();
+  w.begin_object().member("backup_id", backup).key("rename").begin_object();
   for (const auto one : (*root)["backup"]["collections"].as_array()) {
     const auto name = "drill-" + run + "-" + std::to_string(fresh.size());
     saved.emplace_back(text_of(json_value(one)));
@@ -352,8 +336,8 @@ outcome<exit_code> backup_commands::drill(command_context& context) const {
     fresh.push_back(name);
   }
   w.end_object().end_object();
-  backup_work work(context, user_);
-  auto done = work.begin("/hub/backups/restore", request(body.substr(1, body.size() - 2)));
+  backup_work work(context, into);
+  auto done = work.begin("/hub/backups/restore", request_for(into, body.substr(1, body.size() - 2)));
   if (done) done = work.wait();
   if (!done) return done.error();
   const auto report = (*done)["restore_result"];
@@ -365,7 +349,7 @@ outcome<exit_code> backup_commands::drill(command_context& context) const {
   for (const auto one : report["collections_restored"].as_array()) made.emplace_back(text_of(json_value(one)));
   search_comparison sum;
   for (std::size_t i = 0; i < saved.size() && !wrong; ++i) {
-    const auto found = compare_searches(context, user_, saved[i], fresh[i]);
+    const auto found = compare_searches(context, {user_, saved[i]}, {into, fresh[i]});
     if (!found)
       wrong = found.error();
     else if (!found->differs.empty())
@@ -375,7 +359,7 @@ outcome<exit_code> backup_commands::drill(command_context& context) const {
   }
   // What was made for the drill goes, however it ended.
   for (const auto& name : made) {
-    const auto gone = api.del("/collections/" + encode_segment(name) + (user_.empty() ? "" : "?user_id=" + encode_segment(user_)));
+    const auto gone = api.del("/collections/" + encode_segment(name) + (into.empty() ? "" : "?user_id=" + encode_segment(into)));
     if (!gone && gone.error().code != exit_code::not_found) return gone.error();
   }
   if (wrong) return *wrong;

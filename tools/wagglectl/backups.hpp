@@ -30,18 +30,18 @@ class backup_commands {
   outcome<exit_code> consolidate(command_context& context) const;
   outcome<exit_code> restore_points(command_context& context) const;
   outcome<exit_code> drill(command_context& context) const;
+  /// `backup`: the one that was named, as the user `into` has it.
+  outcome<exit_code> drill(command_context& context, const std::string& into, const std::string& backup) const;
   outcome<exit_code> remove(command_context& context) const;
   outcome<exit_code> jobs(command_context& context) const;
   outcome<exit_code> job(command_context& context) const;
 
   /// A path below /hub/backups, for the user who was named.
   std::string target(const std::string& rest) const;
-  /// `members`: what the request says besides the user.
-  std::string request(const std::string& members) const;
 
   CLI::App *create_, *list_, *show_, *verify_, *download_, *upload_, *restore_, *points_, *consolidate_, *drill_, *remove_, *jobs_, *job_;
   std::optional<backup_schedule_command> schedule_;
-  std::string user_, id_, name_, description_, file_, format_, base_, at_, suffix_;
+  std::string user_, scratch_user_, id_, name_, description_, file_, format_, base_, at_, suffix_;
   std::uint64_t lsn_ = 0;
   std::vector<std::string> collections_, renames_;
   bool overwrite_ = false, incremental_ = false, no_wait_ = false, cancel_ = false;

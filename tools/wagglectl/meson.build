@@ -7,7 +7,7 @@ import_readers_dep = declare_dependency(link_with: import_readers_lib, include_d
   dependencies: base_dep)
 # The command-line client is a library plus a small main, so that tests run whole commands in-process.
 wagglectl_lib = static_library('wagglectl',
-  'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_schedule.cpp', 'backup_work.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'collections.cpp', 'completion.cpp', 'console.cpp', 'disk_probe.cpp', 'doctor.cpp',
+  'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_schedule.cpp', 'backup_transfer.cpp', 'backup_work.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'collections.cpp', 'completion.cpp', 'console.cpp', 'disk_probe.cpp', 'doctor.cpp',
   'doctor_judge.cpp', 'endpoint.cpp', 'founding.cpp', 'http_client.cpp', 'hub_keys.cpp', 'import_command.cpp', 'ip_lists.cpp', 'keys.cpp', 'mcp.cpp', 'migrate.cpp', 'moves.cpp', 'node_settings.cpp', 'search.cpp',
   'status.cpp', 'tenancy.cpp', 'tenant_copies.cpp', 'tenants.cpp', 'unlock.cpp', 'usage.cpp',
   'import/batch.cpp', 'import/batch_sender.cpp', 'import/import_ledger.cpp', 'import/import_state.cpp',

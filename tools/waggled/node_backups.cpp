@@ -41,9 +41,11 @@ void node::open_backups() {
   bounds.defaults = config_.collections;
   open_cluster_backups(bounds);
   auto all_understand = [this] { return services_->all_speak(keeps_backups); };
-  auto when_retired = [this](const backup_record& backup) {
-    if (audit_) audit_->record_retirement(backup.user, backup.id);
+  auto when_removed = [this](const tenant_id& user, const std::string& backup) {
+    rest::count_backup_operation(metrics_, "expire", true);
+    if (audit_) audit_->record_retirement(user, backup);
   };
+  auto when_retired = [when_removed](const backup_record& backup) { when_removed(backup.user, backup.id); };
   if (!kept_.bucket.endpoint.empty())
     backup_bucket_ = std::make_unique<remote_copies>(*runtime_, kept_.bucket, clock_, metrics_, backup_folder(config.directory));
   backups_ = std::make_unique<backup_keeper>(backup_keeper::parts{*services_, *ledger_, *records_, *overridden_, config, std::move(bounds),
@@ -53,9 +55,6 @@ void node::open_backups() {
   auto when_run = [this](const backup_schedule& schedule) {
     const auto& last = schedule.last;
     if (audit_) audit_->record_done("BACKUP_SCHEDULED", "backup.create", schedule.user, last.backup_id.empty() ? "failed: " + last.error_code : "made: " + last.backup_id);
-  };
-  auto when_removed = [this](const tenant_id& user, const std::string& backup) {
-    if (audit_) audit_->record_retirement(user, backup);
   };
   schedules_ = std::make_unique<backup_schedules>(
       backup_schedules::parts{*services_, *ledger_, *records_, *backups_, metrics_, std::move(when_run), std::move(when_removed),

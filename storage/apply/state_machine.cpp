@@ -85,6 +85,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   }
   done.catalog = std::move(tx.catalog);
   done.records = std::move(tx.records);
+  done.accounts.reserve(tx.tenants.size());
   for (auto& [owner, account] : tx.tenants) {
     if (account.now.position == 0) continue;  // did nothing yet
     // Usage that is read is nobody's entry. Its account is group 0's to write.
@@ -104,9 +105,10 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     if (const auto gone = kv_.shred(*erased); !gone)
       log_event(log_level::error, "tenants", "the key of an erased tenant can't be destroyed; it is tried again at the next start",
                 {{"tenant", to_string(*erased)}, {"why", gone.error().log_text}});
-  for (const auto& [owner, account] : done.accounts)
-    for (const auto& [name, counter] : billed_counters)
-      done.counted.*counter += account.now.total.*counter - tx.used_before[owner].*counter;
+  for (const auto& [owner, account] : done.accounts) {
+    const auto& before = tx.used_before[owner];
+    for (const auto& [name, counter] : billed_counters) done.counted.*counter += account.now.total.*counter - before.*counter;
+  }
   applied_ = last;
   totals_ = tx.totals;
   return done;

@@ -145,7 +145,7 @@ def zipf(node):
 
     wake(node, most)
     rounds = [{who: searches(who) for who in scripts} for _ in range(ZIPF_ROUNDS)]
-    print(f"searches/s, 16 connections, Zipf, medians of {ZIPF_ROUNDS} rounds (target for {most} tenants: within 10 % of as many collections of one)")
+    print(f"searches/s, 16 connections, Zipf, medians of {ZIPF_ROUNDS} rounds (target for {most} tenants: within 10 % of one)")
     for who in scripts:
         rate, share = (sorted(f)[ZIPF_ROUNDS // 2] for f in ([r[who] for r in rounds], [r[who] / r[one] for r in rounds]))
         print(f"{who:32s} {rate:10.0f}   {100 * (share - 1):+.1f} % in the same round")

@@ -3,6 +3,7 @@
 limits, quotas, metering, audit), then a quiet tenant alone and beside one that floods. HiveHub's part is played by mock-hub.
 `./waggle bench tenants`."""
 import http.client
+import itertools
 import json
 import os
 import random
@@ -11,9 +12,9 @@ import threading
 import time
 
 from support.harness import PORT, SECONDS, Node, data_directory, free_port, program
+from support.turns import Client, in_turns, post
 
 ROWS, DIMENSION, ROUNDS, QUIET_PER_SECOND = 20_000, 64, 3, 100
-PAIRS, PAIR_SECONDS = 20, 1
 SMALL = ("small", 1000, 4)  # a search in it takes next to nothing: what is left is the request
 FLOOD_BEGINS = 1.0  # the load makes its connections and its requests; the quiet tenant comes after that, and goes before it ends
 SERVICE_KEY = "bench-service-key"
@@ -28,9 +29,9 @@ def vector(rng, dimension=DIMENSION):
     return [round(rng.gauss(0, 1), 3) for _ in range(dimension)]
 
 
-def search_script(limit, dimension=DIMENSION):
+def search_script(limit):
     rng = random.Random(2)
-    bodies = ",".join(f"[[{json.dumps({'vector': vector(rng, dimension), 'limit': limit})}]]" for _ in range(50))
+    bodies = ",".join(f"[[{json.dumps({'vector': vector(rng), 'limit': limit})}]]" for _ in range(50))
     return ("wrk.method = 'POST'\nwrk.headers['Content-Type'] = 'application/json'\n"
             f"local bodies = {{{bodies}}}\nlocal n = 0\n"
             "request = function() n = n + 1 return wrk.format(nil, nil, nil, bodies[n % 50 + 1]) end\n")
@@ -72,31 +73,32 @@ def mode(directory, hub_url, port=PORT):
     return Node(directory, *settings, environment=HUB, headers=key("acme"), port=port)
 
 
+def searches(who, name, dimension):
+    rng = random.Random(2)
+    return itertools.cycle([post(f"/collections/{name}/search", {"vector": vector(rng, dimension), "limit": 10}, key(who)) for _ in range(50)])
+
+
 def overhead(root, hub_url):
-    """Both nodes run on the same core, and are asked in turn: what the host does meanwhile hits both. Two processes with the same data differ by up to a fifth,
-    by where it lies in memory. What a request costs more is the same for any search, so it is taken from one that hardly needs data."""
+    """Both nodes run on the same core, and are asked in turn. A saturated core answers as many requests as its time has room for. Two processes with the same
+    data differ by some percent, by where it lies in memory: so what a request costs more is taken from searches that hardly need data."""
     with mode(f"{root}/standalone", None) as plain, mode(f"{root}/cluster", hub_url, free_port()) as cluster:
-        print(f"10 results, one core, medians of {PAIRS} pairs of {PAIR_SECONDS} s\n"
-              "rows x dimension   connections                searches/s     p50 us   node cpu us")
-        more, search_us = {}, 0.0
+        sides = ((plain, None), (cluster, "acme"))
+
+        def measure(name, dimension, connections, each):
+            return in_turns([Client(node, searches(who, name, dimension), connections) for node, who in sides], each, 3 * SECONDS)
         for name, rows, dimension in (SMALL, ("c", ROWS, DIMENSION)):
-            for node, who in ((plain, None), (cluster, "acme")):
+            for node, who in sides:
                 fill(node, who, name, rows, dimension)
-            for connections in (16, 1):
-                pairs = []
-                for i in range(PAIRS):
-                    nodes = (plain, cluster) if i % 2 else (cluster, plain)
-                    loads = {n: n.load(connections, f"/collections/{name}/search", search_script(10, dimension), seconds=PAIR_SECONDS) for n in nodes}
-                    assert not any(load.errors for load in loads.values())
-                    pairs.append((loads[plain], loads[cluster]))
-                for which, mode_name in enumerate(("standalone", "cluster mode")):
-                    figures = [median([getattr(pair[which], f) for pair in pairs]) for f in ("rate", "p50_us", "cpu_us")]
-                    print(f"{rows:6d} x {dimension:<10d} {connections:2d} {mode_name:15s} {figures[0]:20.0f} {figures[1]:10.0f} {figures[2]:13.1f}")
-                more.setdefault(connections, [median([getattr(ours, f) - getattr(base, f) for base, ours in pairs]) for f in ("cpu_us", "p50_us")])
-                if connections > 1:
-                    search_us = median([load.cpu_us for pair in pairs for load in pair])
-        print(f"a request of cluster mode takes {more[16][0]:.1f} us more of CPU: {100 * more[16][0] / (search_us + more[16][0]):.1f} % fewer searches of {ROWS} x {DIMENSION} "
-              f"(target 3 %); p50 with one connection {more[1][1]:+.0f} us (target + 5 us)")
+        name, rows, dimension = SMALL
+        (base, _), (ours, _) = measure(name, dimension, 16, 16)
+        (_, base_p50), (_, our_p50) = measure(name, dimension, 1, 100)
+        (search, _), (our_search, _) = measure("c", DIMENSION, 16, 16)
+    more, later = ours - base, median([b - a for a, b in zip(base_p50, our_p50)])
+    print(f"{'10 results, one core':48s}{'standalone':>12s}{'cluster mode':>14s}\n"
+          f"{f'{rows} x {dimension}, 16 connections: CPU us':48s}{base:12.1f}{ours:14.1f}  {more:+.1f}\n"
+          f"{f'{rows} x {dimension}, 1 connection: p50 us':48s}{median(base_p50):12.1f}{median(our_p50):14.1f}  {later:+.1f} in the same turn (target +5)\n"
+          f"{f'{ROWS} x {DIMENSION}, 16 connections: CPU us':48s}{search:12.1f}{our_search:14.1f}  "
+          f"{100 * more / (search + more):.1f} % fewer searches/s, by the first line (target 3 %)")
 
 
 class Quiet(threading.Thread):

@@ -110,7 +110,8 @@ class Node:
         return resident_mib(self.process.pid)
 
     def cpu_seconds(self):
-        return cpu_seconds(self.process.pid)
+        """To the nanosecond: the clock that clock_getcpuclockid(3) names."""
+        return time.clock_gettime(~self.process.pid << 3 | 2)
 
     def call(self, method, path, body=None, raw=False, connection=None, headers=None):
         c = connection or self.connect()

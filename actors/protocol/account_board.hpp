@@ -2,6 +2,7 @@
 // The newest account of every tenant that asks or writes: put there by the replication group before it answers a writer, when
 // the store has it already; read by whoever admits or reports. Those of idle tenants are forgotten: the store has them. Any thread.
 #include <array>
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -14,18 +15,24 @@ namespace waggle {
 
 class account_board {
  public:
-  void put(const tenant_id& owner, tenant_record record) {
+  void put(const tenant_id& owner, const tenant_record& record) {
     auto& part = part_of(owner);
     std::lock_guard guard(part.lock);
-    part.accounts.insert_or_assign(owner, entry(std::move(record)));
+    const auto [it, fresh] = part.accounts.try_emplace(owner, record);
+    auto& kept = it->second;
+    if (record.expires && (fresh || !kept.account->expires)) ++expiry_news_;
+    *kept.account = record;
+    kept.bytes = record.now.bytes;
+    kept.in_use = true;
   }
   /// What was read from disk: anything the group has put is newer. Gives the one that holds.
-  tenant_record put_if_absent(const tenant_id& owner, tenant_record record) {
+  tenant_record put_if_absent(const tenant_id& owner, const tenant_record& record) {
     auto& part = part_of(owner);
     std::lock_guard guard(part.lock);
-    auto& found = part.accounts.try_emplace(owner, std::move(record)).first->second;
-    found.in_use = true;
-    return *found.account;
+    const auto [it, fresh] = part.accounts.try_emplace(owner, record);
+    if (record.expires && fresh) ++expiry_news_;
+    it->second.in_use = true;
+    return *it->second.account;
   }
   std::optional<tenant_record> find(const tenant_id& owner) {
     auto& part = part_of(owner);
@@ -54,7 +61,10 @@ class account_board {
       std::lock_guard guard(part.lock);
       erase_if(part.accounts, [&](const auto& one) { return which(one.first); });
     }
+    ++expiry_news_;
   }
+  /// While this stays the same, no account in the store has begun to say `expires`.
+  std::uint64_t expiry_news() const { return expiry_news_; }
   std::size_t size() const {
     std::size_t n = 0;
     for (const auto& part : parts_) {
@@ -74,7 +84,7 @@ class account_board {
 
  private:
   struct entry {
-    explicit entry(tenant_record record) : account(std::make_unique<tenant_record>(std::move(record))), bytes(account->now.bytes) {}
+    explicit entry(const tenant_record& record) : account(std::make_unique<tenant_record>(record)), bytes(account->now.bytes) {}
     std::unique_ptr<tenant_record> account;
     std::uint64_t bytes;  ///< of the account; here it costs one look into memory
     bool in_use = true;   ///< since the last look for idle ones
@@ -91,6 +101,7 @@ class account_board {
   };
   part& part_of(const tenant_id& owner) { return parts_[std::hash<tenant_id>{}(owner) % parts_.size()]; }
   std::array<part, 16> parts_;
+  std::atomic<std::uint64_t> expiry_news_{0};
 };
 
 }  // namespace waggle

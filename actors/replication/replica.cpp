@@ -399,7 +399,7 @@ void replica::applied(result<applied_batch>& batch) {
     if (!batch->catalog.empty()) node_.take_catalog(batch->catalog);
     show_applied(status_, *machine_);
     for (std::size_t i = 0; i < billed_counters.size(); ++i) status_.used[i] += batch->counted.*billed_counters[i].value;
-    for (auto& change : batch->accounts) node_.accounts.put(change.owner, std::move(change.account));
+    for (const auto& change : batch->accounts) node_.accounts.put(change.owner, change.account);
     if (core_) core_->set_applied(machine_->applied().value);
     tell_and_answer(std::move(*batch));
   }

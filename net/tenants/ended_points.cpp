@@ -8,6 +8,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <limits>
 
+#include "actors/protocol/account_board.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
@@ -15,7 +16,6 @@
 namespace waggle {
 namespace {
 constexpr std::size_t points_per_entry = 1000;
-constexpr std::size_t looks_max = 100'000;
 constexpr std::int64_t rest_per_look = 20;
 constexpr std::int64_t round_pause_us = 1'000'000;
 
@@ -73,21 +73,37 @@ boost::asio::awaitable<void> ended_points::clean(tenant_id tenant) {
   }
 }
 
+result<void> ended_points::find_tenants() {
+  const auto news = node_.accounts.expiry_news() + node_.kv.life();  // a store that was opened anew may have more
+  if (news == news_) return {};
+  std::map<tenant_id, look> found;
+  auto visited = visit_accounts(node_.kv, std::nullopt, [&](const tenant_id& tenant, const tenant_record& account) {
+    if (account.expires) found.emplace(tenant, looks_[tenant]);
+    return true;
+  });
+  if (!visited) return visited;
+  looks_ = std::move(found);
+  news_ = news;
+  return {};
+}
+
 result<std::optional<tenant_id>> ended_points::find_next(const std::optional<tenant_id>& after) {
   if (paused_()) return std::optional<tenant_id>();
-  if (looks_.size() > looks_max) looks_.clear();
-  std::optional<tenant_id> next;
+  if (!after)
+    if (const auto found = find_tenants(); !found) return found.error();
   const auto now_ms = node_.time.unix_ms();
-  auto visited = visit_accounts(node_.kv, after, [&](const tenant_id& tenant, const tenant_record& account) {
-    if (!account.expires || !book_.groups().leads(tenant) || node_.kv.quarantined(tenant) || is_spared(tenant)) return true;
-    auto& last = looks_[tenant];
-    const bool changed = last.changed_ms != account.now.time_ms || last.position != account.now.position;
-    if (!changed && last.next_end_ms > now_ms) return true;
-    last = {account.now.time_ms, account.now.position, 0};
-    next = tenant;
-    return false;
-  });
-  return visited ? result<std::optional<tenant_id>>(next) : visited.error();
+  for (auto it = after ? looks_.upper_bound(*after) : looks_.begin(); it != looks_.end(); ++it) {
+    auto& [tenant, last] = *it;
+    if (!book_.groups().leads(tenant) || node_.kv.quarantined(tenant) || is_spared(tenant)) continue;
+    const auto account = known_account(write_overlay(node_.kv), tenant);
+    if (!account) return account.error();
+    if (!*account) continue;
+    const auto& now = (*account)->now;
+    if (last.changed_ms == now.time_ms && last.position == now.position && last.next_end_ms > now_ms) continue;
+    last = {now.time_ms, now.position, 0};
+    return std::optional(tenant);
+  }
+  return std::optional<tenant_id>();
 }
 
 result<std::optional<log_entry>> ended_points::find_ended(const tenant_id& tenant) {

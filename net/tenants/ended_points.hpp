@@ -5,13 +5,13 @@
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
 
 #include "actors/protocol/services.hpp"
-#include "base/tenant_map.hpp"
 #include "net/bridge/ledger.hpp"
 
 namespace waggle {
@@ -40,7 +40,9 @@ class ended_points {
   bool is_spared(const tenant_id& tenant) const;
   boost::asio::awaitable<void> run();
   boost::asio::awaitable<void> clean(tenant_id tenant);
-  /// The next one behind `after` of whom something may have ended. Blocking, as the next one.
+  /// Reads all accounts, if there may be new tenants with points that end. Blocking, as the next two.
+  result<void> find_tenants();
+  /// The next one behind `after` of whom something may have ended.
   result<std::optional<tenant_id>> find_next(const std::optional<tenant_id>& after);
   /// Deletes for some of what has ended.
   result<std::optional<log_entry>> find_ended(const tenant_id& tenant);
@@ -48,7 +50,8 @@ class ended_points {
   node_services& node_;
   ledger& book_;
   const std::function<bool()> paused_;
-  tenant_map<look> looks_;  ///< `run`'s own, like all that it calls
+  std::map<tenant_id, look> looks_;    ///< all tenants with points that end; `run`'s own, like all that it calls
+  std::optional<std::uint64_t> news_;  ///< the board's, when they were looked for
   const std::shared_ptr<spared_tenants> spared_ = std::make_shared<spared_tenants>();
   std::atomic<bool> stopping_{false};
 };

@@ -53,6 +53,7 @@ void state_machine::runner::settle(bool catalog) {
 
 result<void> state_machine::runner::operator()(const count_reads_op& op) {
   const auto month = utc_month(entry_.time_ms);
+  tx_.counted_reads = true;
   for (const auto& line : op.lines) {
     auto counts = machine_.may_count(tx_, line.tenant);
     if (!counts) return counts.error();

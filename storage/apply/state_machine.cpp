@@ -51,7 +51,7 @@ std::size_t state_machine::one_batch(const std::vector<committed_entry>& entries
 }
 
 result<applied_batch> state_machine::apply(const std::vector<committed_entry>& entries) {
-  transaction tx(kv_);
+  transaction tx(kv_, accounts_);
   applied_batch done;
   auto last = applied_;
   tx.totals = totals_;
@@ -61,6 +61,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   std::optional<tenant_id> erased;  // by the last entry
   const auto fail = [&](const failure& f) {
     collections_.clear();  // the cache may hold records of the batch that was not written
+    accounts_.clear();
     return f;
   };
   for (const auto& committed : entries) {
@@ -100,6 +101,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     tx.overlay.put(meta, group_keys::applied(group_), tenant_keyspace::be64(last.value));
     tx.overlay.put(meta, group_keys::totals(group_), group_keys::encode(tx.totals));
     if (auto written = kv_.write(tx.overlay.batch(), kv_sync::no, life_); !written) return fail(written.error());
+    keep_accounts(done.accounts, tx.counted_reads);
   }
   if (erased && done.outcomes.back().code == ec::ok)
     if (const auto gone = kv_.shred(*erased); !gone)
@@ -112,6 +114,18 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   applied_ = last;
   totals_ = tx.totals;
   return done;
+}
+
+void state_machine::keep_accounts(const std::vector<account_change>& written, bool of_readers) {
+  constexpr std::size_t kept_max = 16384;
+  for (const auto& [owner, account] : written) {
+    if (const auto it = accounts_.find(owner); it != accounts_.end()) {
+      *it->second = account;
+    } else if (of_readers && !owner.is_nil()) {  // nobody's account is read by all groups
+      if (accounts_.size() == kept_max) accounts_.clear();
+      accounts_.emplace(owner, std::make_unique<tenant_record>(account));
+    }
+  }
 }
 
 result<write_outcome> state_machine::apply_one(transaction& tx, log_index index, const log_entry& entry) {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/tenant_map.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
@@ -100,6 +101,7 @@ class state_machine {
   result<write_outcome> apply_one(transaction& tx, log_index index, const log_entry& entry);
   result<void> remember(transaction& tx, const log_entry& entry, const write_outcome& outcome);
   std::string request_key(const log_entry& entry) const;
+  void keep_accounts(const std::vector<account_change>& written, bool of_readers);
   // apply_apart.cpp
   /// An entry that its owner's database may have already, or can't take.
   result<write_outcome> apply_apart(transaction& tx, log_index index, const log_entry& entry);
@@ -116,6 +118,8 @@ class state_machine {
   log_index shared_applied_;  ///< what the shared database holds: ahead of `applied_` while the log is applied again
   group_totals totals_;
   std::unordered_map<std::string, std::shared_ptr<const collection_record>> collections_;  ///< cache by record key
+  /// Of tenants whose reads it has counted lately, as the store has them: nobody else writes them while it lives.
+  tenant_map<std::unique_ptr<tenant_record>> accounts_;
 };
 
 }  // namespace waggle

@@ -29,7 +29,8 @@ result<tenant_record*> state_machine::transaction::tenant(const tenant_id& owner
   auto it = tenants.find(owner);
   if (it == tenants.end()) {
     // No shard of it has been touched in this batch: whoever touches one asks for the account first.
-    auto found = load_account(overlay, owner);
+    const auto known = known_.find(owner);
+    auto found = known != known_.end() ? std::optional(*known->second) : load_account(overlay, owner);
     if (!found) return found.error();
     it = tenants.emplace(owner, found->value_or(tenant_record{})).first;
     used_before.emplace(owner, it->second.now.total);

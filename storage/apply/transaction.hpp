@@ -9,7 +9,9 @@
 namespace waggle {
 
 struct state_machine::transaction {
-  explicit transaction(const kv_store& kv) : overlay(kv), history(overlay) {}
+  using known_accounts = tenant_map<std::unique_ptr<tenant_record>>;
+  /// `known` need not be read from the store.
+  transaction(const kv_store& kv, const known_accounts& known) : overlay(kv), history(overlay), known_(known) {}
 
   /// The writer of a shard; its counters are loaded on first use.
   result<shard_writer*> shard(const std::shared_ptr<const collection_record>& collection, shard_id id);
@@ -44,8 +46,10 @@ struct state_machine::transaction {
   std::int64_t time_ms = 0;  ///< likewise
   log_index shared_applied;  ///< what the shared database holds
   group_totals totals;
+  bool counted_reads = false;
 
  private:
+  const known_accounts& known_;
   std::map<shard_key, shard_writer::place> places_;  ///< of the shards that the entry touched
   std::vector<std::map<shard_key, shard_writer>::node_type> forgotten_;
   std::map<tenant_id, tenant_record> accounts_;      ///< as they were, of those

@@ -244,6 +244,24 @@ TEST_CASE("usage: time and bytes are counted with the reads") {
   CHECK(total.bytes_out == 8);
 }
 
+TEST_CASE("usage: the account of a tenant that reads is what a machine finds that has just been opened") {
+  machine_world kept, opened;
+  const auto who = owner(1);
+  const auto c = make(kept, who, "docs");
+  make(opened, who, "docs");
+  const auto reads = entry(tenant_id{}, {}, count_reads_op{{{who, 1, 2}, {owner(2), 0, 1}}});
+  const auto refused = limited(entry(who, c, upsert({make_point("b", 1)})), points_max(1));
+  const std::vector<std::vector<log_entry>> batches = {
+      {reads}, {entry(who, c, upsert({make_point("a", 1)}))}, {reads, refused}, {entry(who, {}, begin_report_op{})}, {reads}, {entry(who, {}, erase_tenant_op{})}, {reads}};
+  for (const auto& batch : batches) {
+    kept.apply(batch);
+    opened.reopen();
+    opened.apply(batch);
+    for (const auto& tenant : {who, owner(2)}) CHECK(encode_tenant(account(kept, tenant)) == encode_tenant(account(opened, tenant)));
+  }
+  CHECK(account(kept, owner(2)).now.total.api_requests == 4);
+}
+
 TEST_CASE("an account of version 1 is counted from the shards") {
   machine_world w;
   const auto who = owner(1);

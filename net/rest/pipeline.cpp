@@ -61,6 +61,8 @@ boost::asio::awaitable<result<principal_ptr>> acting_by_body(principal_ptr who, 
   co_return acting_for(std::move(who), user);
 }
 
+bool is_operator_for_tenant(const principal& who) { return who.on_behalf && who.kind != principal_kind::service; }
+
 failure too_fast(const rate_verdict& rate) {
   failure f(ec::rate_limit_exceeded);
   f.retry_after_seconds = rate.retry_after_seconds;
@@ -260,7 +262,7 @@ result<void> pipeline::admit_tenant(const principal& who, const route& to) const
   const bool suspended = state == tenant_state::suspended || door_.suspended(*who.tenant);
   const char needed = class_of(to);
   const bool changes_nothing = needed == 'R' || needed == 'D' || needed == 'O' || saves_or_drops_backups(to.function);
-  const bool operator_looks = who.on_behalf && who.kind != principal_kind::service && changes_nothing;
+  const bool operator_looks = is_operator_for_tenant(who) && changes_nothing;
   return suspended && !operator_looks ? failure(ec::tenant_suspended) : result<void>();
 }
 
@@ -299,9 +301,9 @@ void pipeline::tell_tenant(const handler_context& outer, http_response& head) co
   tell_tenant(so_far, head);
 }
 
-/// Only cluster mode has rate limits for tenants; nor has the operator any while acting for nobody.
+/// Only cluster mode has rate limits for tenants; an operator has none, and uses up nobody's.
 std::optional<rate_limits> pipeline::rates_of(const principal& who, const tenant_limits& limits) const {
-  if (!config_.cluster.enabled || !who.tenant) return std::nullopt;
+  if (!config_.cluster.enabled || !who.tenant || is_operator_for_tenant(who)) return std::nullopt;
   return lower_of(limits.rates, who.rate_limits_of_key);
 }
 

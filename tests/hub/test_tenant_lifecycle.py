@@ -241,3 +241,12 @@ def test_no_request_fails_or_is_lost_when_tenants_sleep(world):
     world.node.kill9()
     world.node.start()
     assert world.client("acme").ok("GET", "/collections/docs")["vector_count"] == count
+
+
+def test_an_operator_neither_meets_a_tenants_rate_limit_nor_uses_it_up(start_world):
+    world = start_world(**{"rate_limiting.default_requests_per_day": "2"})
+    acme, acting = world.client("acme"), operator(world, **{"x-hivehub-user-id": world.users["acme"]})
+    for _ in range(3):
+        acting.ok("GET", "/collections")
+    assert [acme.get("/collections").status for _ in range(3)] == [200, 200, 429]
+    acting.ok("GET", f"/hub/tenant/{world.users['acme']}/stats")

@@ -17,9 +17,12 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
   if (block.codes) {
     const auto estimates = block.codes->distances_from(query);
     const auto [nearest, stats] = walk_graph(graph, *estimates, within, accept, scratch);
-    if (stats.gave_up) return stats;  // nobody reads vectors for a walk that is of no use
-    top_k best(out.k());
     by_codes = stats;
+    if (stats.gave_up) {  // nobody reads vectors for a walk that is of no use
+      if (nearest.size() >= within.wanted) by_codes.coded_bound = nearest[within.wanted - 1].distance;
+      return by_codes;
+    }
+    top_k best(out.k());
     by_codes.distances += rescore(block, query, *estimates, nearest, best);
     if (!too_coarse(*block.codes, *estimates, nearest, best)) {
       for (const neighbor& n : best.sorted()) out.push(n);

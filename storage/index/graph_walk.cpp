@@ -13,6 +13,8 @@ constexpr std::size_t slots_per_line = 64 / sizeof(std::uint32_t);
 constexpr std::size_t sight = 16;
 // The first rows measured on level 0 say what is around the query.
 constexpr std::size_t surrounding_rows = 512;
+// So do, more roughly and sooner, the nearest ones of the levels above.
+constexpr std::size_t landmarks = 48;
 
 /// Rows that are expanded on a level above 0.
 std::size_t entries_for(std::size_t ef) { return std::clamp<std::size_t>(ef / 12, 1, 8); }
@@ -52,6 +54,7 @@ class graph_walk {
     }
     level_ = 0;
     if (filters() && bounds_.least_share > 0) around_left_ = surrounding_rows;
+    if (around_left_ != 0 && !bounds_.through_refused) look_at_landmarks();
     expand_nearest(graph_.count);
     if (filters() && bounds_.through_refused) pass_through_refused();
     // There are more accepted rows than it looks for: it has not reached them.
@@ -142,11 +145,22 @@ class graph_walk {
     if (around_left_ == 0) stats_.gave_up |= static_cast<double>(accepted_around_) < bounds_.least_share * surrounding_rows;
   }
 
+  void look_at_landmarks() {
+    const std::size_t count = std::min(landmarks, s_.in_sight.size());
+    std::size_t accepted = 0;
+    for (std::size_t i = 0; i < count; ++i) accepted += accept_(s_.in_sight[i].row);
+    stats_.gave_up |= are_too_few(accepted, count);
+  }
+
+  /// Beyond what chance does to a small sample.
+  bool are_too_few(std::size_t accepted, std::size_t seen) const {
+    const double least = bounds_.least_share * static_cast<double>(seen);
+    return static_cast<double>(accepted) < least - std::sqrt(least);
+  }
+
   /// From the accepted rows seen so far. Reading a row's links counts as much as a distance.
   void pass_through_refused() {
-    // The first walk may have seen fewer rows. Chance has a larger say in those.
-    const double least = bounds_.least_share * static_cast<double>(surrounding_rows - around_left_);
-    stats_.gave_up |= static_cast<double>(accepted_around_) < least - std::sqrt(least);
+    stats_.gave_up |= are_too_few(accepted_around_, surrounding_rows - around_left_);  // the first walk may have seen fewer rows
     around_left_ = 0;
     for (std::size_t at = 0; !stats_.gave_up && (at = found_.first_open()) < found_.size() && found_[at].distance <= bound_;) {
       found_.mark_expanded(at);

@@ -2,6 +2,9 @@
 // functions in its own namespace (N_AVX3, N_AVX2, …), and the last part, compiled once, lists the tables.
 #include "storage/index/kernels.hpp"
 
+#include <bit>
+#include <cstring>
+
 #include "storage/index/vnni.hpp"
 
 #undef HWY_TARGET_INCLUDE
@@ -260,9 +263,68 @@ void bits_many(const std::uint8_t* query, std::size_t lanes, const std::uint64_t
   }
 }
 
+#if HWY_TARGET == HWY_SCALAR
+std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group, float bound) {
+  const std::size_t bytes = query.entries.size() / 32;
+  std::uint64_t reach = 0;
+  for (std::size_t row = 0; row < sketch_rows; ++row) {
+    std::uint32_t sum = 0, numbers = 0;
+    for (std::size_t i = 0; i < bytes; ++i) {
+      const unsigned bits = group[i * sketch_rows + sketch_place(row)];
+      sum += query.entries[32 * i + bits % 16] + query.entries[32 * i + 16 + bits / 16];
+    }
+    std::memcpy(&numbers, group + bytes * sketch_rows + row * sizeof numbers, sizeof numbers);
+    const float product = query.step * static_cast<float>(sum) + query.shift;
+    reach |= std::uint64_t{!(std::bit_cast<float>(numbers & 0xffff0000) - std::bit_cast<float>(numbers << 16) * product > bound)} << row;
+  }
+  return reach;
+}
+#else
+std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group, float bound) {
+  constexpr std::size_t ahead = 2048;
+  const hn::CappedTag<std::uint8_t, sketch_rows> d8;
+  const hn::Repartition<std::uint16_t, decltype(d8)> d16;
+  const hn::Repartition<std::uint32_t, decltype(d8)> d32;
+  const hn::Repartition<std::int32_t, decltype(d8)> whole;
+  const hn::Repartition<float, decltype(d8)> d;
+  const std::size_t bytes = query.entries.size() / 32;
+  const std::uint8_t* entries = query.entries.data();
+  const auto* numbers = reinterpret_cast<const std::uint32_t*>(group + bytes * sketch_rows);
+  const auto four_bits = hn::Set(d8, 15);
+  const auto low_half = hn::Set(d32, 0xffff);
+  std::uint64_t too_far = 0;
+  for (std::size_t first = 0; first < sketch_rows; first += hn::Lanes(d8)) {
+    // Two rows share a lane of `both`: the odd one's sum is taken out again at the end.
+    auto both = hn::Zero(d16), odd = hn::Zero(d16);
+    _Pragma("GCC unroll 4") for (std::size_t i = 0; i < bytes; ++i) {
+      hwy::Prefetch(group + i * sketch_rows + ahead);
+      const auto bits = hn::Load(d8, group + i * sketch_rows + first);
+      const auto high = hn::And(hn::BitCast(d8, hn::ShiftRight<4>(hn::BitCast(d16, bits))), four_bits);
+      const auto two = hn::BitCast(d16, hn::Add(hn::TableLookupBytes(hn::LoadDup128(d8, entries + 32 * i), hn::And(bits, four_bits)),
+                                                hn::TableLookupBytes(hn::LoadDup128(d8, entries + 32 * i + 16), high)));
+      both = hn::Add(both, two);
+      odd = hn::Add(odd, hn::ShiftRight<8>(two));
+    }
+    const auto evens = hn::BitCast(d32, hn::Sub(both, hn::ShiftLeft<8>(odd))), odds = hn::BitCast(d32, odd);
+    const hn::Vec<decltype(d32)> sums[] = {hn::And(evens, low_half), hn::And(odds, low_half), hn::ShiftRight<16>(evens), hn::ShiftRight<16>(odds)};
+    WAGGLE_EACH_ROW(quarter, 4) {
+      const std::size_t row = 16 * quarter + first / 4;
+      hwy::Prefetch(numbers + row + ahead / sizeof *numbers);
+      const auto own = hn::Load(d32, numbers + row);
+      const auto product = hn::MulAdd(hn::Set(d, query.step), hn::ConvertTo(d, hn::BitCast(whole, sums[quarter])), hn::Set(d, query.shift));
+      const auto least = hn::NegMulAdd(hn::BitCast(d, hn::ShiftLeft<16>(own)), product, hn::BitCast(d, hn::AndNot(low_half, own)));
+      std::uint64_t mask = 0;
+      hn::StoreMaskBits(d, hn::Gt(least, hn::Set(d, bound)), reinterpret_cast<std::uint8_t*>(&mask));
+      too_far |= mask << row;
+    }
+  }
+  return ~too_far;
+}
+#endif
+
 const kernels* table() {
   static const kernels functions{hwy::TargetName(HWY_TARGET), pair<dot_step>, pair<l2_step>, many<dot_step>,
-                                 many<l2_step>, code_dot_many, bits_many, insert_keys};
+                                 many<l2_step>, code_dot_many, bits_many, sketch_reach, insert_keys};
   return &functions;
 }
 

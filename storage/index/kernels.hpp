@@ -46,6 +46,17 @@ class code_query {
   std::int32_t sum_ = 0;
 };
 
+/// Rows of a sketch that lie together: a byte of each, then the next byte of each, and at last 32 bits of each.
+inline constexpr std::size_t sketch_rows = 64;
+/// Where a row's byte is among those of the others: their sums come out in four vectors.
+constexpr std::size_t sketch_place(std::size_t row) { return row % 16 * 4 + row / 16; }
+
+/// A query for a sketch. A row's sum is that of the entries which its bits choose, and less than 2^16.
+struct sketch_tables {
+  aligned_array<std::uint8_t> entries;  ///< 16 for each four bits, at most 127
+  float step = 0, shift = 0;
+};
+
 /// One instruction set's functions. Lengths are in floats; rows need no alignment beyond a float's; nothing outside
 /// a row is read.
 struct kernels {
@@ -63,6 +74,10 @@ struct kernels {
   using bits_fn = void (*)(const std::uint8_t* query, std::size_t lanes, const std::uint64_t* base, const std::uint32_t* rows,
                            std::size_t count, float* out);
 
+  /// A bit for each of `sketch_rows` rows, unless offset - scale * (step * sum + shift) > bound. Offset and scale are the upper halves of two floats,
+  /// in the high and the low half of the row's 32 bits.
+  using sketch_fn = std::uint64_t (*)(const sketch_tables& query, const std::uint8_t* group, float bound);
+
   /// Puts `count` >= 1 keys among `size` ascending ones, of which `width` stay at most; all differ. Returns the first place that may have changed. Before
   /// `sorted` lie `key_margin` keys that are less than all; as many places behind `width` may be written to.
   using insert_fn = std::size_t (*)(std::int64_t* sorted, std::size_t size, std::size_t width, const std::int64_t* keys, std::size_t count);
@@ -74,6 +89,7 @@ struct kernels {
   many_fn l2_many;
   code_fn code_dot_many;
   bits_fn bits_many;
+  sketch_fn sketch_reach;
   insert_fn insert_keys;
 };
 

@@ -12,6 +12,7 @@
 namespace waggle {
 
 class prepared_query;
+class sketch_query;
 
 /// From one query to the rows of one block. One search owns one.
 class row_distances {
@@ -25,6 +26,8 @@ class row_distances {
   virtual std::optional<float> origin() const { return std::nullopt; }
   /// The exact distance that a row with this number has at least, nearly always. None where that is not known.
   virtual std::optional<float> least(const neighbor&) const { return std::nullopt; }
+  /// Tells a scan which rows need no number. Null where the codes have no sketch.
+  virtual std::unique_ptr<sketch_query> sketched() const;
 
  protected:
   /// Rows of `bytes` each, without gaps. Of long ones the beginning: kernels ask for the rest.
@@ -47,6 +50,8 @@ class row_codes {
   virtual std::unique_ptr<row_distances> distances_from(const prepared_query& query) const = 0;
   /// Of a row, from which its distance is computed.
   virtual std::size_t row_bytes() const = 0;
+  /// Of a row in their sketch; 0: they have none.
+  virtual std::size_t sketch_row_bytes() const { return 0; }
   /// Of memory that they own.
   virtual std::size_t bytes() const = 0;
   /// They find the nearest rows among so many times more than floats do.

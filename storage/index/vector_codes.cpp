@@ -52,6 +52,17 @@ vector_codes::vector_codes(const vector_block& block)
   }
 }
 
+void vector_codes::sketch(metric measure) {
+  if (count_ < row_sketch::rows_min || centre_.size() < row_sketch::dimension_min || row_bytes_ > row_sketch::lanes_max) return;
+  sketch_.emplace(count_, row_bytes_);
+  const bool dot = measure == metric::dot;
+  for (std::uint32_t r = 0; r < count_; ++r) sketch_->set(r, row(r), dot ? 0 : row_numbers_[r], dot ? row_numbers_[r] : 1);
+}
+
+std::size_t vector_codes::bytes() const {
+  return codes_.size() + (centre_.size() + row_numbers_.size()) * sizeof(float) + rotation_.bytes() + (sketch_ ? sketch_->bytes() : 0);
+}
+
 void vector_codes::turn(const vector_block& block, std::size_t r, float* out) const {
   const float* x = block.row(r);
   const float unit = unit_of(block, r);
@@ -127,6 +138,10 @@ std::optional<float> coded_query::least(const neighbor& n) const {
   const float squares = std::max(0.0f, n.distance - *origin_ - static_cast<float>(codes_.centre_.size()) / 8);
   const float length = std::max(0.0f, std::sqrt(squares) - 0.75f) / codes_.steps_per_unit_;
   return measure_ == metric::cosine ? length * length / 2 - 1 : length * length;
+}
+
+std::unique_ptr<sketch_query> coded_query::sketched() const {
+  return codes_.sketch_ ? std::make_unique<sketch_query>(*codes_.sketch_, values_, measure_ == metric::dot ? 1 : product_weight_) : nullptr;
 }
 
 void coded_query::prefetch(const std::uint32_t* rows, std::size_t count) const {

@@ -11,12 +11,14 @@
 // Cosines are compared as distances between unit vectors: what rounding adds to those is the smaller the nearer two rows are, to a product it is not.
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "storage/index/aligned_array.hpp"
 #include "storage/index/kernels.hpp"
 #include "storage/index/rotation.hpp"
 #include "storage/index/row_codes.hpp"
+#include "storage/index/row_sketch.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -30,12 +32,15 @@ class vector_codes final : public row_codes {
 
   /// Reads all of `block`, whose dimension is at most `dimension_max`; keeps nothing of it.
   explicit vector_codes(const vector_block& block);
+  /// For codes that will be scanned: makes their sketch, if they are worth one. Before anybody searches them.
+  void sketch(metric measure);
 
   std::size_t count() const { return count_; }
   std::unique_ptr<row_distances> distances_from(const prepared_query& query) const override;
   std::size_t row_bytes() const override { return row_bytes_; }
   const std::int8_t* row(std::uint32_t r) const { return codes_.data() + std::size_t{r} * row_bytes_; }
-  std::size_t bytes() const override { return codes_.size() + (centre_.size() + row_numbers_.size()) * sizeof(float) + rotation_.bytes(); }
+  std::size_t sketch_row_bytes() const override { return sketch_ ? sketch_->row_bytes() : 0; }
+  std::size_t bytes() const override;
 
  private:
   friend class coded_query;
@@ -50,6 +55,7 @@ class vector_codes final : public row_codes {
   aligned_array<float> centre_;
   aligned_array<float> row_numbers_;  ///< dot: each row's step; else the sum of its codes' squares
   aligned_array<std::int8_t> codes_;
+  std::optional<row_sketch> sketch_;
 };
 
 /// A query beside the codes of one block. One search owns one.
@@ -61,6 +67,7 @@ class coded_query final : public row_distances {
   std::optional<float> origin() const override { return origin_; }
   /// By what rounding adds; a row whose values were cut may be nearer.
   std::optional<float> least(const neighbor& n) const override;
+  std::unique_ptr<sketch_query> sketched() const override;
 
  private:
   const vector_codes& codes_;

@@ -188,7 +188,11 @@ class segment_checker {
     if (!s_.opens_as(s_.vectors_as_)) s_.vectors_as_ = encoding::sq8;
     if (s_.vectors_as_ == encoding::pq) consider(std::make_unique<product_codes>(*stored, v.dimension));
     if (s_.vectors_as_ == encoding::binary) consider(std::make_unique<binary_codes>(v));
-    if (!s_.codes_ && v.dimension <= vector_codes::dimension_max) consider(std::make_unique<vector_codes>(v));
+    if (!s_.codes_ && v.dimension <= vector_codes::dimension_max) {
+      auto codes = std::make_unique<vector_codes>(v);
+      codes->sketch(v.measure);
+      consider(std::move(codes));
+    }
     v.codes = s_.codes_.get();
     return {};
   }

@@ -16,18 +16,21 @@ struct matches_to_search {
   std::size_t matches = 0;  ///< of the rows
   std::size_t wanted = 0;   ///< matches that a walk looks for
   std::size_t bytes = 0;    ///< of a row, from which its distance is computed
+  std::size_t sketch_bytes = 0;  ///< of a row in the sketch; 0: there is none
 };
 
 struct planned_search {
   search_plan plan;
   double walk_ns;  ///< what the better walk is reckoned to take
   double scan_ns;
-  /// When the walk shall give up: after so many distances it has taken as long as the scan,
+  /// When the walk shall give up: after so many distances it has taken as long as the scan, and twice what was reckoned,
   std::size_t distances_max;
-  /// and where fewer of the rows around the query match, it would miss some of the nearest.
+  /// and where fewer of the rows around the query match, it would miss some of the nearest, or take too long.
   double least_share;
 };
 
 planned_search plan_search(const matches_to_search& what);
+/// Whether a scan is done sooner when it reads the sketch of all rows first.
+bool scans_sketch(const matches_to_search& what);
 
 }  // namespace waggle

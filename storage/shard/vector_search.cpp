@@ -15,14 +15,16 @@
 // memory, and only those that match get a distance. Both are exact.
 #include <algorithm>
 #include <cmath>
-#include <list>
 #include <limits>
+#include <list>
 #include <numeric>
 #include <optional>
 
 #include "base/limits.hpp"
 #include "storage/index/graph_search.hpp"
+#include "storage/index/row_sketch.hpp"
 #include "storage/shard/ef_choice.hpp"
+#include "storage/shard/match_scan.hpp"
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/recall_sampler.hpp"
@@ -43,8 +45,8 @@ constexpr std::size_t sample_matches_min = 3;
 constexpr std::size_t beam_share = 16;
 // Fewer rows are scanned by their floats.
 constexpr std::size_t coded_rows_min = 2048;
-// Of those that are the nearest by codes, exact distances of so many more than twice the limit are computed.
-constexpr std::size_t coded_rows_more = 64;
+// Of those that are the nearest by codes, exact distances of so many more than twice the limit are computed; where that doesn't tell, of so many times as many.
+constexpr std::size_t coded_rows_more = 32, coded_rows_again = 32;
 // Rows past the limit whose scores may equal the last one's.
 constexpr std::size_t ties_seen = 8;
 // A walk whose filter is asked afterwards looks for this many times the rows it needs, for the same recall as without one.
@@ -124,6 +126,7 @@ class vector_search {
     const auto* graph = file && !query_.exact ? file->graph() : nullptr;
     const auto bounds = graph ? bounds_for(parts_[p], sample) : walk_bounds(0);
     bool walked = false;
+    walked_bound_ = search_stats().coded_bound;
     if (bounds.ef != 0) {
       const stopwatch walking(query_.time);
       walked = walk(p, *graph, bounds);
@@ -191,13 +194,17 @@ class vector_search {
   }
 
   /// As many rows are looked for as without a filter; between them lie others.
-  walk_bounds bounds_among_matches(const searched_part& part, std::size_t need) const {
+  matches_to_search matches_in(const searched_part& part) const {
     const auto block = part.rows().stretch_at(0).block;
-    const auto bytes = block.codes ? block.codes->row_bytes() : block.dimension * sizeof(float);
-    const auto wanted = std::max(ef_, need);
-    const auto planned = plan_search({part.count(), live_matches(part), block.codes ? block.codes->reach() * wanted : wanted, bytes});
+    const auto wanted = std::max(ef_, std::min(query_.limit, part.live()));
+    if (!block.codes) return {part.count(), live_matches(part), wanted, block.dimension * sizeof(float)};
+    return {part.count(), live_matches(part), block.codes->reach() * wanted, block.codes->row_bytes(), block.codes->sketch_row_bytes()};
+  }
+
+  walk_bounds bounds_among_matches(const searched_part& part, std::size_t need) const {
+    const auto planned = plan_search(matches_in(part));
     if (planned.plan == search_plan::scan) return {0};
-    walk_bounds bounds{wanted, planned.distances_max};
+    walk_bounds bounds{std::max(ef_, need), planned.distances_max};
     bounds.least_share = planned.least_share;
     bounds.through_refused = planned.plan == search_plan::walk_matches;
     return bounds;
@@ -221,6 +228,7 @@ class vector_search {
     ++explain_.graphs_walked;
     if (!stats.gave_up && offer_walked(p, nearest.sorted())) return true;
     ++explain_.walks_abandoned;
+    walked_bound_ = stats.coded_bound;
     return false;
   }
 
@@ -266,52 +274,39 @@ class vector_search {
     const auto& part = parts_[p];
     const auto block = part.rows().stretch_at(0).block;
     if (!query_.exact && block.codes && (matches_known(part) || is_thinned(part)) && live_matches(part) >= std::max(coded_rows_min, 4 * query_.limit))
-      if (scan_codes(p, block)) return;
-    float distances[batch_rows];
-    in_batches(part, [&](std::span<const std::uint32_t> rows) {
-      distances_to(block, prepared_, rows.data(), rows.size(), distances);
+      if (scan_by_codes(p, block)) return;
+    const auto offer = [&](std::span<const std::uint32_t> rows, const float* distances) {
       for (std::size_t i = 0; i < rows.size(); ++i)
         if (ranking_.wants(distances[i]) && accept_(part, rows[i])) ranking_.offer(p, rows[i], distances[i]);
-    });
+    };
+    explain_.distances += scan_matches(part, prepared_, offer);
   }
 
   /// The nearest of the rows that match by codes, and of those the nearest. False: codes can't tell, and nothing was offered.
-  bool scan_codes(std::uint32_t p, const vector_block& block) {
+  bool scan_by_codes(std::uint32_t p, const vector_block& block) {
     const auto coded = block.codes->distances_from(prepared_);
+    const auto sketch = scans_sketch(matches_in(parts_[p])) ? coded->sketched() : nullptr;
     const auto reach = block.codes->reach();
-    top_k by_codes(reach == 1 ? 2 * query_.limit + coded_rows_more : reach * std::max(ef_, query_.limit) + coded_rows_more);
-    float distances[batch_rows];
-    in_batches(parts_[p], [&](std::span<const std::uint32_t> rows) {
-      coded->distances_to(rows.data(), rows.size(), distances);
-      for (std::size_t i = 0; i < rows.size(); ++i) by_codes.push({distances[i], rows[i]});
-    });
-    top_k nearest(query_.limit + ties_seen);
-    const auto candidates = by_codes.sorted();
-    explain_.distances += rescore(block, prepared_, *coded, candidates, nearest);
-    if (too_coarse(*block.codes, *coded, candidates, nearest)) return false;
-    for (const auto& n : nearest.sorted()) ranking_.offer(p, n.row, n.distance);
-    return true;
-  }
-
-  /// use(rows) for the selected rows that are visible, some at a time.
-  template <class Use>
-  void in_batches(const searched_part& part, Use&& use) {
-    const auto s = part.rows().stretch_at(0);
-    const bool all_visible = part.live() == part.count();
-    std::uint32_t rows[batch_rows];
-    std::size_t n = 0;
-    const auto flush = [&] {
-      work_limit::check();
-      use(std::span<const std::uint32_t>(rows, n));
-      explain_.distances += n;
-      n = 0;
-    };
-    (part.selected ? row_filter(part.selected->bits) : row_filter()).for_each(part.count(), [&](std::uint32_t row) {
-      if (!all_visible && !s.visible(row, part.as_of)) return;
-      rows[n++] = row;
-      if (n == batch_rows) flush();
-    });
-    flush();
+    const auto first = (reach == 1 ? 2 * query_.limit : reach * std::max(ef_, query_.limit)) + coded_rows_more;
+    scan_shortcut shortcut{sketch.get(), query_.limit, walked_bound_};
+    for (auto kept = first; kept <= coded_rows_again * first;) {
+      top_k by_codes(kept), nearest(query_.limit + ties_seen);
+      explain_.distances += scan_codes(parts_[p], *coded, shortcut, by_codes);
+      const auto candidates = by_codes.sorted();
+      const auto telling = query_.limit + ties_seen;
+      if (shortcut.sketch && (candidates.size() < query_.limit || sketch->misjudges(candidates.first(std::min(telling, candidates.size()))))) {
+        shortcut.sketch = nullptr;
+        continue;
+      }
+      if (candidates.size() < query_.limit) return false;
+      explain_.distances += rescore(block, prepared_, *coded, candidates, nearest);
+      shortcut.bound = candidates[query_.limit - 1].distance;
+      kept *= coded_rows_again;
+      if (by_codes.full() && too_coarse(*block.codes, *coded, candidates, nearest)) continue;
+      for (const auto& n : nearest.sorted()) ranking_.offer(p, n.row, n.distance);
+      return true;
+    }
+    return false;
   }
 
   /// Filter first, in the order of memory.
@@ -388,6 +383,7 @@ class vector_search {
   row_acceptor accept_;
   ranking ranking_;
   std::size_t ef_;
+  float walked_bound_ = 0;  ///< of the part that is searched: `search_stats::coded_bound`
 };
 
 result<void> check(std::span<const shard_view* const> shards, const vector_query& query) {

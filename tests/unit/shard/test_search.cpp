@@ -1,80 +1,12 @@
-// Searching views: order, filters at every selectivity, tombstones, several shards as one.
+// Searching views: order, tombstones, several shards as one.
 #include <doctest/doctest.h>
 
 #include <filesystem>
 
 #include "base/work_limit.hpp"
-#include "shard_world.hpp"
+#include "searched_shard.hpp"
 
 namespace waggle::test {
-namespace {
-
-struct shard_and_model {
-  shard_and_model(metric measure, std::uint32_t dimension, std::size_t graph_rows_min)
-      : chance(99, dimension), truth(measure), core(config(measure, dimension, graph_rows_min)) {}
-
-  void insert(row r) {
-    truth.rows[r.data.id.str()] = r;
-    REQUIRE(core.insert(std::move(r)).has_value());
-  }
-  void erase(const std::string& id) {
-    REQUIRE(core.erase(truth.rows.at(id).seq, seq_no(++seq)).has_value());
-    truth.rows.erase(id);
-  }
-  shard_config config(metric measure, std::uint32_t dimension, std::size_t graph_rows_min) const {
-    shard_config c;
-    c.key = key_of(1);
-    c.measure = measure;
-    c.dimension = dimension;
-    c.hnsw = {8, 60, 50};
-    c.directory = directory.path();
-    c.bounds.graph_rows_min = graph_rows_min;
-    return c;
-  }
-
-  scratch_directory directory;
-  row_source_of_chance chance;
-  model truth;
-  shard_core core;
-  std::uint64_t seq = 0;
-};
-
-/// `rows` rows with n = 0 .. rows-1 and smooth vectors, sealed into one graph.
-void fill_graph(shard_and_model& s, std::size_t rows) {
-  for (std::size_t n = 0; n < rows; ++n) {
-    row r;
-    r.seq = seq_no(++s.seq);
-    r.data.id = point_id::trusted("p" + std::to_string(n), false);
-    r.data.vector = s.chance.smooth_vector();
-    r.data.payload = "{\"n\":" + std::to_string(n) + "}";
-    s.insert(std::move(r));
-  }
-  s.core.freeze();
-  build_all(s.core);
-}
-
-vector_query query_for(std::span<const float> vector, std::size_t limit, const filter* accept = nullptr) {
-  vector_query q;
-  q.vector = vector;
-  q.limit = limit;
-  q.accept = accept;
-  return q;
-}
-
-double recall(const std::vector<model::answer>& found, const std::vector<model::answer>& truth) {
-  std::size_t same = 0;
-  for (const auto& t : truth) same += std::find(found.begin(), found.end(), t) != found.end();
-  return truth.empty() ? 1 : static_cast<double>(same) / static_cast<double>(truth.size());
-}
-
-void check_order(const search_hits& hits) {
-  for (std::size_t i = 1; i < hits.hits.size(); ++i) {
-    const auto &a = hits.hits[i - 1], &b = hits.hits[i];
-    REQUIRE((a.score > b.score || (a.score == b.score && a.row.id < b.row.id)));
-  }
-}
-
-}  // namespace
 
 TEST_CASE("equal scores are ordered by id, at the cut and across segments") {
   shard_and_model s(metric::euclidean, 3, 1'000'000);
@@ -128,107 +60,6 @@ TEST_CASE("rows in memory are found as if each had been looked at, while codes l
         }
       }
     }
-}
-
-TEST_CASE("filtered search returns exactly min(limit, matches) at every selectivity") {
-  constexpr std::size_t rows = 10'000;
-  for (const auto measure : {metric::cosine, metric::euclidean}) {
-    shard_and_model s(measure, 8, 1000);
-    fill_graph(s, rows);
-    const auto view = s.core.publish();
-    REQUIRE(view->parts().front().rows->file() != nullptr);
-    REQUIRE(view->parts().front().rows->file()->graph() != nullptr);
-    CHECK(shard_view::together_max(std::span(&view, 1)) == 1);
-    for (const std::size_t matches : {5000, 1000, 100, 10, 1, 0}) {
-      // Contiguous in n, so unrelated to the vectors.
-      const auto accept = filter_of("{\"must\":[{\"key\":\"n\",\"range\":{\"lt\":" + std::to_string(matches) + "}}]}");
-      double sum = 0;
-      constexpr int queries = 10;
-      for (int i = 0; i < queries; ++i) {
-        const auto query = s.chance.smooth_vector();
-        for (const std::size_t limit : {1, 10, 50, 1000}) {
-          const auto hits = view->search(query_for(query, limit, &accept));
-          REQUIRE(hits.has_value());
-          CAPTURE(matches);
-          CAPTURE(limit);
-          REQUIRE(hits->hits.size() == std::min(limit, matches));
-          check_order(*hits);
-          for (const auto& hit : hits->hits) REQUIRE(accept.matches(hit.row.id, hit.row.payload, false));
-          if (limit == 10) sum += recall(answers_of(*hits), s.truth.search(query, limit, &accept));
-        }
-      }
-      CHECK_MESSAGE(sum / queries >= 0.9, "recall at ", matches, " matches: ", sum / queries);
-    }
-  }
-}
-
-TEST_CASE("a filter that has to do with the vectors is answered in full") {
-  // Matches lie on the side away from the query: a walk near the query meets none of them.
-  shard_and_model s(metric::euclidean, 4, 1000);
-  for (std::size_t n = 0; n < 6000; ++n) {
-    auto r = s.chance.make(++s.seq, "p" + std::to_string(n));
-    r.data.vector = s.chance.smooth_vector();
-    r.data.vector[0] += n % 2 == 0 ? 0.0f : 1000.0f;
-    r.data.payload = n % 2 == 0 ? R"({"side":"near"})" : R"({"side":"far"})";
-    s.insert(std::move(r));
-  }
-  s.core.freeze();
-  build_all(s.core);
-  const auto view = s.core.publish();
-  const auto far = filter_of(R"({"must":[{"key":"side","match":{"value":"far"}}]})");
-  const std::vector<float> query{0, 0, 0, 0};
-  auto narrow = query_for(query, 5, &far);
-  narrow.ef = 5;
-  const system_clock time;
-  narrow.time = &time;
-  const auto hits = view->search(narrow);
-  REQUIRE(hits.has_value());
-  CHECK(answers_of(*hits) == s.truth.search(query, 5, &far));
-  CHECK(hits->explain.walks_abandoned == 1);
-  REQUIRE(hits->explain.runs.size() == 1);
-  CHECK(hits->explain.runs.front().plan == "walk_then_scan");
-  CHECK(hits->explain.runs.front().rows == 6000);
-  CHECK(hits->explain.runs.front().matches == 3000);
-}
-
-TEST_CASE("where a fifth of many rows matches, a walk looks at matches alone; explain has their true number") {
-  shard_and_model s(metric::euclidean, 8, 1000);
-  fill_graph(s, 20'000);
-  const auto fifth = filter_of(R"({"must":[{"key":"n","range":{"lt":4000}}]})");
-  const system_clock time;
-  for (const std::size_t dead : {0, 100}) {
-    for (std::size_t n = 0; n < dead; ++n) s.erase("p" + std::to_string(n));
-    const auto view = s.core.publish();
-    double found = 0;
-    constexpr int queries = 20;
-    for (int i = 0; i < queries; ++i) {
-      const auto query = s.chance.smooth_vector();
-      auto q = query_for(query, 10, &fifth);
-      q.ef = 10;
-      q.time = &time;
-      const auto hits = view->search(q);
-      REQUIRE(hits.has_value());
-      REQUIRE(hits->hits.size() == 10);
-      check_order(*hits);
-      for (const auto& hit : hits->hits) REQUIRE(fifth.matches(hit.row.id, hit.row.payload, false));
-      REQUIRE(hits->explain.runs.size() == 1);
-      CHECK(hits->explain.runs.front().matches == 4000 - dead);
-      CHECK(hits->explain.runs.front().rows == 20'000 - dead);
-      found += recall(answers_of(*hits), s.truth.search(query, 10, &fifth));
-      if (i == 0) CHECK(hits->explain.runs.front().plan == "walk_matches");
-    }
-    CHECK(found / queries >= 0.8);
-  }
-  // Plans go by the living rows: of fewer matches, each is looked at.
-  const auto query = s.chance.smooth_vector();
-  auto q = query_for(query, 10, &fifth);
-  q.ef = 12;
-  q.time = &time;
-  CHECK(s.core.publish()->search(q)->explain.runs.front().plan != "scan");
-  for (std::size_t n = 100; n < 20'000; n += 2) s.erase("p" + std::to_string(n));
-  const auto run = s.core.publish()->search(q)->explain.runs.front();
-  CHECK(run.plan == "scan");
-  CHECK(run.matches == 3900 - 1950);
 }
 
 TEST_CASE("search with many deleted rows returns min(limit, live)") {

@@ -27,6 +27,14 @@ TEST_CASE("few matches are scanned, many are walked to, some are walked to throu
   CHECK(planned(1'000'000, 0.1, 1000).plan == search_plan::scan);
 }
 
+TEST_CASE("a sketch is read where many rows match, and makes a scan of them cheaper") {
+  const auto with_sketch = [](std::size_t matches) { return matches_to_search{100'000, matches, 128, 128, 20}; };
+  CHECK_FALSE(scans_sketch(with_sketch(3000)));
+  CHECK(scans_sketch(with_sketch(50'000)));
+  CHECK(plan_search(with_sketch(50'000)).scan_ns < planned(100'000, 0.5).scan_ns / 2);
+  CHECK_FALSE(scans_sketch({100'000, 50'000, 128, 128}));
+}
+
 TEST_CASE("more matches never make a scan of what was a walk; wider rows favour walks") {
   for (const std::size_t wanted : {10, 100, 1000}) {
     bool walked = false;

@@ -1,0 +1,82 @@
+#include "storage/index/row_sketch.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <cassert>
+#include <cmath>
+#include <cstring>
+
+#include "storage/index/row_codes.hpp"
+
+namespace waggle {
+namespace {
+
+// The signs' product with a query q is off by some 0.6 |q|, as in binary_codes.
+constexpr float deviation = 0.6f, deviations = 2.5f;
+// One row in thirty is off by so many.
+constexpr float suspect_deviations = 1.8f;
+
+/// The upper half of a float that is no less in size, or no greater.
+std::uint32_t upper_half(float value, bool larger) { return (std::bit_cast<std::uint32_t>(value) + (larger ? 0xffff : 0)) >> 16; }
+
+}  // namespace
+
+std::unique_ptr<sketch_query> row_distances::sketched() const { return nullptr; }
+
+row_sketch::row_sketch(std::size_t rows, std::size_t lanes)
+    : lanes_(lanes), rotation_(lanes), groups_((rows + sketch_rows - 1) / sketch_rows * sketch_rows * row_bytes(), 0) {
+  assert(lanes <= lanes_max);
+}
+
+void row_sketch::set(std::size_t row, const std::int8_t* codes, float offset, float factor) {
+  static const kernels& k = best_kernels();
+  float turned[lanes_max], signs[lanes_max];
+  std::copy_n(codes, lanes_, turned);
+  rotation_.turn(turned);
+  std::uint8_t* group = groups_.data() + row / sketch_rows * sketch_rows * row_bytes();
+  const std::size_t own = row % sketch_rows;
+  for (std::size_t i = 0; i < lanes_; ++i) signs[i] = turned[i] > 0 ? 1.0f : -1.0f;
+  for (std::size_t byte = 0; byte < lanes_ / 8; ++byte) {
+    unsigned bits = 0;
+    for (unsigned bit = 0; bit < 8; ++bit) bits |= unsigned{turned[8 * byte + bit] > 0} << bit;
+    group[byte * sketch_rows + sketch_place(own)] = static_cast<std::uint8_t>(bits);
+  }
+  const float sizes = k.dot(turned, signs, lanes_), scale = sizes > 0 ? k.dot(turned, turned, lanes_) / sizes : 0.0f;
+  const std::uint32_t numbers = upper_half(offset, offset < 0) << 16 | upper_half(std::min(factor * scale, 1e38f), true);
+  std::memcpy(group + lanes_ / 8 * sketch_rows + own * sizeof numbers, &numbers, sizeof numbers);
+}
+
+sketch_query::sketch_query(const row_sketch& sketch, const code_query& query, float weight) : sketch_(sketch), reach_(best_kernels().sketch_reach) {
+  const std::size_t lanes = sketch.lanes_, tables = lanes / 4;
+  aligned_array<float> turned(query.values(), query.values() + lanes);
+  sketch.rotation_.turn(turned.data());
+  // An entry is the sum of the sizes of those of its four values that have the row's sign: the product is twice that, less all sizes.
+  float sizes = 0, largest = 1;
+  for (std::size_t t = 0; t < tables; ++t) {
+    float four = 0;
+    for (std::size_t i = 4 * t; i < 4 * t + 4; ++i) four += std::fabs(turned[i]);
+    sizes += four, largest = std::max(largest, four);
+  }
+  const float steps = static_cast<float>(std::min<std::size_t>(127, 0xffff / tables)) / largest;
+  tables_.entries.resize(16 * tables);
+  for (std::size_t t = 0; t < tables; ++t) {
+    const float* four = &turned[4 * t];
+    float sums[16] = {0.5f};  // rounds
+    for (unsigned i = 0; i < 4; ++i) sums[0] += steps * std::max(0.0f, -four[i]);
+    _Pragma("GCC unroll 15") for (unsigned bits = 1; bits < 16; ++bits) sums[bits] = sums[bits & (bits - 1)] + steps * four[std::countr_zero(bits)];
+    for (unsigned bits = 0; bits < 16; ++bits) tables_.entries[16 * t + bits] = static_cast<std::uint8_t>(sums[bits]);
+  }
+  const float length = std::sqrt(best_kernels().dot(turned.data(), turned.data(), lanes));
+  tables_.step = weight * 2 / steps;
+  deviation_ = weight * deviation * length;
+  tables_.shift = deviations * deviation_ - weight * sizes;
+}
+
+bool sketch_query::misjudges(std::span<const neighbor> nearest) const {
+  auto strict = tables_;
+  strict.shift -= (deviations - suspect_deviations) * deviation_;
+  const auto is_off = [&](const neighbor& n) { return (in_reach(strict, n.row / sketch_rows, n.distance) >> n.row % sketch_rows & 1) == 0; };
+  return 3 * static_cast<std::size_t>(std::ranges::count_if(nearest, is_off)) > nearest.size();
+}
+
+}  // namespace waggle

@@ -1,0 +1,25 @@
+#pragma once
+// Scans over those rows of a file that are visible and selected: by their floats, or by their codes, whose sketch may leave most out.
+// One search; one thread. They stop at the thread's work limit.
+#include <cstdint>
+#include <span>
+
+#include "storage/shard/ranking.hpp"
+#include "storage/text/callable_ref.hpp"
+
+namespace waggle {
+
+/// found(rows, distances) for all of them, some at a time. Returns how many distances it computed, as the next one does.
+std::size_t scan_matches(const searched_part& part, const prepared_query& query,
+                         callable_ref<void(std::span<const std::uint32_t>, const float*)> found);
+
+/// What a scan by codes need not look at.
+struct scan_shortcut {
+  const sketch_query* sketch = nullptr;  ///< null: it looks at all
+  std::size_t wanted = 0;                ///< only so many of the nearest matter
+  float bound = 0;                       ///< and they are known to be no farther than this
+};
+/// `by_codes` gains the nearest of them.
+std::size_t scan_codes(const searched_part& part, const row_distances& codes, const scan_shortcut& shortcut, top_k& by_codes);
+
+}  // namespace waggle

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/limits.hpp"
 #include "storage/shard/row_run.hpp"
 
 namespace waggle {
@@ -20,6 +21,30 @@ std::vector<std::shared_ptr<const shard_view>> collection_reader::views() const 
     if (cell)
       if (auto view = cell->view()) views.push_back(std::move(view));
   return views;
+}
+
+std::vector<std::shared_ptr<const shard_view>> collection_reader::views_to_search() const {
+  // Not written by each search: all cores read this line of memory.
+  constexpr std::int64_t roughly_ms = 250;
+  const auto now_ms = time_->unix_ms();
+  for (const auto& cell : cells_)
+    if (cell && std::abs(now_ms - cell->searched_ms.load(std::memory_order_relaxed)) >= roughly_ms) cell->searched_ms = now_ms;
+  return views();
+}
+
+bool collection_reader::waits_for_builds() const {
+  constexpr std::int64_t searched_lately_ms = 2000;
+  // One run that is being built, and one that is full.
+  constexpr std::size_t unsealed_rows_max = 2 * limits::seal_rows;
+  const auto now_ms = time_->unix_ms();
+  return std::ranges::any_of(cells_, [&](const auto& cell) {
+    // Nobody waits for other tenants' builds, or for those that fail.
+    if (!cell || !cell->build_runs || cell->build_errors != 0 || std::abs(now_ms - cell->searched_ms) > searched_lately_ms) return false;
+    std::size_t unsealed = 0;
+    if (const auto view = cell->view())
+      for (const auto& part : view->parts()) unsealed += part.rows->file() ? 0 : part.count;
+    return unsealed >= unsealed_rows_max;
+  });
 }
 
 bool collection_reader::has_views() const {

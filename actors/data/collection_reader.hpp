@@ -24,12 +24,14 @@ class view_cell {
   std::shared_ptr<const shard_view> view() const { return view_.load(); }
   void publish(std::shared_ptr<const shard_view> view) { view_.store(std::move(view)); }
   std::atomic<bool> indexing{false};  ///< a segment is being built
+  std::atomic<bool> build_runs{false};  ///< and has a thread, for which it may have to wait behind other shards
   std::atomic<bool> degraded{false};  ///< part of the data can't be served
   /// Unix ms; 0 = not since the rows were loaded. A build is everything from the first segment due to none due.
   std::atomic<std::int64_t> build_began_ms{0}, build_ended_ms{0}, changed_ms{0};
   std::atomic<std::uint32_t> build_errors{0};  ///< failed tries of that build
   /// From then on the view shows a point that has ended: whoever reads asks the shard for a newer one first. Unix ms.
   std::atomic<std::int64_t> good_until_ms{std::numeric_limits<std::int64_t>::max()};
+  mutable std::atomic<std::int64_t> searched_ms{0};  ///< when somebody took the view for that, roughly. Unix ms
 
  private:
   std::atomic<std::shared_ptr<const shard_view>> view_;
@@ -77,14 +79,18 @@ class collection_reader {
         history_(std::move(history)) {}
 
   const collection_record& record() const { return *record_; }
-  /// One view per awake shard, taken now. Searches run over all of them as one corpus.
+  /// One view per awake shard, taken now.
   std::vector<std::shared_ptr<const shard_view>> views() const;
+  /// The same for a search by vector, which runs over all of them as one corpus.
+  std::vector<std::shared_ptr<const shard_view>> views_to_search() const;
 
   count_history history() const;
   /// True when every shard is awake: `views` is the whole collection.
   bool has_views() const;
   /// Some view shows a point that has ended.
   bool is_late() const;
+  /// It is being searched, and each search scans many rows whose graph is in the making.
+  bool waits_for_builds() const;
   result<collection_summary> summary() const;
   /// None when it has ended.
   result<std::optional<point_record>> get(const std::string& id) const;

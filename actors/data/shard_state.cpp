@@ -48,6 +48,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   void on_exit() override {
     acknowledge_all();
     core_.reset();
+    if (cell_) cell_->build_runs = false;
     cell_.reset();
     show_size(nullptr);
     anon_send(group_, detach_shard{key_, address()});
@@ -219,9 +220,14 @@ class shard_state final : public shard_actor::base, public tenanted {
       return;
     }
     building_ = true;
-    node_.builds.submit([&node = node_, job = std::move(*job), self = shard_actor(this)] {
+    node_.builds.submit([&node = node_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)] {
+      const auto say_runs = [&cell](bool runs) {
+        if (const auto shown = cell.lock()) shown->build_runs = runs;
+      };
       const auto begun = node.time.steady_us();
+      say_runs(true);
       auto outcome = job.run(node.builds.cancelled());
+      say_runs(false);
       if (outcome) node.index.built(static_cast<double>(node.time.steady_us() - begun) / 1e6);
       caf::anon_send(self, segment_built{std::make_shared<finished_build>(job.target().range, std::move(outcome), job.reopens())});
     });

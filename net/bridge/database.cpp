@@ -37,6 +37,16 @@ result<write_outcome> settled(request_scope& scope, result<write_outcome> done, 
   return done;
 }
 
+bool is_bulk(const write_command& command) {
+  constexpr std::size_t points_min = 64;
+  std::size_t points = 0;
+  for (const auto& op : command.ops) {
+    if (const auto* upsert = std::get_if<upsert_points_op>(&op)) points += upsert->points.size();
+    if (const auto* text = std::get_if<replace_text_op>(&op)) points += text->points.size();
+  }
+  return points >= points_min;
+}
+
 /// By the collection's own name or an alias, whichever the key's list has.
 result<void> may_use(const request_scope& scope, const collection_record& one) {
   auto may = scope.may_use(one.config.name);
@@ -148,6 +158,22 @@ database::reply<write_outcome> database::create(request_scope& scope, collection
   co_return settled(scope, std::move(done), true);
 }
 
+/// No longer than a few seconds, or a third of the request's time: builds may get none on a node that is busy.
+boost::asio::awaitable<void> database::wait_for_builds(request_scope& scope, std::string name) {
+  constexpr int wait_ms_max = 5000;
+  constexpr std::chrono::milliseconds look_again{10};
+  const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(std::min(wait_ms_max, scope.deadline_ms() / 3));
+  open_collection message{scope.who(), std::move(name), false};
+  const auto reader = co_await ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
+  if (!reader || !(*reader)->waits_for_builds()) co_return;
+  ++pressure_->stalled;
+  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
+  while ((*reader)->waits_for_builds() && !rt_.stopping() && std::chrono::steady_clock::now() < until) {
+    timer.expires_after(look_again);
+    co_await timer.async_wait(boost::asio::use_awaitable);
+  }
+}
+
 database::reply<write_outcome> database::write(request_scope& scope, std::string name,
                                                std::shared_ptr<write_command> command) {
   const write_pressure::mark waiting(pressure_);
@@ -155,6 +181,7 @@ database::reply<write_outcome> database::write(request_scope& scope, std::string
   if (!admitted) co_return admitted.error();
   if (const auto asked = scope.bare_name(name); asked != *admitted && deletes_collection(*command)) co_return is_an_alias(asked, *admitted);
   name = std::move(*admitted);
+  if (is_bulk(*command)) co_await wait_for_builds(scope, name);
   command->limits = scope.limits();
   write_collection message{scope.who(), name, std::move(command)};
   auto done = co_await ask_tenant<write_outcome>(scope, std::move(message));

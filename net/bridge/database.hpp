@@ -33,6 +33,7 @@ class database {
 
   const embeddings& providers() const { return embeddings_; }
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
+  std::uint64_t writes_stalled() const { return pressure_->stalled; }
 
   /// With `views` the shards are awake afterwards.
   reply<std::shared_ptr<const collection_reader>> open(request_scope& scope, std::string name, bool views);
@@ -40,7 +41,7 @@ class database {
   /// `step` keeps the idempotency key of a request that makes a collection on its way apart from its main write's. `notes`: of
   /// the front end.
   reply<write_outcome> create(request_scope& scope, collection_config config, std::string_view step = {}, std::string notes = {});
-  /// A refused write is a failure; refused items are in the outcome.
+  /// A refused write is a failure; refused items are in the outcome. One of many points may first wait for builds (ADR 0039).
   reply<write_outcome> write(request_scope& scope, std::string name, std::shared_ptr<write_command> command);
   /// What the tenant holds and used, as of the last write. Wakes nobody.
   reply<tenant_record> account(request_scope& scope);
@@ -96,6 +97,7 @@ class database {
   /// The bare name, when the key may use the collection. A key with a list of collections gets the name that the list knows, and so
   /// nothing else by an alias.
   reply<std::string> admit(request_scope& scope, std::string name);
+  boost::asio::awaitable<void> wait_for_builds(request_scope& scope, std::string name);
   reply<tenant_actor> tenant(request_scope& scope);
   template <class Reply, class Request>
   reply<Reply> ask_tenant(request_scope& scope, Request request, int deadline_ms);

@@ -15,6 +15,8 @@ class write_pressure {
  public:
   explicit write_pressure(std::size_t high_water) : high_water_(high_water) {}
   std::size_t in_flight() const { return in_flight_.load(std::memory_order_relaxed); }
+  /// Large writes that had to wait for builds, since the start.
+  std::atomic<std::uint64_t> stalled{0};
 
   /// A write, as long as it waits.
   class mark {

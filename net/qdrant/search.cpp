@@ -110,7 +110,7 @@ reply<std::vector<std::string>> run_all(handler_context& c, const open_collectio
   std::size_t answered = 0;
   for (const auto& q : queries) {
     auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
-      const auto views = in.reader->views();
+      const auto views = in.reader->views_to_search();
       query_run run(views);
       auto found = run.run(q.root);
       if (!found) return found.error();
@@ -187,7 +187,7 @@ answer in_groups(handler_context& c, query_form form) {
   auto resolved = co_await resolve(c, *in, queries);
   if (!resolved) co_return resolved.error();
   auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
-    const auto views = in->reader->views();
+    const auto views = in->reader->views_to_search();
     auto groups = find_groups(views, queries.front().root, *wanted);
     if (!groups) return groups.error();
     std::size_t hits = 0, bytes = 0;

@@ -25,7 +25,7 @@ answer search_vector(handler_context& c, const std::string& name, json_value roo
     q.ef = options.ef;
     q.exact = options.exact;
     q.vectors = options.show.vectors;
-    const auto views = reader->views();
+    const auto views = reader->views_to_search();
     auto hits = shard_view::search(views, q);
     if (!hits) return hits.error();
     c.scope.asked_for(options.limit);
@@ -123,7 +123,7 @@ answer search_by_file(handler_context& c) {
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
   auto work = c.db.compute(c.scope, [&, reader = *reader]() -> result<std::string> {
-    const auto views = reader->views();
+    const auto views = reader->views_to_search();
     const auto& config = reader->record().config;
     auto rows = shard_view::matching(views, &*own, points_of_file_max);
     if (rows.empty()) return failure(ec::vector_not_found, "No vector has the file_path '" + path + "'");
@@ -180,7 +180,7 @@ answer search_hybrid(handler_context& c) {
     q.vector = std::move(vectors->front());
   }
   auto work = c.db.compute(c.scope, [&, reader = *reader] {
-    const auto views = reader->views();
+    const auto views = reader->views_to_search();
     return search_hybrid_views(views, q);
   });
   auto hits = co_await std::move(work);
@@ -234,7 +234,7 @@ batch_query read_batch_query(json_value element, const collection_config& config
 
 /// The first of `batch`, and those after it that can share its pass over the rows. If that fails, each is left to be asked alone.
 boost::asio::awaitable<void> search_together(handler_context& c, std::shared_ptr<const collection_reader> reader, std::span<batch_query> batch) {
-  const auto views = reader->views();
+  const auto views = reader->views_to_search();
   const auto most = shard_view::together_max(views);
   std::vector<vector_query> queries;
   std::vector<batch_query*> asked;
@@ -259,7 +259,7 @@ boost::asio::awaitable<result<search_hits>> search_alone(handler_context& c, std
                                                          const batch_query& q) {
   if (!q.vector) co_return co_await search_by_text(c, reader, *q.text, q.options);
   auto work = c.db.compute(c.scope, [&] {
-    const auto views = reader->views();
+    const auto views = reader->views_to_search();
     return shard_view::search(views, q.by_vector());
   });
   auto hits = co_await std::move(work);
@@ -346,7 +346,7 @@ answer explain_search(handler_context& c) {
     q.exact = options.exact;
     q.time = &clock;
     q.vectors = false;
-    const auto views = r->views();
+    const auto views = r->views_to_search();
     return shard_view::search(views, q);
   });
   auto hits = co_await std::move(work);

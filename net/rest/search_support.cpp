@@ -123,7 +123,7 @@ boost::asio::awaitable<result<search_hits>> search_by_text(handler_context& c,
         q.ef = options.ef;
         q.exact = options.exact;
         q.vectors = options.show.vectors;
-        const auto views = reader->views();
+        const auto views = reader->views_to_search();
         return shard_view::search(views, q);
       });
   auto hits = co_await std::move(work);

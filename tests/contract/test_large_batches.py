@@ -1,5 +1,7 @@
 """Batches that are read beside the workers, and that a shard takes in over several turns."""
 import concurrent.futures
+import random
+import re
 
 import pytest
 
@@ -53,3 +55,26 @@ def test_a_large_batch_without_ids_is_written_once(node):
     for _ in range(2):
         assert client.ok("POST", "/insert_vectors", body)["successful_operations"] == ROWS
     assert client.ok("GET", "/collections/c")["vector_count"] == ROWS
+
+
+@pytest.mark.parametrize("searched, behind_another, stalls", ((True, False, 1), (False, False, 0), (True, True, 0)))
+def test_large_writes_wait_only_for_their_own_graph_and_where_somebody_searches(make_node, searched, behind_another, stalls):
+    """These graphs take a hundred times as long as the writes. None of those is refused, and small ones don't wait."""
+    client = make_node({"server.threads": 2}).start().client()  # one builds
+    for name in ("c", "another"):
+        client.ok("POST", "/collections", {"name": name, "dimension": 16, "hnsw": {"m": 48, "ef_construction": 1000}})
+    chance = random.Random(1)
+    rows = [{"vector": chance.choices(range(100), k=16)} for _ in range(17_000)]
+    for first in range(0, 9000 if behind_another else 0, 1000):
+        client.ok("POST", "/collections/another/vectors", {"vectors": rows[first:first + 1000]})
+
+    def stalls_after(some):
+        if searched:
+            client.ok("POST", "/collections/c/search", {"vector": [1] * 16})
+        client.ok("POST", "/collections/c/vectors", {"vectors": some})
+        return int(re.search(r"^waggle_write_stalls_total (\d+)$", client.get("/metrics").text, re.M)[1])
+
+    assert {stalls_after(rows[first:first + 1000]) for first in range(0, 17_000, 1000)} == {0}
+    assert stalls_after(rows[:10]) == 0
+    assert stalls_after(rows[:100]) == stalls
+    assert client.ok("GET", "/collections/c")["vector_count"] == 17_110

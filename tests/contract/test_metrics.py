@@ -42,6 +42,7 @@ REQUIRED = {
     "waggle_index_build_seconds": ("histogram", ""),
     "waggle_index_points": ("gauge", "kind"),
     "waggle_search_visited_nodes": ("histogram", ""),
+    "waggle_write_stalls_total": ("counter", ""),
     "waggle_recall_sample": ("histogram", ""),
     "waggle_build_info": ("gauge", "version commit"),
     "waggle_actor_mailbox_depth": ("gauge", "kind"),

@@ -12,12 +12,13 @@ from support.report import Report
 EF, PER_SECOND = 128, 100
 
 
-def paced(report, waggle, what, going):
+def paced(report, waggle, what, going, rows=0):
+    """`rows` are written and linked meanwhile."""
     bodies = waggle.bodies(EF)
     times, answers = waggle.node.paced("/collections/c/search", bodies, PER_SECOND, going)
     recall = waggle.data.recall([ids(answer) for answer in answers[:len(bodies)]])
     report.row(data=waggle.data.name, searches=what, count=len(times), recall_at_10=recall,
-               p50_ms=1000 * sorted(times)[len(times) // 2], p99_ms=1000 * sorted(times)[len(times) * 99 // 100])
+               p50_ms=1000 * sorted(times)[len(times) // 2], p99_ms=1000 * sorted(times)[len(times) * 99 // 100], written_per_s=rows * PER_SECOND / len(times))
 
 
 def meanwhile(report, waggle, root):
@@ -26,7 +27,7 @@ def meanwhile(report, waggle, root):
     paced(report, waggle, "alone", lambda: time.perf_counter() < end)
     writing = threading.Thread(target=waggle.add, args=(waggle.data.file(root),))
     writing.start()
-    paced(report, waggle, "while points come", writing.is_alive)
+    paced(report, waggle, "while points come", writing.is_alive, len(waggle.data.rows))
     writing.join()
 
 

@@ -86,6 +86,8 @@ void node::register_write_metrics() {
   };
   metrics_.family(metric_kind::gauge, "vectorizer_upsert_in_flight", "Writes that wait for their answer", {"collection"})
       .sampled({""}, [this] { return static_cast<double>(database_->writes_in_flight()); });
+  counter("waggle_write_stalls_total", "Large writes that waited for graphs of a collection that is being searched",
+          [this] { return number(database_->writes_stalled()); });
   metrics_.family(metric_kind::gauge, "vectorizer_upsert_queue_depth", "Log entries that wait for a log write",
                   {"collection"})
       .sampled({""}, [this] { return number(groups_->sum(&group_status::waiting)); });

@@ -46,7 +46,8 @@ class Waggle:
 
     def add(self, file):
         began = time.perf_counter()
-        subprocess.run(["taskset", "-c", "1", program("wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{self.node.port}", "import", file,
+        # On the core of whoever times searches meanwhile, who must not wait for it.
+        subprocess.run(["chrt", "--idle", "0", "taskset", "-c", "1", program("wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{self.node.port}", "import", file,
                         "--collection", "c", "--start-id", "0"], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         while not self.node.call("POST", "/collections/c/force-save")["flushed"]:
             pass

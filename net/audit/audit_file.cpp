@@ -11,20 +11,13 @@
 #include <vector>
 
 #include "base/log.hpp"
-#include "base/text_out.hpp"
-#include "net/audit/audit_verify.hpp"
 
 namespace waggle {
 namespace fs = std::filesystem;
 namespace {
 constexpr std::int64_t checkpoint_interval_ms = 60'000;
-constexpr std::int64_t day_ms = 86'400'000;
-/// Longer than any line.
-constexpr std::uint64_t tail_bytes = 64 * 1024;
 /// Lines are written as soon as there are so many: they are still in the cache, and push little else out of it.
 constexpr std::size_t piece_bytes = 128 * 1024;
-
-std::string name_of_day(std::int64_t unix_ms) { return "audit-" + format_rfc3339(unix_ms).substr(0, 10) + ".jsonl"; }
 
 audit_record chain_record(std::string_view event, std::int64_t now_ms) {
   audit_record record;
@@ -68,17 +61,17 @@ result<void> audit_file::open() {
   const auto files = list_audit_files(options_.directory);
   if (!files) return files.error();
   // A file without a whole line was begun when the node died; the chain ends before it.
-  for (auto file = files->rbegin(); file != files->rend() && head_.seq == 0; ++file)
+  for (auto file = files->rbegin(); file != files->rend() && last_.head.seq == 0; ++file)
     if (auto resumed = resume(*file); !resumed) return resumed;
   if (files->empty() || files->back().filename() == name_) return {};
-  previous_name_ = head_.seq > 0 ? name_ : "";
+  previous_name_ = last_.head.seq > 0 ? name_ : "";
   return use(files->back());
 }
 
 /// Opens `file`, cuts a last line without end, and finds the last record.
 result<void> audit_file::resume(const fs::path& file) {
   if (auto used = use(file); !used) return used;
-  std::string tail(static_cast<std::size_t>(std::min(size_, tail_bytes)), '\0');
+  std::string tail(static_cast<std::size_t>(std::min(size_, audit_line_bytes_max)), '\0');
   const auto from = size_ - tail.size();
   if (::pread(fd_, tail.data(), tail.size(), static_cast<off_t>(from)) != static_cast<ssize_t>(tail.size()))
     return fault("can't be read");
@@ -103,7 +96,7 @@ result<void> audit_file::resume(const fs::path& file) {
     errno = EILSEQ;
     return fault("its last record does not hold; see `wagglectl audit verify`, and move the directory away to go on");
   }
-  head_ = link->self;
+  last_ = {name_, size_, link->self};
   unsigned_before_ = options_.key && link->event != "chain.checkpoint";
   return {};
 }
@@ -133,14 +126,14 @@ result<void> audit_file::follow_removal() {
   if (fd_ < 0 || (::fstat(fd_, &ours) == 0 && ::lstat(file.c_str(), &named) == 0 && ours.st_ino == named.st_ino)) return {};
   ::mkdir(options_.directory.c_str(), 0700);
   if (auto used = use(file); !used) return used;
-  log_event(log_level::error, "audit", "the audit log's file was removed or replaced", {{"file", name_}, {"seq", head_.seq}});
+  log_event(log_level::error, "audit", "the audit log's file was removed or replaced", {{"file", name_}, {"seq", last_.head.seq}});
   previous_name_ = name_;
   return {};
 }
 
 /// A clock that goes back does not bring an old file back: the order of the files is the order of the chain.
 result<void> audit_file::roll(std::int64_t now_ms) {
-  const auto today = name_of_day(now_ms);
+  const auto today = audit_file_of_day(now_ms);
   if (!name_.empty() && today <= name_) return {};
   const auto before = size_ > 0 ? name_ : previous_name_;
   if (auto used = use(options_.directory / today); !used) return used;
@@ -213,7 +206,8 @@ result<void> audit_file::commit(draft&& what) {
   if (::fdatasync(fd_) != 0) return fault("can't sync");
   size_ += what.written;
   has_tail_ = false;
-  head_ = std::move(what.head);
+  // Not `size_`, which is too much when somebody has cut the file.
+  last_ = {name_, static_cast<std::uint64_t>(::lseek(fd_, 0, SEEK_CUR)), std::move(what.head)};
   since_checkpoint_ = what.since_checkpoint;
   checkpoint_ms_ = what.checkpoint_ms;
   bytes_cut_ = 0;
@@ -246,7 +240,7 @@ void audit_file::drop_old_files(std::int64_t now_ms) {
   if (options_.retain_days == 0) return;
   const auto files = list_audit_files(options_.directory);
   if (!files) return;
-  const auto oldest_kept = name_of_day(now_ms - options_.retain_days * day_ms);
+  const auto oldest_kept = oldest_audit_file_kept(now_ms, options_.retain_days);
   const auto kept = std::find_if(files->begin(), files->end(), [&](const fs::path& file) {
     return file.filename().string() >= oldest_kept || file.filename() == name_;
   });

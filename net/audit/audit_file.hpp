@@ -8,6 +8,7 @@
 #include "base/error.hpp"
 #include "net/audit/audit_chain.hpp"
 #include "net/audit/audit_key.hpp"
+#include "net/audit/audit_verify.hpp"
 
 namespace waggle {
 
@@ -32,7 +33,8 @@ class audit_file {
   result<void> append(std::span<const audit_record> records, std::int64_t now_ms);
   /// The end: what no checkpoint has signed yet gets one.
   result<void> close(std::int64_t now_ms);
-  const chain_head& head() const { return head_; }
+  const chain_head& head() const { return last_.head; }
+  const chain_mark& last() const { return last_; }
 
  private:
   result<void> resume(const std::filesystem::path& file);
@@ -47,7 +49,7 @@ class audit_file {
     std::uint64_t since_checkpoint = 0;
     std::int64_t checkpoint_ms = 0;
   };
-  draft begin_draft() const { return {"", 0, head_, since_checkpoint_, checkpoint_ms_}; }
+  draft begin_draft() const { return {"", 0, last_.head, since_checkpoint_, checkpoint_ms_}; }
   void add(draft& to, const audit_record& record) const;
   void add_checkpoint(draft& to, std::int64_t now_ms) const;
   result<void> commit(draft&& what);
@@ -62,7 +64,7 @@ class audit_file {
   std::string previous_name_;  ///< of the one before it
   std::uint64_t size_ = 0;     ///< what is on disk
   bool has_tail_ = false;      ///< something may lie behind it
-  chain_head head_;
+  chain_mark last_;
   std::uint64_t bytes_cut_ = 0;  ///< not yet recorded
   bool unsigned_before_ = false;  ///< what another life of the node wrote last has no signature
   std::uint64_t since_checkpoint_ = 0;

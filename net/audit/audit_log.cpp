@@ -22,6 +22,7 @@ result<std::unique_ptr<audit_log>> audit_log::open(audit_file_options options, c
   std::unique_ptr<audit_log> log(new audit_log(std::move(options), time, metrics));
   if (auto opened = log->file_.open(); !opened) return opened.error();
   log->seq_.set(static_cast<double>(log->file_.head().seq));
+  log->last_ = log->file_.last();
   log->thread_ = std::thread([log = log.get()] { log->serve(); });
   return log;
 }
@@ -57,6 +58,11 @@ boost::asio::awaitable<result<void>> audit_log::append_durably(const audit_recor
 
 void audit_log::append(const audit_record& record) { enqueue(record, nullptr); }
 
+chain_mark audit_log::last() const {
+  const std::lock_guard lock(mutex_);
+  return last_;
+}
+
 /// False when the queue is full or closed.
 bool audit_log::enqueue(const audit_record& record, std::shared_ptr<answers<std::monostate>> waiting) {
   bool wake = false;
@@ -79,6 +85,7 @@ void audit_log::serve() {
   for (bool last = false; !last;) {
     {
       std::unique_lock lock(mutex_);
+      last_ = file_.last();
       const auto any = [this] { return stopped_ || !queue_.records.empty(); };
       const auto pressing = [this] {
         return stopped_ || (!failing() && (!queue_.waiting.empty() || queue_.records.size() >= gather_records));

@@ -37,6 +37,8 @@ class audit_log {
   void append(const audit_record& record);
   /// The last attempt to write failed.
   bool failing() const { return failing_.load(std::memory_order_relaxed); }
+  /// The last record that is on disk.
+  chain_mark last() const;
 
  private:
   using waiter = owed_answer<std::monostate>;
@@ -57,7 +59,8 @@ class audit_log {
   gauge_cell& seq_;
   std::atomic<bool> failing_{false};
 
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
+  chain_mark last_;
   std::condition_variable came_;
   batch queue_;
   std::uint64_t lost_ = 0;  ///< records that found the queue full

@@ -9,9 +9,12 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <fstream>
 #include <memory>
 #include <utility>
 #include <vector>
+
+#include "base/text_out.hpp"
 
 namespace waggle {
 namespace fs = std::filesystem;
@@ -267,6 +270,28 @@ result<audit_verdict> verify_audit_file(const fs::path& file, const audit_proof&
   if (auto read = walk.read(file); !read) return read.error();
   walk.finish(true);
   return std::move(walk.verdict);
+}
+
+result<bool> has_mark(const std::filesystem::path& directory, const chain_mark& mark) {
+  const auto file = directory / std::filesystem::path(mark.file).filename();
+  std::error_code error;
+  const auto size = std::filesystem::file_size(file, error);
+  if (error && error != std::errc::no_such_file_or_directory) return failure(ec::io_error);
+  if (error || size < mark.end || mark.end == 0) return false;
+  std::string tail(std::min(mark.end, audit_line_bytes_max), '\0');
+  std::ifstream in(file, std::ios::binary);
+  if (!in.seekg(static_cast<std::streamoff>(mark.end - tail.size())).read(tail.data(), std::ssize(tail))) return failure(ec::io_error);
+  tail.pop_back();
+  json_parser parser;
+  const auto link = read_audit_line(std::string_view(tail).substr(tail.rfind('\n') + 1), parser);
+  return link && link->self == mark.head;
+}
+
+std::string audit_file_of_day(std::int64_t unix_ms) { return "audit-" + format_rfc3339(unix_ms).substr(0, 10) + ".jsonl"; }
+
+std::string oldest_audit_file_kept(std::int64_t now_ms, int retain_days) {
+  constexpr std::int64_t day_ms = 86'400'000;
+  return retain_days == 0 ? "" : audit_file_of_day(now_ms - retain_days * day_ms);
 }
 
 }  // namespace waggle

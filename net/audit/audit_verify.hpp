@@ -49,6 +49,20 @@ result<audit_verdict> verify_audit_directory(const std::filesystem::path& direct
 /// One file by itself: what its first record says about the files before it is believed.
 result<audit_verdict> verify_audit_file(const std::filesystem::path& file, const audit_proof& proof);
 
+/// A record, and where its line ends.
+struct chain_mark {
+  std::string file;
+  std::uint64_t end = 0;  ///< bytes of the file
+  chain_head head;
+};
+/// Whether that line is there. Looks at no other. IO_ERROR: the file is there, and can't be read.
+result<bool> has_mark(const std::filesystem::path& directory, const chain_mark& mark);
+
+/// Longer than any line.
+inline constexpr std::uint64_t audit_line_bytes_max = 64 * 1024;
+std::string audit_file_of_day(std::int64_t unix_ms);
+/// Files with lesser names may be removed by now. `retain_days` 0: none.
+std::string oldest_audit_file_kept(std::int64_t now_ms, int retain_days);
 /// The audit files in a directory, oldest first.
 result<std::vector<std::filesystem::path>> list_audit_files(const std::filesystem::path& directory);
 

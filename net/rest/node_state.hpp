@@ -12,6 +12,7 @@
 #include "base/clock.hpp"
 
 namespace waggle {
+class audit_heads;
 class cluster_audit;
 class cluster_roll;
 class membership;
@@ -44,6 +45,7 @@ class node_state {
   placer* places = nullptr;
   state_comparison* states = nullptr;
   cluster_roll* all_tenants = nullptr;
+  const audit_heads* audit_ends = nullptr;
   cluster_audit* audit_records = nullptr;  ///< none: nothing is recorded
   mcp::desk* mcp = nullptr;
 

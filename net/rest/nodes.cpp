@@ -7,6 +7,7 @@
 
 #include "actors/protocol/groups.hpp"
 #include "base/text_out.hpp"
+#include "net/peers/audit_witness.hpp"
 #include "net/peers/cluster_roll.hpp"
 #include "net/peers/group_changes.hpp"
 #include "net/peers/placer.hpp"
@@ -31,6 +32,7 @@ void write_node(json_writer& w, const node_state& node, const node_line& n) {
   w.member("grpc_port", port).member("status", !n.alive ? "down" : n.who.draining ? "draining" : n.votes ? "active" : "joining");
   w.member("role", n.leads ? "leader" : "follower").member("shard_count", replicas_on(node, n.who.id)).member("lag_operations", n.lag);
   w.key("metadata").begin_object().member("version", n.who.version).key("capabilities").begin_array().end_array().end_object();
+  if (node.audit_ends) node.audit_ends->describe(n.who.id, w);
   w.end_object();
 }
 

@@ -84,7 +84,8 @@ constexpr named_schema named[] = {
     {"QdrantGroups", "{result: {groups: [{id: any, hits: [QdrantHit]}]}, status: string, time: number}"},
     {"QdrantSnapshot", "{name: string, creation_time: string | null, size: integer, checksum?: string | null}"},
     // nodes
-    {"Node", "{id: string, name: string, address: string, grpc_port: integer, status: string, role: string, shard_count: integer, lag_operations: integer, metadata: {version: string, capabilities: [string]}}"},
+    {"Node", "{id: string, name: string, address: string, grpc_port: integer, status: string, role: string, shard_count: integer, lag_operations: integer, metadata: {version: string, capabilities: [string]},"
+     " audit?: {seq: integer, hash: string, at: string, losses: integer, lost?: {seq: integer, hash: string}}}"},
     {"Draining", "{job_id: string, status: string, tenants_to_move: integer, shards_to_move: integer}"},
     {"Rebalancing", "{status: \"idle\" | \"running\" | \"paused\" | \"completed\", job_id?: string, shards_to_move?: integer, shards_moved?: integer, success?: boolean, message?: string,"
      " moves?: [{shard_id: string, from: string | null, to: string | null}]}"},

@@ -289,6 +289,7 @@ result<void> node::start_actors() {
     members_.take(changes);
     placements_.take(changes);
     comparisons_.take(changes);
+    audit_heads_.take(changes);
     if (book_) book_->take(changes);
     standings_.take(changes);
     restoring_.take(changes);
@@ -380,6 +381,7 @@ result<void> node::listen() {
     membership_->start();
     placer_->start();
     comparison_->start();
+    if (audit_log_) start_audit_witness();
     peer_door_->open(*pipeline_, *membership_, static_cast<cluster_roll&>(*roll_), audit_records_.get(), *comparison_,
                      [this](std::vector<tenant_id> tenants) { return keeper_->awake(std::move(tenants)); });
   }
@@ -418,6 +420,7 @@ void node::stop() {
   if (qdrant_server_) qdrant_drained.get_future().wait_for(limit + std::chrono::seconds(5));
   if (qdrant_server_) qdrant_server_->stop();
   if (server_) server_->stop();
+  if (audit_witness_) audit_witness_->stop();
   if (comparison_) comparison_->stop();
   if (placer_) placer_->stop();
   if (membership_) membership_->stop();
@@ -447,6 +450,7 @@ void node::stop() {
   qdrant_server_.reset();
   server_.reset();
   peer_server_.reset();
+  audit_witness_.reset();
   comparison_.reset();
   placer_.reset();
   membership_.reset();

@@ -24,6 +24,7 @@
 #include "net/mcp/desk.hpp"
 #include "net/metrics/metrics.hpp"
 #include "net/peers/membership.hpp"
+#include "net/peers/audit_witness.hpp"
 #include "net/peers/cluster_audit.hpp"
 #include "net/peers/cluster_roll.hpp"
 #include "net/peers/peer_door.hpp"
@@ -73,6 +74,7 @@ class node {
   result<void> open_store();
   result<void> find_company();
   result<void> hear_peers();
+  void start_audit_witness();
   std::vector<boost::asio::io_context*> contexts();
   void close_store();
   result<void> start_actors();
@@ -117,6 +119,7 @@ class node {
   // None of these on a node that is alone:
   std::optional<peer_card> card_;
   member_book members_;
+  audit_heads audit_heads_;
   placement_book placements_;
   comparison_book comparisons_;
   std::unique_ptr<peer_trust> trust_;
@@ -163,6 +166,7 @@ class node {
   std::unique_ptr<audit_log> audit_log_;  ///< none in standalone mode
   std::unique_ptr<rest::audit_trail> audit_;
   std::unique_ptr<cluster_audit> audit_records_;
+  std::unique_ptr<audit_witness> audit_witness_;
   std::unique_ptr<rest::pipeline> pipeline_;
   std::unique_ptr<http_server> server_;
   std::unique_ptr<rest::mount> qdrant_;  ///< none without qdrant.listen, as the next one

@@ -105,12 +105,13 @@ result<void> node::hear_peers() {
   auto tls = trust_->context();
   if (!tls) return tls.error();
   peer_server_ = std::make_unique<http_server>(peer_options(config_, std::move(*tls)), contexts(), *peer_door_);
-  for (const auto space : {members_space, join_tokens_space, placement_space, comparisons_space}) {
+  for (const auto space : {members_space, join_tokens_space, placement_space, comparisons_space, audit_heads_space}) {
     auto stored = records_->read(space);
     if (!stored) return stored.error();
     members_.take(*stored);
     placements_.take(*stored);
     comparisons_.take(*stored);
+    audit_heads_.take(*stored);
   }
   const auto own = members_.find(card_->member);
   if (own && own->version > 0 && !config_.cluster.says_where && own->member.address != address_of(config_.cluster)) {
@@ -140,11 +141,19 @@ result<void> node::hear_peers() {
   state_.forwarder = forwarder_.get();
   state_.members = membership_.get();
   state_.places = placer_.get();
+  state_.audit_ends = &audit_heads_;
   state_.states = comparison_.get();
   state_.all_tenants = static_cast<cluster_roll*>(roll_.get());
   log_event(log_level::info, "cluster", "this node is one of a cluster",
             {{"member", card_->member}, {"address", address_of(config_.cluster)}});
   return peer_server_->start();
+}
+
+void node::start_audit_witness() {
+  audit_witness_.reset(new audit_witness({*runtime_, *records_, audit_heads_, clock_, card_->member, config_.audit.dir, config_.audit.retain_days,
+                                          [log = audit_log_.get()] { return log->last(); }},
+                                         metrics_));
+  audit_witness_->start();
 }
 
 }  // namespace waggle

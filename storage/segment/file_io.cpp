@@ -16,8 +16,7 @@
 
 namespace waggle {
 namespace {
-/// A huge page. What is written in whole ones a file system can keep and map so, and a walk then misses the TLB less often.
-constexpr std::size_t buffer_bytes = 2u << 20;
+constexpr std::size_t buffer_bytes = 1u << 20;
 
 /// 0, or the errno of the write that failed. Retries what a signal or the kernel cut short.
 int write_all(int fd, std::string_view bytes, std::int64_t offset) {
@@ -132,12 +131,9 @@ void durable_file::drain() {
 
 void durable_file::append(std::string_view bytes) {
   if (failed_) return;
-  while (!bytes.empty()) {
-    const auto piece = bytes.substr(0, buffer_bytes - size() % buffer_bytes);
-    bytes.remove_prefix(piece.size());
-    buffer_.append(piece);
-    if (size() % buffer_bytes == 0) drain();
-  }
+  if (buffer_.size() + bytes.size() > buffer_bytes) drain();
+  if (bytes.size() >= buffer_bytes) return write(bytes);
+  buffer_.append(bytes);
 }
 
 void durable_file::align(std::size_t alignment) {

@@ -204,6 +204,9 @@ result<void> audit_file::commit(draft&& what) {
   if (auto written = write(what); !written) return written;
   // After a failed sync nobody knows what the disk has: the tail is cut and written anew.
   if (::fdatasync(fd_) != 0) return fault("can't sync");
+  // Hardly anybody reads it, and a busy node writes gigabytes an hour: they would push the vectors out of the page cache.
+  if (size_ / piece_bytes != (size_ + what.written) / piece_bytes)
+    ::posix_fadvise(fd_, 0, static_cast<off_t>(size_ + what.written), POSIX_FADV_DONTNEED);
   size_ += what.written;
   has_tail_ = false;
   // Not `size_`, which is too much when somebody has cut the file.

@@ -274,6 +274,7 @@ result<std::uint64_t> raft_core::propose(std::vector<std::string> entries) {
 void raft_core::tick() {
   auto& self = *impl_;
   if (!self.running) return;
+  self.take_turn_to_campaign();
   self.enter([&] { self.on_tick(&self.io); });
   // C-raft looks whether to take a snapshot only when something commits. A log that is too big while nothing does (or
   // that refuses proposals) gets a barrier to commit.

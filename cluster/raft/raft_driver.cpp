@@ -212,7 +212,9 @@ int raft_core::impl::send(raft_io_send* request, const raft_message& message) {
     r.last_log_index = std::min(r.last_log_index, raft.commit_index);
   // Whoever asks with an older term must hear of the newer one, or it asks for ever: C-raft answers with the one that was asked with.
   if (auto& r = said.request_vote_result; said.type == RAFT_IO_REQUEST_VOTE_RESULT && !r.vote_granted) r.term = std::max(r.term, raft.current_term);
-  if (!encode_raft_message(said, opts.address, stamp_for(said), bytes, follower_clock_for(said))) return RAFT_NOCONNECTION;
+  // A part says nothing about how far the log is committed, so it has no date.
+  const auto follower_us = said.type == RAFT_IO_APPEND_ENTRIES && cut_to_part(said) ? 0 : follower_clock_for(said);
+  if (!encode_raft_message(said, opts.address, stamp_for(said), bytes, follower_us)) return RAFT_NOCONNECTION;
   transport.send(message.server_id, std::move(bytes));
   sent.push_back(request);
   return 0;

@@ -152,6 +152,9 @@ struct raft_core::impl {
   result<void> hear(std::uint64_t peer, std::string_view text);
   bool has_stored_own_entry() const { return window.term_of(raft.last_stored) == raft.current_term; }
   bool may_hear(std::uint64_t peer, const decoded_raft_message& message);
+  void give_up_silent_leader();
+  void take_turn_to_campaign();
+  bool cut_to_part(raft_message& entries);
   void continue_behind_copy(std::uint64_t peer, std::uint64_t last);
   /// `hears`: a member that will have taken this core for the leader, if what is about to be said counts.
   std::int64_t confirmed_us(std::uint64_t hears = 0) const;

@@ -3,9 +3,11 @@
 //    and answers of followers wait until that is on disk;
 //  - a follower that heard its leader votes for nobody else until its election timeout has passed, also after a restart
 //    and also when somebody campaigns again with a leave that he had once: that makes leases (§6.4.1);
+//  - those who have lost their leader campaign one after the other, and vote as soon as they may;
 //  - a change of the members is undone when its entry is, also after a restart and when the entry before it was trimmed;
 //  - the first one of a term waits for an entry of that term to be committed (Ongaro, raft-dev, 2015);
 //  - what a follower has beyond the leader's log is no copy of it, and counts for nothing;
+//  - a follower that lags gets what it lacks in parts;
 //  - a follower that got the state from elsewhere goes on behind it.
 #include <cstdlib>
 
@@ -16,6 +18,7 @@ namespace waggle {
 namespace {
 /// How fast a clock runs at least, by another one.
 constexpr std::int64_t clock_percent_min = 80;
+constexpr int probe_state = 0;     ///< PROGRESS__PROBE
 constexpr int pipeline_state = 1;  ///< PROGRESS__PIPELINE
 constexpr int snapshot_state = 2;  ///< PROGRESS__SNAPSHOT
 }  // namespace
@@ -55,10 +58,55 @@ bool raft_core::impl::may_hear(std::uint64_t peer, const decoded_raft_message& r
     if (m.rejected > 0) continue_behind_copy(peer, m.last_log_index);
     return m.rejected > 0 || has_stored_own_entry();
   } else if (message.type == RAFT_IO_REQUEST_VOTE) {
+    give_up_silent_leader();
     return message.request_vote.disrupt_leader || time.steady_us() >= votes_from_us;
   } else if (message.type == RAFT_IO_TIMEOUT_NOW) {
     invited_to = message.timeout_now.term + 1;
   }
+  return true;
+}
+
+/// C-raft refuses its vote until it campaigns itself, so the slower half of the followers would decide when there is a new leader.
+void raft_core::impl::give_up_silent_leader() {
+  if (raft.state == RAFT_FOLLOWER && io.time(&io) - raft.election_timer_start > raft.election_timeout) raft.follower_state.current_leader.id = 0;
+}
+
+/// Two who campaign in the same moment split the votes, and wait for another timeout. So the followers of a leader have an order, which differs
+/// from group to group. Where that fails, or nobody led, C-raft's random timeouts decide.
+void raft_core::impl::take_turn_to_campaign() {
+  constexpr unsigned turns_max = 4;  // within one timeout
+  if (raft.state != RAFT_FOLLOWER || raft.follower_state.current_leader.id == 0) return;
+  unsigned followers = 0, before = 0;
+  for (unsigned i = 0; i < raft.configuration.n; ++i) {
+    const auto& server = raft.configuration.servers[i];
+    if (server.role != RAFT_VOTER || server.id == raft.follower_state.current_leader.id) continue;
+    ++followers;
+    before += server.id < opts.self_id;
+  }
+  if (followers == 0) return;
+  const auto turn = static_cast<unsigned>((before + opts.group.value + raft.current_term) % followers);
+  raft.follower_state.randomized_election_timeout = raft.election_timeout + 1 + turn * raft.election_timeout / std::max(turns_max, followers);
+}
+
+/// C-raft sends all that a follower lacks in one message, and again with each heartbeat until that is answered. Here it gets a part, and the next
+/// when it has answered. A part ends in a committed entry: a follower counts no other of an earlier term, and would never ask for more.
+bool raft_core::impl::cut_to_part(raft_message& entries) {
+  constexpr std::size_t parts_of_log = 32;
+  auto& m = entries.append_entries;
+  unsigned taken = 0;
+  for (std::size_t bytes = 0; taken < m.n_entries && bytes <= opts.log_memory_bytes_max / parts_of_log; ++taken) bytes += m.entries[taken].buf.len;
+  if (taken == m.n_entries || m.prev_log_index + taken > m.leader_commit) return false;
+  m.n_entries = taken;
+  // The follower would take what it has behind the part for committed, whoever has written it.
+  m.leader_commit = m.prev_log_index + taken;
+  due.emplace_back([this, peer = entries.server_id, term = m.term, first = m.prev_log_index + 1] {
+    for (unsigned i = 0; leads() && raft.current_term == term && i < raft.configuration.n; ++i) {
+      auto& follower = raft.leader_state.progress[i];
+      if (raft.configuration.servers[i].id != peer || follower.state != pipeline_state) continue;
+      follower.state = probe_state;
+      follower.next_index = first;
+    }
+  });
   return true;
 }
 

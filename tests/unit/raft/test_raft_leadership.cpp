@@ -426,3 +426,46 @@ TEST_CASE("raft: followers hear of a commit with a heartbeat that is not due") {
   leader.core->beat();
   CHECK(applied_while_time_stands(index) == 3);
 }
+
+TEST_CASE("raft: a dead leader is replaced soon after one election timeout, by one election") {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    CAPTURE(seed);
+    world w(seed);
+    auto& old = elect(w);
+    write(w, old, "first");
+    pass(w, static_cast<int>(seed));
+    const auto term = old.core->term();
+    const auto died_ms = w.time.now_ms;
+    w.isolated = old.id;
+    CHECK(elect(w).core->term() == term + 1);
+    CHECK(w.time.now_ms - died_ms <= raft_options().election_timeout_ms * 14 / 10);
+  }
+}
+
+TEST_CASE("raft: who lags gets the log in parts, and does not take itself for fresh before the last") {
+  constexpr std::size_t log_bytes = 320'000, entry_bytes = 1000;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    CAPTURE(seed);
+    world w(seed);
+    for (auto& p : w.peers) {
+      p->log_memory_bytes_max = log_bytes;
+      p->crash(0);
+    }
+    auto& old = elect(w);
+    for (int i = 0; i < 50; ++i) write(w, old, std::to_string(i) + std::string(entry_bytes, 'a'));
+    w.isolated = old.id;
+    REQUIRE(old.propose(std::vector<std::string>(30, "never committed")).has_value());
+    auto& leader = elect(w);
+    for (int i = 0; i < 100; ++i) write(w, leader, std::to_string(i) + std::string(entry_bytes, 'b'));
+    const auto back_us = old.time.steady_us();
+    w.isolated = 0;
+    std::size_t largest = 0;
+    for (int step = 0; step < 500 && old.applied < leader.applied; ++step) {
+      CHECK(old.core->caught_up_us() <= back_us);
+      w.step(seed % 2 == 0);
+      for (const auto& letter : w.mail) largest = std::max(largest, letter.bytes.size());
+    }
+    CHECK(old.applied == leader.applied);
+    CHECK(largest < log_bytes / 32 + 2 * entry_bytes);
+  }
+}

@@ -12,10 +12,9 @@ namespace {
 constexpr std::chrono::milliseconds reopen_pause{500};
 constexpr std::int64_t tick_us = 100'000, leaderless_us_max = 5'000'000, contradicted_us = 60'000'000, lagging_us_max = 3'000'000;
 
-/// At the same ticks for all groups of a node, whenever each has spoken last.
-bool is_time_to_beat(const group_services& node) {
-  return node.time.steady_us() / tick_us % std::max<std::int64_t>(1, std::int64_t{1000} * node.place.heartbeat_ms / tick_us) == 0;
-}
+/// Of whole ticks; at the same ones for all groups of a node, whenever each has spoken last.
+std::int64_t beat_us(const group_services& node) { return tick_us * std::max<std::int64_t>(1, std::int64_t{1000} * node.place.heartbeat_ms / tick_us); }
+bool is_time_to_beat(const group_services& node) { return node.time.steady_us() % beat_us(node) < tick_us; }
 }  // namespace
 
 /// Read from disk where that may block.
@@ -311,6 +310,7 @@ void replica::pump() {
     show_leadership(status_, *core_, node_.place.member, all_shown, had_state_);
   }
   if (status_.leader != 0) led_us_ = node_.time.steady_us();
+  if (dozes_ && !is_quiet()) tick_later();
 }
 
 bool replica::enough_gathered() {
@@ -472,9 +472,22 @@ void replica::tick() {
   tick_later();
 }
 
-/// All groups of a node at the same moment: so their heartbeats travel together.
+/// Nothing was written since the last tick, and no election can be due before the next heartbeat.
+bool replica::is_quiet() const {
+  return core_ && core_->last_index() == ticked_index_ && core_->commit_index() == ticked_index_ && forgetting_.empty() &&
+         node_.time.steady_us() + beat_us(node_) - core_->caught_up_us() < std::int64_t{1000} * node_.place.election_timeout_ms;
+}
+
+/// All groups of a node at the same moment: so their heartbeats travel together. One that is quiet needs no ticks between them.
 void replica::tick_later() {
-  world_.after(std::chrono::microseconds(tick_us - node_.time.steady_us() % tick_us), [this] { tick(); });
+  dozes_ = is_quiet();
+  if (core_) ticked_index_ = core_->last_index();
+  const auto every_us = dozes_ ? beat_us(node_) : tick_us;
+  world_.after(std::chrono::microseconds(every_us - node_.time.steady_us() % every_us), [this, number = ++ticks_planned_] {
+    if (number != ticks_planned_) return;
+    dozes_ = false;
+    tick();
+  });
 }
 
 }  // namespace waggle

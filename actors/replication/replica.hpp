@@ -106,6 +106,7 @@ class replica {
   void tell_and_answer(applied_batch batch);
   void rest();
   void tick();
+  bool is_quiet() const;
   void tick_later();
 
   const group_services& node_;
@@ -147,6 +148,9 @@ class replica {
   bool had_state_ = false;   ///< when it was opened
   std::int64_t rests_us_ = 0;        ///< when it looks whether it has much to do
   std::uint64_t logged_bytes_ = 0;   ///< since it looked last
+  std::uint64_t ticks_planned_ = 0;  ///< only the last one takes place
+  std::uint64_t ticked_index_ = 0;   ///< where the log ended when it was planned
+  bool dozes_ = false;               ///< that one is the next heartbeat's
   std::int64_t led_us_ = 0;  ///< somebody was known to lead
 };
 

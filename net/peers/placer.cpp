@@ -277,7 +277,8 @@ boost::asio::awaitable<void> placer::tend(const group_set::group& group) {
       log_event(log_level::info, "cluster", "other nodes have the shard: its data are deleted here", {{"shard", group.id.value}});
       co_await with_.drop(group.id);
     }
-    timer.expires_after(beat_every);
+    // All groups in the same moment: a thread that wakes costs more than what they do.
+    timer.expires_after(beat_every - std::chrono::microseconds(with_.time.steady_us()) % beat_every);
     co_await timer.async_wait(boost::asio::use_awaitable);
   }
 }

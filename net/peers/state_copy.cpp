@@ -245,6 +245,7 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
     asked.family = family;
     asked.after.clear();
     for (bool more = true; more;) {
+      const auto asked_us = now_us();
       auto part = co_await ask_for_part(from, write_request(asked));
       if (!part) co_return part.error();
       byte_reader head(*part);
@@ -268,7 +269,7 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
       const auto takes_us = static_cast<std::int64_t>(1e6 * static_cast<double>(part->size()) / static_cast<double>(bytes_per_second_));
       {
         const std::lock_guard guard(lock_);
-        next_part_us_ = std::max(next_part_us_, now_us()) + takes_us;
+        next_part_us_ = std::max(next_part_us_, asked_us) + takes_us;
         timer.expires_after(std::chrono::microseconds(next_part_us_ - now_us()));
       }
       co_await timer.async_wait(boost::asio::use_awaitable);

@@ -322,22 +322,25 @@ class tenant_state final : public tenant_actor::base,
   template <class Promise>
   void list(const list_collections&, Promise promise) {
     auto readers = std::make_shared<std::vector<std::shared_ptr<const collection_reader>>>();
-    for (const auto& [name, e] : by_name_) {
-      // What is awake shows its index through its own reader; listing wakes nobody.
-      readers->push_back(e.reader ? e.reader
-                                  : std::make_shared<const collection_reader>(
-                                        e.record, node_.kv, node_.time, std::vector<std::shared_ptr<const view_cell>>{}));
-    }
+    // What is awake shows its index through its own reader; listing wakes nobody.
+    for (const auto& [name, e] : by_name_) readers->push_back(e.reader ? e.reader : reader_without_views(e));
     promise.deliver(result<std::shared_ptr<const std::vector<std::shared_ptr<const collection_reader>>>>(readers));
   }
 
-  /// The hot path of every request: one look-up once the collection is awake. None: somebody else has to be asked.
+  reader reader_without_views(const entry& e) const {
+    return std::make_shared<const collection_reader>(e.record, node_.kv, node_.time, std::vector<std::shared_ptr<const view_cell>>{});
+  }
+
+  /// The hot path of every request: one look-up once the collection is awake, or if it need not be. None: somebody else has to be asked.
   std::optional<result<reader>> answer_now(const open_collection& m) override {
     ++uses_;
     const bool serves = !closed_ && !node_.kv.quarantined(owner_);
     const auto it = serves ? find(m.name) : by_name_.end();
-    if (it == by_name_.end() || !it->second.reader || it->second.reader->is_late()) return std::nullopt;
-    return it->second.reader;
+    if (it == by_name_.end()) return std::nullopt;
+    const auto& e = it->second;
+    if (!m.views && !e.actor && loaded_) return reader_without_views(e);
+    if (!e.reader || e.reader->is_late()) return std::nullopt;
+    return e.reader;
   }
 
   template <class Reply, class Request, class Promise>

@@ -3,13 +3,15 @@
 costs, how fast a new node catches up, what a cluster costs that does nothing. `./waggle bench cluster`; BENCH_KILLS (30),
 BENCH_ELECTION_TIMEOUT_MS (600, as `./waggle cluster up` has it; a node's default is 1500)."""
 import contextlib
+import itertools
 import os
 import random
 import signal
 import threading
 import time
 
-from support.harness import Node, data_directory, posts
+from support.harness import Node, data_directory
+from support.turns import Client, get, in_turns, post
 
 KILLS, HANDOVERS = int(os.environ.get("BENCH_KILLS", "30")), 20
 BATCH, DIMENSION, ROUNDS = 200, 128, 8
@@ -160,37 +162,48 @@ def median(values):
 
 def replication_costs(nodes, alone):
     leader = next(n for n in nodes if n.leads())
-    follower = next(n for n in nodes if n is not leader)
     for node in (leader, alone):
         node.call("POST", "/collections", {"name": "b", "dimension": DIMENSION})
     pairs = [(batches_per_second(alone, "b"), batches_per_second(leader, "b")) for _ in range(ROUNDS)]
     ratio = median([three / one for one, three in pairs])
     print(f"batches of {BATCH} x {DIMENSION}, durable: {BATCH * median([p[0] for p in pairs]):.0f} points/s alone, "
           f"{BATCH * median([p[1] for p in pairs]):.0f} with three nodes on the same two cores: {100 * ratio:.0f} % (target 45 %)")
-    search = posts([{"vector": p["vector"], "limit": 10} for p in vectors(random.Random(4), 0, 50)["points"]])
+
+
+def eventual_reads(nodes, alone):
+    leader = next(n for n in nodes if n.leads())
+    follower = next(n for n in nodes if n is not leader)
+    searches = [post("/collections/r/search?consistency=eventual", {"vector": p["vector"], "limit": 10}, {})
+                for p in vectors(random.Random(4), 0, 50)["points"]]
     for node in (leader, alone):  # never overwritten: all have the same rows
         node.call("POST", "/collections", {"name": "r", "dimension": DIMENSION})
         node.call("PUT", "/collections/r/points", vectors(random.Random(3), 0, 1000))
     time.sleep(5)
-    for what, path, script in (("description", "", None), ("search", "/search", search)):
-        pairs = [[node.load(1, f"/collections/r{path}?consistency=eventual", script, seconds=1) for node in (alone, follower)] for _ in range(2 * ROUNDS)]
-        assert not any(load.errors for pair in pairs for load in pair)
-        ratio = median([f.p50_us / a.p50_us for a, f in pairs])
-        print(f"an eventual {what}: p50 {median([a.p50_us for a, _ in pairs]):.0f} us alone, {median([f.p50_us for _, f in pairs]):.0f} us "
-              f"at a follower: {100 * (ratio - 1):+.0f} % (target +5 %)")
+    for what, requests in (("description", [get("/collections/r?consistency=eventual")]), ("search", searches)):
+        (_, ones), (_, others) = in_turns([Client(node, itertools.cycle(requests), 1) for node in (alone, follower)], 100, 2 * ROUNDS)
+        ratio = median([other / one for one, other in zip(ones, others)])
+        print(f"an eventual {what}: p50 {median(ones):.0f} us alone, {median(others):.0f} us at a follower: "
+              f"{100 * (ratio - 1):+.1f} % in the same turn (target +5 %)")
 
 
 def catch_up(root, nodes):
+    """Once the log has it all; written again, it no longer reaches back, and a new node needs a copy of the state."""
     rng = random.Random(5)
     leader = next(n for n in nodes if n.leads())
     leader.call("POST", "/collections", {"name": "big", "dimension": DIMENSION})
-    for at in range(0, 100_000, 1000):
-        leader.call("PUT", "/collections/big/points", vectors(rng, at, 1000))
-    began = time.monotonic()
-    nodes.append(Member(root, 4, leader))
-    started = time.monotonic() - began
-    wait_until(lambda: votes(nodes) == 4)
-    print(f"a new node has 100,000 x {DIMENSION} and votes after {time.monotonic() - began:.1f} s (target 5); it answers after {started:.1f} s")
+    for way in ("the log", "a copy of the state"):
+        for at in range(0, 100_000, 1000):
+            leader.call("PUT", "/collections/big/points", vectors(rng, at, 1000))
+        while not leader.call("POST", "/collections/big/force-save")["flushed"]:  # or its graphs take one of the two cores
+            pass
+        began = time.monotonic()
+        nodes.append(Member(root, len(nodes) + 1, leader))
+        wait_until(lambda: votes(nodes) == len(nodes))
+        assert nodes[-1].call("GET", "/collections/big?consistency=eventual")["vector_count"] == 100_000
+        seconds = time.monotonic() - began
+        copied = b"waggle_replication_state_bytes_total 0" not in leader.call("GET", "/metrics", raw=True)
+        assert copied == (way != "the log")
+        print(f"by {way} a new node has 100,000 x {DIMENSION}, votes and answers after {seconds:.1f} s (target 5)")
 
 
 def idle(nodes):
@@ -213,6 +226,8 @@ def main():
                   f"{median(pauses):.0f} ms, at most {pauses[-1]:.0f}; eventual reads at most {reads[-1]:.0f}; {failed} of {acked} requests failed")
         with Node(f"{root}/alone", cores="0,1", port=15889) as alone:
             replication_costs(nodes, alone)
+            eventual_reads(nodes, alone)
+    with three_nodes() as (root, nodes):
         catch_up(root, nodes)
 
 

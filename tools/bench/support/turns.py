@@ -6,6 +6,10 @@ import statistics
 import time
 
 
+def get(path):
+    return f"GET {path} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".encode()
+
+
 def post(path, body, headers):
     text = json.dumps(body)
     lines = {"Host": "127.0.0.1", "Content-Type": "application/json", "Content-Length": len(text), **headers}

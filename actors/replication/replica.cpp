@@ -10,11 +10,7 @@
 namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds reopen_pause{500};
-constexpr std::int64_t tick_us = 100'000, leaderless_us_max = 5'000'000, contradicted_us = 60'000'000, lagging_us_max = 3'000'000;
-
-/// Of whole ticks; at the same ones for all groups of a node, whenever each has spoken last.
-std::int64_t beat_us(const group_services& node) { return tick_us * std::max<std::int64_t>(1, std::int64_t{1000} * node.place.heartbeat_ms / tick_us); }
-bool is_time_to_beat(const group_services& node) { return node.time.steady_us() % beat_us(node) < tick_us; }
+constexpr std::int64_t leaderless_us_max = 5'000'000, contradicted_us = 60'000'000;
 }  // namespace
 
 /// Read from disk where that may block.
@@ -40,8 +36,7 @@ replica::~replica() {
 }
 
 /// Whatever makes the core go on; what that led to is done here.
-template <class Step>
-void replica::drive(Step step) {
+void replica::drive(function_ref<void()> step) {
   const bool was_writing = core_ && core_->writing();
   step();
   if (was_writing && core_ && !core_->writing()) gathering_.stored(node_.time.steady_us());
@@ -93,6 +88,8 @@ void replica::opened(opened_state& state) {
     return;
   }
   exchange_ = nullptr;
+  moved_index_ = 0;
+  note_moves();
   had_state_ = machine_->applied().value > 0 || core_->last_index() > 0;
   if (status_.failed) log_event(log_level::info, "group", "the store recovered; writes are accepted again");
   status_.failed = false;
@@ -281,8 +278,9 @@ void replica::change(const change_member& wanted, told answer) {
   const bool leads_away = wanted.what == change_member::act::lead;
   auto begin = [this, wanted, done, leads_away] {
     if (leads_away) status_.lease_until_us = 0;  // before the other can have heard
-    const auto begun = core_ ? change_members(*core_, wanted, done) : result<void>(refused_write(failed_by_));
-    if (!begun) done(begun);
+    auto begun = may_change(wanted);
+    if (begun) begun = change_members(*core_, wanted, done);
+    begun ? show_members(status_, *core_) : done(begun);
   };
   if (core_ && leads_away && leaves_) return done(failure(ec::conflict, "Another node is about to take over"));
   if (core_ && leads_away) leaves_ = begin;
@@ -344,24 +342,6 @@ void replica::append() {
       writers[i](refused_write(first.error()));
 }
 
-void replica::forget(log_index upto, told answer) {
-  if (!core_) return answer(refused_write(failed_by_));
-  forgetting_.push_back({std::min(upto.value, status_.applied.load()), node_.time.steady_us() + lagging_us_max, std::move(answer)});
-  go_on_forgetting();
-}
-
-/// A member that has not gone past what its leader forgets needs a copy of the state: one that lags or restarts is given a moment.
-void replica::go_on_forgetting() {
-  std::erase_if(forgetting_, [this](forgetting& f) {
-    const auto members = core_->members();
-    const auto lags = [&](const raft_member& m) { return m.id != core_->leader_id() && core_->matched(m.id) <= f.upto; };
-    if (!core_->is_leader() || node_.time.steady_us() >= f.at_latest_us || std::ranges::none_of(members, lags)) core_->forget(f.upto);
-    if (core_->first_index() <= f.upto) return false;
-    f.answer(true);
-    return true;
-  });
-}
-
 // ---- applying -----------------------------------------------------------------------------------------------------------
 
 void replica::show(const show_state& wanted, told answer) {
@@ -401,6 +381,10 @@ void replica::applied(result<applied_batch>& batch) {
     for (std::size_t i = 0; i < billed_counters.size(); ++i) status_.used[i] += batch->counted.*billed_counters[i].value;
     for (const auto& change : batch->accounts) node_.accounts.put(change.owner, change.account);
     if (core_) core_->set_applied(machine_->applied().value);
+    if (core_ && !batch->records.empty()) {
+      note_moves();
+      peer_waits_ = true;  // their writer waits until all nodes show them
+    }
     tell_and_answer(std::move(*batch));
   }
   if (failed_meanwhile) return open();
@@ -435,58 +419,6 @@ void replica::tell_and_answer(applied_batch batch) {
       status_.fresh_us = std::max(status_.fresh_us.load(), it->second);
     for (auto& [answer, outcome] : answers) answer(std::move(outcome));
     if (telling_ == 0) pump();
-  });
-}
-
-/// While hardly anything is written, memory that is kept for writes goes back. The end of the log is kept for members that lag, so a lone
-/// one needs none.
-void replica::rest() {
-  constexpr std::int64_t look_us = 10'000'000;
-  constexpr std::size_t hardly_written = 1u << 20, worth_it = 4u << 20;
-  const auto now_us = node_.time.steady_us();
-  if (now_us < rests_us_) return;
-  rests_us_ = now_us + look_us;
-  const bool writes = std::exchange(logged_bytes_, 0) >= hardly_written;
-  if (!writes && core_->log_bytes() >= worth_it && core_->members().size() == 1) core_->forget(status_.applied);
-  if (group_ == group_id{} && !status_.disk_full) static_cast<void>(world_.run([&kv = node_.kv] { static_cast<void>(kv.rest()); }, [] {}));
-}
-
-void replica::tick() {
-  // Not only the group writes: a manifest, a flush or a compaction may have met the failure.
-  if (core_ && (node_.kv.failed() || machine_->outlived())) {
-    failure why(ec::io_error);
-    why.log_text = "the store failed in the background, or for another group";
-    fail(why);
-  }
-  const bool state_wanted = node_.peers && node_.peers->wants_state(group_);
-  if (core_)
-    drive([&] {
-      is_time_to_beat(node_) ? core_->beat() : core_->tick();
-      status_.disk_full = disk_.full();
-      go_on_forgetting();
-      watch_.end_waits(node_.time.steady_us());
-      rest();
-      show_members(status_, *core_);
-      if (state_wanted && to_apply_.empty() && !applying_) give_state(*node_.peers, node_.kv, group_, *core_);
-    });
-  tick_later();
-}
-
-/// Nothing was written since the last tick, and no election can be due before the next heartbeat.
-bool replica::is_quiet() const {
-  return core_ && core_->last_index() == ticked_index_ && core_->commit_index() == ticked_index_ && forgetting_.empty() &&
-         node_.time.steady_us() + beat_us(node_) - core_->caught_up_us() < std::int64_t{1000} * node_.place.election_timeout_ms;
-}
-
-/// All groups of a node at the same moment: so their heartbeats travel together. One that is quiet needs no ticks between them.
-void replica::tick_later() {
-  dozes_ = is_quiet();
-  if (core_) ticked_index_ = core_->last_index();
-  const auto every_us = dozes_ ? beat_us(node_) : tick_us;
-  world_.after(std::chrono::microseconds(every_us - node_.time.steady_us() % every_us), [this, number = ++ticks_planned_] {
-    if (number != ticks_planned_) return;
-    dozes_ = false;
-    tick();
   });
 }
 

@@ -94,12 +94,13 @@ class replica {
   std::uint64_t leader() const;
   void find_leader();
   void pass_on(const propose& what, writer answer);
-  template <class Step>
-  void drive(Step step);
+  void drive(function_ref<void()> step);
   void pump();
   bool enough_gathered();
   void append();
   void go_on_forgetting();
+  void note_moves();
+  result<void> may_change(const change_member& wanted) const;
 
   void start_apply();
   void applied(result<applied_batch>& batch);
@@ -135,6 +136,8 @@ class replica {
     told answer;
   };
   std::vector<forgetting> forgetting_;
+  bool tenant_crosses_ = false;    ///< as the state machine had it after its last batch, as the next one
+  std::uint64_t moved_index_ = 0;  ///< residences::last_index
   passed_on_writes passed_on_;
   told_elsewhere elsewhere_;
 

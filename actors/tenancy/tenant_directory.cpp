@@ -64,8 +64,9 @@ class directory_state final : public tenant_directory_actor::base {
   result<tenant_actor> open(const tenant_id& owner) {
     if (const auto it = tenants_.find(owner); it != tenants_.end()) return it->second;
     if (barred_.contains(owner)) return failure(ec::tenant_not_found);
+    const bool sealed = groups_.door_of(owner) == group_set::door::sealed;  // first: when it opens, the home is final
     const auto& home = groups_.home_of(owner);
-    if (closed_.contains(home.id) || home.status->elsewhere) return failure(ec::not_ready);
+    if (closed_.contains(home.id) || home.status->elsewhere || sealed) return failure(ec::not_ready);
     const auto tenant = spawn_tenant(node_, home.actor, owner, watch_);
     monitor(tenant);
     owners_.emplace(tenant.address(), owner);

@@ -213,16 +213,19 @@ tenant_packer::reply<void> tenant_packer::bring_usage(const std::string& backup,
   const auto& used = saved.account;
   if (used.requests + used.searches == 0) co_return result<void>();
   const auto group = with_.book.groups().home_of(saved.tenant).id;
+  const failure moved(ec::conflict, "The tenant was moved while it was restored");
   // The month's requests come last: until then all were made in a month that is over.
   const auto in_month = std::min(used.month_requests, used.requests);
   const one_moment before(0), month(first_ms_of(used.month));
   ledger then(with_.node.rt, with_.book.groups(), before), later(with_.node.rt, with_.book.groups(), month);
   count_reads_op first{{{saved.tenant, used.searches, used.requests - in_month, used.cpu_us, used.bytes_in, used.bytes_out}}};
   const auto first_id = usage_entry(backup, saved.tenant, "before");
-  if (const auto entered = co_await then.enter_reads(group, std::move(first), first_id); !entered) co_return entered.error();
+  auto entered = co_await then.enter_reads(group, std::move(first), first_id);
+  if (!entered || !entered->ids.empty()) co_return entered ? moved : entered.error();
   count_reads_op last{{{saved.tenant, 0, in_month}}};
   const auto last_id = usage_entry(backup, saved.tenant, "month");
-  if (const auto entered = co_await later.enter_reads(group, std::move(last), last_id); !entered) co_return entered.error();
+  entered = co_await later.enter_reads(group, std::move(last), last_id);
+  if (!entered || !entered->ids.empty()) co_return entered ? moved : entered.error();
   co_return result<void>();
 }
 

@@ -1,6 +1,9 @@
 #include "net/peers/cluster_roll.hpp"
 
 #include <algorithm>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 
 #include "base/codec.hpp"
 
@@ -51,7 +54,7 @@ result<cluster_roll::shares> cluster_roll::share(group_bits groups) const {
 }
 
 cluster_roll::chosen cluster_roll::in(group_bits groups) const {
-  return [groups, count = groups_.size()](const tenant_id& tenant) { return (groups >> home_group(tenant, count).value & 1) != 0; };
+  return [this, groups](const tenant_id& tenant) { return (groups >> groups_.home_of(tenant).id.value & 1) != 0; };
 }
 
 cluster_roll::reply<std::string> cluster_roll::ask_leader(std::uint64_t leader, question what) {
@@ -80,8 +83,19 @@ cluster_roll::reply<std::optional<tenant_record>> cluster_roll::account(tenant_i
   co_return std::optional(std::move(found->account));
 }
 
+/// A tenant that changes groups meanwhile could be in the answer of neither.
 cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page(std::optional<tenant_id> after, std::size_t most) {
-  return page_in(all_groups, after, most);
+  constexpr std::chrono::milliseconds look_again{20};
+  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
+  for (int waited_ms = 0; waited_ms < answer_ms_max; waited_ms += look_again.count()) {
+    if (const auto homes = groups_.homes_version()) {
+      auto lines = co_await page_in(all_groups, after, most);
+      if (!lines || homes == groups_.homes_version()) co_return lines;
+    }
+    timer.expires_after(look_again);
+    co_await timer.async_wait(boost::asio::use_awaitable);
+  }
+  co_return failure(ec::not_ready, "A tenant is being moved; ask again");
 }
 
 cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page_in(group_bits groups, std::optional<tenant_id> after, std::size_t most) {

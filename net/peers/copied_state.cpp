@@ -1,5 +1,6 @@
 #include "net/peers/copied_state.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <functional>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "cluster/raft/log_codec.hpp"
 #include "cluster/raft/offline_log.hpp"
 #include "net/peers/peer_card.hpp"
+#include "storage/apply/group_keys.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/seal/guard.hpp"
@@ -23,7 +25,7 @@ result<std::unique_ptr<kv_store>> open_store(const fs::path& directory) {
 }
 
 /// Segments of the old state; they are built anew from the points.
-void remove_files_of(const fs::path& data_dir, const std::function<bool(const tenant_id&)>& chosen) {
+void remove_files_of(const fs::path& data_dir, const tenant_choice& chosen) {
   std::error_code ignored;
   tenant_id tenant;
   std::vector<fs::path> found;
@@ -116,11 +118,13 @@ void erase_log(group_id group, kv_batch& batch) {
   batch.erase_range(kv_family::raft_log, raft_log_codec::key(group, raft_log_codec::kind::snapshot), raft_log_codec::entries_end(group));
 }
 
-result<void> erase_state(const kv_store& own, group_id group, std::uint32_t groups, kv_batch& batch) {
+/// But for what it knows of tenants that have moved.
+result<void> erase_state(const kv_store& own, group_id group, std::uint32_t groups, const tenant_choice& tenants, kv_batch& batch) {
+  const auto moved = group_keys::residences(group);
   for (const auto family : {kv_family::points, kv_family::meta}) {
     const auto erase = [&](std::string_view key, std::string_view) -> std::optional<std::string> {
       auto place = place_of_key(key, groups);
-      if (place.group == group) batch.erase_range(family, key, place.behind);
+      if (place.is_of(group, tenants) && !key.starts_with(moved)) batch.erase_range(family, key, place.behind);
       return place.behind.empty() ? std::nullopt : std::optional(std::move(place.behind));
     };
     if (auto walked = own.walk(family, "", erase); !walked) return walked;
@@ -128,15 +132,38 @@ result<void> erase_state(const kv_store& own, group_id group, std::uint32_t grou
   return {};
 }
 
-/// The log's record comes last: until it is there, all of this is done again. `own_begin`: of the node's own log, which
+/// Whose keys a copy replaces. The store may have any tenant for another group, which has gone on with it.
+struct copied_tenants {
+  residences own, copied;
+  std::uint32_t groups;
+
+  static result<copied_tenants> read(const kv_store& own, const kv_store& copy, group_id group, std::uint32_t groups) {
+    auto mine = residences::read(own, nullptr, group), theirs = residences::read(copy, nullptr, group);
+    if (!mine || !theirs) return (mine ? theirs : mine).error();
+    return copied_tenants{std::move(*mine), std::move(*theirs), groups};
+  }
+  /// Not those of one that both have released: this node may have said so, and its new group have written since.
+  bool operator()(const tenant_id& tenant) const {
+    const auto mine = own.find(tenant), theirs = copied.find(tenant);
+    const bool released_here = mine && theirs && theirs->now == residence::stage::released && !theirs->is_later_than(*mine);
+    return copied.may_have(tenant, groups) && !released_here;
+  }
+  /// A step of a move can't be taken again.
+  bool copy_is_older() const {
+    return std::ranges::any_of(own.moved, [this](const auto& one) { return one.second.is_later_than(copied.find(one.first).value_or(residence{})); });
+  }
+};
+
+/// The log's record comes last, with the tenants that have moved: until it is there, all of this is done again. `own_begin`: of the node's own log, which
 /// goes on behind the copy and stays; 0: it goes.
-result<void> replace_group(kv_store& own, const kv_store& copy, group_id group, std::uint32_t groups, std::uint64_t own_begin,
-                           const std::function<bool()>& give_up) {
+result<void> replace_group(kv_store& own, const kv_store& copy, const copied_tenants& tenants, std::uint64_t own_begin, const std::function<bool()>& give_up) {
+  const auto group = tenants.own.group;
+  const auto moved = group_keys::residences(group);
   constexpr std::size_t batch_bytes_max = 4u << 20;
   const auto life = own.life();
   kv_batch batch;
   if (own_begin == 0) erase_log(group, batch);
-  if (auto erased = erase_state(own, group, groups, batch); !erased) return erased;
+  if (auto erased = erase_state(own, group, tenants.groups, std::cref(tenants), batch); !erased) return erased;
   if (own.has_tenant_keys()) {
     // A tenant may have been erased, and have come back, in what this node has missed.
     if (auto cleared = own.write(batch, kv_sync::yes, life); !cleared) return cleared;
@@ -146,6 +173,7 @@ result<void> replace_group(kv_store& own, const kv_store& copy, group_id group, 
   result<void> written;
   for (const auto family : {kv_family::points, kv_family::meta}) {
     const auto put = [&](std::string_view key, std::string_view value) {
+      if (!place_of_key(key, tenants.groups).is_of(group, tenants) || key.starts_with(moved)) return true;
       batch.put(family, key, value);
       if (batch.bytes() < batch_bytes_max) return true;
       written = give_up() ? result<void>(failure(ec::shutting_down)) : own.write(batch, kv_sync::no, life);
@@ -167,6 +195,7 @@ result<void> replace_group(kv_store& own, const kv_store& copy, group_id group, 
     copied->first_index = own_begin;
     value = raft_log_codec::encode(log_record, *copied);
   }
+  for (const auto& [tenant, step] : tenants.copied.moved) batch.put(kv_family::meta, group_keys::residence(group, tenant), encode_residence(step));
   batch.put(kv_family::raft_log, log_record, value);
   if (auto last = own.write(batch, kv_sync::yes, life); !last) return last;
   return own.sync_wal();
@@ -211,8 +240,12 @@ result<bool> take_over(kv_store& own, const fs::path& data_dir, group_id group, 
   if (!follows && follows.error().code == ec::not_ready) return follows.error();
   if (!follows) return goes_on ? result<bool>(follows.error()) : unusable(follows.error());
   if (!follows->follows) return false;
+  const auto tenants = copied_tenants::read(own, **copy, group, groups);
+  if (!tenants) return goes_on ? result<bool>(tenants.error()) : unusable(tenants.error());
+  if (!goes_on && tenants->copy_is_older()) return unusable(failure(ec::conflict, "A tenant has been moved since it was taken"));
   std::ofstream(begun) << "begun\n";
-  if (auto replaced = replace_group(own, **copy, group, groups, follows->own_begin, give_up); !replaced) return replaced.error();
+  if (auto replaced = replace_group(own, **copy, *tenants, follows->own_begin, give_up); !replaced) return replaced.error();
+  remove_files_of(data_dir, std::cref(*tenants));
   return true;
 }
 
@@ -250,20 +283,20 @@ result<void> adopt_copied_group(kv_store& own, const fs::path& data_dir, group_i
   if (fs::exists(incoming_mark(directory, group))) {
     const auto taken = take_over(own, data_dir, group, groups, give_up);
     if (!taken) return taken.error();
-    if (*taken) remove_files_of(data_dir, [&](const tenant_id& tenant) { return home_group(tenant, groups) == group; });
     tell(group, *taken);
   }
   clear(directory, group);
   return {};
 }
 
-result<void> drop_group(kv_store& own, const fs::path& data_dir, group_id group, std::uint32_t groups) {
+result<void> drop_group(kv_store& own, const fs::path& data_dir, group_id group, std::uint32_t groups, const tenant_choice& is_at_home) {
   if (const auto end = end_of_log(own, group); !end && end.error().code == ec::not_ready) return end.error();
   clear(data_dir / "_node", group);
-  remove_files_of(data_dir, [&](const tenant_id& tenant) { return home_group(tenant, groups) == group; });
+  remove_files_of(data_dir, is_at_home);
   kv_batch batch;
   erase_log(group, batch);
-  if (auto erased = erase_state(own, group, groups, batch); !erased) return erased;
+  if (auto erased = erase_state(own, group, groups, is_at_home, batch); !erased) return erased;
+  batch.erase_range(kv_family::meta, group_keys::residences(group), tenant_keyspace::after_prefix(group_keys::residences(group)));
   if (auto written = own.write(batch, kv_sync::yes, own.life()); !written) return written;
   return own.drop_unused_keys();
 }

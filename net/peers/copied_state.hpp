@@ -22,7 +22,8 @@ result<void> adopt_copied_group(kv_store& own, const std::filesystem::path& data
                                 const std::function<bool()>& give_up);
 
 /// Of a group in which the node has no part any more, nothing stays but its votes. As above: nothing may use it, and NOT_READY.
-result<void> drop_group(kv_store& own, const std::filesystem::path& data_dir, group_id group, std::uint32_t groups);
+using tenant_choice = std::function<bool(const tenant_id&)>;
+result<void> drop_group(kv_store& own, const std::filesystem::path& data_dir, group_id group, std::uint32_t groups, const tenant_choice& is_at_home);
 
 /// Puts copies that are whole in the place of what the node has, and removes the others. Begun and interrupted, it goes on. A group whose
 /// own log has gone on behind the copy keeps what it has; its votes stay in any case.

@@ -136,6 +136,10 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     auto told = co_await cluster_backups_(from, std::move(request.body));
     co_return told ? plain(200, std::move(*told)) : plain(400);
   }
+  if (call == "move" && members_.load()) {
+    auto told = co_await moves_(from, std::move(request.body));
+    co_return told ? plain(200, std::move(*told)) : plain(400);
+  }
   if (call == "ready")
     co_return plain(clients_.load() && !groups_.any(&group_status::failed) && !groups_.any(&group_status::disk_full) ? 200 : 503);
   if (call == "shown") co_return co_await wait_until_shown(request.body);

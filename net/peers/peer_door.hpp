@@ -31,10 +31,12 @@ class peer_door final : public http_handler {
   /// `audit`: null where nothing is recorded.
   void open(http_handler& clients, membership& members, cluster_roll& roll, cluster_audit* audit, state_comparison& states, who_is_awake awake);
   /// Questions about files of backups, by who asks. Before `open`.
-  using backup_questions = std::function<boost::asio::awaitable<result<std::string>>(std::uint64_t from, std::string question)>;
-  void answer_about_backups(backup_questions answer) { backups_ = std::move(answer); }
+  using questions = std::function<boost::asio::awaitable<result<std::string>>(std::uint64_t from, std::string question)>;
+  void answer_about_backups(questions answer) { backups_ = std::move(answer); }
   /// The same about backups of the whole cluster.
-  void answer_about_cluster_backups(backup_questions answer) { cluster_backups_ = std::move(answer); }
+  void answer_about_cluster_backups(questions answer) { cluster_backups_ = std::move(answer); }
+  /// The same about a tenant's move.
+  void answer_about_moves(questions answer) { moves_ = std::move(answer); }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
 
  private:
@@ -53,7 +55,7 @@ class peer_door final : public http_handler {
   state_copy& copies_;
   counter_cell& received_bytes_;
   who_is_awake awake_;
-  backup_questions backups_, cluster_backups_;
+  questions backups_, cluster_backups_, moves_;
   cluster_roll* roll_ = nullptr;
   cluster_audit* audit_ = nullptr;
   state_comparison* states_ = nullptr;

@@ -23,6 +23,7 @@ node_numbers numbers_of(const std::vector<group_member>& members) {
   std::sort(ids.begin(), ids.end());
   return ids;
 }
+failure tenant_is_moving() { return failure(ec::conflict, "A tenant is being moved; ask again when that is over"); }
 bool has(const node_numbers& nodes, std::uint64_t id) { return std::binary_search(nodes.begin(), nodes.end(), id); }
 }  // namespace
 
@@ -102,7 +103,7 @@ boost::asio::awaitable<void> placer::decide() {
       led_since_us_ = 0;
     else if (led_since_us_ == 0)
       led_since_us_ = with_.time.steady_us();
-    else if (groups().size() > 1 && with_.members.who_lacks(3) == 0)
+    else if (groups().size() > 1 && with_.members.who_lacks(3) == 0 && !with_.tenants.holds_replicas())
       co_await decide_once();
     timer.expires_after(beat_every);
     co_await timer.async_wait(boost::asio::use_awaitable);
@@ -163,6 +164,7 @@ placer::reply<rebalancing> placer::pause(bool paused) {
 
 placer::reply<void> placer::move(group_id id, std::uint64_t to, std::uint64_t from) {
   if (const auto may = may_place(); !may) co_return may.error();
+  if (with_.tenants.holds_replicas()) co_return tenant_is_moving();
   const auto& group = *groups().find(id);
   const auto known = with_.members.book().find(to);
   if (!known || known->version == 0 || known->member.removed) co_return failure(ec::node_not_found);
@@ -214,6 +216,7 @@ placer::reply<void> placer::take_out(std::uint64_t member) {
 }
 
 placer::reply<void> placer::cancel(group_id id) {
+  if (with_.tenants.holds_replicas()) co_return tenant_is_moving();
   const auto& group = *groups().find(id);
   auto entry = with_.placements.find(id);
   if (!entry || entry->placed.before.empty() || settled(group)) co_return failure(ec::conflict, "It is done: move it back instead");

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "net/peers/membership.hpp"
+#include "net/peers/move_book.hpp"
 #include "net/peers/placement.hpp"
 
 namespace waggle {
@@ -26,6 +27,7 @@ class placer {
     membership& members;
     node_records& records;
     const placement_book& placements;
+    const move_book& tenants;  ///< while one crosses, replicas stay where its move wants them
     const clock& time;
     std::int64_t replace_after_us;  ///< a node that is silent for so long has its replicas rebuilt elsewhere
     /// Deletes what lies here of a group in which this node has no part.
@@ -38,6 +40,10 @@ class placer {
 
   void start();
   void stop() { stopping_ = true; }
+
+  /// Who shall have a replica; and whether these, and no others, have one and vote.
+  node_numbers wanted(const group_set::group& group) const;
+  bool settled(const group_set::group& group) const;
 
   // Where group 0 is led:
   std::vector<replica_move> plan(bool evenly) const;
@@ -62,8 +68,6 @@ class placer {
  private:
   const group_set& groups() const { return with_.members.groups(); }
   std::uint64_t self() const { return with_.members.lines().self(); }
-  node_numbers wanted(const group_set::group& group) const;
-  bool settled(const group_set::group& group) const;
   result<void> may_place() const;
   /// It has a replica, by what is known.
   bool may_have(const group_set::group& group, std::uint64_t member) const;

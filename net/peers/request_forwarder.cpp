@@ -75,6 +75,13 @@ http_response response_of(http_client_reply reply) {
   return out;
 }
 
+/// To the node that has passed a request on: it asks again, whoever leads then.
+http_response misdirected() {
+  http_response again;
+  again.status = 421;
+  return again;
+}
+
 failure nobody_leads(bool may_have_happened) {
   failure f(ec::no_quorum, may_have_happened ? "The write could not be confirmed; it may have happened. Repeat it with the same request id"
                                              : "No node leads now");
@@ -86,12 +93,12 @@ failure nobody_leads(bool may_have_happened) {
 /// Gives up a leader that stands still, when another one leads or nobody. An answer that comes while it is made, or is very long, goes on
 /// to the client as it comes: then what is given back is its end.
 boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::uint64_t leader, const group_status& status, const http_request& request,
-                                                                          const std::vector<http_header>& headers,
+                                                                          std::vector<http_header> headers,
                                                                           std::shared_ptr<passed_stream> pieces) {
   http_client_request out;
   out.method = request.method;
   out.url.target = request.target;
-  out.headers = headers;
+  out.headers = std::move(headers);
   out.body = request.body;
   out.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, (request.deadline_steady_us - now_us()) / 1000));
   out.headers.push_back({"X-Request-Timeout-Ms", std::to_string(out.timeout_ms)});
@@ -149,33 +156,35 @@ bool request_forwarder::knows_who_may_come_in() const {
 
 boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find(http_request& request, const tenant_id& about, char permission) {
   if (removed_) co_return failure(ec::not_ready, "This node was removed from its cluster");
-  const auto& group = groups_.home_of(about);
-  const auto& status = *group.status;
   const auto arrived = now_us();
   const bool reads = permission == 'R' || permission == 'A' || permission == reads_and_writes;
   const bool writes = permission == 'W' || permission == 'D' || permission == 'C' || permission == reads_and_writes;
-  bool may_be_old = false;
-  if (permission == 'R') {
-    const auto age = allowed_age_ms(request);
-    if (!age) co_return age.error();
-    may_be_old = age->has_value();
+  const auto age = permission == 'R' ? allowed_age_ms(request) : std::optional<std::int64_t>();
+  if (!age) co_return age.error();
+  const auto is_open = [&] { return groups_.door_of(about) == group_set::door::open; };
+  if (*age && is_open()) {
+    const auto& status = *groups_.home_of(about).status;
     // Since its start it may not have heard anybody: then nobody knows how old its data are.
     const std::int64_t fresh = status.fresh_us;
     const auto staleness = fresh == 0 ? any_age_ms : (arrived - fresh) / 1000;
-    if (*age && !status.leads && status.ready && staleness <= **age)
-      co_return place{.staleness_ms = fresh == 0 ? std::nullopt : std::optional(staleness)};
+    if (!status.leads && status.ready && staleness <= **age) co_return place{.staleness_ms = fresh == 0 ? std::nullopt : std::optional(staleness)};
   }
   const bool in_doubt = !knows_who_may_come_in();
   std::vector<http_header> headers;
   const auto until = std::min(arrived + patience_us, request.deadline_steady_us - 100'000);
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (bool sent = false;;) {
-    if (status.leads) {
+    const bool open = is_open();  // first: when it opens, the home is final
+    const auto& group = groups_.home_of(about);
+    const auto& status = *group.status;
+    if (!open) {
+      // Its tenant crosses into another group.
+    } else if (status.leads) {
       // A write is decided by the log; what is read must be as new as the question.
       if (knows_who_may_come_in() && (!reads || status.may_answer(arrived, now_us()))) co_return place{.was_in_doubt = in_doubt};
     } else if (request.from_peer) {
-      co_return nobody_leads(false);
-    } else if (const auto [leader, leads] = whom_to_ask(status, may_be_old); leader != 0 && leader != lines_.self()) {
+      co_return place{.answer = misdirected()};
+    } else if (const auto [leader, leads] = whom_to_ask(status, age->has_value()); leader != 0 && leader != lines_.self()) {
       if (headers.empty()) {
         if (request.unread && request.method != "GET")
           if (auto came = co_await request.unread->read(sender::known); !came) co_return came.error();
@@ -188,12 +197,13 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
           if (travels(h.name)) headers.push_back({std::string(h.name), std::string(h.value)});
         headers.push_back({"X-Correlation-ID", request.correlation_id});
         headers.push_back({std::string(peer_wire::client_header), request.client_address});
-        headers.push_back({std::string(peer_wire::group_header), std::to_string(group.id.value)});
         if (request.stream) headers.push_back({std::string(peer_wire::streams_header), "1"});
       }
-      if (!leads) headers.push_back({std::string(peer_wire::replica_header), "1"});
+      auto addressed = headers;
+      addressed.push_back({std::string(peer_wire::group_header), std::to_string(group.id.value)});
+      if (!leads) addressed.push_back({std::string(peer_wire::replica_header), "1"});
       const auto pieces = std::make_shared<passed_stream>(request, &response_of);
-      auto reply = co_await pass(leader, status, request, headers, pieces);
+      auto reply = co_await pass(leader, status, request, std::move(addressed), pieces);
       pieces->end();
       if (pieces->refused()) co_return failure(ec::not_ready, "Too many streams are open on this node");
       if (pieces->begun()) {

@@ -36,7 +36,7 @@ class request_forwarder {
 
  private:
   boost::asio::awaitable<result<http_client_reply>> pass(std::uint64_t leader, const group_status& status, const http_request& request,
-                                                         const std::vector<http_header>& headers, std::shared_ptr<passed_stream> pieces);
+                                                         std::vector<http_header> headers, std::shared_ptr<passed_stream> pieces);
   bool knows_who_may_come_in() const;
   struct target {
     std::uint64_t node = 0;  ///< 0: there is nobody

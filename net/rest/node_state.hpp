@@ -19,6 +19,7 @@ class membership;
 class placer;
 class request_forwarder;
 class state_comparison;
+class tenant_mover;
 }  // namespace waggle
 
 namespace waggle::mcp {
@@ -43,6 +44,7 @@ class node_state {
   request_forwarder* forwarder = nullptr;  ///< none: this node is alone and answers everything
   membership* members = nullptr;           ///< likewise, as the next ones
   placer* places = nullptr;
+  tenant_mover* mover = nullptr;
   state_comparison* states = nullptr;
   cluster_roll* all_tenants = nullptr;
   const audit_heads* audit_ends = nullptr;

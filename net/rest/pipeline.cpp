@@ -13,6 +13,7 @@
 #include "net/identity/acting_for.hpp"
 #include "net/peers/membership.hpp"
 #include "net/peers/request_forwarder.hpp"
+#include "net/peers/tenant_mover.hpp"
 #include "net/peers/write_concern.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/qdrant_handlers.hpp"
@@ -317,8 +318,9 @@ boost::asio::awaitable<result<void>> pipeline::meter(request_scope& scope) {
   const auto now_ms = system_clock().unix_ms();
   const auto month = utc_month(now_ms);
   const auto most = scope.limits().requests_per_month;
-  // Whoever led the tenant meanwhile has counted, too.
-  const std::uint64_t leadership = node_.members ? node_.members->groups().home_of(tenant).status->term.load() : 0;
+  // Whoever led the tenant meanwhile has counted, too: in another term, or in another group.
+  const std::uint64_t leadership =
+      most && node_.members ? node_.mover->book().epoch_of(tenant) << 32 | node_.members->groups().home_of(tenant).status->term.load() : 0;
   usage_meter::month_count written;
   // Also the storage that every answer shows is known from then on.
   const bool ask = !tenants_.accounts.bytes_of(tenant) || (most && !tenants_.meter.knows_month(tenant, month, leadership));
@@ -352,9 +354,9 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   if (!match.found) co_return failure(match.allow.empty() ? ec::route_not_found : ec::method_not_allowed);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);
-  if (node_.forwarder && !is_for_any_node(*match.found, node_)) {
-    auto where = co_await node_.forwarder->find(request, subject_of(match, *who, request),
-                                                 calls_routes(*match.found) ? request_forwarder::reads_and_writes : match.found->permission);
+  const auto waits_for = node_.forwarder && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
+  if (waits_for) {
+    auto where = co_await node_.forwarder->find(request, *waits_for, calls_routes(*match.found) ? request_forwarder::reads_and_writes : match.found->permission);
     if (!where) co_return where.error();
     outcome.elsewhere = where->answer.has_value();
     if (where->answer) co_return std::move(*where->answer);
@@ -381,6 +383,9 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   scope.set_limits(limits.quota);
   outcome.limits = limits.quota;
   const tenant_gates::passage mine(tenants_.gates, scope.who().tenant(), rates_of(*who, limits), now_ms);
+  // A move that has found the gate empty a moment ago does not wait for this one.
+  outcome.was_in_doubt = waits_for && node_.members->groups().door_of(*waits_for) != group_set::door::open;
+  if (outcome.was_in_doubt) co_return failure(ec::not_ready);
   outcome.rate = mine.rate();
   scope.set_rate(outcome.rate);
   const auto& tenant = scope.who().tenant();

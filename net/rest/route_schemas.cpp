@@ -89,7 +89,8 @@ constexpr named_schema named[] = {
     {"Draining", "{job_id: string, status: string, tenants_to_move: integer, shards_to_move: integer}"},
     {"Rebalancing", "{status: \"idle\" | \"running\" | \"paused\" | \"completed\", job_id?: string, shards_to_move?: integer, shards_moved?: integer, success?: boolean, message?: string,"
      " moves?: [{shard_id: string, from: string | null, to: string | null}]}"},
-    {"ShardMove", "{id: string, shard_id: string | null, from: string | null, to: string | null, leader: string | null, state: string, operations_done?: integer, operations_total?: integer, started_at?: string, shards_left?: integer}"},
+    {"ShardMove", "{id: string, shard_id: string | null, from: string | null, to: string | null, leader: string | null, state: string, operations_done?: integer, operations_total?: integer, started_at?: string, shards_left?: integer,"
+     " tenant_id?: string | null, cutover_ms?: integer, reason?: string}"},
     {"Replication", "{lag_ms: integer, bytes_sent: integer, bytes_received: integer, last_sync: string | null, operations_pending: integer, snapshot_size: integer, connected_replicas: integer,"
      " master_offset: integer, replica_offset: integer, lag_operations: integer, total_replicated: integer}"},
 };
@@ -255,7 +256,7 @@ constexpr route_schema schemas[] = {
     {"GET /cluster/migrations", "{migrations: [ShardMove]}", "", ""},
     {"GET /cluster/migrations/{id}", "ShardMove", "", ""},
     {"DELETE /cluster/migrations/{id}", "object", "", ""},
-    {"POST /cluster/tenants/{id}/move", "202 {job_id: string, state: string}", "{to: string, replica?: string}", ""},
+    {"POST /cluster/tenants/{id}/move", "202 {job_id: string, state: string}", "{to: string, replica?: string, with_shard?: boolean}", ""},
     {"POST /cluster/replicas/{id}/resync", "202 {replica_id: string, snapshot_offset: integer, full_snapshot: boolean, job_id: string, shards: integer}", "{shard_id?: string}?", ""},
     {"POST /cluster/tokens", "{token: string, expires_at: string}", "{ttl_seconds?: integer}?", ""},
     {"GET /cluster/backups", "{backups: [ClusterBackup], jobs: [ClusterBackupJob], silent_nodes: [string], schedule: {every_hours: integer, keep: integer, overdue: boolean}}", "", ""},

@@ -1,19 +1,30 @@
-// Where replicas shall be, and how far they are on their way (contract cluster.md §2). Answered where group 0 is led. A tenant moves with the
-// shard that it is at home in.
+// Where replicas shall be, and how far they are on their way (contract cluster.md §2). Answered where group 0 is led. A tenant moves by
+// itself where it can, or else with the shard that it is at home in.
 #include <algorithm>
 
 #include "base/text_out.hpp"
 #include "net/peers/placer.hpp"
 #include "net/peers/state_comparison.hpp"
+#include "net/peers/tenant_mover.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_lines.hpp"
 #include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 namespace {
-constexpr std::string_view job_prefix = "shard-", copies_prefix = "resync-";
+constexpr std::string_view job_prefix = "shard-", copies_prefix = "resync-", tenant_prefix = "tenant-";
 
 std::string job_of(group_id group) { return std::string(job_prefix) + std::to_string(group.value); }
+
+std::string job_of(const tenant_id& tenant) { return std::string(tenant_prefix) + to_string(tenant); }
+
+/// None: the path names no tenant that has moved.
+std::optional<tenant_move> tenant_move_of_job(handler_context& c) {
+  const std::string job = c.scope.path_value(0);
+  tenant_id tenant;
+  const bool named = c.node.mover && job.starts_with(tenant_prefix) && parse_uuid(job.substr(tenant_prefix.size()), tenant.bytes);
+  return named ? c.node.mover->book().find(tenant) : std::nullopt;
+}
 
 result<const group_set::group*> group_of_job(handler_context& c) {
   const auto& text = c.scope.path_value(0);
@@ -53,6 +64,32 @@ void write_move(json_writer& w, const shard_move& move) {
   w.member("state", move.running ? "running" : "completed");
   w.member("operations_done", move.entries_done).member("operations_total", move.entries_total);
   w.member("started_at", format_rfc3339(placed.since_ms)).end_object();
+}
+
+void write_move(json_writer& w, const tenant_move& move) {
+  const bool over = move.now == tenant_move::phase::over;
+  w.begin_object().member("id", job_of(move.tenant)).member("shard_id", std::to_string(move.to.value)).member("tenant_id", to_string(move.tenant));
+  write_node_id(w, "from", move.from_node);
+  write_node_id(w, "to", move.to_node);
+  write_node_id(w, "leader", move.to_node);
+  w.member("state", !over ? "running" : move.home == move.to ? "completed" : "failed").member("started_at", format_rfc3339(move.since_ms));
+  if (over && move.crossed_ms > 0) w.member("cutover_ms", move.cutover_ms);
+  if (!move.why_not.empty()) w.member("reason", move.why_not);
+  w.end_object();
+}
+
+template <class Move>
+http_response move_answer(const Move& move) {
+  std::string out;
+  json_writer w(out);
+  write_move(w, move);
+  return json_response(std::move(out));
+}
+
+http_response begun_answer(const std::string& job, group_id shard) {
+  std::string out;
+  json_writer(out).begin_object().member("job_id", job).member("state", "running").member("shard_id", std::to_string(shard.value)).end_object();
+  return json_response(std::move(out), 202);
 }
 
 http_response balance_answer(const rebalancing& balance, std::string_view message, const std::vector<replica_move>* plan) {
@@ -113,6 +150,8 @@ answer list_migrations(handler_context& c) {
   w.begin_object().key("migrations").begin_array();
   if (c.node.places)
     for (const auto& move : c.node.places->moves()) write_move(w, move);
+  if (c.node.mover)
+    for (const auto& move : c.node.mover->book().all()) write_move(w, move);
   w.end_array().end_object();
   co_return json_response(std::move(out));
 }
@@ -162,24 +201,26 @@ answer resync_replica(handler_context& c) {
 
 answer show_migration(handler_context& c) {
   if (const auto& job = c.scope.path_value(0); job.starts_with(copies_prefix)) co_return co_await show_copies(c, job.substr(copies_prefix.size()));
+  if (const auto move = tenant_move_of_job(c)) co_return move_answer(*move);
   const auto group = group_of_job(c);
   if (!group) co_return group.error();
-  for (const auto& move : c.node.places->moves()) {
-    if (move.group != (*group)->id) continue;
-    std::string out;
-    json_writer w(out);
-    write_move(w, move);
-    co_return json_response(std::move(out));
-  }
+  for (const auto& move : c.node.places->moves())
+    if (move.group == (*group)->id) co_return move_answer(move);
   co_return failure(ec::job_not_found);
 }
 
 answer cancel_migration(handler_context& c) {
+  const auto alone = tenant_move_of_job(c);
   const auto group = group_of_job(c);
-  if (!group) co_return group.error();
-  if (const auto done = co_await c.node.places->cancel((*group)->id); !done) co_return done.error();
+  if (!alone && !group) co_return group.error();
+  result<void> done;
+  if (alone)
+    done = co_await c.node.mover->cancel(alone->tenant);
+  else
+    done = co_await c.node.places->cancel((*group)->id);
+  if (!done) co_return done.error();
   std::string out;
-  json_writer(out).begin_object().member("success", true).member("message", "The shard stays where it was").end_object();
+  json_writer(out).begin_object().member("success", true).member("message", alone ? "The tenant stays where it was" : "The shard stays where it was").end_object();
   co_return json_response(std::move(out));
 }
 
@@ -192,15 +233,22 @@ answer move_tenant(handler_context& c) {
   decoder d(body->root());
   const auto to = member_named(d.text({"to"}));
   const auto replica = d.optional_text({"replica"});
+  const bool with_shard = d.boolean({"with_shard"}, false) || replica;
   if (d.failed()) co_return d.fault();
   if (!to) co_return to.error();
   const auto from = replica ? member_named(*replica) : result<std::uint64_t>(0);
   if (!from) co_return from.error();
+  if (!with_shard) {
+    const auto account = co_await c.tenants.roll.account(*tenant);
+    if (!account || !*account) co_return account ? failure(ec::tenant_not_found) : account.error();
+  }
+  if (const auto group = with_shard ? std::nullopt : c.node.mover->group_for(*tenant, *to)) {
+    if (const auto begun = co_await c.node.mover->begin(*tenant, *group); !begun) co_return begun.error();
+    co_return begun_answer(job_of(*tenant), *group);
+  }
   const auto home = c.node.members->groups().home_of(*tenant).id;
   if (const auto begun = co_await c.node.places->move(home, *to, *from); !begun) co_return begun.error();
-  std::string out;
-  json_writer(out).begin_object().member("job_id", job_of(home)).member("state", "running").member("shard_id", std::to_string(home.value)).end_object();
-  co_return json_response(std::move(out), 202);
+  co_return begun_answer(job_of(home), home);
 }
 
 }  // namespace waggle::rest

@@ -78,16 +78,30 @@ boost::asio::awaitable<void> tenant_keeper::stir(group_id group) {
 
 tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred) {
   forget_(tenant);
-  const auto& home = with_.groups.home_of(tenant);
+  // The logs of groups that it has left may still end in its writes.
+  auto find_logs = [&kv = with_.node.kv, &groups = with_.groups, tenant, erased_at]() -> result<std::map<group_id, log_index>> {
+    std::map<group_id, log_index> logs;
+    for (const auto& group : groups) {
+      const auto moved = residences::read(kv, nullptr, group.id);
+      if (!moved) return moved.error();
+      if (const auto step = moved->find(tenant); step && !group.status->elsewhere) logs[group.id] = log_index(step->index);
+    }
+    logs[groups.home_of(tenant).id] = erased_at;
+    return logs;
+  };
+  const auto logs = co_await run_blocking(with_.node.rt, std::move(find_logs));
+  if (!logs) co_return logs.error();
   // A follower has to apply one entry behind it, and then hear of another.
   constexpr int stir_every_ms = 1000;
-  result<bool> forgotten = failure(ec::deadline_exceeded);
-  for (int waited = 0; waited < limits::ask_deadline_ms_max && !forgotten && forgotten.error().code == ec::deadline_exceeded; waited += stir_every_ms) {
-    boost::asio::co_spawn(with_.node.rt.context(0), stir(home.id), boost::asio::detached);
-    forget_log message{erased_at};
-    forgotten = co_await ask<bool>(with_.node.rt, home.actor, std::move(message), stir_every_ms);
+  for (const auto& [group, upto] : *logs) {
+    result<bool> forgotten = failure(ec::deadline_exceeded);
+    for (int waited = 0; waited < limits::ask_deadline_ms_max && !forgotten && forgotten.error().code == ec::deadline_exceeded; waited += stir_every_ms) {
+      boost::asio::co_spawn(with_.node.rt.context(0), stir(group), boost::asio::detached);
+      forget_log message{upto};
+      forgotten = co_await ask<bool>(with_.node.rt, with_.groups.find(group)->actor, std::move(message), stir_every_ms);
+    }
+    if (!forgotten) co_return forgotten.error();
   }
-  if (!forgotten) co_return forgotten.error();
   auto work = [this, &node = with_.node, tenant, erased_at, is_barred]() -> result<void> {
     // First the key: whatever stops this later, the data is noise. In a shared database it went with the entry of the erasure, and the tenant may
     // have come back since.

@@ -79,7 +79,7 @@ std::vector<usage_writer::entry> usage_writer::keep(std::vector<count_reads_op::
   std::ranges::sort(lines, {}, &count_reads_op::line::tenant);  // as their accounts lie in the store
   std::map<group_id, std::vector<count_reads_op::line>> by_home;
   for (auto& line : lines) {
-    line.cpu_us = rt_.take_cpu_us(line.tenant);
+    line.cpu_us += rt_.take_cpu_us(line.tenant);
     by_home[book_.groups().home_of(line.tenant).id].push_back(line);
   }
   std::vector<entry> made;
@@ -99,8 +99,11 @@ boost::asio::awaitable<bool> usage_writer::write(entry what) {
   const auto done = co_await book_.enter_reads(what->group, std::move(reads), what->id);
   if (!done) co_return false;
   const std::lock_guard guard(lock_);
-  std::erase(unconfirmed_, what);
-  co_return true;
+  if (std::erase(unconfirmed_, what) == 0) co_return done->ids.empty();
+  // Of tenants that have left the group: for their new one.
+  auto again = what->op.lines;
+  std::erase_if(again, [&](const auto& line) { return done->ids.empty() || std::ranges::find(done->ids, to_string(line.tenant)) == done->ids.end(); });
+  co_return keep(std::move(again)).empty();
 }
 
 void usage_writer::stop() {

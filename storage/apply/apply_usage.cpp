@@ -55,6 +55,10 @@ result<void> state_machine::runner::operator()(const count_reads_op& op) {
   const auto month = utc_month(entry_.time_ms);
   tx_.counted_reads = true;
   for (const auto& line : op.lines) {
+    if (machine_.residences_.is_away(line.tenant)) {
+      out_.ids.push_back(to_string(line.tenant));
+      continue;
+    }
     auto counts = machine_.may_count(tx_, line.tenant);
     if (!counts) return counts.error();
     if (!*counts) continue;

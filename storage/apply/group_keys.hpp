@@ -23,6 +23,9 @@ inline std::string durable(group_id group) { return key('S', group); }
 inline std::string totals(group_id group) { return key('G', group); }
 /// Key of the outcome that is remembered of the entry at `index`.
 inline std::string window(group_id group, log_index index) { return key('E', group) + tenant_keyspace::be64(index.value); }
+/// What the keys of tenants begin with that have moved into the group or out of it.
+inline std::string residences(group_id group) { return key('M', group); }
+inline std::string residence(group_id group, const tenant_id& tenant) { return residences(group).append(tenant.bytes.begin(), tenant.bytes.end()); }
 /// How tenants lie on the disk: layout.cpp.
 inline std::string layout() { return std::string(16, '\xff') + 'L'; }
 

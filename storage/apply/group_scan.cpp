@@ -4,6 +4,7 @@
 #include "base/codec.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/residence.hpp"
 
 namespace waggle {
 namespace {
@@ -17,15 +18,17 @@ bool is_own_business(kv_family family, std::string_view key) { return family == 
 bool is_forgotten_in_time(kv_family family, std::string_view key) {
   return family == kv_family::points && (kind_of(key) == 'T' || kind_of(key) == 'G');
 }
-}  // namespace
 
-result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
-                        std::uint32_t groups, kv_store::visitor visit) {
+result<void> scan(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group, std::uint32_t groups,
+                  bool with_released, kv_store::visitor visit) {
+  const auto tenants = residences::read(kv, at, group);
+  if (!tenants) return tenants.error();
+  const auto has = [&](const tenant_id& tenant) { return with_released ? tenants->may_have(tenant, groups) : tenants->has(tenant, groups); };
   auto begin = after.empty() ? std::string() : std::string(after) + '\0';
   for (bool others = true; others;) {
     std::string behind_others;
     const auto look = [&](std::string_view key, std::string_view value) {
-      if (auto place = place_of_key(key, groups); place.group != group) {
+      if (auto place = place_of_key(key, groups); !place.is_of(group, has)) {
         behind_others = std::move(place.behind);
         return false;
       }
@@ -36,6 +39,12 @@ result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family fam
     begin = std::move(behind_others);
   }
   return {};
+}
+}  // namespace
+
+result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
+                        std::uint32_t groups, kv_store::visitor visit) {
+  return scan(kv, at, family, after, group, groups, true, visit);
 }
 
 result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, group_id group, std::uint32_t groups,
@@ -60,7 +69,7 @@ result<state_digest> digest_of_group(const kv_store& kv, const kv_snapshot* at, 
       given_up = give_up();
       return !given_up;
     };
-    if (auto scanned = scan_group(kv, at, family, "", group, groups, take); !scanned) return scanned.error();
+    if (auto scanned = scan(kv, at, family, "", group, groups, false, take); !scanned) return scanned.error();
     if (given_up || give_up()) return failure(ec::shutting_down);
     close_block();
   }

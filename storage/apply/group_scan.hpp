@@ -8,7 +8,7 @@
 namespace waggle {
 
 /// In order, from the first key behind `after` ("": all of them), of family `points` or `meta`. Without what is each node's own business: which
-/// files a shard has.
+/// files a shard has. For a copy: with tenants that the group has released, and may get back.
 result<void> scan_group(const kv_store& kv, const kv_snapshot* at, kv_family family, std::string_view after, group_id group,
                         std::uint32_t groups, kv_store::visitor visit);
 

@@ -1,6 +1,7 @@
 #pragma once
 // Which replication group a tenant's data are in: all of them, so that its quotas and its writes are in one log. Pure; any thread.
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -8,7 +9,7 @@
 
 namespace waggle {
 
-/// The same for ever: a cluster's number of groups never changes. Nobody in particular, and a node's own records, are in group 0.
+/// Until the tenant is moved (residence.hpp); a cluster's number of groups never changes. Nobody in particular, and a node's own records, are in group 0.
 inline group_id home_group(const tenant_id& tenant, std::uint32_t groups) {
   if (tenant.is_nil()) return group_id{};
   const auto mix = [](std::uint64_t x) {  // MurmurHash3's finalizer
@@ -25,6 +26,12 @@ inline group_id home_group(const tenant_id& tenant, std::uint32_t groups) {
 struct key_place {
   group_id group;
   std::string behind;  ///< "": there is none
+  std::optional<tenant_id> tenant = {};  ///< whose it is: `group` is right unless it has moved
+
+  template <class Chosen>
+  bool is_of(group_id which, const Chosen& has_tenant) const {
+    return tenant ? has_tenant(*tenant) : group == which;
+  }
 };
 key_place place_of_key(std::string_view key, std::uint32_t groups);
 

@@ -35,6 +35,9 @@ result<std::unique_ptr<state_machine>> state_machine::open(kv_store& kv, group_i
   if (!found) return found.error();
   if (*found && value.size() == 16)
     machine->totals_ = {tenant_keyspace::read_be64(value), tenant_keyspace::read_be64(std::string_view(value).substr(8))};
+  auto moved = residences::read(kv, nullptr, group);
+  if (!moved) return moved.error();
+  machine->residences_ = std::move(*moved);
   return machine;
 }
 
@@ -62,6 +65,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   const auto fail = [&](const failure& f) {
     collections_.clear();  // the cache may hold records of the batch that was not written
     accounts_.clear();
+    if (tx.residences_before) residences_ = std::move(*tx.residences_before);
     return f;
   };
   for (const auto& committed : entries) {
@@ -129,6 +133,12 @@ void state_machine::keep_accounts(const std::vector<account_change>& written, bo
 }
 
 result<write_outcome> state_machine::apply_one(transaction& tx, log_index index, const log_entry& entry) {
+  if (const auto* step = step_of(entry)) {
+    auto taken = take_step(tx, index, *step);
+    if (taken) taken->index = index;
+    return taken;
+  }
+  if (residences_.is_away(entry.owner)) return refused_entry(ec::not_ready, "The tenant is being moved; ask again");
   if (!entry.request.is_nil()) {
     auto seen = tx.overlay.get(meta, request_key(entry));
     if (!seen) return seen.error();
@@ -138,7 +148,10 @@ result<write_outcome> state_machine::apply_one(transaction& tx, log_index index,
       if (before->fingerprint != entry.fingerprint)
         return refused_entry(ec::conflict, "This request id was used for another request");
       // Its own outcome is no repetition: a crash kept the shared part of the entry, and not what it did to some tenants.
-      if (before->outcome.index != index) return std::move(before->outcome);
+      const bool own = kv_.has_tenant_databases() && before->outcome.index == index;
+      // It may be of the longer log of a group that the tenant has left: nobody shall wait for that entry here.
+      before->outcome.index = std::min(before->outcome.index, index);
+      if (!own) return std::move(before->outcome);
     }
   }
   tx.index = index;
@@ -180,7 +193,7 @@ result<void> state_machine::remember(transaction& tx, const log_entry& entry, co
   if (!scanned) return scanned.error();
   if (!bad) return bad;
   for (auto& [place, record] : old) {
-    tx.overlay.erase(meta, std::move(record));
+    if (!residences_.is_away(tenant_keyspace::owner_of(record))) tx.overlay.erase(meta, std::move(record));
     tx.overlay.erase(meta, std::move(place));
   }
   return {};

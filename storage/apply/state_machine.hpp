@@ -19,6 +19,7 @@
 #include "base/tenant_map.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/residence.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/kv/kv_store.hpp"
 
@@ -85,6 +86,8 @@ class state_machine {
   /// All entries up to here are done, and durable in every database when the machine has just been opened.
   log_index applied() const { return applied_; }
   const group_totals& totals() const { return totals_; }
+  /// Entries of a tenant that is away are refused with NOT_READY; of reads that are counted, the outcome's `ids` name such tenants.
+  const residences& tenants() const { return residences_; }
   /// How many of them make one batch. Where tenants have keys of their own, an erasure ends it: what the tenant writes later is under another one.
   std::size_t one_batch(const std::vector<committed_entry>& entries) const;
   /// Applies in order and writes one batch (unsynced: the log is the durable copy). On failure nothing was written and
@@ -102,6 +105,10 @@ class state_machine {
   result<void> remember(transaction& tx, const log_entry& entry, const write_outcome& outcome);
   std::string request_key(const log_entry& entry) const;
   void keep_accounts(const std::vector<account_change>& written, bool of_readers);
+  // apply_residence.cpp
+  /// Null: the entry is no step of a tenant's move.
+  static const put_record_op* step_of(const log_entry& entry);
+  result<write_outcome> take_step(transaction& tx, log_index index, const put_record_op& step);
   // apply_apart.cpp
   /// An entry that its owner's database may have already, or can't take.
   result<write_outcome> apply_apart(transaction& tx, log_index index, const log_entry& entry);
@@ -117,6 +124,7 @@ class state_machine {
   log_index applied_;
   log_index shared_applied_;  ///< what the shared database holds: ahead of `applied_` while the log is applied again
   group_totals totals_;
+  residences residences_;
   std::unordered_map<std::string, std::shared_ptr<const collection_record>> collections_;  ///< cache by record key
   /// Of tenants whose reads it has counted lately, as the store has them: nobody else writes them while it lives.
   tenant_map<std::unique_ptr<tenant_record>> accounts_;

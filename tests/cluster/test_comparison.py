@@ -53,7 +53,7 @@ def test_a_replica_that_differs_is_named_and_mended(company, led):
     spoil(bad)
     bad.start()
     if led:
-        cluster.wait_until(lambda: cluster.any().post(f"/cluster/tenants/{user}/move", {"to": str(number)}).status == 202)
+        cluster.wait_until(lambda: cluster.any().post(f"/cluster/tenants/{user}/move", {"to": str(number), "with_shard": True}).status == 202)
         cluster.wait_until(lambda: cluster.leader_of(user) is bad)
     cluster.wait_until(lambda: [line["node_id"] for line in lines(cluster) if line["differs"]] == [str(number)])
     assert payload(mine()) == "wrong"

@@ -113,14 +113,14 @@ def test_any_node_answers_for_data_that_it_does_not_have(company):
     assert receipt["vectors_deleted"] == sizes[name]
 
 
-def test_a_tenant_moves_and_nobody_notices(company):
+def test_a_shard_moves_and_nobody_notices(company):
     world = on_two_of_three(company)
     cluster, operator = world.cluster, world.cluster.any()
     user = next(user for user in world.users.values() if "0" not in cluster.shards(user))
     shard = next(iter(cluster.shards(user)))
 
     def move(to):
-        begun = operator.post(f"/cluster/tenants/{user}/move", {"to": to})
+        begun = operator.post(f"/cluster/tenants/{user}/move", {"to": to, "with_shard": True})
         assert begun.status == 202, begun
         job = begun.json()["job_id"]
         cluster.wait_until(lambda: operator.ok("GET", f"/cluster/migrations/{job}")["state"] == "completed")
@@ -137,7 +137,7 @@ def test_a_tenant_moves_and_nobody_notices(company):
     assert [m["shard_id"] for m in operator.ok("GET", "/cluster/migrations")["migrations"] if m["state"] == "running"] == []
     assert operator.delete(f"/cluster/migrations/shard-{shard}").code == "CONFLICT"  # it is done
     assert operator.get("/cluster/migrations/shard-77").code == "JOB_NOT_FOUND"
-    assert operator.post(f"/cluster/tenants/{user}/move", {"to": "9"}).code == "NODE_NOT_FOUND"
+    assert operator.post(f"/cluster/tenants/{user}/move", {"to": "9", "with_shard": True}).code == "NODE_NOT_FOUND"
     assert operator.post("/cluster/tenants/nobody/move", {"to": "1"}).code == "INVALID_USER_ID"
 
 
@@ -215,7 +215,7 @@ def test_usage_and_quotas_are_exact_while_shards_move(company):
     for t in writers:
         t.start()
     for to in ("1", "2", "3", "1"):
-        job = operator.post(f"/cluster/tenants/{user}/move", {"to": to}).json()["job_id"]
+        job = operator.post(f"/cluster/tenants/{user}/move", {"to": to, "with_shard": True}).json()["job_id"]
         cluster.wait_until(lambda j=job: operator.ok("GET", f"/cluster/migrations/{j}")["state"] == "completed")
     done.set()
     for t in writers:
@@ -243,7 +243,8 @@ def test_the_operators_commands(make_cluster):
     shared = ctl(one, "rebalance")
     assert shared.stdout == "replicas are shared out evenly\n", shared
     assert is_even(cluster)
-    moved = ctl(one, "move", uuid.uuid4(), "--to", 2)
+    assert ctl(one, "move", uuid.uuid4(), "--to", 2).returncode == 5
+    moved = ctl(one, "move", uuid.uuid4(), "--to", 2, "--with-shard")
     assert moved.returncode == 0 and "node 2 leads" in moved.stdout, moved
     drained = ctl(one, "--output", "json", "drain", 3)
     assert json.loads(drained.stdout)["status"] == "removable", drained

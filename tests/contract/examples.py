@@ -239,7 +239,7 @@ class Nodes:
         if to_the_dead:
             self.client.ok("POST", "/cluster/failover", {"replica_id": there[0]})
             self.cluster.nodes[int(to) - 1].kill9()
-        begun = self.client.post(f"/cluster/tenants/{at_home}/move", {"to": to})
+        begun = self.client.post(f"/cluster/tenants/{at_home}/move", {"to": to, "with_shard": True})
         assert begun.status == 202, begun
 
 

@@ -24,10 +24,11 @@ move_commands::move_commands(CLI::App& app) {
   auto* status = rebalance_->add_flag("--status", status_, "Only show how far it is");
   auto* pause = rebalance_->add_flag("--pause", pause_, "Begin no other move")->excludes(status);
   rebalance_->add_flag("--resume", resume_, "Go on")->excludes(status)->excludes(pause);
-  move_ = app.add_subcommand("move", "Move a tenant's shard to a node, which leads it from then on");
+  move_ = app.add_subcommand("move", "Move a tenant to a node, which leads it from then on");
   move_->add_option("tenant", tenant_, "The tenant")->required()->type_name("UUID");
   move_->add_option("--to", node_, "Number of the node")->required();
-  move_->add_option("--replica", replica_, "Number of the node whose replica it takes over; by default the leader's");
+  move_->add_flag("--with-shard", with_shard_, "Move its whole shard, with all who are at home in it");
+  move_->add_option("--replica", replica_, "With its shard: number of the node whose replica it takes over; by default the leader's");
   resync_ = app.add_subcommand("resync", "Let a node copy anew what it has, from the nodes that lead it");
   resync_->add_option("node", node_, "Its number, as `members` shows it")->required();
   resync_->add_option("--shard", shard_, "Only this one, as `shards` shows it");
@@ -117,19 +118,24 @@ outcome<exit_code> move_commands::rebalance(command_context& context) const {
 outcome<exit_code> move_commands::move(command_context& context) const {
   std::string body;
   json_writer w(body);
-  w.begin_object().member("to", node_);
+  w.begin_object().member("to", node_).member("with_shard", with_shard_);
   if (!replica_.empty()) w.member("replica", replica_);
   w.end_object();
   auto api = context.api();
   const auto begun = api.post("/cluster/tenants/" + encode_segment(tenant_) + "/move", std::move(body));
   if (!begun) return begun.error();
   const auto job = std::string(text_of((*begun)["job_id"]));
-  const auto left = [](json_value root) -> std::string {
+  const bool alone = job.starts_with("tenant-");
+  const auto left = [alone](json_value root) -> std::string {
     if (text_of(root["state"]) == "completed") return "";
-    return "moving: " + number_in(root["operations_done"]) + " of " + number_in(root["operations_total"]) + " log entries";
+    return alone ? "moving" : "moving its shard: " + number_in(root["operations_done"]) + " of " + number_in(root["operations_total"]) + " log entries";
   };
-  return follow(context, [&](node_api& a) { return a.get("/cluster/migrations/" + encode_segment(job)); }, left,
-                "node " + printable(node_) + " leads the tenant's shard");
+  const auto ask = [&](node_api& a) -> outcome<json_value> {
+    auto root = a.get("/cluster/migrations/" + encode_segment(job));
+    if (!root || text_of((*root)["state"]) != "failed") return root;
+    return command_failure(exit_code::failed, "the tenant stays where it was: " + printable(std::string(text_of((*root)["reason"]))));
+  };
+  return follow(context, ask, left, "node " + printable(node_) + (alone ? " leads the tenant" : " leads the tenant's shard"));
 }
 
 outcome<exit_code> move_commands::resync(command_context& context) const {

@@ -33,7 +33,7 @@ class move_commands {
   CLI::App* rebalance_;
   CLI::App* move_;
   CLI::App* resync_;
-  bool undo_ = false, no_wait_ = false;
+  bool undo_ = false, no_wait_ = false, with_shard_ = false;
   bool status_ = false, pause_ = false, resume_ = false;
   std::string node_, tenant_, replica_, shard_;
 };

@@ -285,7 +285,9 @@ result<void> node::start_actors() {
     services_->peers = lines_.get();
     services_->place = {card_->member, card_->member != 1, config_.cluster.election_timeout_ms, config_.cluster.heartbeat_ms};
   }
+  moves_ = std::make_unique<move_book>(*groups_);
   services_->take_records = [this](const auto& changes) {
+    moves_->take(changes);  // first: what is dropped by the placements depends on it
     members_.take(changes);
     placements_.take(changes);
     comparisons_.take(changes);
@@ -322,7 +324,7 @@ result<void> node::start_actors() {
   tenant_metrics_ = std::make_unique<rest::tenant_metrics>(
       config_.metrics, [rt = runtime_.get()](const tenant_id& tenant) { return rt->spent(tenant); });
   index_.resized = [counts = tenant_metrics_.get()](const tenant_id& tenant, std::int64_t by) { counts->memory_changed(tenant, by); };
-  return card_ ? hear_peers() : result<void>();
+  return card_ ? hear_peers(directory) : result<void>();
 }
 
 /// Nothing is served yet and this thread has nothing else to do, so a short sleep is enough: it costs a start 2 ms at
@@ -380,6 +382,7 @@ result<void> node::listen() {
   if (membership_) {
     membership_->start();
     placer_->start();
+    mover_->start();
     comparison_->start();
     if (audit_log_) start_audit_witness();
     peer_door_->open(*pipeline_, *membership_, static_cast<cluster_roll&>(*roll_), audit_records_.get(), *comparison_,
@@ -423,6 +426,7 @@ void node::stop() {
   if (audit_witness_) audit_witness_->stop();
   if (comparison_) comparison_->stop();
   if (placer_) placer_->stop();
+  if (mover_) mover_->stop();
   if (membership_) membership_->stop();
   if (keeper_) keeper_->stop();
   if (census_) census_->stop();
@@ -452,6 +456,8 @@ void node::stop() {
   peer_server_.reset();
   audit_witness_.reset();
   comparison_.reset();
+  mover_.reset();
+  move_witness_.reset();
   placer_.reset();
   membership_.reset();
   usage_writer_.reset();

@@ -32,6 +32,7 @@
 #include "net/peers/request_forwarder.hpp"
 #include "net/peers/state_comparison.hpp"
 #include "net/peers/state_copy.hpp"
+#include "net/peers/tenant_mover.hpp"
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/mount.hpp"
@@ -73,7 +74,7 @@ class node {
  private:
   result<void> open_store();
   result<void> find_company();
-  result<void> hear_peers();
+  result<void> hear_peers(tenant_directory_actor directory);
   void start_audit_witness();
   std::vector<boost::asio::io_context*> contexts();
   void close_store();
@@ -113,6 +114,7 @@ class node {
   event_book events_seen_;
   collection_news collection_news_;
   std::unique_ptr<group_set> groups_;
+  std::unique_ptr<move_book> moves_;  ///< the group writes to it
   std::unique_ptr<runtime> runtime_;
   std::unique_ptr<build_pool> builds_;
   std::unique_ptr<node_services> services_;
@@ -129,6 +131,8 @@ class node {
   std::unique_ptr<http_server> peer_server_;
   std::unique_ptr<membership> membership_;
   std::unique_ptr<placer> placer_;
+  std::unique_ptr<move_witness> move_witness_;
+  std::unique_ptr<tenant_mover> mover_;
   std::unique_ptr<state_comparison> comparison_;
   std::unique_ptr<request_forwarder> forwarder_;
   std::unique_ptr<database> database_;

@@ -87,7 +87,7 @@ result<void> node::find_company() {
 }
 
 /// From now on the others' cores are heard. Clients' requests come later, when there is somebody to answer them.
-result<void> node::hear_peers() {
+result<void> node::hear_peers(tenant_directory_actor directory) {
   auto exchange = [this](group_id group) {
     return keeper_->exchange_state(group, [this, group] {
       return adopt_copied_group(*kv_, config_.data_dir, group, groups_->size(), [this] { return state_.draining.load(); });
@@ -105,9 +105,10 @@ result<void> node::hear_peers() {
   auto tls = trust_->context();
   if (!tls) return tls.error();
   peer_server_ = std::make_unique<http_server>(peer_options(config_, std::move(*tls)), contexts(), *peer_door_);
-  for (const auto space : {members_space, join_tokens_space, placement_space, comparisons_space, audit_heads_space}) {
+  for (const auto space : {moves_space, members_space, join_tokens_space, placement_space, comparisons_space, audit_heads_space}) {
     auto stored = records_->read(space);
     if (!stored) return stored.error();
+    moves_->take(*stored, true);
     members_.take(*stored);
     placements_.take(*stored);
     comparisons_.take(*stored);
@@ -131,16 +132,23 @@ result<void> node::hear_peers() {
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster; it answers nobody any more");
                                     }}));
   auto drop = [this](group_id group) {
-    return keeper_->exchange_state(group, [this, group] { return drop_group(*kv_, config_.data_dir, group, groups_->size()); }, true);
+    const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
+    return keeper_->exchange_state(group, [this, group, is_at_home] { return drop_group(*kv_, config_.data_dir, group, groups_->size(), is_at_home); }, true);
   };
-  placer_.reset(new placer({*runtime_, *membership_, *records_, placements_, clock_,
+  placer_.reset(new placer({*runtime_, *membership_, *records_, placements_, *moves_, clock_,
                             1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)}));
+  // Who only waits for news is no work.
+  auto has_requests = [this](const tenant_id& tenant) { return tenants_->gates.inside(tenant) > tenants_->listeners.inside(tenant); };
+  move_witness_.reset(new move_witness({*runtime_, *kv_, *groups_, *moves_, *copies_, std::move(directory), card_->member, has_requests}));
+  peer_door_->answer_about_moves([this](std::uint64_t, std::string question) { return move_witness_->answer(std::move(question)); });
+  mover_.reset(new tenant_mover({*runtime_, *membership_, *records_, placements_, *placer_, *moves_, *move_witness_, clock_, metrics_}));
   comparison_.reset(new state_comparison({*runtime_, *membership_, *records_, comparisons_, *copies_, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
   records_->when_written([this](std::uint64_t index) { return membership_->spread(index); });
   state_.forwarder = forwarder_.get();
   state_.members = membership_.get();
   state_.places = placer_.get();
+  state_.mover = mover_.get();
   state_.audit_ends = &audit_heads_;
   state_.states = comparison_.get();
   state_.all_tenants = static_cast<cluster_roll*>(roll_.get());

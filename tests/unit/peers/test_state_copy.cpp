@@ -138,3 +138,48 @@ TEST_CASE("state copy: of one group of several, it leaves the others alone") {
   }
   CHECK(end_of_log(*kv, copied)->index == 5);
 }
+
+namespace {
+/// What a tenant's one point is after a copy of its first home has been adopted. `own`, `copied`: what each knows of its move.
+std::string point_after_copy(std::optional<residence> own, std::optional<residence> copied) {
+  constexpr std::uint32_t groups = 4;
+  tenant_id tenant;
+  while (home_group(tenant, groups) != group_id(2)) ++tenant.bytes[15];
+  const auto group = home_group(tenant, groups);
+  const test::temp_dir data;
+  const auto node = data.path() / "_node";
+  std::filesystem::create_directories(node);
+  const auto point = tenant_keyspace::of_verified_owner(tenant).point(collection_id(1), shard_id{}, "a");
+  const auto kv = open(node / "kv");
+  kv_batch mine, theirs;
+  mine.put(kv_family::points, point, "own");
+  mine.put(kv_family::raft_log, vote_key(group), codec::encode(vote_key(group), raft_hard_state{1, 1}));
+  if (own) mine.put(kv_family::meta, group_keys::residence(group, tenant), encode_residence(*own));
+  REQUIRE(kv->write(mine, kv_sync::yes).has_value());
+  const auto log = codec::key(group, codec::kind::snapshot);
+  theirs.put(kv_family::raft_log, log, codec::encode(log, raft_snapshot_descriptor{5, 1, 6, 5, 1, {{1, "a"}}}));
+  if (!copied || copied->now != residence::stage::gone) theirs.put(kv_family::points, point, "copied");
+  if (copied) theirs.put(kv_family::meta, group_keys::residence(group, tenant), encode_residence(*copied));
+  REQUIRE(open(incoming_state(node, group))->write(theirs, kv_sync::yes).has_value());
+  REQUIRE(mark_copied(node, group, false).has_value());
+  REQUIRE(adopt_copied_group(*kv, data.path(), group, groups, [] { return false; }).has_value());
+  std::string value;
+  return kv->get(kv_family::points, point, value).value() ? value : "nothing";
+}
+}  // namespace
+
+TEST_CASE("state copy: it leaves a tenant alone that may be another group's by now") {
+  using stage = residence::stage;
+  const residence released{1, stage::released}, back{1, stage::here}, gone{1, stage::gone}, released_again{2, stage::released};
+  CHECK(point_after_copy({}, {}) == "copied");
+  CHECK(point_after_copy({}, gone) == "own");  // a new replica, on a node that has the tenant's new group
+  CHECK(point_after_copy(released, gone) == "own");
+  CHECK(point_after_copy(released, released) == "own");
+  // This node has not said yes to these, so no other group has written.
+  CHECK(point_after_copy({}, released) == "copied");
+  CHECK(point_after_copy(released, back) == "copied");
+  CHECK(point_after_copy(released, released_again) == "copied");
+  // Copies from before a step are not taken.
+  CHECK(point_after_copy(gone, {}) == "own");
+  CHECK(point_after_copy(gone, released) == "own");
+}

@@ -156,6 +156,8 @@ TEST_CASE("raft: a leader that hears nobody loses its lease before another is el
   CHECK(w.leader() == nullptr);
   if (leader.core->is_leader()) CHECK(leader.core->confirmed_us() == last);
   elect(w);
+  CHECK(leader.core->confirmed_us() <= last);
+  pass(w, 100);  // it gives up
   CHECK(leader.core->confirmed_us() == 0);
 }
 

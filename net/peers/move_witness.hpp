@@ -1,0 +1,53 @@
+#pragma once
+// Every node's part in a tenant's move (ADR 0033): who leads it asks three times, and goes on only when all nodes have said yes.
+// Owned by the node; coroutines on its contexts.
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+
+#include "actors/runtime/runtime.hpp"
+#include "net/peers/move_book.hpp"
+#include "net/peers/state_copy.hpp"
+
+namespace waggle {
+
+struct move_question {
+  enum class kind : std::uint8_t {
+    prepared,  ///< the node has both groups, and the new one expects the tenant; or it has nothing of either
+    quiet,     ///< it holds the tenant's requests back, and has none inside
+    released,  ///< as `prepared`; all that the tenant wrote is on its disk, and it has no actor
+  };
+  kind what = kind::prepared;
+  tenant_id tenant;
+  std::uint64_t number = 0;
+
+  std::string write() const;
+  static std::optional<move_question> read(std::string_view body);
+};
+
+class move_witness {
+ public:
+  struct parts {
+    runtime& rt;
+    kv_store& kv;
+    const group_set& groups;
+    move_book& book;
+    state_copy& copies;
+    tenant_directory_actor directory;
+    std::uint64_t self;
+    std::function<bool(const tenant_id&)> has_requests;
+  };
+  explicit move_witness(parts with) : with_(std::move(with)) {}
+
+  /// "": yes. Else why it was not so within a second, for the operator. CORRUPT_DATA: it is no question.
+  boost::asio::awaitable<result<std::string>> answer(std::string question);
+
+ private:
+  using objection = boost::asio::awaitable<std::string>;
+  objection look(move_question asked);
+  objection look_at_group(const tenant_move& move, group_id id, std::optional<residence::stage> wanted);
+  objection let_go(const tenant_move& move);
+
+  const parts with_;
+};
+
+}  // namespace waggle

@@ -163,14 +163,18 @@ membership::reply<void> membership::moved(std::uint64_t member, std::string addr
 }
 
 membership::reply<bool> membership::drain(std::uint64_t member, bool on) {
-  constexpr int looks_max = 250;
-  auto known = with_.book.find(member);
-  if (!known || known->version == 0 || known->member.removed) co_return failure(ec::node_not_found);
-  if (known->member.draining != on) {
-    known->member.draining = on;
+  constexpr int looks_max = 250, attempts_max = 3;
+  for (int attempt = 1;; ++attempt) {
+    auto known = with_.book.find(member);
+    if (!known || known->version == 0 || known->member.removed) co_return failure(ec::node_not_found);
+    if (std::exchange(known->member.draining, on) == on) break;
     std::vector<operation> changes{put_member(known->member, known->version)};
-    if (const auto noted = co_await with_.records.write(std::move(changes), false); !noted) co_return noted.error();
+    const auto noted = co_await with_.records.write(std::move(changes), false);
+    // A node that has just been upgraded writes its record, too.
+    if (!noted && noted.error().code == ec::conflict && attempt < attempts_max) continue;
+    if (!noted) co_return noted.error();
     log_event(log_level::info, "cluster", on ? "a node drains" : "a node drains no longer", {{"member", member}, {"name", known->member.name}});
+    break;
   }
   const auto leads = [&] {
     return std::any_of(with_.groups.begin(), with_.groups.end(), [&](const auto& group) { return group.status->leader == member; });

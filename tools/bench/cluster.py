@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Three nodes that are one database, beside one node alone: writes that go on when the leader dies or hands over, what replication
+"""Three nodes that are one database, beside one node alone: writes that go on when the leader dies or hands over or their tenant moves, what replication
 costs, how fast a new node catches up, what a cluster costs that does nothing. `./waggle bench cluster`; BENCH_KILLS (30),
 BENCH_ELECTION_TIMEOUT_MS (600, as `./waggle cluster up` has it; a node's default is 1500)."""
 import contextlib
@@ -10,7 +10,8 @@ import signal
 import threading
 import time
 
-from support.harness import Node, data_directory
+from many_tenants import ENVIRONMENT, OPERATOR, SERVICE_KEY, SETTINGS, acting, tenant
+from support.harness import Node, data_directory, mock_hub
 from support.turns import Client, get, in_turns, post
 
 KILLS, HANDOVERS = int(os.environ.get("BENCH_KILLS", "30")), 20
@@ -23,7 +24,7 @@ QUICK = (f"cluster.election_timeout_ms={TIMEOUT_MS}", f"cluster.heartbeat_ms={TI
 class Member(Node):
     """One of a cluster; number 1 founds it, the others join it."""
 
-    def __init__(self, root, number, founder=None, settings=QUICK):
+    def __init__(self, root, number, founder=None, settings=QUICK, **more):
         self.number, peer_port = number, 15900 + number
         settings = [f"cluster.listen=127.0.0.1:{peer_port}", f"cluster.node_id=n{number}", *settings]
         if founder:
@@ -31,7 +32,7 @@ class Member(Node):
             with open(token, "w", encoding="ascii", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
                 file.write(founder.call("POST", "/cluster/tokens")["token"])
             settings += ["cluster.peers=127.0.0.1:15901", f"cluster.join_token_file={token}"]
-        super().__init__(f"{root}/n{number}", *settings, cores="0,1", port=15880 + number)
+        super().__init__(f"{root}/n{number}", *settings, cores="0,1", port=15880 + number, **more)
 
     def leads(self):
         return self.call("GET", "/cluster/role")["role"] == "leader"
@@ -50,12 +51,12 @@ def votes(nodes):
 
 
 @contextlib.contextmanager
-def three_nodes(settings=QUICK):
+def three_nodes(settings=QUICK, **more):
     with data_directory() as root:
-        nodes = [Member(root, 1, settings=settings)]
+        nodes = [Member(root, 1, settings=settings, **more)]
         try:
             for number in (2, 3):
-                nodes.append(Member(root, number, nodes[0], settings))
+                nodes.append(Member(root, number, nodes[0], settings, **more))
                 wait_until(lambda: votes(nodes) == len(nodes))
             yield root, nodes
         finally:
@@ -67,8 +68,9 @@ def three_nodes(settings=QUICK):
 class Stream(threading.Thread):
     """Asks one thing after another, of one node after another; knows its longest pause between two good answers."""
 
-    def __init__(self, nodes, ask):
+    def __init__(self, nodes, ask, headers=None):
         super().__init__()
+        self.headers = headers
         self.nodes, self.ask, self.pause, self.failed, self.good, self.ended = nodes, ask, 0.0, 0, 0, False
         self.start()
 
@@ -79,7 +81,7 @@ class Stream(threading.Thread):
             node, i = self.nodes[i % len(self.nodes)], i + 1
             method, path, body = self.ask(i)
             try:
-                node.call(method, path, body, connection=connections[node.port])
+                node.call(method, path, body, connection=connections[node.port], headers=self.headers)
                 self.good += 1
                 self.pause, last = max(self.pause, time.monotonic() - last), time.monotonic()
             except (OSError, SystemExit) as why:
@@ -206,6 +208,35 @@ def catch_up(root, nodes):
         print(f"by {way} a new node has 100,000 x {DIMENSION}, votes and answers after {seconds:.1f} s (target 5)")
 
 
+def tenant_moves(nodes):
+    """One that writes all the time, and has 10,000 points beside."""
+    first, user, rng = nodes[0], tenant(1), random.Random(6)
+    first.call("POST", "/collections", {"name": "k", "dimension": 2, "metric": "euclidean"}, headers=acting(1))
+    first.call("POST", "/collections", {"name": "more", "dimension": DIMENSION}, headers=acting(1))
+    for at in range(0, 10_000, 1000):
+        first.call("PUT", "/collections/more/points", vectors(rng, at, 1000), headers=acting(1))
+    while not first.call("POST", "/collections/more/force-save", headers=acting(1))["flushed"]:
+        pass
+
+    def leaders(of=""):
+        lines = first.call("GET", "/cluster/shard-distribution" + of)["shard_to_node"]
+        return {line["node_id"] for line in lines if line["role"] == "leader" and (of or line["shard_id"] != "0")}
+    wait_until(lambda: len(leaders()) == 3)
+    pauses, failed, acked = [], 0, 0
+    for _ in range(HANDOVERS):
+        writer = Stream(nodes, one_point, acting(1))
+        time.sleep(0.3)
+        to = rng.choice(sorted(leaders() - leaders(f"?tenant_id={user}")))
+        job = first.call("POST", f"/cluster/tenants/{user}/move", {"to": to})["job_id"]
+        time.sleep(1)
+        assert job == f"tenant-{user}" and first.call("GET", f"/cluster/migrations/{job}")["state"] == "completed"
+        pauses.append(1000 * writer.end().pause)
+        failed, acked = failed + writer.failed, acked + writer.good
+    assert first.call("GET", "/collections/k", headers=acting(1))["vector_count"] == acked
+    print(f"a tenant moved {HANDOVERS} times under load: writes pause {median(pauses):.0f} ms, at most {max(pauses):.0f} (target 100); "
+          f"{failed} of {acked} requests failed")
+
+
 def idle(nodes):
     time.sleep(30)  # leaders spread
     before = [n.cpu_seconds() for n in nodes]
@@ -229,6 +260,10 @@ def main():
             eventual_reads(nodes, alone)
     with three_nodes() as (root, nodes):
         catch_up(root, nodes)
+    with mock_hub("--service-key", SERVICE_KEY) as (url, _):
+        settings = [*QUICK, *(f"{k}={v}" for k, v in {**SETTINGS, "hub.api_url": url}.items())]
+        with three_nodes(settings, environment=ENVIRONMENT, headers=OPERATOR) as (_, nodes):
+            tenant_moves(nodes)
 
 
 if __name__ == "__main__":

@@ -7,11 +7,10 @@ import http.client
 import json
 import os
 import random
-import subprocess
 import time
 import uuid
 
-from support.harness import Node, data_directory, program
+from support.harness import Node, data_directory, mock_hub
 
 TENANTS = int(os.environ.get("BENCH_TENANTS", "100000"))
 DIMENSION = int(os.environ.get("BENCH_DIMENSION", "16"))
@@ -176,12 +175,7 @@ def hub_calls(node, control):
 
 
 def main():
-    hub = subprocess.Popen([program("mock-hub/mock-hub"), "--listen", "127.0.0.1:0", "--control", "127.0.0.1:0", "--rng-seed", "1",
-                            "--service-key", SERVICE_KEY], stdout=subprocess.PIPE, text=True)
-    try:
-        words = hub.stdout.readline().replace(",", " ").split()
-        url = words[3]
-        control = words[-1].rsplit(":", 1)[1]
+    with mock_hub("--service-key", SERVICE_KEY) as (url, control):
         settings = [f"{k}={v}" for k, v in {**SETTINGS, "hub.api_url": url}.items()]
         with data_directory() as root, Node(f"{root}/many", *settings, cores="0,1", environment=ENVIRONMENT, headers=OPERATOR) as node:
             empty = node.rss_mib()
@@ -201,9 +195,6 @@ def main():
             node.start()
             zipf(node)
             hub_calls(node, control)
-    finally:
-        hub.terminate()
-        hub.wait()
 
 
 if __name__ == "__main__":

@@ -7,11 +7,10 @@ import itertools
 import json
 import os
 import random
-import subprocess
 import threading
 import time
 
-from support.harness import PORT, SECONDS, Node, data_directory, free_port, program
+from support.harness import PORT, SECONDS, Node, data_directory, free_port, mock_hub
 from support.turns import Client, in_turns, post
 
 ROWS, DIMENSION, ROUNDS, QUIET_PER_SECOND = 20_000, 64, 3, 100
@@ -155,17 +154,9 @@ def neighbours(root, hub_url):
 
 def main():
     os.sched_setaffinity(0, {1})  # the node has core 0 to itself
-    hub = subprocess.Popen([program("mock-hub/mock-hub"), "--listen", "127.0.0.1:0", "--control", "127.0.0.1:0", "--seed-file",
-                            "tools/mock-hub/example.yml", "--rng-seed", "1", "--service-key", SERVICE_KEY],
-                           stdout=subprocess.PIPE, text=True)
-    try:
-        url = hub.stdout.readline().split()[3].rstrip(",")
-        with data_directory() as root:
-            overhead(root, url)
-            neighbours(root, url)
-    finally:
-        hub.terminate()
-        hub.wait()
+    with mock_hub("--seed-file", "tools/mock-hub/example.yml", "--service-key", SERVICE_KEY) as (url, _), data_directory() as root:
+        overhead(root, url)
+        neighbours(root, url)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 Environment: WAGGLE_BUILD = build directory (default build/release), BENCH_DIR = where data goes (default: the checkout,
 because /tmp may be memory), BENCH_SECONDS = length of one measurement."""
+import contextlib
 import http.client
 import json
 import os
@@ -35,6 +36,18 @@ def program(path):
 
 def data_directory():
     return tempfile.TemporaryDirectory(dir=os.environ.get("BENCH_DIR", ROOT), prefix=".bench-")
+
+
+@contextlib.contextmanager
+def mock_hub(*arguments):
+    """Its URL, and the port of its control listener."""
+    with subprocess.Popen([program("mock-hub/mock-hub"), "--listen", "127.0.0.1:0", "--control", "127.0.0.1:0", "--rng-seed", "1", *arguments],
+                          stdout=subprocess.PIPE, text=True) as hub:
+        try:
+            words = hub.stdout.readline().replace(",", " ").split()
+            yield words[3], words[-1].rsplit(":", 1)[1]
+        finally:
+            hub.terminate()
 
 
 def slow_sync(microseconds):
@@ -123,7 +136,7 @@ class Node:
             c.close()
         if raw:
             return data
-        if answer.status not in (200, 201):
+        if answer.status not in (200, 201, 202):
             sys.exit(f"{method} {path}: {answer.status} {data[:300]!r}")
         return json.loads(data)
 

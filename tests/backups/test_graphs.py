@@ -2,7 +2,7 @@
 import pytest
 
 import native
-from carried_graphs import POINTS, fill, put, rows_carried, seal, vector
+from carried_graphs import POINTS, fill, has_carried, put, rows_carried, seal, vector
 from saved import create, download, held, restore, upload
 
 
@@ -36,7 +36,7 @@ def test_links_come_back(client, node, shards):
     node.kill9()
     client = node.start().client()
     seal(client)
-    assert len(node.segment_files()) == shards and rows_carried(node) == shards * POINTS
+    assert len(node.segment_files()) == shards and has_carried(node, shards * POINTS)
     after = native.graphs(download(client, save(client)))
     assert all(links <= after[row] for row, links in before.items())
     assert finds_itself(client, range(0, POINTS, 50))
@@ -56,7 +56,7 @@ def test_a_chain_has_the_graph_of_its_base(client, node, consolidated):
     if consolidated:
         made = client.ok("POST", f"/hub/backups/{made['id']}/consolidate")["backup"]
     bring_back(client, made)
-    assert rows_carried(node) == POINTS - 110 and held(client, "docs") == before
+    assert has_carried(node, POINTS - 110) and held(client, "docs") == before
     assert finds_itself(client, range(100), shift=10**6) and finds_itself(client, range(POINTS, POINTS + 100))
 
 

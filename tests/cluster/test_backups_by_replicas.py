@@ -81,7 +81,7 @@ def test_the_leaders_graph_reaches_every_replica(make_cluster):
     leader.kill9()
     successor = cluster.leader()
     carried_graphs.seal(successor.client())
-    assert carried_graphs.rows_carried(successor) == carried_graphs.POINTS
+    assert carried_graphs.has_carried(successor, carried_graphs.POINTS)
 
 
 def test_it_has_all_that_was_acknowledged(make_cluster):

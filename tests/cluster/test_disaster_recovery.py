@@ -311,7 +311,7 @@ def test_graphs_come_back(make_node, tmp_path):
     backup = wait_for(old.client(), begin(old.client()))
     wait_for(new.client(), begin(new.client(), f"/cluster/backups/{backup}/restore"))
     carried_graphs.seal(new.client())
-    assert carried_graphs.rows_carried(new) == carried_graphs.POINTS
+    assert carried_graphs.has_carried(new, carried_graphs.POINTS)
 
 
 def test_hivehub_is_not_told_twice(company, tmp_path):

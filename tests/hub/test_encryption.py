@@ -264,4 +264,4 @@ def test_a_backup_has_the_graph_of_a_sealed_segment(place):
     made = client.ok("POST", "/hub/backups", {"name": "daily", "format": "native"})["backup"]
     assert client.ok("POST", "/hub/backups/restore", {"backup_id": made["id"], "overwrite": True})["success"]
     carried_graphs.seal(client)
-    assert carried_graphs.rows_carried(at.node) == carried_graphs.POINTS
+    assert carried_graphs.has_carried(at.node, carried_graphs.POINTS)

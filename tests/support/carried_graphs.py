@@ -1,5 +1,6 @@
 """A collection that is large enough for a graph, and what a node says of graphs that came with a backup."""
 import random
+import time
 
 POINTS, DIMENSION = 4500, 64  # two pieces
 
@@ -27,3 +28,11 @@ def fill(client, points=POINTS, **settings):
 
 def rows_carried(node):
     return sum(e["rows"] for e in node.log_events() if e.get("message") == "a segment was built on the graph of a backup")
+
+
+def has_carried(node, rows):
+    """The log is written in the background: its line may come after the answer."""
+    limit = time.monotonic() + 10
+    while rows_carried(node) < rows and time.monotonic() < limit:
+        time.sleep(0.02)
+    return rows_carried(node) == rows

@@ -12,6 +12,7 @@ import pytest
 
 from client import Client, Disconnected
 from node import NodeFailed
+from ports import free_port
 
 
 def test_any_node_takes_any_request(make_cluster):
@@ -166,7 +167,7 @@ def test_a_node_moves(make_cluster):
     listen = moved.settings.pop("cluster.listen")
     with pytest.raises(NodeFailed, match=f"cluster.listen is not set, and the other nodes reach this one at {listen}"):
         moved.start()
-    moved.settings["cluster.listen"] = f"127.0.0.1:{cluster.free_port()}"
+    moved.settings["cluster.listen"] = f"127.0.0.1:{free_port()}"
     moved.start()
     cluster.wait_until(lambda: moved.client().get("/collections/docs").status == 200)
     cluster.wait_until(lambda: len(cluster.voters()) == 3)

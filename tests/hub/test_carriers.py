@@ -5,6 +5,7 @@ import time
 import pytest
 
 from cluster_world import INBOUND_SECRET
+from ports import free_port
 from test_audit import ask, audit_dir, record_of
 from test_isolation import routes_of
 
@@ -102,12 +103,6 @@ def test_the_scrape_token_is_shown_as_bearer_only(scraped):
 def test_without_a_token_nobody_has_it(world):
     for shown in ("Bearer ", "Bearer", "Bearer null"):
         assert world.node.client(headers={"Authorization": shown}).get("/metrics").status == 401
-
-
-def free_port():
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        return listener.getsockname()[1]
 
 
 def connect(where, timeout=10):

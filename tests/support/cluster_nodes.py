@@ -1,26 +1,10 @@
 """Several nodes that are one database, started and members of one another."""
-import itertools
-import os
-import socket
 import time
 
 from client import Disconnected
+from ports import free_port
 
 PATIENCE = 60.0
-
-# Below the ports that outgoing connections take, and each test process has its own.
-_first = 12000 + 1000 * (int(os.environ.get("PYTEST_XDIST_WORKER", "gw0")[2:]) % 16)
-_ports = itertools.cycle(range(_first, _first + 1000))
-
-
-def free_port():
-    for port in _ports:
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", port))
-                return port
-            except OSError:
-                continue
 
 
 class Cluster:
@@ -93,8 +77,6 @@ class Cluster:
             return node.client(timeout=5, headers=self.headers).ok("GET", "/cluster/role")["role"]
         except Disconnected:
             return None
-
-    free_port = staticmethod(free_port)
 
     @staticmethod
     def wait_until(true, seconds=PATIENCE):

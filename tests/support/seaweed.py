@@ -4,11 +4,11 @@ import http.client
 import json
 import os
 import shutil
-import socket
 import subprocess
 import time
 
 from node import REPOSITORY
+from ports import free_port
 from s3_server import BUCKET, KEY_ID, REGION, SECRET, expected_signature
 
 
@@ -18,37 +18,20 @@ def program():
     return os.environ.get("WEED") or shutil.which("weed") or (str(installed) if installed.exists() else None)
 
 
-def free_ports(count):
-    """Whose gRPC ports, 10000 above, are free, too."""
-    found, held = [], []
-    while len(found) < count:
-        one, other = socket.socket(), socket.socket()
-        held += [one, other]
-        one.bind(("127.0.0.1", 0))
-        port = one.getsockname()[1]
-        try:
-            other.bind(("127.0.0.1", port + 10000))
-            found.append(port)
-        except (OSError, OverflowError):
-            pass
-    for each in held:
-        each.close()
-    return found
-
-
 class Seaweed:
     """Started with one bucket and one key; `request` asks it as the holder of that key."""
 
     def __init__(self, directory):
-        master, volume, filer, self.port = free_ports(4)
+        ports = {f"{part}.port{kind}": free_port() for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")}
+        self.port = ports["s3.port"]
         directory.mkdir(parents=True)
         keys = {"identities": [{"name": "tests", "credentials": [{"accessKey": KEY_ID, "secretKey": SECRET}], "actions": ["Admin", "Read", "Write", "List"]}]}
         (directory / "s3.json").write_text(json.dumps(keys))
         self.log = directory / "weed.log"
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen(
-                [program(), "server", f"-dir={directory}", "-ip=127.0.0.1", f"-master.port={master}", f"-volume.port={volume}", f"-filer.port={filer}",
-                 "-master.volumeSizeLimitMB=64", "-volume.max=20", "-s3", f"-s3.port={self.port}", f"-s3.config={directory / 's3.json'}"],
+                [program(), "server", f"-dir={directory}", "-ip=127.0.0.1", *(f"-{name}={port}" for name, port in ports.items()),
+                 "-master.volumeSizeLimitMB=64", "-volume.max=20", "-s3", f"-s3.config={directory / 's3.json'}"],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=directory)
 
     def wait_ready(self, timeout=60):

@@ -6,6 +6,7 @@
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/segment/file_io.hpp"
 
 namespace waggle {
 namespace {
@@ -175,14 +176,6 @@ loaded_shard load_shard(kv_store& kv, shard_config config) {
   loaded_shard out;
   const auto keys = tenant_keyspace::of_verified_owner(config.key.owner);
   const auto key = config.key;
-  std::error_code made;
-  std::filesystem::create_directories(config.directory, made);
-  if (made) {
-    failure f(made == std::errc::no_space_on_device ? ec::storage_full : ec::io_error);
-    f.log_text = config.directory + ": " + made.message();
-    out.status = f;
-    return out;
-  }
   const auto snapshot = kv.snapshot(key.owner);
   std::string bytes;
   std::vector<segment_ref> refs;
@@ -217,6 +210,20 @@ loaded_shard load_shard(kv_store& kv, shard_config config) {
   delete_unlisted(opened.core.config().directory, opened.core.manifest());
   out.core = std::make_unique<shard_core>(std::move(opened.core));
   return out;
+}
+
+result<void> make_shard_directory(const kv_store& kv, const shard_key& key, const std::filesystem::path& directory) {
+  std::error_code failed;
+  const bool is_new = std::filesystem::create_directories(directory, failed);
+  if (failed) return io_failure(failed.value(), "create", directory.string());
+  if (!is_new) return {};
+  // Afterwards: who deletes a collection takes it out of the store first, and then removes its directory.
+  std::string counters;
+  const auto lives = kv.get(points, tenant_keyspace::of_verified_owner(key.owner).counters(key.collection, key.shard), counters);
+  if (lives && *lives) return {};
+  const auto of_collection = directory.parent_path();
+  for (const auto& empty : {directory, of_collection, of_collection.parent_path()}) std::filesystem::remove(empty, failed);
+  return lives ? failure(ec::shutting_down) : lives.error();
 }
 
 recorded_manifest record_manifest(kv_store& kv, const manifest_update& update) {

@@ -23,6 +23,10 @@ struct loaded_shard {
 /// A file that does not hold is replaced by its points. Files on no list are deleted.
 loaded_shard load_shard(kv_store& kv, shard_config config);
 
+/// Before a build: a shard without files has no directory, so waking it reads none from the disk.
+/// SHUTTING_DOWN: the collection is gone, and nothing was made.
+result<void> make_shard_directory(const kv_store& kv, const shard_key& key, const std::filesystem::path& directory);
+
 /// A manifest to record, and the tombstones of `rewritten` that nothing needs any more.
 struct manifest_update {
   shard_key key;

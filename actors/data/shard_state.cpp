@@ -220,13 +220,14 @@ class shard_state final : public shard_actor::base, public tenanted {
       return;
     }
     building_ = true;
-    node_.builds.submit([&node = node_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)] {
+    node_.builds.submit([&node = node_, key = key_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)] {
       const auto say_runs = [&cell](bool runs) {
         if (const auto shown = cell.lock()) shown->build_runs = runs;
       };
       const auto begun = node.time.steady_us();
       say_runs(true);
-      auto outcome = job.run(node.builds.cancelled());
+      const auto has_room = make_shard_directory(node.kv, key, shard_directory(node, key));
+      auto outcome = has_room ? job.run(node.builds.cancelled()) : has_room.error();
       say_runs(false);
       if (outcome) node.index.built(static_cast<double>(node.time.steady_us() - begun) / 1e6);
       caf::anon_send(self, segment_built{std::make_shared<finished_build>(job.target().range, std::move(outcome), job.reopens())});

@@ -298,6 +298,7 @@ result<void> drop_group(kv_store& own, const fs::path& data_dir, group_id group,
   if (auto erased = erase_state(own, group, groups, is_at_home, batch); !erased) return erased;
   batch.erase_range(kv_family::meta, group_keys::residences(group), tenant_keyspace::after_prefix(group_keys::residences(group)));
   if (auto written = own.write(batch, kv_sync::yes, own.life()); !written) return written;
+  remove_files_of(data_dir, is_at_home);  // of a build that has made its directory meanwhile
   return own.drop_unused_keys();
 }
 

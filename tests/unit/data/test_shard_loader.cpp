@@ -22,7 +22,7 @@ shard_config config_of(machine_world& w, const tenant_id& who, collection_id c) 
   shard_config config;
   config.key = {who, c, shard_id{}};
   config.dimension = 2;
-  config.directory = (w.directory() / "shard").string();
+  config.directory = (w.directory() / "tenant" / "collection" / "shard").string();
   config.bounds.seal_rows = 2;
   return config;
 }
@@ -64,6 +64,7 @@ TEST_CASE("what came after a shard's files is found beside them, and what was de
     auto job = first.shard.core->next_job();
     REQUIRE(job.has_value());
     std::atomic<bool> cancelled{false};
+    REQUIRE(make_shard_directory(w.kv(), config.key, config.directory).has_value());
     auto built = job->run(cancelled);
     REQUIRE(built.has_value());
     first.shard.core->install(std::move(*built));
@@ -89,4 +90,20 @@ TEST_CASE("a shard that has lost a point does not wake as if nothing were missin
   const auto found = load_shard(w.kv(), config_of(w, who, c));
   REQUIRE(found.status.has_error());
   CHECK(found.status.error().code == ec::corrupt_data);
+}
+
+TEST_CASE("a shard has no directory until it builds, and gets none when its collection is gone") {
+  machine_world w;
+  const auto who = owner(1);
+  const auto c = make(w, who, "docs");
+  w.one(entry(who, c, upsert({make_point("a", 1)})));
+  const auto config = config_of(w, who, c);
+  wake(w, config);
+  CHECK(!std::filesystem::exists(w.directory() / "tenant"));
+  REQUIRE(make_shard_directory(w.kv(), config.key, config.directory).has_value());
+  CHECK(std::filesystem::is_directory(config.directory));
+  w.one(entry(who, c, delete_collection_op{}));
+  std::filesystem::remove_all(w.directory() / "tenant");
+  CHECK(make_shard_directory(w.kv(), config.key, config.directory).error().code == ec::shutting_down);
+  CHECK(!std::filesystem::exists(w.directory() / "tenant"));
 }

@@ -18,7 +18,13 @@ failure from_caf(const caf::error& why) {
 namespace ask_detail {
 
 failure read_other_reply(const caf::mailbox_element* reply) {
-  if (!reply) return failure::internal("the actor dropped a request without a reply");
+  // Its promises end with an actor. Not tenant_unavailable: that says that the request was never seen, and may be sent again.
+  if (!reply) {
+    failure gone(ec::not_ready, "Interrupted; a write may have happened. Repeat it with the same request id");
+    gone.log_text = "the actor dropped a request without a reply";
+    gone.retry_after_seconds = 1;
+    return gone;
+  }
   const auto& content = reply->content();
   if (content.size() == 1 && content.match_element<caf::error>(0)) return from_caf(content.get_as<caf::error>(0));
   return failure::internal("an actor replied with an unexpected type: " + content.stringify());

@@ -5,6 +5,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <exception>
 #include <memory>
+#include <optional>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -67,7 +68,8 @@ boost::asio::awaitable<typename job_detail::outcome<F>::type> run_job(runtime& r
   using value = typename job_detail::outcome<F>::value;
   auto set = std::make_shared<answers<value>>(1);
   {
-    scheduler::batch then_run(rt.internal_scheduler());
+    std::optional<scheduler::batch> then_run;
+    if (!rt.internal_scheduler().puts_off_job()) then_run.emplace(rt.internal_scheduler());
     auto queued =
         rt.submit(tenant, job_detail::answering{std::move(fn), owed_answer<value>(set, 0, ec::shutting_down)});
     if (!queued) co_return queued.error();

@@ -129,12 +129,14 @@ worker* scheduler::wake_for(std::size_t wanted) {
 
 void scheduler::post_token(worker& w) {
   boost::asio::post(*w.context_, [this, &w] {
+    const auto waited = w.gathering_.end_round();
     {
       std::lock_guard guard(lock_);
       engage(w, &worker::draining_);
       disengage(w, &worker::token_);
+      if (waited > 1) jobs_gathered_ += waited;
     }
-    drain(w);
+    drain(w, waited > 1);
   });
 }
 
@@ -179,6 +181,11 @@ result<void> scheduler::submit(const tenant_id& tenant, std::unique_ptr<job>& wh
   }
   if (wake) post_token(*wake);
   return {};
+}
+
+bool scheduler::puts_off_job() {
+  worker* w = here();
+  return w && !w->draining_ && w->gathering_.puts_off();
 }
 
 scheduler::batch::batch(scheduler& owner) : owner_(owner) {
@@ -229,10 +236,10 @@ scheduler::turn::~turn() {
 }
 
 // Only on w's own thread, with w.draining_ set. One clock reading per item: the end of one is the start of the next.
-void scheduler::drain(worker& w) {
+void scheduler::drain(worker& w, bool gathered) {
   auto started = steady::now();
   w.meter_.refresh(started);
-  const auto end = started + std::chrono::microseconds(options_.drain_budget_us);
+  const auto end = started + std::chrono::microseconds(gathered ? options_.gathered_budget_us : options_.drain_budget_us);
   std::unique_lock guard(lock_);
   for (std::size_t n = 1;; ++n) {
     const auto item = queue_.pop(started);
@@ -342,6 +349,7 @@ void scheduler::fill(runtime_stats& out) const {
   out.engaged_workers = engaged_;
   out.resumes = resumes_;
   out.session_turns = session_turns_;
+  out.jobs_gathered = jobs_gathered_;
   out.jobs_thrown += jobs_thrown_.load(std::memory_order_relaxed);
   out.system_cpu_us = queue_.system().cpu_ns() / 1000;
 }

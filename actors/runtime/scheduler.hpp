@@ -14,6 +14,7 @@
 
 #include "actors/runtime/cpu_meter.hpp"
 #include "actors/runtime/job.hpp"
+#include "actors/runtime/job_gathering.hpp"
 #include "actors/runtime/ready_queue.hpp"
 #include "actors/runtime/spin_lock.hpp"
 #include "actors/runtime/types.hpp"
@@ -39,6 +40,7 @@ class worker final : public caf::execution_unit {
   scheduler& owner_;
   const std::size_t index_;
   cpu_meter meter_;
+  job_gathering gathering_;
   std::optional<boost::asio::io_context> context_{std::in_place, 1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> guard_;
   std::thread thread_;
@@ -66,6 +68,8 @@ class scheduler {
   void enqueue(caf::resumable* what);
   /// Queues without running. ec::queue_full, ec::shutting_down: then `what` stays the caller's.
   result<void> submit(const tenant_id& tenant, std::unique_ptr<job>& what);
+  /// Asked by a session before it submits a job. True: its worker is busy, and the job had better wait for the sockets that are ready.
+  bool puts_off_job();
   /// While it lives, the calling worker only queues; its destructor runs what is ready. Used where many sends come in a row.
   class batch {
    public:
@@ -124,7 +128,7 @@ class scheduler {
   void engage(worker& w, bool worker::* flag);
   void disengage(worker& w, bool worker::* flag);
   void post_token(worker& w);
-  void drain(worker& w);
+  void drain(worker& w, bool gathered = false);
   bool run(worker& w, const ready_queue::picked& item, std::size_t slice, bool is_job);
   void adapt_slice(ready_queue::flow& f, std::int64_t ns, bool more) const;
   void destroy_ready();
@@ -142,6 +146,7 @@ class scheduler {
   std::size_t wake_next_ = 0;
   std::uint64_t resumes_ = 0;
   std::uint64_t session_turns_ = 0;
+  std::uint64_t jobs_gathered_ = 0;
   bool closed_ = false;
 };
 

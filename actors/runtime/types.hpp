@@ -15,6 +15,7 @@ struct runtime_options {
   std::size_t jobs_per_tenant_max = 16384;    ///< queued items of one tenant; more are refused with ec::queue_full
   std::int64_t quantum_us = 500;              ///< CPU time a tenant may use per round
   std::int64_t drain_budget_us = 200;         ///< then sockets get their turn
+  std::int64_t gathered_budget_us = 2000;     ///< same, when several jobs have waited for the sockets
   std::size_t drain_resumes_max = 64;         ///< same, for very short resumes
   std::size_t slice_messages_max = 32;        ///< messages an actor may take per resume; starts lower and adapts
   std::int64_t slice_target_us = 200;         ///< a resume that takes longer shrinks its tenant's slice
@@ -33,6 +34,7 @@ struct runtime_stats {
   std::size_t actors = 0;
   std::uint64_t resumes = 0;
   std::uint64_t session_turns = 0;  ///< of these: an actor that a session ran itself (`direct_call`)
+  std::uint64_t jobs_gathered = 0;  ///< that waited for the sockets of their worker, and then had company
   std::uint64_t jobs_thrown = 0;  ///< jobs and blocking functions that let an exception escape: a bug of theirs
   std::uint64_t system_cpu_us = 0;
 };

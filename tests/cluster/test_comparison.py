@@ -1,11 +1,12 @@
 """Replicas that should be alike are compared; one that is not is named, and an operator has it copy the state anew."""
 import subprocess
+import time
 
 import pytest
 
 from mock_hub import bearer
 from node import built
-from test_placement import SHARDS, ctl
+from test_placement import SHARDS, Writers, ctl
 from test_shards import spread
 
 
@@ -63,6 +64,24 @@ def test_a_replica_that_differs_is_named_and_mended(company, led):
     # Nothing is lost, and the node goes on with the others.
     world.client(name).ok("POST", "/collections/docs/points", {"points": [{"id": 2000, "vector": [1, 1], "payload": {"text": "later"}}]})
     cluster.wait_until(lambda: mine().get("/collections/docs/vectors/2000?consistency=eventual").status == 200)
+
+
+def test_writes_that_the_copy_of_their_leader_interrupts_are_told_to_come_again(company):
+    world = company(**{"cluster.groups": SHARDS})
+    cluster, begun = world.cluster, 0
+    cluster.wait_until(lambda: len(cluster.shards()) == int(SHARDS))
+    user = next(u for u in (world.hub.user(f"user{n}") for n in range(100)) if set(cluster.shards(u)) - {"0"})  # for a copy of shard 0 a node restarts
+    world.keys = {"writer": world.hub.key(user, "ADMIN")}
+    world.client("writer").ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    with Writers(world, cluster.nodes) as writers:
+        for _ in range(8):
+            for shard, leader in cluster.shards(user).items():
+                begun += cluster.any().post(f"/cluster/replicas/{leader}/resync", {"shard_id": shard}).status == 202
+            time.sleep(1)
+        so_far = writers.acked["writer"]
+        cluster.wait_until(lambda: writers.acked["writer"] > so_far + 10)  # the last one is not in doubt
+    assert begun > 0 and {answer.status for _, answer in writers.failed} <= {503}, writers.failed[:3]
+    writers.check()
 
 
 def test_an_operator_has_a_node_copy_its_state_anew(make_cluster):

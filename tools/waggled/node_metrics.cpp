@@ -53,6 +53,8 @@ void node::register_metrics() {
   auto& ready = metrics_.family(metric_kind::gauge, "waggle_actor_mailbox_depth", "Actors and jobs that are ready to run", {"kind"});
   ready.sampled({"ready"}, [this] { return static_cast<double>(runtime_->stats().queue_depth); });
   ready.sampled({"long"}, [this] { return static_cast<double>(runtime_->stats().long_depth); });
+  metrics_.family(metric_kind::counter, "waggle_jobs_gathered_total", "Searches and other jobs that a busy worker ran side by side")
+      .sampled({}, [this] { return static_cast<double>(runtime_->stats().jobs_gathered); });
   register_door_metrics();
   register_tenant_metrics();
 }

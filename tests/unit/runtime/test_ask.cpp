@@ -120,7 +120,7 @@ TEST_CASE("ask: a lost promise and a wrong type are failures at once") {
   rt.adopt(a);
   auto r = on_worker(rt, 0, ask<int>(rt, a, lose_promise{}, 30000));
   REQUIRE(r.has_error());
-  CHECK(r.error().code == ec::internal_error);
+  CHECK(r.error().code == ec::not_ready);
   CHECK(r.error().log_text.find("without a reply") != std::string::npos);
   r = on_worker(rt, 0, ask<int>(rt, a, reply_wrong_type{}, 30000));
   REQUIRE(r.has_error());

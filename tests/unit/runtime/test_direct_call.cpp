@@ -93,7 +93,7 @@ TEST_CASE("direct call: a promise that is kept at once, later, elsewhere or neve
     REQUIRE(r.has_value());
     CHECK(*r == i);
     auto lost = on_worker(rt, 0, ask<int>(rt, other, lose_promise{}, 30000));
-    CHECK(lost.error().code == ec::internal_error);
+    CHECK(lost.error().code == ec::not_ready);
     auto later = on_worker(rt, 0, ask<int>(rt, other, reply_after{1}, 30000));
     REQUIRE(later.has_value());
     CHECK(*later == 1);

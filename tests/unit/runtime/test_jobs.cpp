@@ -119,3 +119,46 @@ TEST_CASE("run_jobs: idle workers help, order is kept, what doesn't fit fails al
   CHECK(fitted + refused == 50);
   CHECK(on_worker(rt, 0, run_jobs(rt, tenant(1), std::vector<std::function<int()>>{})).empty());
 }
+
+TEST_CASE("job_gathering: lonely jobs run at once but for a try; company makes them wait, so many at most") {
+  job_gathering g;
+  const auto put_off_of = [&g](std::size_t rounds, std::size_t jobs_each) {
+    std::size_t put_off = 0;
+    for (std::size_t round = 0; round < rounds; ++round, g.end_round())
+      for (std::size_t job = 0; job < jobs_each; ++job) put_off += g.puts_off();
+    return put_off;
+  };
+  CHECK(put_off_of(10 * g.try_every, 1) == 10);
+  CHECK(put_off_of(1, g.try_every + 1) == 2);
+  CHECK(put_off_of(10, 3) == 30);
+  CHECK(put_off_of(1, 2 * g.jobs_max) == g.jobs_max);
+  CHECK(put_off_of(g.lonely_rounds_max + 2, 1) == g.lonely_rounds_max);
+}
+
+TEST_CASE("run_job: sessions that are ready together are all read before their jobs run, one that is alone waits for nobody") {
+  runtime rt(small(1));
+  std::string happened;
+  const auto session = [&](int requests) -> awaitable<void> {
+    for (int i = 0; i < requests; ++i) {
+      co_await boost::asio::post(rt.context(0), boost::asio::use_awaitable);  // as a socket that is ready
+      happened += 'r';
+      auto work = [&happened] { happened += 'j'; };
+      CHECK((co_await run_job(rt, tenant(1), std::move(work))).has_value());
+    }
+  };
+  const auto serve = [&](int sessions) {
+    std::atomic<int> ended{0};
+    happened.clear();
+    boost::asio::post(rt.context(0), [&] {
+      for (int i = 0; i < sessions; ++i) boost::asio::co_spawn(rt.context(0), session(100), [&ended](std::exception_ptr) { ++ended; });
+    });
+    REQUIRE(eventually([&] { return ended == sessions; }));
+    CHECK(std::ranges::count(happened, 'j') == 100 * sessions);
+  };
+  serve(1);
+  CHECK(happened.find("rr") == happened.npos);
+  CHECK(rt.stats().jobs_gathered == 0);
+  serve(4);
+  CHECK(happened.find("rrrrjjjj") != happened.npos);
+  CHECK(rt.stats().jobs_gathered > 200);
+}

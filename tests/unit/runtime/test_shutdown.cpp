@@ -29,7 +29,7 @@ TEST_CASE("shutdown: everyone who waits for a job, the pool or an actor is told"
       ++ran;
     else if (r.error().code == ec::shutting_down)
       ++shut;
-    else if (r.error().code == ec::tenant_unavailable || r.error().code == ec::internal_error)
+    else if (r.error().code == ec::tenant_unavailable || r.error().code == ec::not_ready)
       ++gone;
     else
       ++other;

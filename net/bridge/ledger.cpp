@@ -28,10 +28,10 @@ boost::asio::awaitable<result<write_outcome>> ledger::enter_reads(group_id group
   co_return co_await enter_in(*groups_.find(group), std::move(entry), false);
 }
 
-boost::asio::awaitable<result<write_outcome>> ledger::enter_in(const group_set::group& group, log_entry entry, bool grows) {
+boost::asio::awaitable<result<write_outcome>> ledger::enter_in(const group_set::group& group, log_entry entry, bool grows, int deadline_ms) {
   entry.time_ms = time_.unix_ms();
   propose message{entry.owner, std::make_shared<std::string>(encode_entry(entry)), grows};
-  auto done = co_await ask<write_outcome>(rt_, group.actor, std::move(message), limits::ask_deadline_ms_max);
+  auto done = co_await ask<write_outcome>(rt_, group.actor, std::move(message), deadline_ms);
   if (done && done->code != ec::ok) co_return refusal_of(*done);
   co_return done;
 }

@@ -21,10 +21,12 @@ class ledger {
   boost::asio::awaitable<result<write_outcome>> enter(log_entry entry, bool grows);
   /// What tenants have read, all of them at home in `group`.
   boost::asio::awaitable<result<write_outcome>> enter_reads(group_id group, count_reads_op what, request_id id);
+  /// In that group, whoever is at home there.
+  boost::asio::awaitable<result<write_outcome>> enter_in(const group_set::group& group, log_entry entry, bool grows,
+                                                         int deadline_ms = limits::ask_deadline_ms_max);
   const group_set& groups() const { return groups_; }
 
  private:
-  boost::asio::awaitable<result<write_outcome>> enter_in(const group_set::group& group, log_entry entry, bool grows);
   runtime& rt_;
   const group_set& groups_;
   const clock& time_;

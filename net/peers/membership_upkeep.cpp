@@ -9,6 +9,7 @@
 
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "net/bridge/lanes.hpp"
 #include "net/peers/group_changes.hpp"
 #include "net/peers/membership.hpp"
 #include "net/peers/peer_headers.hpp"
@@ -70,20 +71,24 @@ boost::asio::awaitable<void> membership::spread(std::uint64_t index) {
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   const auto begun = with_.time.steady_us();
   auto until = begun;
-  for (const auto& m : with_.book.all()) {
-    const auto now = with_.time.steady_us();
-    if (m.removed || m.id == with_.lines.self()) continue;
-    if (now - with_.lines.heard_us(m.id) > with_.doubt_us) {
+  int unsure = 0;  // asked, and have not said that they show it
+  const auto wait_for = [&](const cluster_member& m) -> boost::asio::awaitable<void> {
+    if (m.removed || m.id == with_.lines.self()) co_return;
+    if (begun - with_.lines.heard_us(m.id) > with_.doubt_us) {
       // In doubt, unless the leader still reaches it: then it hears of this with the next heartbeat.
       if (!status().leads) until = std::max(until, begun + with_.doubt_us / 4);
-      continue;
+      co_return;
     }
     http_client_request request;
     byte_writer(request.body).fixed(index);
-    request.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, (begun + with_.doubt_us - now) / 1000));
+    request.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, with_.doubt_us / 1000));
+    ++unsure;
     const auto reply = co_await with_.lines.call(m.id, "shown", std::move(request));
-    if (!reply || reply->status != 200) until = begun + with_.doubt_us;
-  }
+    unsure -= reply && reply->status == 200;
+  };
+  const auto members = with_.book.all();
+  co_await for_each_at_once(members, wait_for);
+  if (unsure > 0) until = begun + with_.doubt_us;
   if (until <= with_.time.steady_us()) co_return;
   timer.expires_after(std::chrono::microseconds(std::max<std::int64_t>(0, until - with_.time.steady_us())));
   co_await timer.async_wait(boost::asio::use_awaitable);

@@ -71,6 +71,7 @@ void move_book::take(const std::vector<record_change>& changes, bool at_start) {
       log_event(log_level::error, "cluster", "the record of a tenant's move can't be read", {{"tenant", c.key}});
       continue;
     }
+    any_ = true;
     auto& held = moves_[move->tenant];
     if (held.version >= move->version) continue;  // read from the store while it changed
     held = *move;
@@ -98,6 +99,7 @@ std::optional<tenant_move> move_book::find(const tenant_id& tenant) const {
 }
 
 std::uint64_t move_book::epoch_of(const tenant_id& tenant) const {
+  if (!any_) return 0;
   const std::lock_guard guard(lock_);
   const auto it = moves_.find(tenant);
   return it == moves_.end() ? 0 : 2 * it->second.number - (it->second.now < phase::settling);

@@ -1,6 +1,7 @@
 #pragma once
 // Tenants that have moved by themselves, or are moving (ADR 0033): one record for each in group 0, which every node has. The book tells the
 // node's groups where each is at home. Any thread.
+#include <atomic>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -66,6 +67,7 @@ class move_book {
   group_set& groups_;
   mutable std::mutex lock_;
   std::map<tenant_id, tenant_move> moves_;
+  std::atomic<bool> any_{false};  ///< until somebody has moved, requests take no lock here
   std::uint64_t turn_version_ = 0;
 };
 

@@ -198,8 +198,8 @@ boost::asio::awaitable<http_response> peer_door::propose_for(std::string_view bo
 }
 
 boost::asio::awaitable<http_response> peer_door::wait_until_shown(std::string_view body) {
-  constexpr std::chrono::milliseconds look_again{2};
-  constexpr int looks_max = 500;
+  constexpr std::chrono::milliseconds look_again{1};
+  constexpr int looks_max = 1000;
   byte_reader r(body);
   const auto index = r.fixed<std::uint64_t>();
   if (!r.done()) co_return plain(400);

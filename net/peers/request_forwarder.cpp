@@ -16,7 +16,7 @@ namespace waggle {
 namespace {
 constexpr std::int64_t patience_us = 10'000'000;  ///< for somebody to lead
 constexpr std::int64_t farewell_us = 1'000'000;    ///< who led a moment ago may still answer
-constexpr std::chrono::milliseconds look_again{5};
+constexpr std::int64_t look_again_us_min = 1000, look_again_us_max = 10'000;
 constexpr std::int64_t any_age_ms = std::int64_t{1} << 52;
 
 std::int64_t now_us() { return system_clock().steady_us(); }
@@ -218,7 +218,8 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
       if (sent && (permission == 'T' || permission == 'O')) co_return nobody_leads(true);
     }
     if (now_us() >= until) co_return nobody_leads(sent && (writes || !reads));
-    timer.expires_after(look_again);
+    // A handover takes milliseconds, an election a second.
+    timer.expires_after(std::chrono::microseconds(std::clamp((now_us() - arrived) / 20, look_again_us_min, look_again_us_max)));
     co_await timer.async_wait(boost::asio::use_awaitable);
   }
 }

@@ -11,10 +11,11 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {
-constexpr std::chrono::milliseconds look_every{500}, answers_every{10};
+constexpr std::chrono::milliseconds look_every{500};
 constexpr std::int64_t soon_us = 600'000'000;  ///< after a start, and while replicas differ or could not be compared
 constexpr std::int64_t entry_patience_us = 3'000'000;
 constexpr int digest_ms_max = 3'600'000;
@@ -93,47 +94,31 @@ boost::asio::awaitable<void> state_comparison::compare(const group_set::group& g
 
 boost::asio::awaitable<std::optional<std::map<std::uint64_t, std::string>>> state_comparison::ask_all(const group_set::group& group,
                                                                                                       std::uint64_t index) {
-  struct answers {
-    std::map<std::uint64_t, std::string> told;
-    std::size_t missing = 0;
-    bool failed = false;
-  };
-  auto all = std::make_shared<answers>();
   std::string question;
   byte_writer w(question);
   w.fixed(group.id.value);
   w.fixed(index);
-  for (const auto& m : group.status->members()) {
-    if (!m.votes || !with_.members.lines().reaches(m.id)) continue;
-    ++all->missing;
-    auto ask_one = [this, all, id = m.id, question]() -> boost::asio::awaitable<void> {
-      if (id == self()) {
-        auto own = co_await digest(question);
-        if (own)
-          all->told.emplace(id, std::move(*own));
-        else
-          all->failed = true;
-      } else {
-        http_client_request request;
-        request.body = question;
-        request.timeout_ms = digest_ms_max;
-        auto reply = co_await with_.members.lines().call(id, "digest", std::move(request));
-        if (reply && reply->status == 200)
-          all->told.emplace(id, std::move(reply->body));
-        else if (!reply || reply->status != 404)  // a program of before knows no such question
-          all->failed = true;
-      }
-      --all->missing;
-    };
-    boost::asio::co_spawn(with_.rt.context(0), std::move(ask_one), boost::asio::detached);
-  }
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (all->missing > 0) {
-    timer.expires_after(answers_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
-  if (all->failed) co_return std::nullopt;
-  co_return std::move(all->told);
+  auto members = group.status->members();
+  std::erase_if(members, [this](const auto& m) { return !m.votes || !with_.members.lines().reaches(m.id); });
+  std::map<std::uint64_t, std::string> told;
+  std::size_t answered = 0;
+  const auto ask_one = [&](const group_member& m) -> boost::asio::awaitable<void> {
+    if (m.id == self()) {
+      auto own = co_await digest(question);
+      if (own) told.emplace(m.id, std::move(*own));
+      answered += own.has_value();
+      co_return;
+    }
+    http_client_request request;
+    request.body = question;
+    request.timeout_ms = digest_ms_max;
+    auto reply = co_await with_.members.lines().call(m.id, "digest", std::move(request));
+    if (reply && reply->status == 200) told.emplace(m.id, std::move(reply->body));
+    answered += reply && (reply->status == 200 || reply->status == 404);  // a program of before knows no such question
+  };
+  co_await for_each_at_once(members, ask_one);
+  if (answered < members.size()) co_return std::nullopt;
+  co_return told;
 }
 
 boost::asio::awaitable<void> state_comparison::settle(const group_set::group& group, const std::map<std::uint64_t, std::string>& digests) {

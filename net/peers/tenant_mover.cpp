@@ -7,9 +7,8 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "actors/runtime/ask.hpp"
 #include "base/log.hpp"
-#include "storage/log/entry_codec.hpp"
+#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {
@@ -191,30 +190,31 @@ void tenant_mover::place(group_id group, const node_numbers& nodes, std::vector<
 
 tenant_mover::reply<void> tenant_mover::say(group_id group, const tenant_move& move, residence::stage step) {
   log_entry entry;
-  entry.time_ms = with_.time.unix_ms();
   entry.parts.push_back({shard_id{}, {put_record_op{std::string(residence_space), to_string(move.tenant), encode_residence({move.of_steps() + (move.now == phase::over), step}), std::nullopt}}});
-  propose message{entry.owner, std::make_shared<std::string>(encode_entry(entry)), false};
-  const auto done = co_await ask<write_outcome>(with_.rt, groups().find(group)->actor, std::move(message), step_ms_max);
-  if (!done) co_return done.error();
-  co_return done->code == ec::ok ? result<void>() : failure(done->code);
+  const auto done = co_await with_.entries.enter_in(*groups().find(group), std::move(entry), false, step_ms_max);
+  co_return done ? result<void>() : done.error();
 }
 
 boost::asio::awaitable<std::string> tenant_mover::ask_all(const tenant_move& move, move_question::kind what) {
   const auto question = move_question{what, move.tenant, move.number}.write();
   auto& lines = with_.members.lines();
-  for (const auto& m : with_.members.book().all()) {
-    if (m.removed) continue;
-    result<std::string> said = failure(ec::io_error);
+  auto members = with_.members.book().all();
+  std::erase_if(members, [](const auto& m) { return m.removed; });
+  std::map<std::uint64_t, std::string> objections;
+  for (const auto& m : members) objections[m.id] = "does not answer";
+  const auto ask_one = [&](const cluster_member& m) -> boost::asio::awaitable<void> {
     if (m.id == lines.self()) {
-      said = co_await with_.witness.answer(question);
-    } else {
-      http_client_request request;
-      request.body = question;
-      request.timeout_ms = step_ms_max;
-      if (auto answer = co_await lines.call(m.id, "move", std::move(request)); answer && answer->status == 200) said = std::move(answer->body);
+      if (auto said = co_await with_.witness.answer(question)) objections[m.id] = std::move(*said);
+      co_return;
     }
-    if (!said || !said->empty()) co_return node_name(m.id) + " " + (said ? *said : "does not answer");
-  }
+    http_client_request request;
+    request.body = question;
+    request.timeout_ms = step_ms_max;
+    if (auto answer = co_await lines.call(m.id, "move", std::move(request)); answer && answer->status == 200) objections[m.id] = std::move(answer->body);
+  };
+  co_await for_each_at_once(members, ask_one);
+  for (const auto& [id, why_not] : objections)
+    if (!why_not.empty()) co_return node_name(id) + " " + why_not;
   co_return "";
 }
 

@@ -20,6 +20,7 @@ class tenant_mover {
   struct parts {
     runtime& rt;
     membership& members;
+    ledger& entries;
     node_records& records;
     const placement_book& placements;
     const placer& places;

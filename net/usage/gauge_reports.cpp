@@ -5,7 +5,7 @@
 
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/usage/lanes.hpp"
+#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {

@@ -37,7 +37,8 @@ tenant_limits hub_limits::said(const hub_quota& quota) const {
   limits.quota.said_ms = quota.said_ms;
   limits.quota.expires_ms = quota.expires_ms;
   limits.updated_ms = quota.said_ms;
-  if (quota.said_ms > 0) limits.origin = limits_origin::hub;
+  if (quota.said_ms == 0) return limits;
+  limits.origin = limits_origin::hub;
   return in_force(std::move(limits), configured, rule_, time_.unix_ms());
 }
 

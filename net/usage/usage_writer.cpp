@@ -99,10 +99,10 @@ boost::asio::awaitable<bool> usage_writer::write(entry what) {
   const auto done = co_await book_.enter_reads(what->group, std::move(reads), what->id);
   if (!done) co_return false;
   const std::lock_guard guard(lock_);
-  if (std::erase(unconfirmed_, what) == 0) co_return done->ids.empty();
+  if (std::erase(unconfirmed_, what) == 0 || done->ids.empty()) co_return done->ids.empty();
   // Of tenants that have left the group: for their new one.
   auto again = what->op.lines;
-  std::erase_if(again, [&](const auto& line) { return done->ids.empty() || std::ranges::find(done->ids, to_string(line.tenant)) == done->ids.end(); });
+  std::erase_if(again, [&](const auto& line) { return std::ranges::find(done->ids, to_string(line.tenant)) == done->ids.end(); });
   co_return keep(std::move(again)).empty();
 }
 

@@ -1,4 +1,4 @@
-// The steps of a tenant's move, as one of its two groups takes them. Nothing of the tenant is written: all groups of a node share the store.
+// The steps of a tenant's move, as one of its two groups takes them. No data of the tenant are copied: all groups of a node share the store.
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/transaction.hpp"
 

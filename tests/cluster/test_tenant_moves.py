@@ -1,5 +1,6 @@
 """A tenant moves by itself, into a shard that another node leads. Its neighbours stay; nothing is lost, done twice or billed twice."""
 import random
+import re
 import secrets
 import socket
 import threading
@@ -70,6 +71,11 @@ def move(cluster, user):
     return done
 
 
+def moves_counted(cluster, state):
+    pages = [node.client(headers=cluster.headers).get("/metrics").text for node in cluster.nodes]
+    return sum(int(n) for page in pages for n in re.findall(rf'^waggle_tenant_moves_total{{state="{state}"}} (\d+)', page, re.M))
+
+
 def assert_alike(cluster):
     """The replicas of every shard are compared from now on, and none differs."""
     since = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(time.time() + 1))
@@ -91,6 +97,7 @@ def test_it_moves_and_nobody_notices(company):
     assert not writers.failed, writers.failed[:3]
     assert home(cluster, neighbour)[0] == first
     writers.check()
+    assert moves_counted(cluster, "completed") == 6 and moves_counted(cluster, "failed") == 0
     assert_alike(cluster)
     last = home(cluster, user)[0]
     for node in cluster.nodes:
@@ -151,7 +158,10 @@ def test_its_data_travel_to_other_nodes_and_leave_the_old_ones(company):
     cluster, has = world.cluster, replicas(world.cluster)
     name, user = next(iter(world.users.items()))
     with Writers(world, cluster.nodes) as writers:
-        nodes = [has[move(cluster, user)["shard_id"]] for _ in range(4)]
+        nodes = []
+        for _ in range(4):
+            nodes.append(has[move(cluster, user)["shard_id"]])
+            world.client(name).ok("POST", "/collections/docs/force-save")  # files, too
     assert len({frozenset(n) for n in nodes}) > 1 and not writers.failed, writers.failed[:3]
     cluster.wait_until(lambda: replicas(cluster) == has)
     writers.check()
@@ -162,6 +172,41 @@ def test_its_data_travel_to_other_nodes_and_leave_the_old_ones(company):
         if str(number) not in nodes[-1]:
             cluster.wait_until(lambda n=node: not (n.data_dir / user).exists())
     assert world.client(name).ok("POST", "/collections/docs/search", {"vector": [1, 1], "limit": 3})["results"]
+
+
+def test_one_that_is_cancelled_stays_and_the_replicas_go_back(company):
+    world = on_two_of_three(company, **FAST)
+    cluster, has, user = world.cluster, replicas(world.cluster), next(iter(world.users.values()))
+
+    def is_cancelled():
+        """Only while replicas are on their way is there time for it."""
+        before, job = home(cluster, user)[0], begin(cluster, user)
+        cancelled = cluster.any().delete(f"/cluster/migrations/{job}")
+        done = ended(cluster, job)
+        if cancelled.status < 300:
+            assert (done["state"], done["reason"], home(cluster, user)[0]) == ("failed", "It was cancelled", before)
+        else:
+            assert (cancelled.status, done["state"]) == (409, "completed"), (cancelled, done)
+        return cancelled.status < 300
+    with Writers(world, cluster.nodes) as writers:
+        cluster.wait_until(is_cancelled)
+        cluster.wait_until(lambda: replicas(cluster) == has and moves_counted(cluster, "failed") == 1)
+    assert not writers.failed, writers.failed[:3]
+    writers.check()
+
+
+def test_it_leaves_shard_0(company):
+    world = everywhere(company, **{"cluster.compare_after_seconds": "2"})
+    cluster = world.cluster
+    user = next(u for u in (world.hub.user(f"user{n}") for n in range(1000)) if home(cluster, u)[0] == "0")
+    world.keys = {"first": world.hub.key(user, "ADMIN")}
+    world.client("first").ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    with Writers(world, cluster.nodes) as writers:
+        assert move(cluster, user)["shard_id"] != "0"
+        time.sleep(0.3)
+    assert not writers.failed, writers.failed[:3]
+    writers.check()
+    assert_alike(cluster)
 
 
 def test_a_node_that_comes_later_gets_it_once(company):

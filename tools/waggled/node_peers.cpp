@@ -141,7 +141,7 @@ result<void> node::hear_peers(tenant_directory_actor directory) {
   auto has_requests = [this](const tenant_id& tenant) { return tenants_->gates.inside(tenant) > tenants_->listeners.inside(tenant); };
   move_witness_.reset(new move_witness({*runtime_, *kv_, *groups_, *moves_, *copies_, std::move(directory), card_->member, has_requests}));
   peer_door_->answer_about_moves([this](std::uint64_t, std::string question) { return move_witness_->answer(std::move(question)); });
-  mover_.reset(new tenant_mover({*runtime_, *membership_, *records_, placements_, *placer_, *moves_, *move_witness_, clock_, metrics_}));
+  mover_.reset(new tenant_mover({*runtime_, *membership_, *ledger_, *records_, placements_, *placer_, *moves_, *move_witness_, clock_, metrics_}));
   comparison_.reset(new state_comparison({*runtime_, *membership_, *records_, comparisons_, *copies_, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
   records_->when_written([this](std::uint64_t index) { return membership_->spread(index); });

@@ -23,4 +23,12 @@ boost::asio::awaitable<void> run_lanes(std::size_t count, Lane lane) {
   co_await completion::wait(ends, completion::no_deadline);
 }
 
+/// Runs `ask(one)`, a coroutine, for each of `all` at once; done when all have ended.
+template <class All, class Ask>
+boost::asio::awaitable<void> for_each_at_once(const All& all, Ask ask) {
+  auto next = all.begin();
+  const auto lane = [&] { return ask(*next++); };
+  co_await run_lanes(all.size(), lane);
+}
+
 }  // namespace waggle

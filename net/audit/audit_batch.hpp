@@ -23,7 +23,10 @@ class audit_batch {
   void keep(std::string_view& text);
 
   std::vector<audit_record> records_;
-  std::unique_ptr<std::pmr::monotonic_buffer_resource> texts_ = std::make_unique<std::pmr::monotonic_buffer_resource>();
+  // Used again after `clear`: new memory costs a page fault every 40 records.
+  static constexpr std::size_t first_bytes = 512 * 1024;
+  std::unique_ptr<char[]> first_ = std::make_unique_for_overwrite<char[]>(first_bytes);
+  std::unique_ptr<std::pmr::monotonic_buffer_resource> texts_ = std::make_unique<std::pmr::monotonic_buffer_resource>(first_.get(), first_bytes);
 };
 
 }  // namespace waggle

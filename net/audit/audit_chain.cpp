@@ -101,7 +101,8 @@ std::string text_of(json_value value) { return value.is_string() ? std::string(v
 
 }  // namespace
 
-/// Members in ascending order. Those before `event` end with their comma, those behind it begin with theirs.
+/// Texts of static storage are the node's own words, and need no escapes. Members in ascending order. Those before `event` end with their comma,
+/// those behind it begin with theirs.
 void append_audit_line(std::string& out, const audit_record& record, std::string_view node_id, chain_head& head) {
   const auto* r = record.request ? &*record.request : nullptr;
   const auto tenant = r && r->tenant ? to_string(*r->tenant) : std::string();
@@ -114,15 +115,15 @@ void append_audit_line(std::string& out, const audit_record& record, std::string
   const auto begin = w.raw(head.hash).written().size();
   w.raw("{");
   if (r) {
-    w.raw(R"("action":")").text(r->action).raw(R"(","actor":{"id":")").visible(r->actor_id);
-    w.raw(R"(","key_prefix":")").visible(r->actor_key_prefix).raw(R"(","kind":")").text(r->actor_kind);
-    w.raw(R"("},"class":")").text(r->permission_class).raw(R"(","client_ip":")").text(r->client_ip);
+    w.raw(R"("action":")").raw(r->action).raw(R"(","actor":{"id":")").visible(r->actor_id);
+    w.raw(R"(","key_prefix":")").visible(r->actor_key_prefix).raw(R"(","kind":")").raw(r->actor_kind);
+    w.raw(R"("},"class":")").raw(r->permission_class).raw(R"(","client_ip":")").text(r->client_ip);
     w.raw(R"(","correlation_id":")").text(r->correlation_id).raw("\",");
   }
   if (record.count) w.raw(R"("count":)").number(*record.count).raw(",");
   if (r) w.raw(R"("duration_ms":)").number(r->duration_ms).raw(",");
-  w.raw(R"("event":")").text(record.event).raw("\"");
-  if (r) w.raw(R"(,"function":")").text(r->function).raw("\"");
+  w.raw(R"("event":")").raw(record.event).raw("\"");
+  if (r) w.raw(R"(,"function":")").raw(r->function).raw("\"");
   const auto place_of_hash = w.written().size();
   if_any(R"(,"head":")", record.head);
   if (r) w.raw(R"(,"method":")").visible(r->method).raw("\"");
@@ -132,9 +133,9 @@ void append_audit_line(std::string& out, const audit_record& record, std::string
   if_any(R"(,"previous_file":")", record.previous_file);
   if_any(R"(,"previous_hash":")", record.previous_hash);
   if (r) {
-    w.raw(R"(,"protocol":")").text(r->protocol);
+    w.raw(R"(,"protocol":")").raw(r->protocol);
     if (!r->reason.empty()) w.raw(R"(","reason":")").text(r->reason);
-    w.raw(R"(","result":")").text(r->result).raw(R"(","route":")").text(r->route).raw("\"");
+    w.raw(R"(","result":")").raw(r->result).raw(R"(","route":")").raw(r->route).raw("\"");
   }
   w.raw(R"(,"seq":)").number(++head.seq);
   if_any(R"(,"signature":")", record.signature);

@@ -14,7 +14,7 @@ namespace waggle {
 
 /// What a request was and how it ended. Texts are UTF-8, but where it says otherwise.
 struct audit_request {
-  std::string_view function, permission_class, action, protocol, route, result, actor_kind;  ///< of static storage
+  std::string_view function, permission_class, action, protocol, route, result, actor_kind;  ///< of static storage; nothing that JSON escapes
   std::optional<tenant_id> tenant;
   bool on_behalf = false;  ///< who asks acts for `tenant`
   std::string_view target, client_ip, correlation_id;
@@ -27,7 +27,7 @@ struct audit_request {
 /// Owns nothing: who keeps one puts it into an `audit_batch`.
 struct audit_record {
   std::int64_t unix_ms = 0;
-  std::string_view event;  ///< of static storage
+  std::string_view event;  ///< of static storage; nothing that JSON escapes
   std::optional<audit_request> request;  ///< none: a record of the chain about itself
   // Of the chain's own records.
   std::optional<std::string_view> previous_file, previous_hash, head, signature;

@@ -1,5 +1,7 @@
 #include "net/audit/audit_log.hpp"
 
+#include <pthread.h>
+
 #include <chrono>
 #include <utility>
 
@@ -24,6 +26,7 @@ result<std::unique_ptr<audit_log>> audit_log::open(audit_file_options options, c
   log->seq_.set(static_cast<double>(log->file_.head().seq));
   log->last_ = log->file_.last();
   log->thread_ = std::thread([log = log.get()] { log->serve(); });
+  pthread_setname_np(log->thread_.native_handle(), "audit");
   return log;
 }
 

@@ -10,6 +10,7 @@
 namespace waggle {
 namespace {
 constexpr std::size_t headers_max = 100;
+constexpr std::size_t gathered_bytes_max = 64 * 1024;
 constexpr std::size_t skipped_body_bytes_max = 64 * 1024;
 constexpr std::size_t copied_body_bytes_max = 16 * 1024;  ///< larger bodies are written from where they are
 }  // namespace
@@ -139,6 +140,17 @@ void exchange::forget_body() {
   body_counted_ = 0;
 }
 
+bool exchange::join_streams() {
+  auto& open = home_->gate->streams;
+  is_stream_ = open.fetch_add(1, std::memory_order_relaxed) < options_.streams_max;
+  if (!is_stream_) open.fetch_sub(1, std::memory_order_relaxed);
+  return is_stream_;
+}
+
+void exchange::leave_streams() {
+  if (std::exchange(is_stream_, false)) home_->gate->streams.fetch_sub(1, std::memory_order_relaxed);
+}
+
 http_response exchange::fault(std::string_view what) {
   log_event(log_level::error, "http", "a request handler failed",
             {{"what", what}, {"correlation_id", request_.correlation_id}, {"path", request_.raw_path}});
@@ -187,6 +199,10 @@ void exchange::append_answer(http_response& response, bool keep_alive) {
     out_ += *body;
   else
     large_body_ = std::move(*body);
+}
+
+bool exchange::may_hold_back() const {
+  return !request_.unread && gathered_ < options_.pipelined_requests_max && out_.size() < gathered_bytes_max && large_body_.empty();
 }
 
 void exchange::answer_refusal() {

@@ -2,6 +2,7 @@
 // The request that a connection is busy with and the answers it has not written yet: everything of a session that needs
 // no socket. Base of `session`, used on its shard's thread.
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,6 +29,9 @@ class exchange {
   bool count_body(sender from);
   void body_ended();
   void forget_body();
+  /// False: the server has as many answers in pieces as it may have.
+  bool join_streams();
+  void leave_streams();
   bool may_go_on() const;
   /// 500, and a line in the log.
   http_response fault(std::string_view what);
@@ -37,6 +41,10 @@ class exchange {
   /// Of an answer whose body comes in pieces; with it the connection ends.
   void append_head_of_stream(http_response& head, std::optional<std::uint64_t> bytes);
   void answer_refusal();
+  /// Whether what is to be written may wait for the answer to a request that is here already.
+  bool may_hold_back() const;
+  std::int64_t transfer_ms(std::size_t bytes) const { return static_cast<std::int64_t>(bytes * 1000 / options_.bytes_per_second_min); }
+  std::int64_t write_ms(std::size_t bytes) const { return options_.write_stall_timeout_ms + transfer_ms(bytes); }
 
   const std::shared_ptr<shard> home_;
   const http_options& options_;
@@ -46,6 +54,11 @@ class exchange {
   std::string out_;           ///< answers not yet written
   std::string large_body_;    ///< of the last answer in `out_`
   std::size_t gathered_ = 0;  ///< answers in `out_`
+  struct answered {
+    bool goes_on;     ///< the connection
+    bool must_flush;  ///< before anything else is done
+  };
+  std::optional<answered> answered_;  ///< from when the answer is in `out_` until the handler has ended
   failure refusal_;
   std::string_view cors_origin_;  ///< the request's Origin when it is an allowed foreign one
 
@@ -55,6 +68,7 @@ class exchange {
   response_facts facts_for(http_response& response, bool keep_alive) const;
 
   std::string packed_;
+  bool is_stream_ = false;
   std::size_t body_counted_ = 0;      ///< bytes of this body in the server's account
   std::size_t unproven_counted_ = 0;  ///< and in that of unproven senders
 };

@@ -25,7 +25,6 @@ using error_code = boost::system::error_code;
 namespace {
 constexpr std::size_t resting_buffer_bytes = 4 * 1024;
 constexpr std::size_t body_buffer_bytes = 64 * 1024;
-constexpr std::size_t gathered_bytes_max = 64 * 1024;
 constexpr std::size_t kept_out_bytes_max = 256 * 1024;
 
 template <class Stream>
@@ -63,11 +62,9 @@ class session final : public connection,
   void tell_no_more() override { streamed_.tell_no_more(); }
   void send(std::string_view piece) override;
   awaitable<bool> taken() override;
+  void answer(http_response& whole) override;
   void watch();
   awaitable<void> end_stream(const http_response& last);
-  void leave_streams() {
-    if (std::exchange(is_stream_, false)) home_->gate->streams.fetch_sub(1, std::memory_order_relaxed);
-  }
   awaitable<std::size_t> read_more();
   awaitable<bool> flush();
   awaitable<void> close_politely();
@@ -79,10 +76,6 @@ class session final : public connection,
 
   void enter(phase p, std::int64_t timeout_ms) { phase_ = p, allow(timeout_ms); }
   void allow(std::int64_t ms) { deadline_us = ms < 0 ? no_deadline : steady_now_us() + ms * 1000; }
-  std::int64_t transfer_ms(std::size_t bytes) const {
-    return static_cast<std::int64_t>(bytes * 1000 / options_.bytes_per_second_min);
-  }
-  std::int64_t write_ms(std::size_t bytes) const { return options_.write_stall_timeout_ms + transfer_ms(bytes); }
   auto& socket() {
     if constexpr (tls)
       return stream_.next_layer();
@@ -100,7 +93,6 @@ class session final : public connection,
   std::size_t body_received_ = 0;
   phase phase_ = phase::handshake;
   bool expired_ = false, early_active_ = false, watching_ = false, broken_ = false;
-  bool is_stream_ = false;  ///< one of so many that the server may have
 };
 
 // ---- the shard's side
@@ -244,6 +236,15 @@ auto session<Stream>::read_body(sender from) -> awaitable<outcome> {
 
 // ---- answering
 
+template <class Stream>
+void session<Stream>::answer(http_response& whole) {
+  if (answered_ || streamed_.begun()) return;
+  forget_body();
+  const bool keep = may_go_on() && !broken_;
+  append_answer(whole, keep);
+  answered_ = {keep, !(keep && !in_.empty() && may_hold_back()) && !flush_at_once()};
+}
+
 /// Writes without waiting. False when something is left, or an earlier write is still under way.
 template <class Stream>
 bool session<Stream>::flush_at_once() {
@@ -309,12 +310,7 @@ void session<Stream>::finish_early_flush(const error_code& code, std::size_t byt
 
 template <class Stream>
 bool session<Stream>::begin(http_response head, std::optional<std::uint64_t> bytes, std::function<void(news)> told) {
-  auto& open = home_->gate->streams;
-  if (open.fetch_add(1, std::memory_order_relaxed) >= options_.streams_max) {
-    open.fetch_sub(1, std::memory_order_relaxed);
-    return false;
-  }
-  is_stream_ = true;
+  if (!join_streams()) return false;
   request_.answered_steady_us = steady_now_us();
   append_head_of_stream(head, bytes);
   streamed_.begin(bytes, !bytes && !reader_.http10(), std::move(told));
@@ -424,12 +420,9 @@ awaitable<void> session<Stream>::serve() {
       home_->in_flight.subtract(1);
       if (streamed_.begun()) co_return co_await end_stream(response);
     }
-    forget_body();
-    const bool keep = may_go_on() && !broken_;
-    append_answer(response, keep);
-    const bool more_waits = keep && !request_.unread && !in_.empty() && gathered_ < options_.pipelined_requests_max &&
-                            out_.size() < gathered_bytes_max && large_body_.empty();
-    if (!more_waits && !flush_at_once() && !co_await flush()) co_return;
+    answer(response);
+    const auto [keep, must_flush] = *std::exchange(answered_, std::nullopt);
+    if (must_flush && !co_await flush()) co_return;
     if (!keep) {
       request_.body = std::string();  // the connection lingers for a while
       co_await close_politely();

@@ -72,6 +72,9 @@ class http_answer_stream {
   virtual void send(std::string_view piece) = 0;
   /// Waits until no more than the last piece is on its way; false when the client is gone. Whoever sends much asks each time.
   virtual boost::asio::awaitable<bool> taken() = 0;
+  /// Instead of all that: sends the whole answer, for a handler that has only its books left to do. What it returns is not looked at.
+  /// After `begin` it does nothing.
+  virtual void answer(http_response& whole) = 0;
 
  protected:
   ~http_answer_stream() = default;

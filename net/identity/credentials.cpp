@@ -1,7 +1,6 @@
 #include "net/identity/credentials.hpp"
 
 #include <algorithm>
-#include <vector>
 
 namespace waggle {
 namespace {
@@ -16,20 +15,22 @@ std::string_view authorization_key(std::string_view value) {
 }  // namespace
 
 result<std::optional<std::string_view>> find_key(const http_request& request, bool in_query) {
-  std::vector<std::string_view> shown;
+  std::optional<std::string_view> first;
+  auto fault = ec::ok;
+  const auto shown = [&](std::string_view key) {
+    if (!first) first = key;
+    if (fault == ec::ok) fault = key.empty() ? ec::auth_invalid_format : key != *first ? ec::bad_request : ec::ok;
+  };
   for (const auto& [name, value] : request.headers) {
-    if (equals_ignoring_case(name, "authorization")) shown.push_back(authorization_key(value));
-    if (equals_ignoring_case(name, "x-api-key") || equals_ignoring_case(name, "api-key")) shown.push_back(value);
+    if (equals_ignoring_case(name, "authorization")) shown(authorization_key(value));
+    if (equals_ignoring_case(name, "x-api-key") || equals_ignoring_case(name, "api-key")) shown(value);
   }
   if (in_query)
     for (const auto& parameter : request.parameters)
-      if (parameter.name == "api_key") shown.push_back(parameter.value);
-  if (shown.empty()) return std::optional<std::string_view>();
-  for (const auto key : shown) {
-    if (key.empty()) return failure(ec::auth_invalid_format);
-    if (key != shown.front()) return failure(ec::bad_request, "The request carries two different keys");
-  }
-  return std::optional(shown.front());
+      if (parameter.name == "api_key") shown(parameter.value);
+  if (fault == ec::bad_request) return failure(fault, "The request carries two different keys");
+  if (fault != ec::ok) return failure(fault);
+  return first;
 }
 
 }  // namespace waggle

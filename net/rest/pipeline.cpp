@@ -129,8 +129,10 @@ boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
     thrown = std::current_exception();
     response.status = 500;
   }
-  if (const auto first = record(request, match, outcome, response.status))
-    if (const auto recorded = co_await audit_->record(*first); !recorded) response = refuse(recorded.error(), request, match, outcome);
+  const auto audited = to_record(request, match, outcome, response.status);
+  const bool first = audited && match.found && is_recorded_first(*match.found);
+  if (first)
+    if (const auto recorded = co_await audit_->record(*audited); !recorded) response = refuse(recorded.error(), request, match, outcome);
   in_flight_.add(-1);
   if (outcome.billed) {
     tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, response.body.size());
@@ -138,6 +140,10 @@ boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
   }
   count(match, request, response.status, outcome);
   tell_hub(request, match, response.status, outcome);
+  if (audited && !first) {
+    if (request.stream && !thrown) request.stream->answer(response);  // nobody waits for this record
+    audit_->record_later(*audited);
+  }
   if (thrown) std::rethrow_exception(thrown);
   co_return response;
 }
@@ -265,41 +271,6 @@ result<void> pipeline::admit_tenant(const principal& who, const route& to) const
   const bool changes_nothing = needed == 'R' || needed == 'D' || needed == 'O' || saves_or_drops_backups(to.function);
   const bool operator_looks = is_operator_for_tenant(who) && changes_nothing;
   return suspended && !operator_looks ? failure(ec::tenant_suspended) : result<void>();
-}
-
-void pipeline::tell_tenant(const request_outcome& outcome, http_response& response) const {
-  if (!outcome.who || !door_.mandatory()) return;
-  const auto& who = *outcome.who;
-  const auto& rate = outcome.rate;
-  auto& lines = response.header_lines;
-  const auto add = [&lines](std::string_view name, auto value) {
-    lines.append(name).append(": ");
-    append_number(lines, value);
-    lines += "\r\n";
-  };
-  response.no_store = true;
-  lines.reserve(256);
-  if (who.tenant && !who.tenant->is_nil()) {
-    lines.append("X-Tenant-ID: ").append(to_string(*who.tenant)).append("\r\n");
-    if (const auto bytes = tenants_.accounts.bytes_of(*who.tenant)) add("X-Storage-Used", *bytes);
-    if (outcome.limits.bytes) add("X-Storage-Quota", *outcome.limits.bytes);
-  }
-  if (rate.limit > 0) {
-    add("X-RateLimit-Limit", rate.limit);
-    add("X-RateLimit-Remaining", rate.remaining);
-    add("X-RateLimit-Reset", rate.reset_unix_s);
-  }
-  if (!who.deprecated) return;
-  lines += "X-API-Key-Deprecated: true\r\n";
-  if (!who.deprecated_until.empty()) response.headers.push_back({"X-API-Key-Expires", who.deprecated_until});
-}
-
-void pipeline::tell_tenant(const handler_context& outer, http_response& head) const {
-  request_outcome so_far;
-  so_far.who = outer.who;
-  so_far.rate = outer.scope.rate();
-  so_far.limits = outer.scope.limits();
-  tell_tenant(so_far, head);
 }
 
 /// Only cluster mode has rate limits for tenants; an operator has none, and uses up nobody's.

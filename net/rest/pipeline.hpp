@@ -1,7 +1,8 @@
 #pragma once
 // From a decoded HTTP request to an answer. One ordered list of steps (contract auth.md §11; what standalone mode has):
 //   identity → its tenant's addresses → suspended → route → class and function → rate limit → monthly usage → concurrency → body → handler
-//   (validation, look-up, quotas, execute) → usage → error body → audit → metrics → log → HiveHub's log
+//   (validation, look-up, quotas, execute) → usage → error body → audit of changes → metrics → log → HiveHub's log
+//   → the answer leaves → audit of the rest
 // Up to the body the head decides: nobody's bytes are held before it is known whose they are. An unknown path is told
 // from a known one only after the identity is known.
 // Owned by the node; called on the connections' threads.
@@ -84,8 +85,8 @@ class pipeline final : public http_handler, public route_caller {
                                                     request_outcome& outcome);
   boost::asio::awaitable<result<http_response>> run_called(handler_context& outer, http_request& request, const route_match& match,
                                                            request_outcome& outcome);
-  /// Gives back what has to be on disk before the answer.
-  std::optional<audited_request> record(const http_request& request, const route_match& match, const request_outcome& outcome, int status);
+  /// None: it gets no record.
+  std::optional<audited_request> to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const;
   http_response refuse(const failure& why, const http_request& request, const route_match& match,
                        request_outcome& outcome) const;
   void tell_hub(const http_request& request, const route_match& match, int status, const request_outcome& outcome) const;

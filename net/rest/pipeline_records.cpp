@@ -1,4 +1,6 @@
-// What is left of a request when it has its answer: its record, its metrics, and what HiveHub is told.
+// What is left of a request when it has its answer: its tenant's headers, its record, its metrics, and what HiveHub is told.
+#include <charconv>
+
 #include "base/log.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/target.hpp"
@@ -40,13 +42,51 @@ bool is_recorded_standalone(const route_match& match, int status) {
 }
 }  // namespace
 
+void pipeline::tell_tenant(const request_outcome& outcome, http_response& response) const {
+  if (!outcome.who || !door_.mandatory()) return;
+  const auto& who = *outcome.who;
+  const auto& rate = outcome.rate;
+  char lines[512];  // all of them have less than 300 bytes
+  char* end = lines;
+  const auto put = [&end](std::string_view text) { end += text.copy(end, text.size()); };
+  const auto add = [&](std::string_view name, auto number) {
+    constexpr int digits_max = 20;
+    put(name);
+    end = std::to_chars(end, end + digits_max, number).ptr;
+    put("\r\n");
+  };
+  if (who.tenant && !who.tenant->is_nil()) {
+    put("X-Tenant-ID: ");
+    put(to_string(*who.tenant));
+    put("\r\n");
+    if (const auto bytes = tenants_.accounts.bytes_of(*who.tenant)) add("X-Storage-Used: ", *bytes);
+    if (outcome.limits.bytes) add("X-Storage-Quota: ", *outcome.limits.bytes);
+  }
+  if (rate.limit > 0) {
+    add("X-RateLimit-Limit: ", rate.limit);
+    add("X-RateLimit-Remaining: ", rate.remaining);
+    add("X-RateLimit-Reset: ", rate.reset_unix_s);
+  }
+  if (who.deprecated) put("X-API-Key-Deprecated: true\r\n");
+  if (who.deprecated && !who.deprecated_until.empty()) response.headers.push_back({"X-API-Key-Expires", who.deprecated_until});
+  response.header_lines.append(lines, end);
+  response.no_store = true;
+}
+
+void pipeline::tell_tenant(const handler_context& outer, http_response& head) const {
+  request_outcome so_far;
+  so_far.who = outer.who;
+  so_far.rate = outer.scope.rate();
+  so_far.limits = outer.scope.limits();
+  tell_tenant(so_far, head);
+}
+
 /// What called other routes is recorded as these; what another node has answered, there.
-std::optional<audited_request> pipeline::record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) {
+std::optional<audited_request> pipeline::to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const {
   if (!audit_ || outcome.elsewhere || outcome.seen.calls > 0) return std::nullopt;
   if (!config_.cluster.enabled && !is_recorded_standalone(match, status)) return std::nullopt;
   const bool open = is_open(match) && !(match.found && is_log_in(match.found->function));
-  const audited_request what{request, match, outcome.who.get(), open, status, outcome.code, outcome.seen.named};
-  return audit_->record_later(what) ? std::nullopt : std::optional<audited_request>(what);
+  return audited_request{request, match, outcome.who.get(), open, status, outcome.code, outcome.seen.named};
 }
 
 /// Of what a tenant asked for, or somebody for it.

@@ -46,8 +46,8 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   auto answer = co_await run_called(outer, request, known_as, outcome);
   if (!answer) outcome.code = answer.error().code;
   const int status = answer ? answer->status : info(outcome.code).http_status;
-  if (const auto first = record(request, known_as, outcome, status))
-    if (const auto recorded = co_await audit_->record(*first); !recorded) answer = recorded.error();
+  if (const auto what = to_record(request, known_as, outcome, status); what && !audit_->record_later(*what))
+    if (const auto recorded = co_await audit_->record(*what); !recorded) answer = recorded.error();
   count(match, request, status, outcome);
   tell_hub(request, known_as, status, outcome);
   co_return answer;
@@ -60,7 +60,8 @@ boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const rou
   request_outcome outcome;
   outcome.who = outer.who;
   outcome.code = why;
-  if (const auto first = record(outer.http(), match, outcome, info(why).http_status)) static_cast<void>(co_await audit_->record(*first));
+  if (const auto what = to_record(outer.http(), match, outcome, info(why).http_status); what && !audit_->record_later(*what))
+    static_cast<void>(co_await audit_->record(*what));
 }
 
 boost::asio::awaitable<result<http_response>> pipeline::run_called(handler_context& outer, http_request& request, const route_match& match,

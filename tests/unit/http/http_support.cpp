@@ -123,7 +123,7 @@ std::string post(const std::string& path, const std::string& body, const std::ve
 }
 
 // /big/N       N bytes of text that packs well       /bin/N     N bytes of application/octet-stream
-// /wait        answers after release()               /throw, /throw_int, /throw_late
+// /wait        ends after release()                  /throw, /throw_int, /throw_late
 // /fail        the contract's 404                    /inject    header values with line breaks
 // /none        204                                   /stream, /listen: see below
 // else         what the request was, as JSON
@@ -182,6 +182,11 @@ asio::awaitable<http_response> test_handler::handle(http_request& request) {
     r.body.resize(n);
     r.content_type = first == "big" ? "text/plain" : "application/octet-stream";
   } else if (first == "wait") {
+    if (request.parameter("answers_first")) {
+      http_response first_words;
+      first_words.body = "\"at once\"";
+      request.stream->answer(first_words);
+    }
     ++waiting_;
     asio::steady_timer timer(co_await asio::this_coro::executor);
     boost::system::error_code ignored;

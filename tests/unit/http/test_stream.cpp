@@ -126,3 +126,11 @@ TEST_CASE("there are no more of them than allowed") {
   CHECK(c.ask(get("/listen")).status == 503);
   CHECK(c.ask(get("/x")).status == 200);
 }
+
+TEST_CASE("a handler that has answered goes on, and what it returns is not sent") {
+  test_server s;
+  raw_client c(s.port());
+  CHECK(c.ask(get("/wait?answers_first")).body == "\"at once\"");
+  s.handler.release();
+  CHECK(c.ask(get("/none")).status == 204);
+}

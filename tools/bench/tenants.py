@@ -78,25 +78,26 @@ def searches(who, name, dimension):
 
 
 def overhead(root, hub_url):
-    """Both nodes run on the same core, and are asked in turn. A saturated core answers as many requests as its time has room for. Two processes with the same
-    data differ by some percent, by where it lies in memory: so what a request costs more is taken from searches that hardly need data."""
-    with mode(f"{root}/standalone", None) as plain, mode(f"{root}/cluster", hub_url, free_port()) as cluster:
-        sides = ((plain, None), (cluster, "acme"))
+    """All nodes run on the same core, and are asked in turn. A saturated core answers as many requests as its time has room for. Two processes with the same
+    data differ by some percent, by where it lies in memory: so what a request costs more is taken from searches that hardly need data, and set against a
+    real search in the same seconds."""
+    name, rows, dimension = SMALL
+    with mode(f"{root}/standalone", None) as plain, mode(f"{root}/cluster", hub_url, free_port()) as cluster, mode(f"{root}/real", None, free_port()) as real:
+        fill(plain, None, *SMALL)
+        fill(cluster, "acme", *SMALL)
+        fill(real, None)
 
-        def measure(name, dimension, connections, each):
-            return in_turns([Client(node, searches(who, name, dimension), connections) for node, who in sides], each, 3 * SECONDS)
-        for name, rows, dimension in (SMALL, ("c", ROWS, DIMENSION)):
-            for node, who in sides:
-                fill(node, who, name, rows, dimension)
-        name, rows, dimension = SMALL
-        (base, _), (ours, _) = measure(name, dimension, 16, 16)
-        (_, base_p50), (_, our_p50) = measure(name, dimension, 1, 100)
-        (search, _), (our_search, _) = measure("c", DIMENSION, 16, 16)
+        def both(connections):
+            return [Client(node, searches(who, name, dimension), connections) for node, who in ((plain, None), (cluster, "acme"))]
+        before = cluster.cpu_seconds(), cluster.thread_seconds("audit")
+        (base, _), (ours, _), (search, _) = in_turns([*both(16), Client(real, searches(None, "c", DIMENSION), 16)], 16, 6 * SECONDS)
+        chain = ours * (cluster.thread_seconds("audit") - before[1]) / (cluster.cpu_seconds() - before[0])
+        (_, base_p50), (_, our_p50) = in_turns(both(1), 100, 3 * SECONDS)
     more, later = ours - base, median([b - a for a, b in zip(base_p50, our_p50)])
     print(f"{'10 results, one core':48s}{'standalone':>12s}{'cluster mode':>14s}\n"
-          f"{f'{rows} x {dimension}, 16 connections: CPU us':48s}{base:12.1f}{ours:14.1f}  {more:+.1f}\n"
+          f"{f'{rows} x {dimension}, 16 connections: CPU us':48s}{base:12.1f}{ours:14.1f}  {more:+.1f}, of that {chain:.1f} for hashing and writing the audit log\n"
           f"{f'{rows} x {dimension}, 1 connection: p50 us':48s}{median(base_p50):12.1f}{median(our_p50):14.1f}  {later:+.1f} in the same turn (target +5)\n"
-          f"{f'{ROWS} x {DIMENSION}, 16 connections: CPU us':48s}{search:12.1f}{our_search:14.1f}  "
+          f"{f'{ROWS} x {DIMENSION}, 16 connections: CPU us':48s}{search:12.1f}{'':14s}  "
           f"{100 * more / (search + more):.1f} % fewer searches/s, by the first line (target 3 %)")
 
 

@@ -19,7 +19,7 @@ import time
 from support.datasets import K
 from support.harness import SECONDS, Node, cpu_seconds, posts, program, resident_mib
 
-M, EF_CONSTRUCTION, CONNECTIONS = 16, 200, 4
+M, EF_CONSTRUCTION, CONNECTIONS = 16, 200, 16
 ROUNDS = max(1, round(SECONDS))  # of one second each
 
 

@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import os
+import pathlib
 import re
 import signal
 import socket
@@ -125,6 +126,11 @@ class Node:
     def cpu_seconds(self):
         """To the nanosecond: the clock that clock_getcpuclockid(3) names."""
         return time.clock_gettime(~self.process.pid << 3 | 2)
+
+    def thread_seconds(self, name):
+        """CPU of its threads of that name."""
+        tasks = pathlib.Path(f"/proc/{self.process.pid}/task").iterdir()
+        return sum(int((task / "schedstat").read_text().split()[0]) for task in tasks if (task / "comm").read_text().strip() == name) / 1e9
 
     def call(self, method, path, body=None, raw=False, connection=None, headers=None):
         c = connection or self.connect()

@@ -198,8 +198,9 @@ class collection_state final : public collection_actor::base, public tenanted {
       if (s) anon_send(*s, drop_shard{});
     // Collection ids are never used again, so nothing else can live there.
     node_.rt.submit_blocking([directory = shard_directory(node_, {record_->owner, record_->id, shard_id{}}).parent_path()] {
-      std::error_code ignored;
-      std::filesystem::remove_all(directory, ignored);
+      std::error_code failed;
+      std::filesystem::remove_all(directory, failed);
+      if (failed) std::filesystem::remove_all(directory, failed);  // a build has taken something away meanwhile
     });
     // The write that dropped it is still to be answered.
     dropped_ = true;

@@ -221,6 +221,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     }
     building_ = true;
     node_.builds.submit([&node = node_, key = key_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)] {
+      if (cell.expired()) return;  // the shard has ended, and its directory may have gone with it
       const auto say_runs = [&cell](bool runs) {
         if (const auto shown = cell.lock()) shown->build_runs = runs;
       };

@@ -1,6 +1,6 @@
 #pragma once
 // SHA-256 of a secret that comes again and again. Each thread remembers the last digests by the secrets' SipHash-2-4 of 128 bits, under a random
-// key of its own, and of the secrets no more than seven bytes of the last. A door to Crypto++. Any thread.
+// key of its own, and of the secrets no more than seven bytes of the last. In crypto.cpp. Any thread.
 #include <array>
 #include <cstdint>
 #include <string_view>

@@ -130,7 +130,9 @@ boost::asio::awaitable<void> placer::decide_once() {
   if (under_way >= moves_at_once) co_return;
   chosen = plan(true);
   balance->to_move = static_cast<std::uint32_t>(chosen.size());
-  if (chosen.empty() && under_way > 0) co_return;
+  // Also one that has no leader just now: that is the last step of a move away from its leader.
+  const auto is_settled = [this](const auto& group) { return group.id == group_id{} || settled(group); };
+  if (chosen.empty() && !std::all_of(groups().begin(), groups().end(), is_settled)) co_return;
   if (chosen.empty()) balance->now = rebalancing::state::completed;
   if (chosen.size() > 1) chosen.resize(1);
   balance->moved += static_cast<std::uint32_t>(chosen.size());

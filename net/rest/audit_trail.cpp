@@ -146,11 +146,7 @@ void audit_trail::record_retirement(const tenant_id& tenant, const std::string& 
   log_.append(record);
 }
 
-bool audit_trail::record_later(const audited_request& what) {
-  if (what.match.found && is_recorded_first(*what.match.found)) return false;
-  log_.append(audit_record_of(what, time_.unix_ms(), time_.steady_us()));
-  return true;
-}
+void audit_trail::record_later(const audited_request& what) { log_.append(audit_record_of(what, time_.unix_ms(), time_.steady_us())); }
 
 boost::asio::awaitable<result<void>> audit_trail::record(audited_request what) {
   const auto record = audit_record_of(what, time_.unix_ms(), time_.steady_us());

@@ -28,6 +28,7 @@ audit_record audit_record_of(const http_request& request, int status, ec why, st
 
 /// Changes something, or who may do what: on disk before its answer.
 bool is_recorded_first(const route& to);
+inline bool is_recorded_first(const audited_request& what) { return what.match.found && is_recorded_first(*what.match.found); }
 
 class audit_trail {
  public:
@@ -35,9 +36,9 @@ class audit_trail {
   audit_trail(audit_log& log, const clock& time, bool blocks) : log_(log), time_(time), blocks_(blocks) {}
   /// Asked before the request does anything.
   bool must_refuse(const route& to) const { return blocks_ && is_recorded_first(to) && log_.failing(); }
-  /// Of what need not be on disk before its answer. False: `record` it.
-  bool record_later(const audited_request& what);
-  /// AUDIT_UNAVAILABLE when that has to be the answer instead.
+  /// Of what is not `is_recorded_first`.
+  void record_later(const audited_request& what);
+  /// Of the rest. AUDIT_UNAVAILABLE when that has to be the answer instead.
   boost::asio::awaitable<result<void>> record(audited_request what);
   /// One record for each connection at most, for these answers end it (but a CORS preflight): no flood of them writes more
   /// than as many refused requests on kept connections would.

@@ -130,7 +130,7 @@ boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
     response.status = 500;
   }
   const auto audited = to_record(request, match, outcome, response.status);
-  const bool first = audited && match.found && is_recorded_first(*match.found);
+  const bool first = audited && is_recorded_first(*audited);
   if (first)
     if (const auto recorded = co_await audit_->record(*audited); !recorded) response = refuse(recorded.error(), request, match, outcome);
   in_flight_.add(-1);

@@ -85,6 +85,8 @@ class pipeline final : public http_handler, public route_caller {
                                                     request_outcome& outcome);
   boost::asio::awaitable<result<http_response>> run_called(handler_context& outer, http_request& request, const route_match& match,
                                                            request_outcome& outcome);
+  /// Of a route that another one has called, or was about to.
+  boost::asio::awaitable<result<void>> record_call(const http_request& request, const route_match& match, const request_outcome& outcome, int status);
   /// None: it gets no record.
   std::optional<audited_request> to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const;
   http_response refuse(const failure& why, const http_request& request, const route_match& match,

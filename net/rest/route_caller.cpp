@@ -46,8 +46,7 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   auto answer = co_await run_called(outer, request, known_as, outcome);
   if (!answer) outcome.code = answer.error().code;
   const int status = answer ? answer->status : info(outcome.code).http_status;
-  if (const auto what = to_record(request, known_as, outcome, status); what && !audit_->record_later(*what))
-    if (const auto recorded = co_await audit_->record(*what); !recorded) answer = recorded.error();
+  if (const auto recorded = co_await record_call(request, known_as, outcome, status); !recorded) answer = recorded.error();
   count(match, request, status, outcome);
   tell_hub(request, known_as, status, outcome);
   co_return answer;
@@ -60,8 +59,14 @@ boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const rou
   request_outcome outcome;
   outcome.who = outer.who;
   outcome.code = why;
-  if (const auto what = to_record(outer.http(), match, outcome, info(why).http_status); what && !audit_->record_later(*what))
-    static_cast<void>(co_await audit_->record(*what));
+  static_cast<void>(co_await record_call(outer.http(), match, outcome, info(why).http_status));
+}
+
+boost::asio::awaitable<result<void>> pipeline::record_call(const http_request& request, const route_match& match, const request_outcome& outcome, int status) {
+  const auto what = to_record(request, match, outcome, status);
+  if (what && is_recorded_first(*what)) co_return co_await audit_->record(*what);
+  if (what) audit_->record_later(*what);
+  co_return result<void>();
 }
 
 boost::asio::awaitable<result<http_response>> pipeline::run_called(handler_context& outer, http_request& request, const route_match& match,

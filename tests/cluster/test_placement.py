@@ -40,6 +40,8 @@ def on_two_of_three(company, **settings):
     assert operator.ok("POST", "/cluster/rebalance")["status"] == "running"
     cluster.wait_until(lambda: operator.ok("GET", "/cluster/rebalance/status")["status"] == "completed")
     assert is_even(cluster)
+    # Who leads group 0 has seen it end; another node hears of that a moment later.
+    cluster.wait_until(lambda: all(len(nodes) == 2 for nodes in replicas(cluster).values()))
     spread(world, 6)
     for name in world.keys:
         world.client(name).ok("POST", "/collections", {"name": "docs", "dimension": 2})

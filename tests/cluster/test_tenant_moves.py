@@ -176,7 +176,7 @@ def test_its_data_travel_to_other_nodes_and_leave_the_old_ones(company):
 
 def test_one_that_is_cancelled_stays_and_the_replicas_go_back(company):
     world = on_two_of_three(company, **FAST)
-    cluster, user = world.cluster, next(iter(world.users.values()))
+    cluster, has, user = world.cluster, replicas(world.cluster), next(iter(world.users.values()))
 
     def is_cancelled():
         """Only while replicas are on their way is there time for it."""
@@ -191,7 +191,7 @@ def test_one_that_is_cancelled_stays_and_the_replicas_go_back(company):
     with Writers(world, cluster.nodes) as writers:
         cluster.wait_until(is_cancelled)
         cluster.wait_until(lambda: moves_counted(cluster, "failed") == 1)
-        cluster.wait_until(lambda: all(len(nodes) == 2 for nodes in replicas(cluster).values()))
+        cluster.wait_until(lambda: replicas(cluster) == has)
     assert not writers.failed, writers.failed[:3]
     writers.check()
 

@@ -7,6 +7,7 @@ import http.client
 import json
 import os
 import pathlib
+import random
 import re
 import signal
 import socket
@@ -23,9 +24,11 @@ signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 
 
 def free_port():
-    with socket.socket() as taken:
-        taken.bind(("127.0.0.1", 0))
-        return taken.getsockname()[1]
+    """Below those that outgoing connections take, and above the tests': nobody takes it between its choice and its use."""
+    while True:
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", random.SystemRandom().randrange(28000, 32768)))
+            return probe.getsockname()[1]
 
 
 PORT = free_port()

@@ -20,7 +20,9 @@ class audit_batch {
   bool empty() const { return records_.empty(); }
 
  private:
-  void keep(std::string_view& text);
+  /// Each `std::string_view` is of a copy afterwards.
+  template <class... Texts>
+  void keep(Texts&... texts);
 
   std::vector<audit_record> records_;
   // Used again after `clear`: new memory costs a page fault every 40 records.

@@ -1,13 +1,13 @@
 #include "net/audit/audit_chain.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <vector>
 
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "base/hex.hpp"
-#include "base/plain_text.hpp"
 #include "base/text_out.hpp"
 
 namespace waggle {
@@ -37,20 +37,12 @@ class line_writer {
     return *this;
   }
   /// What stands between the quotes.
-  line_writer& text(std::string_view value) {
-    const auto looked_at = static_cast<std::ptrdiff_t>(plain_prefix<'"', '\\'>(value));
-    const auto escapes = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; };
-    if (std::none_of(value.begin() + looked_at, value.end(), escapes)) return raw(value);
-    std::string quoted;
-    append_canonical_string(quoted, value);
-    return raw(std::string_view(quoted).substr(1, quoted.size() - 2));
-  }
-  line_writer& visible(std::string_view value) {
-    const auto hidden = [](char c) { return static_cast<unsigned char>(c) < 0x20 || static_cast<unsigned char>(c) > 0x7e; };
-    if (std::ranges::none_of(value, hidden)) return text(value);
+  [[gnu::always_inline]] line_writer& text(std::string_view value) { return copies_plain(value) ? *this : escaped(value); }
+  [[gnu::always_inline]] line_writer& visible(std::string_view value) {
+    if (copies_plain(value)) return *this;
     std::string shown(value);
-    std::ranges::replace_if(shown, hidden, '?');
-    return text(shown);
+    std::ranges::replace_if(shown, [](unsigned char c) { return c < 0x20 || c > 0x7e; }, '?');
+    return escaped(shown);
   }
   template <class N>
   line_writer& number(N value) {
@@ -59,6 +51,23 @@ class line_writer {
   }
 
  private:
+  /// Writes it if it is visible ASCII that needs no escapes, as nearly all is.
+  bool copies_plain(std::string_view value) {
+    static constexpr auto is_plain = [] {
+      std::array<bool, 256> all{};
+      for (std::size_t c = 0x20; c <= 0x7e; ++c) all[c] = c != '"' && c != '\\';
+      return all;
+    }();
+    bool plain = true;
+    for (const unsigned char c : value) plain &= is_plain[c];
+    if (plain) raw(value);
+    return plain;
+  }
+  line_writer& escaped(std::string_view value) {
+    std::string quoted;
+    append_canonical_string(quoted, value);
+    return raw(std::string_view(quoted).substr(1, quoted.size() - 2));
+  }
   void widen(std::size_t needed) {
     const auto bytes = written().size();
     room_.resize(2 * (bytes + needed));
@@ -68,6 +77,13 @@ class line_writer {
   std::string& room_;
   char *at_, *end_;
 };
+
+/// A busy node has dozens of records in a millisecond. Valid until the thread's next call.
+std::string_view time_text(std::int64_t unix_ms) {
+  thread_local std::pair<std::int64_t, std::string> last;
+  if (last.first != unix_ms || last.second.empty()) last = {unix_ms, format_rfc3339(unix_ms)};
+  return last.second;
+}
 
 std::string link_hash(std::string_view prev_hash, std::string_view record) {
   return sha256_hex(std::string(prev_hash).append(record));
@@ -105,7 +121,8 @@ std::string text_of(json_value value) { return value.is_string() ? std::string(v
 /// those behind it begin with theirs.
 void append_audit_line(std::string& out, const audit_record& record, std::string_view node_id, chain_head& head) {
   const auto* r = record.request ? &*record.request : nullptr;
-  const auto tenant = r && r->tenant ? to_string(*r->tenant) : std::string();
+  const auto tenant_text = r && r->tenant ? std::optional(uuid_text(r->tenant->bytes)) : std::nullopt;
+  const auto tenant = tenant_text ? tenant_text->view() : std::string_view();
   thread_local std::string room;
   line_writer w(room);
   const auto if_any = [&w](std::string_view label, const std::optional<std::string_view>& value) {
@@ -140,11 +157,12 @@ void append_audit_line(std::string& out, const audit_record& record, std::string
   w.raw(R"(,"seq":)").number(++head.seq);
   if_any(R"(,"signature":")", record.signature);
   if (r) w.raw(R"(,"status":)").number(r->status).raw(R"(,"target":")").text(r->target).raw(R"(","tenant_id":")").raw(tenant).raw("\"");
-  w.raw(R"(,"ts":")").raw(format_rfc3339(record.unix_ms));
+  w.raw(R"(,"ts":")").raw(time_text(record.unix_ms));
   if (r) w.raw(R"(","user_agent":")").visible(r->user_agent);
   const auto text = w.raw("\"}").written();
-  head.hash.clear();
-  append_hex(head.hash, sha256(text));
+  const auto hash = sha256(text);
+  head.hash.resize(2 * hash.size());
+  write_hex(head.hash.data(), hash);
   out.append(text.substr(begin, place_of_hash - begin)).append(R"(,"hash":")").append(head.hash).append("\"");
   out.append(text.substr(place_of_hash)).append("\n");
 }

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "base/key_digest.hpp"
+#include "base/checksum.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
@@ -142,21 +142,21 @@ result<http_client_url> hub_client::url_of(const std::string& path) const {
 
 std::optional<result<principal_ptr>> hub_client::known_owner(std::string_view key) {
   if (key.size() > limits::key_bytes_max) return std::nullopt;
-  auto known = keys_.known(key_digest(key));
+  auto known = keys_.known(sha256(key));
   if (known.age != freshness::fresh) return std::nullopt;
   ++asked_;
   key_lookups_[static_cast<std::size_t>(known.age)]->add();
   return unless_expired(std::move(known.value));
 }
 
-bool hub_client::remembers(std::string_view key) { return keys_.known(key_digest(key)).age != freshness::absent; }
+bool hub_client::remembers(std::string_view key) { return keys_.known(sha256(key)).age != freshness::absent; }
 
 boost::asio::awaitable<result<principal_ptr>> hub_client::identify(std::string_view key, bool known_only,
                                                                    std::string_view trace) {
   if (auto who = known_owner(key)) co_return std::move(*who);
   ++asked_;
   if (key.size() > limits::key_bytes_max) co_return failure(ec::auth_invalid_format);
-  const digest id = key_digest(key);
+  const digest id = sha256(key);
   auto known = keys_.known(id);
   if (known.age == freshness::absent) {
     if (known_only) co_return failure(ec::auth_rate_limit);

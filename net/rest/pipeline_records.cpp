@@ -1,6 +1,7 @@
 // What is left of a request when it has its answer: its tenant's headers, its record, its metrics, and what HiveHub is told.
 #include <charconv>
 
+#include "base/hex.hpp"
 #include "base/log.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/target.hpp"
@@ -49,15 +50,15 @@ void pipeline::tell_tenant(const request_outcome& outcome, http_response& respon
   char lines[512];  // all of them have less than 300 bytes
   char* end = lines;
   const auto put = [&end](std::string_view text) { end += text.copy(end, text.size()); };
-  const auto add = [&](std::string_view name, auto number) {
+  const auto add = [&]<std::size_t bytes>(const char (&name)[bytes], auto number) {
     constexpr int digits_max = 20;
-    put(name);
+    put({name, bytes - 1});
     end = std::to_chars(end, end + digits_max, number).ptr;
     put("\r\n");
   };
   if (who.tenant && !who.tenant->is_nil()) {
     put("X-Tenant-ID: ");
-    put(to_string(*who.tenant));
+    put(uuid_text(who.tenant->bytes).view());
     put("\r\n");
     if (const auto bytes = tenants_.accounts.bytes_of(*who.tenant)) add("X-Storage-Used: ", *bytes);
     if (outcome.limits.bytes) add("X-Storage-Quota: ", *outcome.limits.bytes);

@@ -8,11 +8,9 @@
 #include <cryptopp/misc.h>
 #include <cryptopp/osrng.h>
 #include <cryptopp/sha.h>
-#include <cryptopp/siphash.h>
 
 #include "base/checksum.hpp"
 #include "base/hex.hpp"
-#include "base/key_digest.hpp"
 
 namespace waggle {
 namespace {
@@ -24,27 +22,7 @@ std::string hex(const CryptoPP::byte* bytes, std::size_t size) {
   append_hex(text, {bytes, size});
   return text;
 }
-
-struct last_digests {
-  using tag = std::array<std::uint8_t, 16>;
-  struct slot {
-    tag of;
-    std::array<std::uint8_t, 32> digest;
-  };
-  CryptoPP::SipHash<2, 4, true> mac{bytes_of(random_bytes(sizeof(tag))), sizeof(tag)};
-  std::array<std::optional<slot>, 256> slots;  ///< by the first byte of the tag
-};
 }  // namespace
-
-std::array<std::uint8_t, 32> key_digest(std::string_view secret) {
-  thread_local const auto last = std::make_unique<last_digests>();
-  last_digests::tag tag;
-  last->mac.Update(bytes_of(secret), secret.size());
-  last->mac.TruncatedFinal(tag.data(), tag.size());
-  auto& slot = last->slots[tag[0]];
-  if (!slot || slot->of != tag) slot = {tag, sha256(secret)};
-  return slot->digest;
-}
 
 std::string hmac_sha256(std::string_view key, std::string_view message) {
   CryptoPP::HMAC<CryptoPP::SHA256> mac(bytes_of(key), key.size());

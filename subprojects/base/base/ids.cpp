@@ -31,15 +31,7 @@ bool parse_uuid(std::string_view text, std::array<std::uint8_t, 16>& out) {
   return true;
 }
 
-std::string format_uuid(const std::array<std::uint8_t, 16>& bytes) {
-  char text[36];
-  char* to = text;
-  for (const auto& [first, count] : {std::pair(0, 4), {4, 2}, {6, 2}, {8, 2}, {10, 6}}) {
-    if (first > 0) *to++ = '-';
-    to = write_hex(to, {bytes.data() + first, static_cast<std::size_t>(count)});
-  }
-  return std::string(text, sizeof text);
-}
+std::string format_uuid(const std::array<std::uint8_t, 16>& bytes) { return std::string(uuid_text(bytes).view()); }
 
 std::string to_string(const tenant_id& id) { return format_uuid(id.bytes); }
 

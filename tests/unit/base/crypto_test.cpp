@@ -7,7 +7,6 @@
 #include <string>
 
 #include "base/checksum.hpp"
-#include "base/key_digest.hpp"
 
 using namespace waggle;
 
@@ -99,13 +98,4 @@ TEST_CASE("crypto: what is sealed is read whole, with its key and what it is bou
     }
   }
   CHECK_FALSE(unseal(key, "", "reader").has_value());
-}
-
-TEST_CASE("key_digest is the SHA-256, whether it was remembered, has lost its place, or is new") {
-  for (int round = 0; round < 2; ++round)
-    for (std::size_t n = 0; n < 2000; ++n) {
-      const auto secret = std::string(n % 70, 'k') + (n > 0 ? std::to_string(n) : "");
-      CHECK(key_digest(secret) == sha256(secret));
-      CHECK(key_digest(secret) == sha256(secret));
-    }
 }

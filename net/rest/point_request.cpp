@@ -1,5 +1,6 @@
 #include "net/rest/point_request.hpp"
 
+#include "base/time_slice.hpp"
 #include "base/uuid.hpp"
 #include "storage/payload/payload.hpp"
 
@@ -10,6 +11,7 @@ std::int64_t read_expiry(decoder& fields) {
 }
 
 result<point> read_point(const json_value& json, std::size_t payload_bytes_max) {
+  end_slice_if_over();
   decoder d(json);
   point p;
   if (auto id = d.id({"id"}))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/time_slice.hpp"
 #include "storage/index/encoding.hpp"
 
 namespace waggle::rest {
@@ -115,6 +116,7 @@ void write_vector(json_writer& w, const point_record& p, std::string_view collec
 void write_result(json_writer& w, const result_row& row, const result_options& options) {
   w.begin_object().member("id", row.id).member("score", row.score);
   if (options.vectors) {
+    end_slice_if_over();
     std::string floats;
     append_floats(floats, row.vector);
     w.member_raw("vector", floats);

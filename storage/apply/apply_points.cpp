@@ -1,6 +1,7 @@
 // The state machine's operations on one shard's points.
 #include <algorithm>
 
+#include "base/time_slice.hpp"
 #include "storage/apply/runner.hpp"
 
 namespace waggle {
@@ -77,6 +78,7 @@ result<void> state_machine::runner::keep(const result<item_outcome>& item, const
   if (!item) return item.error();
   out_.items.push_back(*item);
   if (!entry_.request.is_nil()) out_.ids.push_back(id);
+  end_slice_if_over();
   return {};
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/limits.hpp"
+#include "base/time_slice.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/vector_codes.hpp"
 
@@ -116,6 +117,7 @@ class graph_builder {
   }
 
   void insert(std::uint32_t row, std::uint32_t level) {
+    end_slice_if_over();
     const prepared_query query = query_of(row);
     const auto nearest = walk_graph(view_, *fastest_distances(block_, query), ef_, {}, scratch_, level).nearest;
     near_.assign(nearest.begin(), nearest.end());

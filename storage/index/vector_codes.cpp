@@ -5,6 +5,7 @@
 #include <cmath>
 #include <vector>
 
+#include "base/time_slice.hpp"
 #include "storage/index/kernels.hpp"
 #include "storage/index/vector_block.hpp"
 
@@ -47,6 +48,7 @@ vector_codes::vector_codes(const vector_block& block)
   measure(block, turned);
   row_numbers_.resize(count_);
   for (std::size_t r = 0; r < count_; ++r) {
+    end_slice_if_over();
     turn(block, r, turned.data());
     encode(block, turned.data(), r);
   }
@@ -56,7 +58,10 @@ void vector_codes::sketch(metric measure) {
   if (count_ < row_sketch::rows_min || centre_.size() < row_sketch::dimension_min || row_bytes_ > row_sketch::lanes_max) return;
   sketch_.emplace(count_, row_bytes_);
   const bool dot = measure == metric::dot;
-  for (std::uint32_t r = 0; r < count_; ++r) sketch_->set(r, row(r), dot ? 0 : row_numbers_[r], dot ? row_numbers_[r] : 1);
+  for (std::uint32_t r = 0; r < count_; ++r) {
+    end_slice_if_over();
+    sketch_->set(r, row(r), dot ? 0 : row_numbers_[r], dot ? row_numbers_[r] : 1);
+  }
 }
 
 std::size_t vector_codes::bytes() const {

@@ -6,6 +6,7 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "base/time_slice.hpp"
 
 namespace waggle {
 namespace {
@@ -105,6 +106,7 @@ failure corrupt_segment(std::string_view part, std::string_view why) {
 }
 
 void section_checksum::close_piece() {
+  end_slice_if_over();
   byte_writer(crcs_).fixed(crc32c(piece_));
   piece_.clear();
 }

@@ -2,14 +2,11 @@
 
 #include <time.h>
 
-#include <chrono>
-
 namespace waggle {
 
-void end_slice_if_over() {
+void end_slice_if_over(std::chrono::steady_clock::time_point now) {
   constexpr std::chrono::microseconds look_every{100};
   thread_local std::chrono::steady_clock::time_point next;
-  const auto now = std::chrono::steady_clock::now();
   if (now < next) return;
   next = now + look_every;
   // To answer, the scheduler brings the thread's account up to date, as at a tick. sched_yield would give away what is left of the slice.

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/time_slice.hpp"
+
 namespace waggle {
 
 struct work_stopped {};
@@ -22,8 +24,9 @@ class work_limit {
 
   static void check() {
     if (!now_.stop) return;
-    if (now_.stop->load(std::memory_order_relaxed) || std::chrono::steady_clock::now() >= now_.until)
-      throw work_stopped{};
+    const auto now = std::chrono::steady_clock::now();
+    if (now_.stop->load(std::memory_order_relaxed) || now >= now_.until) throw work_stopped{};
+    end_slice_if_over(now);
   }
 
  private:

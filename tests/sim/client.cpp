@@ -69,8 +69,9 @@ void clients::create(std::size_t tenant, std::function<void()> done) {
   ask(q);
 }
 
-void clients::begin(std::function<void()> done) {
-  for (std::uint8_t n = 1; n <= 3; ++n) tenants_.push_back(tenant_number(n));
+void clients::begin(const group_layout& layout, std::function<void()> done) {
+  for (std::uint8_t n = 1; tenants_.size() < 3; ++n)
+    if (homes_.home_of(tenant_number(n)) == layout.used[tenants_.size() % layout.used.size()]) tenants_.push_back(tenant_number(n));
   create(0, std::move(done));
 }
 
@@ -149,7 +150,12 @@ void clients::ask(const asked& q) {
 
 /// As net/peers/request_forwarder does it: the leader answers, or a member whose data are fresh enough.
 void clients::serve(member& by, const asked& q, std::uint64_t attempt, bool forwarded) {
-  const auto& status = by.status();
+  const auto again = [this, &by, q, attempt] {
+    if (!q->over && q->attempt == attempt) serve(by, q, attempt, false);
+  };
+  const auto home = homes_.home_of(q->who);
+  if (!home) return by.later(look_again_us, again);
+  const auto& status = by.status(*home);
   const auto arrived_us = by.its_clock().steady_us();
   if (q->what == question::kind::old_read && !status.leads && status.fresh_us > 0) {
     const auto least = log_.seen_by(q->who, by.its_clock().moment_of(status.fresh_us));
@@ -164,7 +170,7 @@ void clients::serve(member& by, const asked& q, std::uint64_t attempt, bool forw
   const bool here = status.leads || (writes && !forwarded && time_.chance(30));
   if (here && writes) {
     propose what{q->decoded.owner, std::make_shared<std::string>(encode_entry(q->decoded)), q->value.has_value()};
-    return by.part().take(what, [this, q, attempt](result<write_outcome> outcome) {
+    return by.part(*home).take(what, [this, q, attempt](result<write_outcome> outcome) {
       answer(q, attempt, [this, q, outcome = std::move(outcome)] { return take_outcome(*q, outcome); });
     });
   }
@@ -172,14 +178,14 @@ void clients::serve(member& by, const asked& q, std::uint64_t attempt, bool forw
   const std::uint64_t leader = status.leader;
   if (!forwarded && leader != 0 && leader != by.id())
     return net_.send(by.id(), leader, [this, q, attempt](member& to) { serve(to, q, attempt, true); });
-  by.later(look_again_us, [this, &by, q, attempt] {
-    if (!q->over && q->attempt == attempt) serve(by, q, attempt, false);
-  });
+  by.later(look_again_us, again);
 }
 
 void clients::serve_read(member& by, const asked& q, std::uint64_t attempt, std::int64_t arrived_us) {
   if (q->over || q->attempt != attempt) return;
-  const auto& status = by.status();
+  const auto home = homes_.home_of(q->who);
+  if (!home) return serve(by, q, attempt, false);
+  const auto& status = by.status(*home);
   if (status.may_answer(arrived_us, by.its_clock().steady_us()) || (with_ == mutant::no_fence && status.leads))
     return answer(q, attempt, [this, q, copy = by.shown(q->who)] {
       log_.read(q->who, q->least, copy, q->id, true);
@@ -207,6 +213,7 @@ bool clients::take_outcome(question& q, const result<write_outcome>& outcome) {
     end(q, 2);
     return true;
   }
+  if (outcome->code == ec::not_ready) return false;  // the tenant has left that group
   if (q.what == question::kind::trespass && outcome->code == ec::ok) throw violation("a tenant has written to another one's collection");
   std::uint64_t change = 0;
   if (outcome->code == ec::ok && !outcome->items.empty() && outcome->items.front().code == ec::ok) {

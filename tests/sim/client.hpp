@@ -3,8 +3,7 @@
 #include <functional>
 #include <memory>
 
-#include "member.hpp"
-#include "world.hpp"
+#include "mover.hpp"
 
 namespace waggle::sim {
 
@@ -12,10 +11,10 @@ struct question;
 
 class clients {
  public:
-  clients(timeline& time, network& net, truth& log, mutant with) : time_(time), net_(net), log_(log), with_(with) {}
+  clients(timeline& time, network& net, truth& log, const mover& homes, mutant with) : time_(time), net_(net), log_(log), homes_(homes), with_(with) {}
 
   /// Each tenant gets its collection.
-  void begin(std::function<void()> done);
+  void begin(const group_layout& layout, std::function<void()> done);
   /// So many go to work until `operations` are done in all.
   void work(int count, std::int64_t operations);
   /// One write of each tenant, which must succeed.
@@ -44,6 +43,7 @@ class clients {
   timeline& time_;
   network& net_;
   truth& log_;
+  const mover& homes_;
   const mutant with_;
   std::vector<tenant_id> tenants_;
   std::int64_t left_ = 0, done_ = 0, unanswered_ = 0;

@@ -13,7 +13,7 @@ using namespace waggle::sim;
 const std::map<std::string, mutant> mutants = {
     {"no-fsync", mutant::no_fsync},         {"early-answer", mutant::early_answer}, {"no-fence", mutant::no_fence},
     {"no-owner-check", mutant::no_owner_check}, {"double-apply", mutant::double_apply},
-    {"own-group", mutant::own_group}};
+    {"own-group", mutant::own_group}, {"no-witness", mutant::no_witness}};
 
 double seconds_since(std::chrono::steady_clock::time_point began) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
@@ -65,12 +65,13 @@ int main(int argc, char** argv) {
     all.operations += one.operations;
     all.unanswered += one.unanswered;
     all.faults += one.faults;
+    all.moves += one.moves;
     all.virtual_ms += one.virtual_ms;
     ++runs;
     ++options.seed;
   } while (seconds_since(began) < seconds);
-  std::printf("%d runs, %lld operations (%lld unanswered), %lld faults, %.0f simulated seconds in %.1f s: no violation\n", runs,
+  std::printf("%d runs, %lld operations (%lld unanswered), %lld faults, %lld tenants moved, %.0f simulated seconds in %.1f s: no violation\n", runs,
               static_cast<long long>(all.operations), static_cast<long long>(all.unanswered), static_cast<long long>(all.faults),
-              static_cast<double>(all.virtual_ms) / 1000, seconds_since(began));
+              static_cast<long long>(all.moves), static_cast<double>(all.virtual_ms) / 1000, seconds_since(began));
   return options.with == mutant::none ? 0 : 1;
 }

@@ -1,5 +1,6 @@
 #include "member.hpp"
 
+#include <algorithm>
 #include <fstream>
 
 #include "base/checksum.hpp"
@@ -12,12 +13,11 @@ namespace {
 constexpr collection_id only_collection{1};
 }  // namespace
 
-member::member(timeline& time, network& net, truth& log, std::uint64_t id, std::filesystem::path root, bool joins, bool disk_lies)
-    : time_(time), net_(net), log_(log), id_(id), joins_(joins), clock_(time), disk_(time, std::move(root), disk_lies) {
+member::member(timeline& time, network& net, truth& log, const group_layout& layout, std::uint64_t id, std::filesystem::path root, bool joins, bool disk_lies)
+    : time_(time), net_(net), log_(log), layout_(layout), id_(id), joins_(joins), clock_(time), disk_(time, std::move(root), disk_lies) {
+  for (const auto group : layout.used) groups_[group];
   net.add(*this);
 }
-
-member::~member() { part_.reset(); }
 
 void member::start() {
   const disk::in_use mine(disk_);
@@ -29,23 +29,25 @@ void member::start() {
   if (!kv && disk_.failing()) return later(100'000, [this] { start(); });  // somebody starts it again and again
   if (!kv) throw violation("a store does not open: " + kv.error().log_text);
   kv_ = std::move(*kv);
-  if (const auto adopted = adopt_copy(); !adopted) {
-    kv_.reset();
-    if (disk_.failing()) return later(100'000, [this] { start(); });
-    throw violation("a copied state can't be taken over: " + adopted.error().log_text);
-  }
+  for (const auto group : layout_.used)
+    if (const auto adopted = adopt_copy(group); !adopted) {
+      kv_.reset();
+      if (disk_.failing()) return later(100'000, [this] { start(); });
+      throw violation("a copied state can't be taken over: " + adopted.error().log_text);
+    }
   accounts_ = std::make_unique<account_board>();
-  status_ = std::make_unique<group_status>();
   services_.reset(new group_services{*kv_, clock_, disk_.directory(), *accounts_});
   services_->peers = this;
   services_->place = {id_, joins_};
   told_at_us_.clear();
   telling_ = 0;
-  askers_.clear();
-  fetches_until_us_ = 0;
-  load_shards();
-  part_.reset(new replica(*services_, group_id{}, *status_, *this));
-  part_->start();
+  shown_.clear();
+  load_shards([](const tenant_id&) { return true; });
+  for (auto& [group, its] : groups_) {
+    its = {};
+    its.part.reset(new replica(*services_, group, *its.status, *this));
+    its.part->start();
+  }
 }
 
 void member::die(bool without_power) {
@@ -53,49 +55,69 @@ void member::die(bool without_power) {
   ++life_;
   if (without_power) disk_.cut_power();
   to_do_.clear();  // a write that is kept would hold up a later store at the same address
-  part_.reset();
+  for (auto& [group, its] : groups_) {
+    its.part.reset();
+    its.incoming.reset();
+  }
   services_.reset();
-  incoming_.reset();
   kv_.reset();
   disk_.settle();
 }
 
-/// As a shard does that wakes: by the index of changes.
-void member::load_shards() {
-  ++loads_;
-  shown_.clear();
-  std::string key;
-  for (bool more = true; more;) {
-    more = false;
-    tenant_id owner;
+void member::load_shards(function_ref<bool(const tenant_id&)> wanted) {
+  for (std::string key;;) {
+    std::optional<tenant_id> owner;
     auto found = kv_->scan(kv_family::points, key, {}, [&](std::string_view k, std::string_view) {
       owner = tenant_keyspace::owner_of(k);
-      more = true;
       return false;
     });
     if (!found) throw violation("a store can't be read: " + found.error().log_text);
-    if (!more) break;
-    const auto keys = tenant_keyspace::of_verified_owner(owner);
-    auto& its = shown_[owner];
-    const auto [begin, end] = keys.range(only_collection, shard_id{}, 'S');
-    auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view k, std::string_view change) {
-      const auto number = tenant_keyspace::read_be64(tenant_keyspace::rest(k));
-      const std::string id(change.substr(1));
-      std::optional<std::string> value;
-      std::string bytes;
-      if (change.front() == '+') {
-        if (!*kv_->get(kv_family::points, keys.point(only_collection, shard_id{}, id), bytes)) throw violation("a change has no point");
-        value = decode_point(id, bytes)->data.payload;
-        its.values[id] = *value;
-        its.ids[number] = id;
-      }
-      its.at = number;
-      log_.loaded(owner, number, id, value);
-      return true;
-    });
-    if (!scanned) throw violation("a store can't be read: " + scanned.error().log_text);
-    key = keys.behind_owner();
+    if (!owner) return;
+    if (wanted(*owner)) load_shard(*owner);
+    key = tenant_keyspace::of_verified_owner(*owner).behind_owner();
   }
+}
+
+/// As a shard does that wakes: by the index of changes.
+void member::load_shard(const tenant_id& owner) {
+  ++loads_[owner];
+  const auto keys = tenant_keyspace::of_verified_owner(owner);
+  auto& its = shown_[owner] = {};
+  const auto [begin, end] = keys.range(only_collection, shard_id{}, 'S');
+  auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view k, std::string_view change) {
+    const auto number = tenant_keyspace::read_be64(tenant_keyspace::rest(k));
+    const std::string id(change.substr(1));
+    std::optional<std::string> value;
+    std::string bytes;
+    if (change.front() == '+') {
+      if (!*kv_->get(kv_family::points, keys.point(only_collection, shard_id{}, id), bytes)) throw violation("a change has no point");
+      value = decode_point(id, bytes)->data.payload;
+      its.values[id] = *value;
+      its.ids[number] = id;
+    }
+    its.at = number;
+    log_.loaded(owner, number, id, value);
+    return true;
+  });
+  if (!scanned) throw violation("a store can't be read: " + scanned.error().log_text);
+}
+
+residences member::tenants_of(group_id group) const {
+  auto known = residences::read(*kv_, nullptr, group);
+  if (!known) throw violation("a store can't be read: " + known.error().log_text);
+  return std::move(*known);
+}
+
+bool member::agrees_to(const crossing& move, bool released) {
+  const auto stands_at = [&](group_id group, std::optional<residence::stage> wanted) {
+    const auto& its = groups_.at(group);
+    if (its.incoming || time_.now_us() < its.fetches_until_us || !its.status->ready || its.status->failed) return false;
+    const auto step = tenants_of(group).find(move.tenant);
+    return !wanted || (step && step->move == move.number && step->now == *wanted && its.status->applied >= step->index);
+  };
+  if (!stands_at(move.from, released ? std::optional(residence::stage::released) : std::nullopt) || !stands_at(move.to, residence::stage::expected)) return false;
+  // A node ends the tenant's actors, and the next ones read the store.
+  return !released || (told_at_us_[move.tenant] < time_.now_us() && kv_->sync_wal());
 }
 
 void member::later(std::int64_t us, std::function<void()> what) {
@@ -139,10 +161,11 @@ void member::tell(applied_batch& changes, call done) {
   };
   for (auto& delta : changes.shards) {
     ++*missing;
-    auto& at_us = told_at_us_[delta.key.owner];
+    const auto owner = delta.key.owner;
+    auto& at_us = told_at_us_[owner];
     at_us = std::max(at_us, time_.now_us() + time_.between(1, time_.chance(20) ? 30'000 : 200));
-    later(at_us - time_.now_us(), [this, one_done, loads = loads_, news = std::make_shared<shard_delta>(std::move(delta))] {
-      if (loads == loads_) log_.applied(*news, shown_[news->key.owner]);
+    later(at_us - time_.now_us(), [this, one_done, loads = loads_[owner], news = std::make_shared<shard_delta>(std::move(delta))] {
+      if (loads == loads_[news->key.owner]) log_.applied(*news, shown_[news->key.owner]);
       one_done();
     });
   }
@@ -170,23 +193,23 @@ std::string member::digest() const {
 
 // ---- the other members --------------------------------------------------------------------------------------------------
 
-void member::send(std::uint64_t peer, group_id, std::string raft_message) {
+void member::send(std::uint64_t peer, group_id group, std::string raft_message) {
   auto messages = std::make_shared<const std::vector<std::string>>(1, std::move(raft_message));
-  net_.send(id_, peer, [said = peer_said{id_, std::move(messages)}](member& to) { (void)to.part().hear(said); });
+  net_.send(id_, peer, [group, said = peer_said{id_, std::move(messages)}](member& to) { (void)to.part(group).hear(said); });
 }
 
-void member::propose_at(std::uint64_t leader, group_id, const propose& what, proposed done) {
+void member::propose_at(std::uint64_t leader, group_id group, const propose& what, proposed done) {
   constexpr std::int64_t patience_us = 2'000'000;
   auto once = std::make_shared<proposed>(std::move(done));
   const auto finish = [once](result<write_outcome> outcome) {
     if (auto tell = std::exchange(*once, nullptr)) tell(std::move(outcome));
   };
   auto entry = std::make_shared<const std::string>(*what.entry);
-  net_.send(id_, leader, [this, what, entry, finish](member& to) {
+  net_.send(id_, leader, [this, group, what, entry, finish](member& to) {
     auto copy = what;
     copy.entry = std::make_shared<std::string>(*entry);
     copy.from_peer = true;
-    to.part().take(copy, [this, from = to.id(), finish](result<write_outcome> outcome) {
+    to.part(group).take(copy, [this, from = to.id(), finish](result<write_outcome> outcome) {
       net_.send(from, id_, [finish, outcome = std::move(outcome)](member&) { finish(outcome); });
     });
   });
@@ -195,18 +218,20 @@ void member::propose_at(std::uint64_t leader, group_id, const propose& what, pro
 
 // ---- copies of the state, as net/peers/state_copy makes them ------------------------------------------------------------
 
-void member::offer_state(std::uint64_t peer, group_id, std::uint64_t log_begins) {
-  net_.send(id_, peer, [from = id_, log_begins](member& to) { to.fetch_state(from, log_begins); });
+void member::offer_state(std::uint64_t peer, group_id group, std::uint64_t log_begins) {
+  net_.send(id_, peer, [group, from = id_, log_begins](member& to) { to.fetch_state(group, from, log_begins); });
 }
 
-void member::fetch_state(std::uint64_t from, std::uint64_t log_begins) {
+void member::fetch_state(group_id group, std::uint64_t from, std::uint64_t log_begins) {
   constexpr std::int64_t patience_us = 2'000'000;
-  if (status_->term == 0 || status_->applied >= log_begins || time_.now_us() < fetches_until_us_) return;
-  fetches_until_us_ = time_.now_us() + patience_us;
-  net_.send(id_, from, [peer = id_](member& to) { to.askers_.insert(peer); });
+  auto& its = groups_.at(group);
+  if (its.status->term == 0 || its.status->applied >= log_begins || time_.now_us() < its.fetches_until_us) return;
+  its.fetches_until_us = time_.now_us() + patience_us;
+  net_.send(id_, from, [group, peer = id_](member& to) { to.groups_.at(group).askers.insert(peer); });
 }
 
-void member::take_state(group_id, state_snapshot now) {
+/// With the keys of other groups, which whoever takes it over must leave alone.
+void member::take_state(group_id group, state_snapshot now) {
   auto all = std::make_shared<kv_batch>();
   all->put(kv_family::raft_log, now.log_key, now.log_value);
   for (const auto family : {kv_family::points, kv_family::meta}) {
@@ -216,37 +241,45 @@ void member::take_state(group_id, state_snapshot now) {
     };
     if (!now.kv->scan(family, {}, {}, put, now.at.get())) return;
   }
-  for (const auto peer : std::exchange(askers_, {})) net_.send(id_, peer, [all](member& to) { to.write_copy(all); });
+  for (const auto peer : std::exchange(groups_.at(group).askers, {})) net_.send(id_, peer, [group, all](member& to) { to.write_copy(group, all); });
 }
 
-void member::write_copy(const copied& state) {
-  if (incoming_ || time_.now_us() >= fetches_until_us_) return;
-  const auto directory = incoming_state(disk_.directory() / "_node", group_id{});
+void member::write_copy(group_id group, const copied& state) {
+  auto& its = groups_.at(group);
+  if (its.incoming || time_.now_us() >= its.fetches_until_us) return;
+  const auto directory = incoming_state(disk_.directory() / "_node", group);
   std::filesystem::remove_all(directory);
   kv_store::options options;
   options.directory = directory;
   auto store = kv_store::open(options);
   if (!store || !(*store)->write(*state, kv_sync::no)) return;
-  incoming_ = std::move(*store);
-  later(time_.between(100, 100'000), [this] { finish_copy(); });
+  its.incoming = std::move(*store);
+  later(time_.between(100, 100'000), [this, group] { finish_copy(group); });
 }
 
-void member::finish_copy() {
-  const auto synced = incoming_->sync_wal();
-  incoming_.reset();
+void member::finish_copy(group_id group) {
+  auto& its = groups_.at(group);
+  const auto synced = its.incoming->sync_wal();
+  its.incoming.reset();
   if (!synced) return;
-  std::ofstream(incoming_mark(disk_.directory() / "_node", group_id{})) << "whole\n";
-  part_->exchange_state([this] {
-    auto adopted = adopt_copy();
+  std::ofstream(incoming_mark(disk_.directory() / "_node", group)) << "whole\n";
+  its.part->exchange_state([this, group] {
+    auto adopted = adopt_copy(group);
     if (!adopted) return adopted;
     accounts_->forget([](const tenant_id&) { return true; });
-    load_shards();
+    const auto own = tenants_of(group);
+    // Not one that this group has released and the other one writes to.
+    const auto is_there = [&](const tenant_id& who, group_id other) { return other != group && tenants_of(other).has(who, layout_.count); };
+    load_shards([&](const tenant_id& who) {
+      if (own.has(who, layout_.count)) return true;
+      return own.may_have(who, layout_.count) && std::ranges::none_of(layout_.used, [&](group_id other) { return is_there(who, other); });
+    });
     return adopted;
   });
 }
 
-result<void> member::adopt_copy() {
-  return adopt_copied_group(*kv_, disk_.directory(), group_id{}, 1, [] { return false; });
+result<void> member::adopt_copy(group_id group) {
+  return adopt_copied_group(*kv_, disk_.directory(), group, layout_.count, [] { return false; });
 }
 
 void network::send(std::uint64_t from, std::uint64_t to, std::function<void(member&)> what) {

@@ -1,5 +1,5 @@
 #pragma once
-// One node: the product's replica, state machine, log and store, on simulated time, disk and network.
+// One node: the product's replicas, state machines, logs and store, on simulated time, disk and network.
 #include <array>
 #include <list>
 #include <memory>
@@ -27,10 +27,22 @@ class node_clock final : public clock {
   const std::int64_t skew_ms_, rate_;
 };
 
+/// Every member has every group that is used.
+struct group_layout {
+  std::uint32_t count;  ///< by which tenants are at home
+  std::vector<group_id> used;
+};
+
+/// A tenant's move.
+struct crossing {
+  tenant_id tenant;
+  std::uint64_t number = 0;
+  group_id from, to;
+};
+
 class member final : private replica_world, private peer_network {
  public:
-  member(timeline& time, network& net, truth& log, std::uint64_t id, std::filesystem::path root, bool joins, bool disk_lies);
-  ~member();
+  member(timeline& time, network& net, truth& log, const group_layout& layout, std::uint64_t id, std::filesystem::path root, bool joins, bool disk_lies);
 
   void start();
   void die(bool without_power);
@@ -41,15 +53,17 @@ class member final : private replica_world, private peer_network {
   /// Does it now, or when the node goes on; never if it dies before.
   void later(std::int64_t us, std::function<void()> what);
 
-  bool alive() const { return part_ != nullptr; }
+  bool alive() const { return services_ != nullptr; }
   std::uint64_t id() const { return id_; }
-  const group_status& status() const { return *status_; }
-  replica& part() { return *part_; }
+  const group_status& status(group_id group) const { return *groups_.at(group).status; }
+  replica& part(group_id group) { return *groups_.at(group).part; }
   const node_clock& its_clock() const { return clock_; }
   const shown_shard& shown(const tenant_id& who) const;
   account_board& accounts() { return *accounts_; }
   /// Nothing is on its way to a shard.
   bool told_all() const { return telling_ == 0; }
+  /// As net/peers/move_witness: the new group expects the tenant; `released`: and all that the old one wrote for it is on the disk.
+  bool agrees_to(const crossing& move, bool released);
   /// Of all that a state machine writes.
   std::string digest() const;
 
@@ -62,19 +76,30 @@ class member final : private replica_world, private peer_network {
   void send(std::uint64_t peer, group_id group, std::string raft_message) override;
   void propose_at(std::uint64_t leader, group_id group, const propose& what, proposed done) override;
   void offer_state(std::uint64_t peer, group_id group, std::uint64_t log_begins) override;
-  bool wants_state(group_id) const override { return !askers_.empty(); }
+  bool wants_state(group_id group) const override { return !groups_.at(group).askers.empty(); }
   void take_state(group_id group, state_snapshot now) override;
 
   using copied = std::shared_ptr<const kv_batch>;
-  void fetch_state(std::uint64_t from, std::uint64_t log_begins);
-  void write_copy(const copied& state);
-  void finish_copy();
-  result<void> adopt_copy();
-  void load_shards();
+  void fetch_state(group_id group, std::uint64_t from, std::uint64_t log_begins);
+  void write_copy(group_id group, const copied& state);
+  void finish_copy(group_id group);
+  result<void> adopt_copy(group_id group);
+  void load_shards(function_ref<bool(const tenant_id&)> wanted);
+  void load_shard(const tenant_id& owner);
+  residences tenants_of(group_id group) const;
+
+  struct group_part {
+    std::unique_ptr<group_status> status = std::make_unique<group_status>();
+    std::set<std::uint64_t> askers;      ///< who need a copy of the state
+    std::int64_t fetches_until_us = 0;   ///< a copy, or gives it up then
+    std::unique_ptr<kv_store> incoming;  ///< the copy as it grows
+    std::unique_ptr<replica> part;
+  };
 
   timeline& time_;
   network& net_;
   truth& log_;
+  const group_layout& layout_;
   const std::uint64_t id_;
   const bool joins_;
   node_clock clock_;
@@ -84,17 +109,13 @@ class member final : private replica_world, private peer_network {
   std::int64_t paused_until_us_ = 0;
   std::map<tenant_id, std::int64_t> told_at_us_;  ///< by shard: each hears in order, one sooner than another
   int telling_ = 0;
-  int loads_ = 0;                      ///< of the shards; what was on its way to earlier ones is lost
-  std::set<std::uint64_t> askers_;     ///< who need a copy of the state
-  std::int64_t fetches_until_us_ = 0;  ///< a copy, or gives it up then
+  std::map<tenant_id, int> loads_;  ///< of each shard; what was on its way to an earlier one is lost
 
   std::unique_ptr<kv_store> kv_;
-  std::unique_ptr<kv_store> incoming_;  ///< the copy as it grows
   std::unique_ptr<account_board> accounts_;
-  std::unique_ptr<group_status> status_ = std::make_unique<group_status>();
   std::unique_ptr<group_services> services_;
   std::map<tenant_id, shown_shard> shown_;
-  std::unique_ptr<replica> part_;
+  std::map<group_id, group_part> groups_;
 };
 
 /// The wires between members, and between them and clients.
@@ -105,6 +126,11 @@ class network {
   void remove(std::uint64_t id) { members_.erase(id); }
   std::uint64_t any() const {
     return std::next(members_.begin(), time_.between(0, static_cast<std::int64_t>(members_.size()) - 1))->first;
+  }
+  std::vector<std::uint64_t> numbers() const {
+    std::vector<std::uint64_t> all;
+    for (const auto& [number, one] : members_) all.push_back(number);
+    return all;
   }
   member* find(std::uint64_t id) const {
     const auto it = members_.find(id);

@@ -1,7 +1,7 @@
-sim = executable('sim', 'client.cpp', 'disk.cpp', 'main.cpp', 'member.cpp', 'truth.cpp', 'world.cpp',
-  dependencies: [replication_dep, peer_files_dep], include_directories: root_inc)
+sim = executable('sim', 'client.cpp', 'disk.cpp', 'main.cpp', 'member.cpp', 'mover.cpp', 'truth.cpp', 'world.cpp',
+  dependencies: [mimalloc_dep, replication_dep, peer_files_dep], include_directories: root_inc)
 test('simulator', sim, args: ['--seconds', '30'], timeout: 120)
 test('simulator replays', sim, args: ['--twice', '--seconds', '10'], timeout: 120)
-foreach mutant : ['no-fsync', 'early-answer', 'no-fence', 'no-owner-check', 'double-apply', 'own-group']
+foreach mutant : ['no-fsync', 'early-answer', 'no-fence', 'no-owner-check', 'double-apply', 'own-group', 'no-witness']
   test('simulator finds ' + mutant, sim, args: ['--mutant', mutant, '--seconds', '300'], timeout: 400)
 endforeach

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "client.hpp"
 
 namespace waggle::sim {
@@ -15,7 +17,10 @@ class world {
         time_(options.seed),
         log_(time_),
         net_(time_),
-        clients_(time_, net_, log_, options.with),
+        // No tenant moves into group 0.
+        layout_(time_.chance(50) ? group_layout{1, {group_id{}}} : group_layout{3, {group_id(1), group_id(2)}}),
+        mover_(time_, net_, layout_, options.with),
+        clients_(time_, net_, log_, mover_, options.with),
         root_(std::filesystem::temp_directory_path() / ("waggle-sim-" + std::to_string(getpid()) + "-" + std::to_string(options.seed))) {
     // Three of them most often, and now and then five.
     for (int n = time_.chance(25) ? 5 : 3; n > 0; --n) add();
@@ -24,14 +29,15 @@ class world {
   run_result run() {
     found();
     bool made = false;
-    clients_.begin([&made] { made = true; });
+    clients_.begin(layout_, [&made] { made = true; });
     wait("collections are made", 60, [&] { return made; });
     time_.after(0, [this] { spoil(); });
+    if (layout_.used.size() > 1) time_.after(0, [this] { move_tenants(); });
     clients_.work(8, options_.operations);
     while (!clients_.idle() && time_.step()) check_quotas();
     recover();
     compare();
-    return {clients_.operations(), clients_.unanswered(), faults_, time_.now_us() / 1000, clients_.history()};
+    return {clients_.operations(), clients_.unanswered(), faults_, mover_.completed(), time_.now_us() / 1000, clients_.history()};
   }
 
  private:
@@ -44,19 +50,21 @@ class world {
   std::string describe() const {
     std::string all;
     for (const auto* some : {&members_, &leaving_})
-      for (const auto& m : *some) {
-        const auto& s = m->status();
-        all += "\n  " + std::to_string(m->id()) + (some == &leaving_ ? " (leaving)" : "") + (m->alive() ? "" : " (dead)") + (s.failed ? " (failed)" : "") + (s.ready ? "" : " (not ready)");
-        all += ": follows " + std::to_string(s.leader) + " in term " + std::to_string(s.term) + ", has applied " + std::to_string(s.applied) + " of";
-        for (const auto& other : s.members()) all += " " + std::to_string(other.id) + (other.votes ? "" : "?");
-      }
+      for (const auto& m : *some)
+        for (const auto group : layout_.used) {
+          const auto& s = m->status(group);
+          all += "\n  " + std::to_string(m->id()) + (some == &leaving_ ? " (leaving)" : "") + (m->alive() ? "" : " (dead)") + " in group " + std::to_string(group.value);
+          all += std::string(s.failed ? " (failed)" : "") + (s.ready ? "" : " (not ready)");
+          all += ": follows " + std::to_string(s.leader) + " in term " + std::to_string(s.term) + ", has applied " + std::to_string(s.applied) + " of";
+          for (const auto& other : s.members()) all += " " + std::to_string(other.id) + (other.votes ? "" : "?");
+        }
     return all;
   }
 
-  member* leader() const {
+  member* leader(group_id group) const {
     for (const auto* some : {&members_, &leaving_})
       for (const auto& m : *some)
-        if (m->alive() && m->status().leads) return m.get();
+        if (m->alive() && m->status(group).leads) return m.get();
     return nullptr;
   }
 
@@ -66,7 +74,7 @@ class world {
   member& add() {
     const auto number = ++last_number_;
     const bool joins = number != 1 && (options_.with != mutant::own_group || clients_.operations() == 0);
-    members_.push_back(std::make_unique<member>(time_, net_, log_, number, root_ / std::to_string(number), joins, options_.with == mutant::no_fsync));
+    members_.push_back(std::make_unique<member>(time_, net_, log_, layout_, number, root_ / std::to_string(number), joins, options_.with == mutant::no_fsync));
     return *members_.back();
   }
 
@@ -77,9 +85,9 @@ class world {
   }
 
   /// What is still to be done, as net/peers/membership does it: who has caught up votes.
-  std::optional<change_member> next_change(const member& leader) const {
+  std::optional<change_member> next_change(const member& leader, group_id group) const {
     using act = change_member::act;
-    const auto there = leader.status().members();
+    const auto there = leader.status(group).members();
     for (const auto& m : there)
       if (std::none_of(members_.begin(), members_.end(), [&](const auto& wanted) { return wanted->id() == m.id; }))
         return m.id == leader.id() ? change_member{act::lead, 0, ""} : change_member{act::remove, m.id, ""};
@@ -91,17 +99,23 @@ class world {
     return std::nullopt;
   }
 
-  /// One change at a time, again and again.
+  /// Every group has the members that it shall have, for good.
+  bool settled() const {
+    return std::ranges::all_of(layout_.used, [this](group_id group) {
+      const auto* first = leader(group);
+      return first && first->status(group).news() && !next_change(*first, group);
+    });
+  }
+
+  /// One change at a time in each group, again and again.
   void tend() {
     time_.after(time_.between(50'000, 500'000), [this] { tend(); });
-    auto* first = leader();
-    const auto next = first ? next_change(*first) : std::nullopt;
-    if (!next) return;
-    first->later(0, [this, first, next = *next] {
-      first->part().change(next, [this, next](const result<bool>& done) {
-        if (done && next.what == change_member::act::remove) bury(next.member);
-      });
-    });
+    for (const auto group : layout_.used) {
+      auto* first = leader(group);
+      if (const auto next = first ? next_change(*first, group) : std::nullopt)
+        first->later(0, [first, group, next = *next] { first->part(group).change(next, [](const result<bool>&) {}); });
+    }
+    for (; buried_ < leaving_.size() && settled(); ++buried_) bury(leaving_[buried_]->id());
   }
 
   /// Nobody may have told it that it was removed, so it goes on for a while.
@@ -119,13 +133,20 @@ class world {
   void found() {
     for (auto& m : members_) m->start();
     tend();
-    wait("all have joined while nothing is wrong", 60, [this] {
-      const auto* first = leader();
-      return first && !next_change(*first);
-    });
+    wait("all have joined while nothing is wrong", 60, [this] { return settled(); });
   }
 
-  member& any() { return *members_[static_cast<std::size_t>(time_.between(0, static_cast<std::int64_t>(members_.size()) - 1))]; }
+  void move_tenants() {
+    if (well_) return;
+    time_.after(time_.between(10'000, 500'000), [this] { move_tenants(); });
+    if (mover_.idle() && settled() && net_.numbers().size() == members_.size()) mover_.begin(one_of(clients_.tenants()));
+  }
+
+  template <class T>
+  const T& one_of(const std::vector<T>& all) {
+    return all[static_cast<std::size_t>(time_.between(0, static_cast<std::int64_t>(all.size()) - 1))];
+  }
+  member& any() { return *one_of(members_); }
 
   void kill(member& m, bool without_power, std::int64_t down_us) {
     if (!m.alive()) return;
@@ -143,6 +164,7 @@ class world {
     ++faults_;
     const auto dice = time_.between(0, 99);
     auto& m = any();
+    const auto group = one_of(layout_.used);
     if (dice < 20) {
       kill(m, time_.chance(60), time_.between(20'000, 2 * second_us));
     } else if (dice < 25) {
@@ -154,21 +176,21 @@ class world {
       cut(a, b);
       if (time_.chance(50)) cut(b, a);
     } else if (dice < 60) {
-      if (auto* first = leader())
+      if (auto* first = leader(group))
         for (const auto& other : members_) cut(first->id(), other->id()), cut(other->id(), first->id());
     } else if (dice < 66) {
       net_.lose(static_cast<int>(time_.between(5, 40)));
     } else if (dice < 74) {
-      if (auto* first = leader())
-        first->later(0, [first, to = any().id()] {
-          first->part().change({change_member::act::lead, to == first->id() ? 0 : to, ""}, [](const result<bool>&) {});
+      if (auto* first = leader(group))
+        first->later(0, [first, group, to = any().id()] {
+          first->part(group).change({change_member::act::lead, to == first->id() ? 0 : to, ""}, [](const result<bool>&) {});
         });
     } else if (dice < 78) {
       change_members(m);
     } else if (dice < 81) {
       // Whoever is behind now needs a copy of the state.
       for (const auto& each : members_)
-        if (each->alive()) each->later(0, [&part = each->part()] { part.forget(log_index(UINT64_MAX), [](const result<bool>&) {}); });
+        if (each->alive()) each->later(0, [&part = each->part(group)] { part.forget(log_index(UINT64_MAX), [](const result<bool>&) {}); });
     } else if (dice < 87 && options_.disks_fail) {
       m.its_disk().fail(true);
       time_.after(time_.between(10'000, second_us), [&m] { m.its_disk().fail(false); });
@@ -179,8 +201,7 @@ class world {
   }
 
   void change_members(member& one) {
-    const auto* first = leader();
-    if (!first || next_change(*first)) return;
+    if (!settled() || !mover_.idle()) return;
     if (members_.size() == 3 || (members_.size() < 6 && time_.chance(50)))
       add().start();
     else
@@ -203,13 +224,14 @@ class world {
     bool written = false;
     clients_.finish([&written] { written = true; });
     wait("writes go on after all is well again", 60, [&] { return written; });
+    wait("the last move ends", 60, [this] { return mover_.idle(); });
     time_.run(6 * second_us);  // some member may still ask for what its client has given up
-    wait("all members have everything", 60, [this] {
-      const auto* first = leader();
-      return first && !next_change(*first) && std::all_of(members_.begin(), members_.end(), [first](const auto& m) {
-        return m->alive() && m->told_all() && m->status().applied == first->status().applied && m->status().ready;
-      });
-    });
+    wait("all members have everything", 60, [this] { return settled() && std::ranges::all_of(members_, [this](const auto& m) { return has_everything(*m); }); });
+  }
+
+  bool has_everything(const member& m) const {
+    const auto keeps_up = [&](group_id group) { return m.status(group).ready && m.status(group).applied == leader(group)->status(group).applied; };
+    return m.alive() && m.told_all() && std::ranges::all_of(layout_.used, keeps_up);
   }
 
   void compare() {
@@ -231,11 +253,14 @@ class world {
   timeline time_;
   truth log_;
   network net_;
+  const group_layout layout_;
+  mover mover_;
   clients clients_;
   const std::filesystem::path root_;
   std::uint64_t last_number_ = 0;
   std::vector<std::unique_ptr<member>> members_;
   std::vector<std::unique_ptr<member>> leaving_;  ///< or gone
+  std::size_t buried_ = 0;                        ///< of those
   bool well_ = false;
   std::int64_t faults_ = 0;
 };

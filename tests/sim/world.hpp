@@ -15,6 +15,7 @@ enum class mutant : std::uint8_t {
   no_owner_check,  ///< a write goes where the client says, not where it belongs
   double_apply,    ///< a repeated write is taken for a new one
   own_group,       ///< who joins begins a group of its own and does not wait for the leader's log
+  no_witness,      ///< a tenant's new group takes it in without asking whether every member has all that the old one wrote
 };
 
 struct run_options {
@@ -28,6 +29,7 @@ struct run_result {
   std::int64_t operations = 0;
   std::int64_t unanswered = 0;  ///< of them: their outcome is unknown
   std::int64_t faults = 0;
+  std::int64_t moves = 0;  ///< of tenants, completed
   std::int64_t virtual_ms = 0;
   std::uint64_t history = 0;    ///< hash of all answers and their times
 };

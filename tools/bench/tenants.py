@@ -2,6 +2,7 @@
 """What tenancy costs, and what neighbours cost each other: the same search standalone and in cluster mode (keys, permissions,
 limits, quotas, metering, audit), then a quiet tenant alone and beside one that floods. HiveHub's part is played by mock-hub.
 `./waggle bench tenants`."""
+import contextlib
 import http.client
 import itertools
 import json
@@ -14,6 +15,7 @@ from support.harness import PORT, SECONDS, Node, data_directory, free_port, mock
 from support.turns import Client, in_turns, post
 
 ROWS, DIMENSION, ROUNDS, QUIET_PER_SECOND = 20_000, 64, 3, 100
+DEFAULT_DIMENSION, STARTS = 512, 11  # of a collection that names none; of each node
 SMALL = ("small", 1000, 4)  # a search in it takes next to nothing: what is left is the request
 FLOOD_BEGINS = 1.0  # the load makes its connections and its requests; the quiet tenant comes after that, and goes before it ends
 SERVICE_KEY = "bench-service-key"
@@ -77,28 +79,41 @@ def searches(who, name, dimension):
     return itertools.cycle([post(f"/collections/{name}/search", {"vector": vector(rng, dimension), "limit": 10}, key(who)) for _ in range(50)])
 
 
-def overhead(root, hub_url):
-    """All nodes run on the same core, and are asked in turn. A saturated core answers as many requests as its time has room for. Two processes with the same
-    data differ by some percent, by where it lies in memory: so what a request costs more is taken from searches that hardly need data, and set against a
-    real search in the same seconds."""
-    name, rows, dimension = SMALL
-    with mode(f"{root}/standalone", None) as plain, mode(f"{root}/cluster", hub_url, free_port()) as cluster, mode(f"{root}/real", None, free_port()) as real:
-        fill(plain, None, *SMALL)
-        fill(cluster, "acme", *SMALL)
-        fill(real, None)
+@contextlib.contextmanager
+def both_modes(root, hub_url, name, rows, dimension):
+    """Two nodes with the same data on the same core, to be asked in turn; and what makes a client for each."""
+    with mode(f"{root}/{name}-standalone", None) as plain, mode(f"{root}/{name}-cluster", hub_url, free_port()) as cluster:
+        asked = ((plain, None), (cluster, "acme"))
+        for node, who in asked:
+            fill(node, who, name, rows, dimension)
+        yield plain, cluster, lambda connections: [Client(node, searches(who, name, dimension), connections) for node, who in asked]
 
-        def both(connections):
-            return [Client(node, searches(who, name, dimension), connections) for node, who in ((plain, None), (cluster, "acme"))]
+
+def cost_of_a_request(root, hub_url):
+    with both_modes(root, hub_url, *SMALL) as (_, cluster, clients):
         before = cluster.cpu_seconds(), cluster.thread_seconds("audit")
-        (base, _), (ours, _), (search, _) = in_turns([*both(16), Client(real, searches(None, "c", DIMENSION), 16)], 16, 6 * SECONDS)
+        (base, _), (ours, _) = in_turns(clients(16), 16, 3 * SECONDS)
         chain = ours * (cluster.thread_seconds("audit") - before[1]) / (cluster.cpu_seconds() - before[0])
-        (_, base_p50), (_, our_p50) = in_turns(both(1), 100, 3 * SECONDS)
-    more, later = ours - base, median([b - a for a, b in zip(base_p50, our_p50)])
+        (_, base_p50), (_, our_p50) = in_turns(clients(1), 100, 2 * SECONDS)
+    later, size = median([b - a for a, b in zip(base_p50, our_p50)]), f"{SMALL[1]} x {SMALL[2]}"
     print(f"{'10 results, one core':48s}{'standalone':>12s}{'cluster mode':>14s}\n"
-          f"{f'{rows} x {dimension}, 16 connections: CPU us':48s}{base:12.1f}{ours:14.1f}  {more:+.1f}, of that {chain:.1f} for hashing and writing the audit log\n"
-          f"{f'{rows} x {dimension}, 1 connection: p50 us':48s}{median(base_p50):12.1f}{median(our_p50):14.1f}  {later:+.1f} in the same turn (target +5)\n"
-          f"{f'{ROWS} x {DIMENSION}, 16 connections: CPU us':48s}{search:12.1f}{'':14s}  "
-          f"{100 * more / (search + more):.1f} % fewer searches/s, by the first line (target 3 %)")
+          f"{f'{size}, 16 connections: CPU us':48s}{base:12.1f}{ours:14.1f}  {ours - base:+.1f}, of that {chain:.1f} for hashing and writing the audit log\n"
+          f"{f'{size}, 1 connection: p50 us':48s}{median(base_p50):12.1f}{median(our_p50):14.1f}  {later:+.1f} in the same turn (target +5)")
+
+
+def saturated(root, hub_url, dimension):
+    """A saturated core answers as many requests as its time has room for. Two processes with the same data differ by some percent, by where it lies in
+    memory: so both are started again and again."""
+    rounds = []
+    with both_modes(root, hub_url, f"d{dimension}", ROWS, dimension) as (plain, cluster, clients):
+        for _ in range(STARTS):
+            plain.restart()
+            cluster.restart()
+            rounds.append([cpu for cpu, _ in in_turns(clients(16), 32, SECONDS / 2)])
+    fewer = sorted(100 * (1 - base / ours) for base, ours in rounds)
+    base, ours = (median(column) for column in zip(*rounds))
+    print(f"{f'{ROWS} x {dimension}, 16 connections: CPU us':48s}{base:12.1f}{ours:14.1f}  "
+          f"{median(fewer):.1f} % fewer searches/s in the same round (target 3 %); {STARTS} starts had {fewer[0]:.1f} to {fewer[-1]:.1f}")
 
 
 class Quiet(threading.Thread):
@@ -156,7 +171,9 @@ def neighbours(root, hub_url):
 def main():
     os.sched_setaffinity(0, {1})  # the node has core 0 to itself
     with mock_hub("--seed-file", "tools/mock-hub/example.yml", "--service-key", SERVICE_KEY) as (url, _), data_directory() as root:
-        overhead(root, url)
+        cost_of_a_request(root, url)
+        for dimension in (DIMENSION, DEFAULT_DIMENSION):
+            saturated(root, url, dimension)
         neighbours(root, url)
 
 

@@ -24,7 +24,7 @@ ROUNDS = max(1, round(SECONDS))  # of one second each
 
 
 class Waggle:
-    """A node with one collection, over HTTP: four connections, JSON, ids and scores."""
+    """A node with one collection, over HTTP: 16 connections, JSON, ids and scores."""
 
     node = None
 

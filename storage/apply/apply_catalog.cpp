@@ -1,5 +1,8 @@
 // The state machine's operations on collections.
 #include <algorithm>
+#include <iterator>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "storage/apply/account.hpp"
@@ -130,17 +133,59 @@ void state_machine::runner::change_collection(collection_record record) {
   tx_.catalog.back().created = created;
 }
 
+/// The collections that a list of changes is about, as they become. Each is copied and written once, however many changes there are.
+struct state_machine::runner::alias_holders {
+  struct holder {
+    std::shared_ptr<const collection_record> before;
+    std::vector<std::string> aliases;  ///< sorted
+  };
+  std::vector<holder> all;  ///< in the order of their first change
+  std::map<collection_id, std::size_t> places;
+  std::size_t last = 0;  ///< changed
+
+  std::vector<std::string>& aliases_of(const std::shared_ptr<const collection_record>& record) {
+    const auto [place, fresh] = places.try_emplace(record->id, all.size());
+    if (fresh) all.push_back({record, record->aliases});
+    return all[last = place->second].aliases;
+  }
+};
+
 result<void> state_machine::runner::operator()(const change_aliases_op& op) {
+  alias_holders holders;
   for (const auto& change : op.changes) {
-    if (auto done = change_alias(change); !done) return done;
+    if (auto done = change_alias(change, holders); !done) return done;
     if (out_.code == ec::ok) continue;
+    // What the entry has written before this may have been read, and is taken back.
     for (const auto& c : tx_.catalog) machine_.collections_.erase(keys_.collection_record(c.record.id));
     return {};
   }
+  const auto with = [](const alias_holders::holder& one, std::vector<std::string> aliases) {
+    collection_record record = *one.before;
+    record.aliases = std::move(aliases);
+    return record;
+  };
+  // A name leads somewhere all the time: the catalog hears of a loss only when it has heard of the gain.
+  std::set<std::string_view> not_told;
+  for (const auto& one : holders.all)
+    std::ranges::set_difference(one.aliases, one.before->aliases, std::inserter(not_told, not_told.end()));
+  std::vector<const alias_holders::holder*> waiting;
+  for (const auto& one : holders.all) {
+    for (const auto& alias : one.aliases) not_told.erase(alias);
+    auto meanwhile = one.aliases;
+    std::ranges::copy_if(one.before->aliases, std::back_inserter(meanwhile), [&](const auto& alias) { return not_told.contains(alias); });
+    if (meanwhile.size() == one.aliases.size()) {
+      put_collection(with(one, one.aliases));
+      continue;
+    }
+    tx_.catalog.push_back({with(one, std::move(meanwhile)), false});
+    waiting.push_back(&one);
+  }
+  for (const auto* one : waiting) put_collection(with(*one, one->aliases));
+  if (!holders.all.empty()) out_.collection = with(holders.all[holders.last], holders.all[holders.last].aliases);
   return {};
 }
 
-result<void> state_machine::runner::change_alias(const change_aliases_op::change& change) {
+result<void> state_machine::runner::change_alias(const change_aliases_op::change& change, alias_holders& holders) {
   auto had = holder_of(change.alias);
   if (!had) return had.error();
   if (*had && took_place_) return {};
@@ -149,21 +194,15 @@ result<void> state_machine::runner::change_alias(const change_aliases_op::change
   if (!change.collection.empty() && !*gets) return refuse(ec::collection_not_found, "Collection '" + change.collection + "' not found");
   if (*had && (*had)->config.name == change.alias) return refuse(ec::collection_already_exists);
   if (*had && *gets ? (*had)->id == (*gets)->id : *had == *gets) return {};
-  // The catalog hears first of who gets it: the name leads somewhere all the time.
   if (*gets) {
-    collection_record record = **gets;
-    if (record.aliases.size() >= collection_aliases_max) return refuse(ec::conflict, "The collection has too many aliases");
-    record.aliases.insert(std::upper_bound(record.aliases.begin(), record.aliases.end(), change.alias), change.alias);
-    tx_.overlay.put(meta, keys_.name_record(change.alias), tenant_keyspace::be64(record.id.value));
-    put_collection(std::move(record));
+    auto& aliases = holders.aliases_of(*gets);
+    if (aliases.size() >= collection_aliases_max) return refuse(ec::conflict, "The collection has too many aliases");
+    aliases.insert(std::upper_bound(aliases.begin(), aliases.end(), change.alias), change.alias);
+    tx_.overlay.put(meta, keys_.name_record(change.alias), tenant_keyspace::be64((*gets)->id.value));
   } else {
     tx_.overlay.erase(meta, keys_.name_record(change.alias));
   }
-  if (*had) {
-    collection_record record = **had;
-    std::erase(record.aliases, change.alias);
-    put_collection(std::move(record));
-  }
+  if (*had) std::erase(holders.aliases_of(*had), change.alias);
   return {};
 }
 

@@ -71,7 +71,8 @@ class state_machine::runner {
   result<void> refuse(ec code, std::string message = {});
   /// Whoever has that name, also as an alias; null: nobody.
   result<std::shared_ptr<const collection_record>> holder_of(const std::string& name);
-  result<void> change_alias(const change_aliases_op::change& change);
+  struct alias_holders;
+  result<void> change_alias(const change_aliases_op::change& change, alias_holders& holders);
   result<void> name_taken(const std::string& name, bool& taken);
   /// False: refused.
   bool may_have_another_collection();

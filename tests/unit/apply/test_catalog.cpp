@@ -54,6 +54,34 @@ TEST_CASE("an alias moves in one step, and its new holder is told of first") {
   CHECK(done.catalog[1].record.aliases.empty());
 }
 
+TEST_CASE("aliases that change places lead somewhere after each word to the catalog") {
+  machine_world w;
+  const auto docs = make(w, owner(1), "docs"), papers = make(w, owner(1), "papers");
+  alias(w, docs, {{"blue", "docs"}, {"green", "papers"}});
+  std::vector<log_entry> one;
+  one.push_back(entry(owner(1), docs, change_aliases_op{{{"blue", "papers"}, {"green", "docs"}}}));
+  std::map<std::string, collection_id> leads_to{{"blue", docs}, {"green", papers}};
+  for (const auto& change : w.apply(std::move(one)).catalog) {
+    std::erase_if(leads_to, [&](const auto& known) { return known.second == change.record.id; });
+    for (const auto& name : change.record.aliases) leads_to[name] = change.record.id;
+    CHECK(leads_to.size() == 2);
+  }
+  CHECK((leads_to["blue"] == papers && leads_to["green"] == docs));
+  CHECK(record_of(w, owner(1), docs).aliases == names{"green"});
+  CHECK(record_of(w, owner(1), papers).aliases == names{"blue"});
+}
+
+TEST_CASE("a thousand changes of aliases make one copy of their collection's record") {
+  machine_world w;
+  const auto docs = make(w, owner(1), "docs");
+  change_aliases_op many;
+  for (int n = 0; n < 500; ++n) many.changes.insert(many.changes.end(), {{"a" + std::to_string(n), "docs"}, {"a" + std::to_string(n - 1), ""}});
+  std::vector<log_entry> one;
+  one.push_back(entry(owner(1), docs, std::move(many)));
+  CHECK(w.apply(std::move(one)).catalog.size() == 1);
+  CHECK(record_of(w, owner(1), docs).aliases == names{"a499"});
+}
+
 TEST_CASE("one refused alias, and no other has changed") {
   machine_world w;
   const auto docs = make(w, owner(1), "docs");

@@ -30,6 +30,7 @@ class answer_writer {
   bool add(const planned_field& field, const failure& why);
   /// A field about the schema or the type of the operation, if it is one.
   bool add_known(const planned_field& field, const type_definition& root);
+  bool has_errors() const { return !errors_.empty(); }
   std::string take();
 
  private:

@@ -6,6 +6,7 @@
 #include "net/graphql_front/served_schema.hpp"
 #include "net/http/error_body.hpp"
 #include "net/rest/front_handlers.hpp"
+#include "net/rest/front_metrics.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -88,15 +89,21 @@ answer graphql_route(handler_context& c) {
   const auto type = answer_type(c.http());
   if (!type) co_return type.error();
   const auto asked = graphql_request::read(c.http());
-  if (!asked) co_return asked.error();
+  auto& counted = c.routes.counted();
+  if (!asked) {
+    counted.graphql_rejected("request");
+    co_return asked.error();
+  }
   const auto& served = graphql_schema();
   const graphql::answer_context context{asked->document(), c.http().correlation_id};
   const auto plan = graphql::make_plan(served.types, {asked->document(), asked->operation(), asked->variables()}, limits_of(config));
   if (!plan) {
+    counted.graphql_rejected("document");
     co_return text_answer(graphql::refusal(plan.error(), context), *type, *type == json_media_type ? 200 : 400);
   }
   const bool changes = plan->kind == "mutation";
   if (changes && c.http().method == "GET") {
+    counted.graphql_rejected("method");
     failure why(ec::method_not_allowed, "Mutations are sent with POST");
     co_return why;
   }
@@ -111,6 +118,7 @@ answer graphql_route(handler_context& c) {
       if (!goes_on) break;
     }
   }
+  counted.graphql_done(changes ? "mutation" : "query", !out.has_errors());
   co_return text_answer(out.take(), *type);
 }
 

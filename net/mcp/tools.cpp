@@ -9,6 +9,7 @@
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/tool_call.hpp"
 #include "net/mcp/turn.hpp"
+#include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/route_caller.hpp"
 
@@ -115,6 +116,7 @@ rpc_answer call_tool(const turn& t) {
   if (!wanted) co_return bad_params(name.is_string() ? "Unknown tool: " + std::string(name.as_string()) : "name: must be a string");
   const auto& id = c.http().correlation_id;
   if (auto may = c.routes.admit(*c.who, route_of(*wanted)); !may) {
+    c.routes.counted().tool_refused(wanted->name);
     co_await c.routes.refused(c, route_of(*wanted), may.error().code);
     co_return error_of(may.error(), id, wanted->name);
   }
@@ -124,12 +126,15 @@ rpc_answer call_tool(const turn& t) {
   const rest::tenant_gates::passage mine(c.node.mcp->gates, c.scope.who().tenant(), rates, system_clock().unix_ms());
   if (rates)
     if (auto admitted = check_rate(mine, limits); !admitted) {
+      c.routes.counted().tool_refused(wanted->name);
       co_await c.routes.refused(c, route_of(*wanted), admitted.error().code);
       co_return error_of(admitted.error(), id, wanted->name);
     }
   const auto given_arguments = t.asked.params["arguments"];
   if (!given_arguments.missing() && !given_arguments.is_object()) co_return bad_params("arguments: must be an object");
+  const auto began_us = system_clock().steady_us();
   auto answer = co_await run(c, *wanted, given_arguments);
+  c.routes.counted().tool_called(wanted->name, answer.has_value(), static_cast<double>(system_clock().steady_us() - began_us) / 1e6);
   if (answer) co_return write_tool_result(*answer, t.rev.knows_structured_results());
   const auto& why = answer.error();
   if (is_for_the_model(why.code)) co_return write_tool_failure(why);

@@ -1,6 +1,8 @@
 // Further names of collections. They lie in the tenant's catalog, where every route finds them.
 #include "net/qdrant/envelope.hpp"
 #include "net/qdrant/notes.hpp"
+#include "net/rest/front_metrics.hpp"
+#include "net/rest/route_caller.hpp"
 #include "net/rest/write_support.hpp"
 
 namespace waggle::qdrant {
@@ -12,6 +14,7 @@ constexpr std::size_t actions_max = 1000;
 struct alias_changes {
   change_aliases_op op;
   std::vector<std::string> known_by;
+  std::vector<std::string_view> actions;
   bool only_deletes = true;
 };
 
@@ -28,6 +31,7 @@ result<void> read_action(handler_context& c, const json_value& action, alias_cha
   const auto create = action["create_alias"], remove = action["delete_alias"], rename = action["rename_alias"];
   if (create.present() + remove.present() + rename.present() != 1)
     return failure::validation("actions", "must each be one of create_alias, delete_alias and rename_alias");
+  changes.actions.push_back(create.present() ? "create" : remove.present() ? "delete" : "rename");
   if (remove.present()) {
     const auto alias = name(remove, "alias_name");
     if (!alias) return alias.error();
@@ -44,6 +48,22 @@ result<void> read_action(handler_context& c, const json_value& action, alias_cha
   changes.known_by.push_back(*of);
   changes.only_deletes = false;
   return {};
+}
+
+answer make_changes(handler_context& c, alias_changes& changes) {
+  if (auto may = rest::all_know_newest_operations(c); !may) co_return may.error();
+  for (const auto& name : changes.known_by) {
+    const auto found = co_await c.db.open(c.scope, name, false);
+    if (!found && found.error().code == ec::collection_not_found) continue;
+    if (!found) co_return found.error();
+    auto command = rest::command_of(c, std::move(changes.op));
+    const auto done = co_await c.db.write(c.scope, name, std::move(command));
+    if (!done) co_return done.error();
+    co_return enveloped(c.http(), "true");
+  }
+  // Nothing that is named is there.
+  if (!changes.only_deletes) co_return failure(ec::collection_not_found, "Collection '" + changes.op.changes.front().collection + "' not found");
+  co_return enveloped(c.http(), "true");
 }
 
 void write_aliases(json_writer& w, const collection_record& record) {
@@ -66,19 +86,9 @@ answer change_aliases(handler_context& c) {
   alias_changes changes;
   for (const auto action : actions.as_array())
     if (auto read = read_action(c, json_value(action), changes); !read) co_return read.error();
-  if (auto may = rest::all_know_newest_operations(c); !may) co_return may.error();
-  for (const auto& name : changes.known_by) {
-    const auto found = co_await c.db.open(c.scope, name, false);
-    if (!found && found.error().code == ec::collection_not_found) continue;
-    if (!found) co_return found.error();
-    auto command = rest::command_of(c, std::move(changes.op));
-    const auto done = co_await c.db.write(c.scope, name, std::move(command));
-    if (!done) co_return done.error();
-    co_return enveloped(c.http(), "true");
-  }
-  // Nothing that is named is there.
-  if (!changes.only_deletes) co_return failure(ec::collection_not_found, "Collection '" + changes.op.changes.front().collection + "' not found");
-  co_return enveloped(c.http(), "true");
+  auto done = co_await make_changes(c, changes);
+  for (const auto action : changes.actions) c.routes.counted().alias_action(action, done.has_value());
+  co_return done;
 }
 
 answer list_aliases(handler_context& c) {

@@ -10,9 +10,8 @@ namespace {
 std::string_view beginning(std::string_view bytes) { return bytes.substr(0, limits::audit_text_bytes_max); }
 
 /// UTF-8 of which a whole number of characters is kept.
-std::string_view shortened(std::string_view text) {
-  if (text.size() <= limits::audit_text_bytes_max) return text;
-  auto end = limits::audit_text_bytes_max;
+std::string_view shortened(std::string_view text, std::size_t end = limits::audit_text_bytes_max) {
+  if (text.size() <= end) return text;
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
   return text.substr(0, end);
 }
@@ -52,6 +51,12 @@ std::string_view named_target(const route_match& match) {
                      (match.found->path.starts_with("/collections/{name}") || match.found->path.starts_with("/qdrant/collections/{name}") || match.found->path.starts_with("/auth/") ||
                       match.found->path.starts_with("/hub/tenant/"));
   return named ? std::string_view(match.values.front()) : std::string_view();
+}
+
+/// Who wants to be rid of a key may name it by its text, which is longer than any id.
+bool may_be_a_key(const audited_request& what) {
+  constexpr std::size_t id_bytes_max = 36;
+  return what.match.found && what.match.found->function.starts_with("auth.keys.") && named_target(what.match).size() > id_bytes_max;
 }
 
 /// What is known of every request, whoever answered it.
@@ -123,6 +128,7 @@ audit_record audit_record_of(const audited_request& what, std::int64_t now_unix_
     r.actor_key_prefix = refused_prefix(what.http);
   }
   r.target = shortened(what.collection.empty() ? named_target(what.match) : what.collection);
+  if (may_be_a_key(what)) r.target = shortened(r.target, prefix_of_key(r.target).size());
   return record;
 }
 

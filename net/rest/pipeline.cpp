@@ -100,6 +100,7 @@ pipeline::pipeline(database& db, authenticator& door, const settings& config, me
       functions_denied_(metrics.family(metric_kind::counter, "waggle_function_denied_total",
                                        "Requests for a function that the key's list does not have", {"function"})),
       work_(metrics),
+      fronts_(metrics),
       by_route_(route_table().size() + 1) {
   if (config.cluster.enabled)
     quota_seconds_ = &metrics.histogram("vectorizer_hub_quota_check_latency_seconds", "Time to know a tenant's limits and count its request",
@@ -197,6 +198,11 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
       outcome.who = std::move(shown);
       co_return refuse(who.error(), request, match, outcome);
     }
+    if (!who && who.error().code == ec::forbidden) {
+      auto refusal = refuse(who.error(), request, match, outcome);
+      outcome.who = co_await impostor(request);  // for the record alone
+      co_return refusal;
+    }
     if (who) who = co_await acting_by_body(*who, request, match);
     const bool nothing_shown = !who && who.error().code == ec::auth_missing_key;
     const bool may_be_nobody = is_open(match) && (!door_.public_routes_open() || nothing_shown);
@@ -221,6 +227,13 @@ boost::asio::awaitable<result<principal_ptr>> pipeline::identify(http_request& r
   }
   if (!door_.admits_address(*shown, request.client)) co_return failure(ec::ip_denied);
   co_return acting_by_parameter(shown, request);
+}
+
+boost::asio::awaitable<principal_ptr> pipeline::impostor(http_request& request) const {
+  if (std::erase_if(request.headers, [](const auto& h) { return equals_ignoring_case(h.name, "x-hivehub-user-id"); }) == 0) co_return nullptr;
+  request.identified_before = true;
+  const auto who = co_await door_.identify(request);
+  co_return who ? *who : nullptr;
 }
 
 boost::asio::awaitable<result<principal_ptr>> pipeline::who_now(handler_context& outer) {

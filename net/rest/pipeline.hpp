@@ -18,6 +18,7 @@
 #include "net/peers/write_concern.hpp"
 #include "net/metrics/metrics.hpp"
 #include "net/rest/audit_trail.hpp"
+#include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/rest/routes.hpp"
@@ -39,6 +40,7 @@ class pipeline final : public http_handler, public route_caller {
   boost::asio::awaitable<result<principal_ptr>> who_now(handler_context& outer) override;
   void tell_tenant(const handler_context& outer, http_response& head) const override;
   result<void> admit(const principal& who, const route& to) const override;
+  front_metrics& counted() override { return fronts_; }
 
  private:
   /// Counts of one route; cells are looked up once per status.
@@ -66,6 +68,8 @@ class pipeline final : public http_handler, public route_caller {
   boost::asio::awaitable<result<http_response>> answer_as(principal_ptr who, http_request& request,
                                                           const route_match& match, request_outcome& outcome);
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request, principal_ptr& shown) const;
+  /// Whose credential it is that was refused for naming another user; null: it was not that.
+  boost::asio::awaitable<principal_ptr> impostor(http_request& request) const;
   bool is_open(const route_match& match) const;
   char class_of(const route& to) const;
   bool is_billed(const principal& who, const route& to) const;
@@ -110,6 +114,7 @@ class pipeline final : public http_handler, public route_caller {
   metric_family& rejected_;
   metric_family& functions_denied_;
   work_metrics work_;
+  front_metrics fronts_;
   std::vector<route_metrics> by_route_;  ///< one per route, then one for what matched none
 };
 

@@ -59,6 +59,7 @@ boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const rou
   request_outcome outcome;
   outcome.who = outer.who;
   outcome.code = why;
+  if (why == ec::function_not_allowed) functions_denied_.counter({to.function}).add();
   static_cast<void>(co_await record_call(outer.http(), match, outcome, info(why).http_status));
 }
 

@@ -10,6 +10,8 @@
 
 namespace waggle::rest {
 
+class front_metrics;
+
 struct route_call {
   std::string_view protocol;  ///< for the audit log: "mcp"; static storage
   std::string_view method;    ///< static storage
@@ -35,6 +37,8 @@ class route_caller {
   virtual void tell_tenant(const handler_context& outer, http_response& head) const = 0;
   /// Whether `who` may call the route at all: class, list of functions, tenant.
   virtual result<void> admit(const principal& who, const route& to) const = 0;
+
+  virtual front_metrics& counted() = 0;
 
  protected:
   ~route_caller() = default;

@@ -68,7 +68,9 @@ boost::asio::awaitable<void> ended_points::clean(tenant_id tenant) {
     if (!ended || !*ended || is_spared(tenant)) co_return;  // a database that can't be used is told of elsewhere
     log_entry deletes(std::move(**ended));
     // What is refused now is found again in the next round.
-    if (const auto done = co_await book_.enter(std::move(deletes), false); !done) co_return;
+    const auto done = co_await book_.enter(std::move(deletes), false);
+    if (!done) co_return;
+    deleted_ += done->deleted;
     co_await rest(node_.time.steady_us() - began_us);
   }
 }

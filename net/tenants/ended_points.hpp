@@ -24,6 +24,8 @@ class ended_points {
   void start();
   /// While what it gives back lives, the tenant's points stay, ended or not: whoever hands them over needs them to be as they were. Any thread.
   std::shared_ptr<void> spare(tenant_id tenant);
+  /// Since the node began. Any thread.
+  std::uint64_t deleted() const { return deleted_; }
   void stop() { stopping_ = true; }
 
  private:
@@ -53,6 +55,7 @@ class ended_points {
   std::map<tenant_id, look> looks_;    ///< all tenants with points that end; `run`'s own, like all that it calls
   std::optional<std::uint64_t> news_;  ///< the board's, when they were looked for
   const std::shared_ptr<spared_tenants> spared_ = std::make_shared<spared_tenants>();
+  std::atomic<std::uint64_t> deleted_{0};
   std::atomic<bool> stopping_{false};
 };
 

@@ -15,6 +15,14 @@ def test_without_tenants_administrators_and_log_readers_see_all(world):
     assert world.client().get("/auth/audit").code == "AUTH_MISSING_KEY"
 
 
+def test_a_key_that_is_given_for_its_id_is_not_kept(world):
+    root = world.root()
+    key = world.key(by=root, permissions=["read"])["api_key"]
+    assert root.delete(f"/auth/keys/{key}").status == 404
+    told = root.get("/auth/audit")
+    assert key[:8] in [entry["target"] for entry in told.json()["entries"]] and key[16:] not in told.text
+
+
 def test_tenants_with_local_keys_see_their_own(tenants):
     root, ids = tenants.root(), [new_tenant(), new_tenant()]
     clients = [tenants.key_client(by=root, tenant_id=id, permissions=["ADMIN"]) for id in ids]

@@ -1,7 +1,10 @@
 """The metrics that metrics.md asks for and this release has: name, type, labels; and that they count."""
 import re
+import time
 
 import pytest
+
+from mcp_client import Mcp, McpError
 
 # (type, label names). Contract metrics.md §2, §3.
 REQUIRED = {
@@ -17,6 +20,13 @@ REQUIRED = {
     "vectorizer_upsert_queue_depth": ("gauge", "collection"),
     "vectorizer_upsert_in_flight": ("gauge", "collection"),
     "vectorizer_upsert_rejected_total": ("counter", "reason"),
+    "vectorizer_alias_operations_total": ("counter", "operation status"),
+    "vectorizer_ttl_vectors_expired_total": ("counter", ""),
+    "waggle_mcp_sessions": ("gauge", ""),
+    "waggle_mcp_tool_calls_total": ("counter", "tool outcome"),
+    "waggle_mcp_tool_duration_seconds": ("histogram", "tool"),
+    "waggle_graphql_operations_total": ("counter", "type outcome"),
+    "waggle_graphql_rejected_total": ("counter", "reason"),
     "waggle_http_requests_total": ("counter", "endpoint method status"),
     "waggle_http_request_duration_seconds": ("histogram", "endpoint"),
     "waggle_http_in_flight": ("gauge", ""),
@@ -83,6 +93,18 @@ class Scrape:
         return " ".join(names.pop())
 
 
+def use_other_fronts(client):
+    agent = Mcp(client, "2025-06-18")
+    agent.open()
+    agent.use("list_collections")
+    with pytest.raises(McpError):
+        agent.use("get_collection_info", name="none")
+    for query in ("{collections{name}}", '{vector(collection:"none",id:"1"){id}}', "{"):
+        client.post("/graphql", {"query": query}, headers={"Content-Type": "application/json"})
+    for name in ("docs", "none"):
+        client.post("/qdrant/collections/aliases", {"actions": [{"create_alias": {"collection_name": name, "alias_name": "a"}}]})
+
+
 @pytest.fixture(scope="module")
 def scrape(tmp_path_factory):
     from node import Node
@@ -98,6 +120,7 @@ def scrape(tmp_path_factory):
         client.ok("POST", "/collections/docs/hybrid_search", {"query": "nothing"})
         assert client.post("/collections/none/search", {"vector": [1]}).status == 404
         assert client.get("/no/such/route").status == 404
+        use_other_fronts(client)
         yield Scrape(client.get("/prometheus/metrics").text)
         node.stop()
 
@@ -110,6 +133,28 @@ def test_required(scrape, name):
 
 def test_nothing_else(scrape):
     assert set(scrape.types) == set(REQUIRED) | OWN, "a metric that is in no document"
+
+
+def test_other_fronts_count(scrape):
+    value = scrape.value
+    assert value("waggle_mcp_sessions") == 1 and value("waggle_mcp_tool_duration_seconds_count", tool="list_collections") == 1
+    assert value("waggle_mcp_tool_calls_total", tool="list_collections", outcome="ok") == 1
+    assert value("waggle_mcp_tool_calls_total", tool="get_collection_info", outcome="error") == 1
+    assert value("waggle_graphql_rejected_total", reason="document") == 1
+    for outcome in ("ok", "error"):
+        assert value("waggle_graphql_operations_total", type="query", outcome=outcome) == 1
+        assert value("vectorizer_alias_operations_total", operation="create", status=outcome) == 1
+
+
+def test_points_that_have_ended_are_counted(node):
+    client = node.client()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    client.ok("POST", "/collections/docs/ttl", {"ttl_secs": 1})
+    client.ok("PUT", "/collections/docs/points", {"points": [{"id": str(n), "vector": [n, 1]} for n in range(3)]})
+    until = time.monotonic() + 60
+    while Scrape(client.get("/metrics").text).value("vectorizer_ttl_vectors_expired_total") != 3:
+        assert time.monotonic() < until
+        time.sleep(0.2)
 
 
 def test_they_count(scrape):

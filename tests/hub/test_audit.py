@@ -114,6 +114,15 @@ def test_denials_are_recorded(world):
     assert record_of(node, "forbidden")["tenant_id"] == world.users["acme"]
 
 
+def test_who_names_another_user_is_recorded_as_itself(world):
+    acme, birch = world.users["acme"], world.users["birch"]
+    key = world.hub.key(acme, "READ_WRITE")
+    answer = ask(world.client(key), "impostor", "GET", "/collections", **{"x-hivehub-user-id": birch})
+    record = record_of(world.node, "impostor")
+    assert (answer.status, record["result"], record["reason"]) == (403, "denied", "FORBIDDEN")
+    assert (record["tenant_id"], record["actor"]["id"]) == (acme, key["id"]) and birch not in json.dumps(record)
+
+
 def test_acting_for_a_user_is_recorded(world):
     """Whichever way the tenant is named; and not of a tenant that acts for itself."""
     acme, node = world.users["acme"], world.node

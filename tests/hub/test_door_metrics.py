@@ -4,6 +4,8 @@ import time
 
 import pytest
 
+from mcp_client import Mcp, McpError
+
 # name → (type, labels): what a node in cluster mode says of its door beside what is said of HiveHub.
 DOOR = {
     "waggle_auth_failures_total": ("counter", "tenant_id reason"),
@@ -110,12 +112,14 @@ def test_functions_denied_and_forged_users(world):
     limited.ok("GET", "/collections")
     for _ in range(2):
         assert limited.post("/collections", {"name": "docs", "dimension": 2}).code == "FUNCTION_NOT_ALLOWED"
+    with pytest.raises(McpError):
+        Mcp(limited).use("create_collection", name="docs", dimension=2)
     client = world.client("acme")
     assert client.get("/collections", headers={"x-hivehub-user-id": acme}).status == 200
     assert client.get("/collections", headers={"x-hivehub-user-id": birch}).status == 403
     assert world.service(birch).get("/collections").status == 200
     seen = Scrape(world)
-    assert seen["waggle_function_denied_total", "create_collection"] == 2
+    assert seen["waggle_function_denied_total", "create_collection"] == 3 and seen["waggle_mcp_tool_calls_total", "create_collection", "denied"] == 1
     assert seen["waggle_spoofed_user_id_total"] == 1
 
 

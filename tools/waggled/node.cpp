@@ -318,6 +318,9 @@ result<void> node::start_actors() {
                                                  config_.tenancy.idle_hibernate_seconds);
   recount_ = std::make_unique<usage_recount>(*runtime_, *kv_, clock_, metrics_);
   ended_ = std::make_unique<ended_points>(*services_, *ledger_, [this] { return restoring_.on(); });
+  metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Points that this node has deleted after their end")
+      .sampled({}, [this] { return static_cast<double>(ended_->deleted()); });
+  metrics_.family(metric_kind::gauge, "waggle_mcp_sessions", "MCP sessions that are remembered").sampled({}, [this] { return static_cast<double>(mcp_.sessions.size()); });
   limits_ = std::make_unique<default_limits>(default_limits_of(config_));
   keeper_ = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory, *groups_, *ledger_, *records_, standings_, *roll_,
                                                                  *usage_writer_, state_.node_id});

@@ -1,5 +1,6 @@
 """An erased tenant leaves every node's disk, whatever happens to the nodes meanwhile."""
 import concurrent.futures
+import glob
 import secrets
 import signal
 import time
@@ -95,7 +96,8 @@ def test_a_leader_that_stood_still_does_not_erase_what_came_afterwards(company):
         erased = threads.submit(cluster.wait_until, lambda: world.service().post("/hub/tenant/cleanup", wish, headers={"X-Waggle-Request-Id": "once"}).status == 200)
         while there.get("/collections/docs").status == 200:
             pass
-        while list(stands.data_dir.rglob("*.backup.gz")) and not erased.done():  # the first thing that it deletes
+        # The first thing that it deletes. Path.rglob would fail at a folder that goes while it looks.
+        while glob.glob(f"{stands.data_dir}/**/*.backup.gz", recursive=True) and not erased.done():
             pass
         stands.process.send_signal(signal.SIGSTOP)
         try:

@@ -52,17 +52,16 @@ def ended(cluster, job):
 
 
 def begin(cluster, user):
-    """Its job. Replicas may still be going back from the move before."""
-    begun = []
+    """Its job. Replicas may still be going back from the move before. And leaders change after a restart: by the time that it is asked the node may
+    lead the tenant, or no shard, and the job is one for the whole shard."""
+    job = f"tenant-{user}"
 
     def ask():
         answer = cluster.any().post(f"/cluster/tenants/{user}/move", {"to": elsewhere(cluster, user)})
         assert answer.status in (202, 409, 503), answer
-        begun.extend([answer.json()["job_id"]] if answer.status == 202 else [])
-        return begun
+        return answer.status == 202 and answer.json()["job_id"] == job
     cluster.wait_until(ask)
-    assert begun[0] == f"tenant-{user}"
-    return begun[0]
+    return job
 
 
 def move(cluster, user):

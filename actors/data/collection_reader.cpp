@@ -1,7 +1,9 @@
 #include "actors/data/collection_reader.hpp"
 
 #include <algorithm>
+#include <map>
 
+#include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "storage/shard/row_run.hpp"
 
@@ -15,7 +17,14 @@ shard_id shard_of(std::string_view id, std::uint32_t shard_count) {
   return shard_id(static_cast<std::uint32_t>((hash ^ hash >> 32) % shard_count));
 }
 
+std::shared_ptr<const collection_reader> collection_reader::over(std::shared_ptr<const shard_line> line) const {
+  auto reader = std::make_shared<collection_reader>(*this);
+  reader->line_ = std::move(line);
+  return reader;
+}
+
 std::vector<std::shared_ptr<const shard_view>> collection_reader::views() const {
+  if (line_) return {std::make_shared<const shard_view>(record_->config.measure, record_->config.dimension, line_)};
   std::vector<std::shared_ptr<const shard_view>> views;
   for (const auto& cell : cells_)
     if (cell)
@@ -72,71 +81,134 @@ count_history collection_reader::history() const {
 }
 
 namespace {
-/// What a shard's cell knows of its builds and changes, into the collection's summary.
-void add_activity(const view_cell& cell, collection_summary& s) {
-  const bool indexing = cell.indexing.load();
-  const auto began = cell.build_began_ms.load(), ended = cell.build_ended_ms.load();
-  if (indexing) {
-    s.build_began_ms = s.indexing ? std::min(s.build_began_ms, began) : began;
+constexpr std::uint64_t collection_summary::*summed[] = {&collection_summary::index_bytes, &collection_summary::sealed_points,
+                                                         &collection_summary::awake_points, &collection_summary::build_errors};
+
+/// One shard's, into the collection's.
+void add(const collection_summary& shard, collection_summary& s) {
+  s.counters.last_seq.value += shard.counters.last_seq.value;
+  for (const auto n : {&shard_counters::points, &shard_counters::documents, &shard_counters::bytes, &shard_counters::payload_bytes})
+    s.counters.*n += shard.counters.*n;
+  for (const auto n : summed) s.*n += shard.*n;
+  if (shard.indexing) {
+    s.build_began_ms = s.indexing ? std::min(s.build_began_ms, shard.build_began_ms) : shard.build_began_ms;
     s.build_ended_ms = 0;
-  } else if (!s.indexing && ended > s.build_ended_ms) {
-    s.build_began_ms = began;
-    s.build_ended_ms = ended;
+  } else if (!s.indexing && shard.build_ended_ms > s.build_ended_ms) {
+    s.build_began_ms = shard.build_began_ms;
+    s.build_ended_ms = shard.build_ended_ms;
   }
-  s.indexing |= indexing;
-  s.degraded |= cell.degraded.load();
-  s.build_errors += cell.build_errors.load();
-  s.touched_ms = std::max({s.touched_ms, ended, cell.changed_ms.load()});
+  s.indexing |= shard.indexing;
+  s.degraded |= shard.degraded;
+  s.touched_ms = std::max(s.touched_ms, shard.touched_ms);
+}
+
+/// What a shard's cell knows of its rows, builds and changes.
+void look_at(const view_cell& cell, collection_summary& shard) {
+  shard.indexing = cell.indexing;
+  shard.degraded = cell.degraded;
+  shard.build_began_ms = cell.build_began_ms;
+  shard.build_ended_ms = cell.build_ended_ms;
+  shard.build_errors = cell.build_errors;
+  shard.touched_ms = std::max(shard.build_ended_ms, cell.changed_ms.load());
+  const auto view = cell.view();
+  if (!view) return;
+  shard.index_bytes = view->memory().index;
+  for (const auto& part : view->parts()) {
+    shard.awake_points += part.live;
+    if (part.rows->file() && !part.outdated) shard.sealed_points += part.live;
+  }
 }
 }  // namespace
 
 result<collection_summary> collection_reader::summary() const {
+  if (line_) return gather_summary();
   collection_summary s;
   s.record = *record_;
   std::string bytes;
   for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
+    collection_summary shard;
     auto found = kv_->get(kv_family::points, keys_.counters(record_->id, shard_id(i)), bytes);
     if (!found) return found.error();
-    if (!*found) continue;
-    auto counters = decode_counters(bytes);
+    const auto counters = *found ? decode_counters(bytes) : shard_counters{};
     if (!counters) return counters.error();
-    s.counters.last_seq.value += counters->last_seq.value;
-    s.counters.points += counters->points;
-    if (counters->expiring != 0) {
+    shard.counters = *counters;
+    if (counters->expiring != 0 && !record_->spread) {
       const auto ended = count_ended(shard_id(i));
       if (!ended) return ended.error();
-      s.counters.points -= std::min(*ended, counters->points);
+      shard.counters.points -= std::min(*ended, counters->points);
     }
-    s.counters.documents += counters->documents;
-    s.counters.bytes += counters->bytes;
-    s.counters.payload_bytes += counters->payload_bytes;
-  }
-  for (const auto& cell : cells_) {
-    if (!cell) continue;
-    add_activity(*cell, s);
-    if (const auto view = cell->view()) {
-      s.index_bytes += view->memory().index;
-      for (const auto& part : view->parts()) {
-        s.awake_points += part.live;
-        if (part.rows->file() && !part.outdated) s.sealed_points += part.live;
-      }
-    }
+    if (i < cells_.size() && cells_[i]) look_at(*cells_[i], shard);
+    add(shard, s);
   }
   // A collection that never held a point was last changed in the catalog.
   if (s.touched_ms > 0 || s.counters.last_seq == seq_no()) s.touched_ms = std::max(s.touched_ms, record_->updated_ms);
   return s;
 }
 
-result<std::optional<point_record>> collection_reader::get(const std::string& id) const {
-  std::string bytes;
-  const auto shard = shard_of(id, record_->config.shard_count);
-  auto found = kv_->get(kv_family::points, keys_.point(record_->id, shard, id), bytes);
-  if (!found) return found.error();
-  if (!*found) return std::optional<point_record>{};
-  auto record = decode_point(id, bytes);
+result<std::string> collection_reader::answer_summary() const {
+  const auto s = summary();
+  if (!s) return s.error();
+  std::string out;
+  byte_writer w(out);
+  w.text(encode_counters(s->counters));
+  for (const auto n : summed) w.varint((*s).*n);
+  for (const auto ms : {s->build_began_ms, s->build_ended_ms, s->touched_ms}) w.fixed(ms);
+  for (const bool is : {s->indexing, s->degraded}) w.varint(is);
+  return out;
+}
+
+result<collection_summary> collection_reader::gather_summary() const {
+  const auto answers = line_->ask_all(shard_topic::summary, "");
+  if (!answers) return answers.error();
+  collection_summary s;
+  s.record = *record_;
+  for (const auto& one : *answers) {
+    byte_reader r(one);
+    const auto counters = decode_counters(r.text());
+    collection_summary shard;
+    for (const auto n : summed) shard.*n = r.varint();
+    for (auto* ms : {&shard.build_began_ms, &shard.build_ended_ms, &shard.touched_ms}) *ms = r.fixed<std::int64_t>();
+    for (bool* is : {&shard.indexing, &shard.degraded}) *is = r.varint() != 0;
+    if (!counters || !r.done()) return failure(ec::corrupt_data);
+    shard.counters = *counters;
+    add(shard, s);
+  }
+  return s;
+}
+
+std::string collection_reader::key_of(const std::string& id) const {
+  return keys_.point(record_->id, shard_of(id, record_->config.shard_count), id);
+}
+
+result<std::optional<point_record>> collection_reader::unless_ended(const std::string& id, const collection_store::value& bytes) const {
+  if (!bytes) return std::optional<point_record>{};
+  auto record = decode_point(id, *bytes);
   if (!record) return record.error();
   if (record->data.expired(time_->unix_ms())) return std::optional<point_record>{};
   return std::optional<point_record>(std::move(*record));
+}
+
+result<std::optional<point_record>> collection_reader::get(const std::string& id) const {
+  const auto bytes = store().get(key_of(id));
+  return bytes ? unless_ended(id, *bytes) : bytes.error();
+}
+
+result<void> collection_reader::get_each(std::span<const std::string> ids, const point_taker& take) const {
+  const std::size_t at_once = line_ ? collection_store::keys_at_once : 1;
+  std::vector<std::string> keys;
+  for (; !ids.empty(); ids = ids.subspan(keys.size())) {
+    keys.clear();
+    for (const auto& id : ids.first(std::min(at_once, ids.size()))) keys.push_back(key_of(id));
+    const auto values = store().get(keys);
+    if (!values) return values.error();
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      auto found = unless_ended(ids[i], (*values)[i]);
+      const auto go_on = found ? take(ids[i], *found) : found.error();
+      if (!go_on) return go_on.error();
+      if (!*go_on) return {};
+    }
+  }
+  return {};
 }
 
 result<point_page> collection_reader::list(std::size_t limit, std::size_t offset, std::string_view after) const {
@@ -154,7 +226,7 @@ result<point_page> collection_reader::list(std::size_t limit, std::size_t offset
     if (!after.empty()) begin = keys_.point(record_->id, shard_id(i), std::string(after) + '\0');
     std::size_t n = 0;
     const bool skip_here = record_->config.shard_count == 1;
-    auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
+    auto scanned = store().scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
       if (has_ended(value, now_ms)) return true;
       if (++n <= offset && skip_here) return true;  // one shard: what is skipped needs no copy
       found.emplace_back(tenant_keyspace::rest(key), value);
@@ -176,16 +248,18 @@ result<point_page> collection_reader::list(std::size_t limit, std::size_t offset
 
 result<std::vector<snapshot_record>> collection_reader::snapshots() const {
   std::vector<snapshot_record> list;
+  std::map<std::string, std::uint32_t> shards_with;
   for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
     result<void> bad;
     const auto [begin, end] = keys_.range(record_->id, shard_id(i), 'z');
     // Snapshot records stand in the `meta` family under the collection's own prefix.
-    auto scanned = kv_->scan(kv_family::meta, begin, end, [&](std::string_view key, std::string_view value) {
+    auto scanned = store().scan(kv_family::meta, begin, end, [&](std::string_view key, std::string_view value) {
       auto record = decode_snapshot(tenant_keyspace::rest(key), value);
       if (!record) {
         bad = record.error();
         return false;
       }
+      ++shards_with[record->id];
       const auto same = std::find_if(list.begin(), list.end(), [&](const auto& s) { return s.id == record->id; });
       if (same == list.end()) {
         list.push_back(std::move(*record));
@@ -198,6 +272,8 @@ result<std::vector<snapshot_record>> collection_reader::snapshots() const {
     if (!scanned) return scanned.error();
     if (!bad) return bad.error();
   }
+  // Shards in several groups may not all have made one.
+  std::erase_if(list, [&](const auto& one) { return shards_with[one.id] < record_->config.shard_count; });
   std::sort(list.begin(), list.end(), [](const auto& a, const auto& b) {
     return std::tie(a.created_ms, a.id) < std::tie(b.created_ms, b.id);
   });

@@ -1,7 +1,9 @@
 #pragma once
 // What a tenant may read: handed out by its collection (or tenant) actor, never made from a name. Immutable; any thread.
-// Reads of points go to the key-value store and may touch the disk: call them on the blocking pool.
+// Reads of points go to the key-value store and may touch the disk: call them on the blocking pool. With a line to shards in other
+// groups every question waits for those: `database` knows where to run that.
 #include <atomic>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <span>
@@ -11,6 +13,7 @@
 
 #include "base/clock.hpp"
 #include "base/error.hpp"
+#include "storage/apply/collection_store.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/kv/kv_store.hpp"
@@ -78,6 +81,9 @@ class collection_reader {
         cells_(std::move(cells)),
         history_(std::move(history)) {}
 
+  /// The same collection, which is spread, with a line to its shards. Without one it can only tell what they have told its home.
+  std::shared_ptr<const collection_reader> over(std::shared_ptr<const shard_line> line) const;
+
   const collection_record& record() const { return *record_; }
   /// One view per awake shard, taken now.
   std::vector<std::shared_ptr<const shard_view>> views() const;
@@ -92,13 +98,22 @@ class collection_reader {
   /// It is being searched, and each search scans many rows whose graph is in the making.
   bool waits_for_builds() const;
   result<collection_summary> summary() const;
+  /// The other end of the line, for `shard_topic::summary`.
+  result<std::string> answer_summary() const;
   /// None when it has ended.
   result<std::optional<point_record>> get(const std::string& id) const;
+  /// The same for each, in their order, until `take` fails or says false.
+  using point_taker = std::function<result<bool>(const std::string& id, std::optional<point_record>& found)>;
+  result<void> get_each(std::span<const std::string> ids, const point_taker& take) const;
   /// Points by id bytes. `after` (a cursor, exclusive) wins over `offset`.
   result<point_page> list(std::size_t limit, std::size_t offset, std::string_view after) const;
   result<std::vector<snapshot_record>> snapshots() const;
 
  private:
+  collection_store store() const { return {*kv_, nullptr, *record_, line_}; }
+  std::string key_of(const std::string& id) const;
+  result<std::optional<point_record>> unless_ended(const std::string& id, const collection_store::value& bytes) const;
+  result<collection_summary> gather_summary() const;
   /// Points that have ended and are not deleted yet.
   result<std::uint64_t> count_ended(shard_id shard) const;
   std::shared_ptr<const collection_record> record_;
@@ -107,6 +122,7 @@ class collection_reader {
   tenant_keyspace keys_;
   std::vector<std::shared_ptr<const view_cell>> cells_;  ///< by shard; null = asleep
   std::shared_ptr<const history_cell> history_;
+  std::shared_ptr<const shard_line> line_;
 };
 
 /// The shard of a point: by the hash of its id up to '#', so that the chunks of one text stay together.

@@ -6,6 +6,7 @@
 
 #include "actors/data/shard_state.hpp"
 #include "actors/data/write_split.hpp"
+#include "actors/protocol/collection_files.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/checksum.hpp"
 #include "base/text_out.hpp"
@@ -25,15 +26,21 @@ class collection_state final : public collection_actor::base, public tenanted {
         node_(node),
         group_(std::move(group)),
         record_(std::move(record)),
-        shards_(record_->config.shard_count),
-        cells_(record_->config.shard_count) {}
+        shards_(record_->spread ? 0 : record_->config.shard_count),
+        cells_(shards_.size()) {}
 
   behavior_type make_behavior() override {
     return {
         [this](const open_reader& m) { return open(m.who, m.views); },
         [this](const write_points& m) {
+          auto promise = make_response_promise<write_reply>();
           keep_awake(m.who);
-          return write(m.command);
+          write(m.command, promise);
+          return promise;
+        },
+        [this](const hold_points& m) -> result<bool> { return hold(m.ms); },
+        [this](const hold_is_over& m) {
+          if (m.number == holds_) hold(0);
         },
         [this](const flush_points& m) { return flush(m.who); },
         [this](const is_at_rest&) { return rest(); },
@@ -53,6 +60,7 @@ class collection_state final : public collection_actor::base, public tenanted {
  private:
   using reader_reply = result<std::shared_ptr<const collection_reader>>;
   using write_reply = result<write_outcome>;
+  using write_promise = caf::typed_response_promise<write_reply>;
 
   shard_actor shard(std::size_t i) {
     if (!shards_[i])
@@ -77,7 +85,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     gather<std::shared_ptr<const view_cell>>(
         this, all, wake_shard{who}, inner_deadline_ms,
         [this, promise](std::vector<result<std::shared_ptr<const view_cell>>> replies) mutable {
-          for (std::size_t i = 0; i < replies.size(); ++i) {
+          for (std::size_t i = 0; i < replies.size() && !record_->spread; ++i) {
             if (!replies[i]) {
               promise.deliver(reader_reply(replies[i].error()));
               return;
@@ -100,13 +108,29 @@ class collection_state final : public collection_actor::base, public tenanted {
         this, all, wake_shard{who}, inner_deadline_ms,
         [this](std::vector<result<std::shared_ptr<const view_cell>>> replies) {
           waking_ = false;
-          for (std::size_t i = 0; i < replies.size(); ++i)
+          for (std::size_t i = 0; i < replies.size() && !record_->spread; ++i)
             if (replies[i]) cells_[i] = std::move(*replies[i]);
         });
   }
 
-  caf::typed_response_promise<write_reply> write(const std::shared_ptr<write_command>& command) {
-    auto promise = make_response_promise<write_reply>();
+  bool hold(int ms) {
+    is_held_ = ms > 0;
+    if (is_held_)
+      delayed_send(this, std::chrono::milliseconds(ms), hold_is_over{++holds_});
+    else
+      for (auto& [command, promise] : std::exchange(held_, {})) write(command, promise);
+    return writing_ == 0;
+  }
+
+  void write(const std::shared_ptr<write_command>& command, write_promise promise) {
+    if ((is_held_ || record_->spread) && std::ranges::any_of(command->ops, is_about_points)) {
+      if (!record_->spread) return held_.push_back({command, promise});
+      write_outcome elsewhere;
+      elsewhere.code = ec::not_ready;
+      elsewhere.collection = *record_;
+      promise.deliver(write_reply(std::move(elsewhere)));
+      return;
+    }
     log_entry entry;
     entry.owner = record_->owner;
     entry.collection = record_->id;
@@ -118,7 +142,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     auto split = split_write(std::move(*command), record_->config.shard_count);
     if (split.parts.empty()) {
       promise.deliver(write_reply(write_outcome{}));
-      return promise;
+      return;
     }
     entry.parts = std::move(split.parts);
     ++writing_;
@@ -139,7 +163,6 @@ class collection_state final : public collection_actor::base, public tenanted {
           if (why.code == ec::queue_full) name_collection(why);
           settle(write_reply(why));
         });
-    return promise;
   }
 
   /// QUEUE_FULL's details name the collection; the group, which counts, doesn't know it.
@@ -156,7 +179,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     for (std::size_t i = 0; i < shards_.size(); ++i) all.push_back(shard(i));
     gather<std::shared_ptr<const view_cell>>(
         this, all, wake_shard{who}, inner_deadline_ms, [this, promise, who, all](auto replies) mutable {
-          for (std::size_t i = 0; i < replies.size(); ++i)
+          for (std::size_t i = 0; i < replies.size() && !record_->spread; ++i)
             if (replies[i]) cells_[i] = *replies[i];
           gather<bool>(this, all, flush_shard{who}, inner_deadline_ms,
                        [promise](std::vector<result<bool>> flushed) mutable {
@@ -173,7 +196,7 @@ class collection_state final : public collection_actor::base, public tenanted {
 
   caf::typed_response_promise<result<bool>> rest() {
     auto promise = make_response_promise<result<bool>>();
-    if (writing_ > 0 || waking_) {
+    if (writing_ > 0 || waking_ || is_held_) {
       promise.deliver(result<bool>(false));
       return promise;
     }
@@ -189,19 +212,20 @@ class collection_state final : public collection_actor::base, public tenanted {
   void changed(const std::shared_ptr<const catalog_change>& news) {
     const auto& change = *news;
     record_ = std::make_shared<const collection_record>(change.record);
-    if (!change.dropped) {
+    if (!change.dropped && !record_->spread) {
       for (auto& s : shards_)
         if (s) anon_send(*s, catalog_changed{news});
       return;
     }
     for (auto& s : shards_)
       if (s) anon_send(*s, drop_shard{});
-    // Collection ids are never used again, so nothing else can live there.
-    node_.rt.submit_blocking([directory = shard_directory(node_, {record_->owner, record_->id, shard_id{}}).parent_path()] {
-      std::error_code failed;
-      std::filesystem::remove_all(directory, failed);
-      if (failed) std::filesystem::remove_all(directory, failed);  // a build has taken something away meanwhile
-    });
+    forget_files(node_, *record_);
+    if (record_->spread) {
+      shards_.clear();
+      cells_.clear();
+    }
+    hold(0);
+    if (!change.dropped) return;
     // The write that dropped it is still to be answered.
     dropped_ = true;
     if (writing_ == 0) quit();
@@ -209,6 +233,7 @@ class collection_state final : public collection_actor::base, public tenanted {
 
   /// One sample a minute, the last hour's.
   void note_count() {
+    if (record_->spread) return;
     const auto now = node_.time.unix_ms();
     std::uint64_t count = 0;
     for (const auto& cell : cells_) {
@@ -234,6 +259,9 @@ class collection_state final : public collection_actor::base, public tenanted {
   const std::shared_ptr<history_cell> history_ = std::make_shared<history_cell>();
   bool waking_ = false;
   bool dropped_ = false;
+  bool is_held_ = false;
+  std::uint64_t holds_ = 0;  ///< so far
+  std::vector<std::pair<std::shared_ptr<write_command>, write_promise>> held_;  ///< as many as the tenant may have in flight
   std::size_t writing_ = 0;  ///< writes not answered yet
 };
 

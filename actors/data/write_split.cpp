@@ -129,7 +129,7 @@ void restore_order(write_outcome& outcome, const std::vector<std::size_t>& place
 
 bool grows(const std::vector<operation>& ops) {
   for (const auto& op : ops)
-    if (!std::holds_alternative<delete_points_op>(op) && !std::holds_alternative<delete_collection_op>(op)) return true;
+    if (!holds_one_of<delete_points_op, delete_collection_op, shard_terms_op>(op)) return true;
   return false;
 }
 

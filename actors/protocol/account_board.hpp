@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/tenant_map.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle {
@@ -73,12 +74,13 @@ class account_board {
     }
     return n;
   }
-  /// Calls `visit(owner, account)` for all; it must not come back here.
+  /// Calls `visit(owner, account)` for all but annexes; it must not come back here.
   template <class Visit>
   void each(Visit visit) const {
     for (const auto& part : parts_) {
       std::lock_guard guard(part.lock);
-      for (const auto& [owner, one] : part.accounts) visit(owner, *one.account);
+      for (const auto& [owner, one] : part.accounts)
+        if (!is_annex(owner)) visit(owner, *one.account);
     }
   }
 

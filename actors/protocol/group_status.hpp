@@ -48,6 +48,7 @@ struct group_status {
   std::atomic<std::uint64_t> batches{0};
   std::atomic<std::uint64_t> entries{0};
   std::atomic<std::uint64_t> waiting{0};  ///< proposals that wait for a log write
+  std::atomic<std::uint64_t> fenced{0};   ///< writes that came under a lead, or to a place, that was over
   std::atomic<std::uint64_t> collections{0};  ///< of all tenants
   std::atomic<std::uint64_t> points{0};
   std::array<std::atomic<std::uint64_t>, billed_counters.size()> used{};  ///< by all tenants since the start, in that order

@@ -50,9 +50,12 @@ using shard_actor = caf::typed_actor<
 using collection_actor = caf::typed_actor<
     /// Gives what reading needs; with views, after waking the shards.
     asks_as_tenant<open_reader, std::shared_ptr<const collection_reader>>,
-    /// Binds the command to shards and the log; answered when it is durable, applied and visible.
+    /// Binds the command to shards and the log; answered when it is durable, applied and visible. Points of a collection that is spread are not
+    /// written here: NOT_READY in the outcome, with the collection's record, and the command is as it was.
     asks_as_tenant<write_points, write_outcome>,
     asks_as_tenant<flush_points, bool>,
+    /// Writes of points wait from now on, for so long or until the collection is spread; true when none is under way.
+    asks_as_tenant<hold_points, bool>, tells<hold_is_over>,
     /// Whether it and its shards may end now.
     asks<is_at_rest, bool>,
     /// The catalog's news about this collection.
@@ -65,6 +68,7 @@ using tenant_actor = caf::typed_actor<
     asks_as_tenant<open_collection, std::shared_ptr<const collection_reader>>,
     asks_as_tenant<write_collection, write_outcome>,
     asks_as_tenant<flush_collection, bool>,
+    asks_as_tenant<hold_collection, bool>,
     /// From the replication group: a collection was made, changed or dropped; acked before the writer is answered.
     asks<catalog_changed, bool>,
     /// Ends, with all that is awake below it, if nothing is under way; the next request finds a new one.

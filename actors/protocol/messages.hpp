@@ -89,6 +89,11 @@ struct flush_collection {
   tenant_context who;
   std::string name;
 };
+struct hold_collection {
+  tenant_context who;
+  std::string name;
+  int ms = 0;  ///< 0: no longer
+};
 struct catalog_changed {
   std::shared_ptr<const catalog_change> change;
 };
@@ -111,6 +116,13 @@ struct write_points {
 };
 struct flush_points {
   tenant_context who;
+};
+struct hold_points {
+  tenant_context who;
+  int ms = 0;
+};
+struct hold_is_over {
+  std::uint64_t number = 0;
 };
 struct is_at_rest {};
 
@@ -203,6 +215,7 @@ WAGGLE_MESSAGE(waggle::list_collections)
 WAGGLE_MESSAGE(waggle::open_collection)
 WAGGLE_MESSAGE(waggle::write_collection)
 WAGGLE_MESSAGE(waggle::flush_collection)
+WAGGLE_MESSAGE(waggle::hold_collection)
 WAGGLE_MESSAGE(waggle::catalog_changed)
 WAGGLE_MESSAGE(waggle::tenant_loaded)
 WAGGLE_MESSAGE(waggle::hibernate)
@@ -211,6 +224,8 @@ WAGGLE_MESSAGE(waggle::look_at_idleness)
 WAGGLE_MESSAGE(waggle::open_reader)
 WAGGLE_MESSAGE(waggle::write_points)
 WAGGLE_MESSAGE(waggle::flush_points)
+WAGGLE_MESSAGE(waggle::hold_points)
+WAGGLE_MESSAGE(waggle::hold_is_over)
 WAGGLE_MESSAGE(waggle::is_at_rest)
 WAGGLE_MESSAGE(waggle::wake_shard)
 WAGGLE_MESSAGE(waggle::flush_shard)

@@ -18,6 +18,10 @@ namespace waggle {
 
 class peer_network;
 class recall_sampler;
+class shard_line;
+
+/// A line to the shards of a collection that is spread, as each of them is now: they stay so while it lives. Blocks as the line does.
+using shard_pinner = std::function<result<std::shared_ptr<const shard_line>>(const collection_record&)>;
 
 /// This node's place in its replication group.
 struct group_place {
@@ -52,7 +56,13 @@ struct node_services : group_services {
   recall_sampler* recall = nullptr;  ///< may be missing
   /// Whether the programs of all nodes of the cluster understand so much (peer_wire::speaks).
   std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
+  shard_pinner pin_shards = nullptr;  ///< none on a node that is alone
 };
+
+/// Null for one that is at home.
+inline result<std::shared_ptr<const shard_line>> line_to(const node_services& node, const collection_record& of) {
+  return of.spread ? node.pin_shards(of) : nullptr;
+}
 
 /// {data_dir}/{tenant uuid}/{collection}/{shard}
 inline std::filesystem::path shard_directory(const node_services& node, const shard_key& key) {

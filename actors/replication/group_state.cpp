@@ -6,6 +6,7 @@
 #include <map>
 #include <unordered_map>
 
+#include "actors/protocol/collection_files.hpp"
 #include "actors/replication/replica.hpp"
 #include "actors/runtime/ask_actor.hpp"
 
@@ -111,7 +112,12 @@ class group_state final : public replication_group_actor::base, private replica_
     const auto err = [all](const failure&) { all->one(); };
     for (auto& change : changes.catalog) {
       const auto tenant = tenants_.find(change.record.owner);
-      if (tenant == tenants_.end()) continue;
+      if (tenant == tenants_.end()) {
+        // An annex, or a tenant on a follower, may never wake.
+        if (change.dropped || change.record.spread) forget_files(node_, change.record);
+        if (change.replaced) forget_files(node_, *change.replaced);
+        continue;
+      }
       ++all->missing;
       auto news = std::make_shared<const catalog_change>(std::move(change));
       ask_actor<bool>(this, tenant->second, catalog_changed{std::move(news)}, changes_deadline_ms, ok, err);

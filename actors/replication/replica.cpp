@@ -124,7 +124,10 @@ void replica::begin_core() {
   });
   core_->set_lost([this](std::uint64_t first, std::uint64_t last, const failure& why) {
     for (auto i = first; i <= last; ++i)
-      if (auto node = in_log_.extract(i); !node.empty()) node.mapped()(unconfirmed_write(why));
+      if (auto node = in_log_.extract(i); !node.empty()) {
+        ++status_.fenced;
+        node.mapped()(unconfirmed_write(why));
+      }
   });
   core_->set_behind([this](std::uint64_t peer) {
     if (node_.peers) node_.peers->offer_state(peer, group_, core_->first_index());
@@ -211,7 +214,10 @@ void replica::exchange_state(std::function<result<void>()> how) {
 
 void replica::take(const propose& what, writer answer) {
   if (status_.failed || stopping_ || exchange_) return answer(refused_write(failed_by_));
-  if (what.from_peer && core_ && !core_->is_leader()) return answer(refused_write(failure(ec::no_quorum)));
+  if (what.from_peer && core_ && !core_->is_leader()) {
+    ++status_.fenced;
+    return answer(refused_write(failure(ec::no_quorum)));
+  }
   status_.disk_full = disk_.full();
   if (what.grows && status_.disk_full) return answer(failure(ec::storage_full));
   const auto waiting = pending_.waiting(what.owner);
@@ -401,6 +407,7 @@ void replica::tell_and_answer(applied_batch batch) {
   for (std::size_t i = 0; i < batch.outcomes.size(); ++i) {
     auto node = in_log_.extract(applied_indexes_[i].value);
     if (node.empty()) continue;
+    if (batch.outcomes[i].code == ec::not_ready) ++status_.fenced;
     // What a repeated write did, an earlier batch has told, and not every shard may show it yet.
     if (batch.outcomes[i].repeated)
       passed_on_.hold(std::move(node.mapped()), std::move(batch.outcomes[i]));

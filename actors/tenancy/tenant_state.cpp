@@ -10,6 +10,7 @@
 
 #include "actors/data/collection_state.hpp"
 #include "actors/protocol/collection_deletion.hpp"
+#include "actors/protocol/collection_files.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "actors/runtime/direct_call.hpp"
 #include "base/log.hpp"
@@ -46,7 +47,8 @@ result<std::vector<collection_record>> load_catalog(const kv_store& kv, const st
   if (!scanned) return scanned.error();
   if (!bad) return bad.error();
   std::set<std::string> known;
-  for (const auto& record : list) known.insert(to_string(record.id));
+  for (const auto& record : list)
+    if (!record.spread) known.insert(to_string(record.id));
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
     const auto name = entry.path().filename().string();
@@ -98,6 +100,9 @@ class tenant_state final : public tenant_actor::base,
         },
         [this](const flush_collection& m) {
           return when_loaded<bool>([this, m](auto p) { pass_on<bool>(m.name, flush_points{m.who}, p); });
+        },
+        [this](const hold_collection& m) {
+          return when_loaded<bool>([this, m](auto p) { pass_on<bool>(m.name, hold_points{m.who, m.ms}, p); });
         },
         [this](const catalog_changed& m) -> result<bool> { return changed(*m.change); },
         [this](const hibernate&) { return sleep(); },
@@ -251,9 +256,9 @@ class tenant_state final : public tenant_actor::base,
       ids_.erase(it);
     }
     if (kept.actor) anon_send(*kept.actor, catalog_changed{std::make_shared<const catalog_change>(change)});
+    if (!kept.actor && (change.dropped || record.spread)) forget_files(node_, record);
     if (change.dropped) {
       if (!loaded_) dropped_early_.insert(record.id.value);
-      if (!kept.actor) forget_files(record.id);
       return true;
     }
     kept.record = std::make_shared<const collection_record>(record);
@@ -261,13 +266,6 @@ class tenant_state final : public tenant_actor::base,
     ids_[record.id.value] = record.config.name;
     by_name_[record.config.name] = std::move(kept);
     return true;
-  }
-
-  void forget_files(collection_id id) {
-    node_.rt.submit_blocking([directory = node_.data_dir / to_string(owner_) / to_string(id)] {
-      std::error_code ignored;
-      std::filesystem::remove_all(directory, ignored);
-    });
   }
 
   /// ask_actor, counted: who waits for an answer doesn't sleep.
@@ -338,7 +336,7 @@ class tenant_state final : public tenant_actor::base,
     const auto it = serves ? find(m.name) : by_name_.end();
     if (it == by_name_.end()) return std::nullopt;
     const auto& e = it->second;
-    if (!m.views && !e.actor && loaded_) return reader_without_views(e);
+    if (((!m.views && !e.actor) || e.record->spread) && loaded_) return reader_without_views(e);
     if (!e.reader || e.reader->is_late()) return std::nullopt;
     return e.reader;
   }
@@ -367,7 +365,7 @@ class tenant_state final : public tenant_actor::base,
     // The record may have changed while the collection answered.
     const auto &read = reader->record(), &now = *it->second.record;
     const bool same = read.updated_ms == now.updated_ms && read.id == now.id && read.uuid == now.uuid &&
-                      read.notes == now.notes && read.aliases == now.aliases;
+                      read.notes == now.notes && read.aliases == now.aliases && !now.spread;
     if (same) it->second.reader = reader;
   }
 

@@ -10,6 +10,7 @@
 #include "net/backups/archive_writer.hpp"
 #include "net/backups/backup_keeper.hpp"
 #include "net/backups/json_pieces.hpp"
+#include "net/backups/whole_view.hpp"
 
 namespace waggle {
 namespace {
@@ -22,10 +23,8 @@ struct selection {
   std::uint64_t bytes = 0;  ///< logical
 };
 
-/// COLLECTION_NOT_FOUND for one that is not there. `at`: null: as it is now.
-result<std::shared_ptr<selection>> select(const node_services& node, const tenant_id& user, const std::optional<std::vector<std::string>>& wanted,
-                                          std::int64_t now_ms, std::shared_ptr<const kv_snapshot> at) {
-  auto view = tenant_view::take(node.kv, user, now_ms, std::move(at));
+/// COLLECTION_NOT_FOUND for one that is not there.
+result<std::shared_ptr<selection>> select(result<tenant_view> view, const std::optional<std::vector<std::string>>& wanted) {
   if (!view) return view.error();
   auto out = std::make_shared<selection>();
   out->view = std::move(*view);
@@ -164,8 +163,8 @@ backup_keeper::reply<backup_record> backup_keeper::begin_making(backup_record ab
 
 backup_keeper::reply<backup_record> backup_keeper::make(backup_record about, backup_wish wish, turn mine, begun_answer begun) {
   const auto now_ms = with_.node.time.unix_ms();
-  auto look = [this, &about, &wish, now_ms] { return select(with_.node, about.user, wish.collections, now_ms, nullptr); };
-  auto chosen = co_await run_blocking(with_.node.rt, std::move(look));
+  auto view = co_await take_whole_view(with_.node, about.user, now_ms);
+  auto chosen = select(std::move(view), wish.collections);
   if (!chosen) co_return chosen.error();
   const auto& what = **chosen;
   describe(about, what);
@@ -239,8 +238,8 @@ boost::asio::awaitable<bool> backup_keeper::is_written_elsewhere(backup_record& 
 backup_keeper::reply<backup_record> backup_keeper::write_for(backup_order order, std::shared_ptr<const kv_snapshot> at,
                                                              std::shared_ptr<backup_replicas::errand> mine) {
   auto& about = order.about;
-  auto look = [this, &order, &at] { return select(with_.node, order.about.user, order.collections, order.now_ms, std::move(at)); };
-  auto chosen = co_await run_blocking(with_.node.rt, std::move(look));
+  auto view = co_await take_whole_view(with_.node, about.user, order.now_ms, std::move(at));
+  auto chosen = select(std::move(view), order.collections);
   if (!chosen) co_return chosen.error();
   const auto& what = **chosen;
   describe(about, what);

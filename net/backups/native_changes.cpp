@@ -12,12 +12,13 @@ tenant_keyspace keys_of(const collection_record& of) { return tenant_keyspace::o
 }  // namespace
 
 result<native::progress> progress_of(const tenant_view& view, const collection_record& of) {
-  native::progress out{of.id.value, {}};
-  std::string bytes;
+  // Shards that are spread have a change index of their own.
+  native::progress out{of.spread ? of.spread->first.value : of.id.value, {}};
+  const auto store = view.store_of(of);
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) {
-    const auto found = view.kv().get(kv_family::points, keys_of(of).counters(of.id, shard_id(s)), bytes, view.snapshot());
+    const auto found = store.get(keys_of(of).counters(of.id, shard_id(s)));
     if (!found) return found.error();
-    const auto counters = *found ? decode_counters(bytes) : result<shard_counters>(shard_counters{});
+    const auto counters = *found ? decode_counters(**found) : result<shard_counters>(shard_counters{});
     if (!counters) return counters.error();
     out.shards.push_back(counters->last_seq.value);
   }
@@ -39,7 +40,7 @@ result<std::optional<std::vector<changed_point>>> changes_since(const tenant_vie
     const auto end = keys.range(of.record.id, shard_id(s), 'S').second;
     std::uint64_t last = 0;
     bool too_many = false;
-    const auto scanned = view.kv().scan(
+    const auto scanned = view.store_of(of.record).scan(
         kv_family::points, begin, end,
         [&](std::string_view key, std::string_view value) {
           last = tenant_keyspace::read_be64(tenant_keyspace::rest(key));
@@ -47,8 +48,7 @@ result<std::optional<std::vector<changed_point>>> changes_since(const tenant_vie
           bytes += sizeof(changed_point) + value.size();
           too_many = changed.size() > worth_it || bytes > ids_bytes_max;
           return !too_many;
-        },
-        view.snapshot());
+        });
     if (!scanned) return scanned.error();
     // The last change is always there, whatever it was: without it the index has lost some.
     if (too_many || last != now.shards[s]) return unknown;
@@ -59,15 +59,19 @@ result<std::optional<std::vector<changed_point>>> changes_since(const tenant_vie
   return std::optional(std::move(changed));
 }
 
-result<std::optional<point>> point_in(const tenant_view& view, const collection_record& of, const changed_point& which) {
-  std::string bytes;
-  const auto found = view.kv().get(kv_family::points, keys_of(of).point(of.id, which.shard, which.id), bytes, view.snapshot());
-  if (!found) return found.error();
-  if (!*found) return std::optional<point>();
-  auto record = decode_point(which.id, bytes);
-  if (!record) return record.error();
-  if (record->data.expired(view.now_ms())) return std::optional<point>();
-  return std::optional(std::move(record->data));
+result<std::vector<std::optional<point>>> points_in(const tenant_view& view, const collection_record& of, std::span<const changed_point> which) {
+  std::vector<std::string> keys;
+  for (const auto& one : which) keys.push_back(keys_of(of).point(of.id, one.shard, one.id));
+  const auto stored = view.store_of(of).get(keys);
+  if (!stored) return stored.error();
+  std::vector<std::optional<point>> all(which.size());
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (!(*stored)[i]) continue;
+    auto record = decode_point(which[i].id, *(*stored)[i]);
+    if (!record) return record.error();
+    if (!record->data.expired(view.now_ms())) all[i] = std::move(record->data);
+  }
+  return all;
 }
 
 }  // namespace waggle

@@ -18,7 +18,7 @@ result<native::progress> progress_of(const tenant_view& view, const collection_r
 /// By id, each once. None: it can't be shown that these are all, or they are so many that the whole collection is the better answer.
 result<std::optional<std::vector<changed_point>>> changes_since(const tenant_view& view, const viewed_collection& of,
                                                                 const native::progress& now, const native::progress& base);
-/// As it is in the view; none: it is gone, or has ended.
-result<std::optional<point>> point_in(const tenant_view& view, const collection_record& of, const changed_point& which);
+/// As they are in the view; none: it is gone, or has ended.
+result<std::vector<std::optional<point>>> points_in(const tenant_view& view, const collection_record& of, std::span<const changed_point> which);
 
 }  // namespace waggle

@@ -42,7 +42,7 @@ class native_writer {
     }
     if (auto begun = begin_collection(one, *now, changed ? &before->at : nullptr); !begun) return begun;
     if (auto written = changed ? write_changes(one.record, *changed) : write_all(one); !written) return written;
-    if (graphs_ && !changed && one.points >= limits::graph_rows_min)
+    if (graphs_ && !changed && !one.record.spread && one.points >= limits::graph_rows_min)
       for (std::uint32_t shard = 0; shard < one.record.config.shard_count; ++shard)
         if (auto written = write_graph(one.record, shard_id(shard)); !written) return written;
     return out_.end_collection(one.points);
@@ -81,11 +81,13 @@ class native_writer {
     return unreadable(name, failure(ec::corrupt_data, "it has another number of points than its counters say"));
   }
 
-  result<void> write_changes(const collection_record& record, const std::vector<changed_point>& changed) {
-    for (const auto& one : changed) {
-      const auto p = point_in(view_, record, one);
-      if (!p) return unreadable(record.config.name, p.error());
-      if (auto added = *p ? out_.add(**p) : out_.add_gone(one.id); !added) return added;
+  result<void> write_changes(const collection_record& record, std::span<const changed_point> changed) {
+    while (!changed.empty()) {
+      const auto some = points_in(view_, record, changed.first(std::min(record.spread ? collection_store::keys_at_once : 1, changed.size())));
+      if (!some) return unreadable(record.config.name, some.error());
+      for (std::size_t i = 0; i < some->size(); ++i)
+        if (auto added = (*some)[i] ? out_.add(*(*some)[i]) : out_.add_gone(changed[i].id); !added) return added;
+      changed = changed.subspan(some->size());
     }
     return {};
   }

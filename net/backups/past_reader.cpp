@@ -10,6 +10,11 @@ result<archive_part> past_reader::next() {
   part.end = at_ == view_->collections().size();
   if (part.end) return part;
   const auto& now = view_->collections()[at_];
+  if (now.record.spread) {
+    part.ended = finish_collection();
+    part.ended->problem = "Its shards are in several groups, which keep no past. Restore it from a backup";
+    return part;
+  }
   if (!points_) points_.emplace(*view_, now);
   std::string encoded;
   for (std::size_t bytes = 0; bytes < page_bytes && part.points.size() < page_points;) {

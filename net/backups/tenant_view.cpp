@@ -13,30 +13,33 @@ constexpr std::size_t pages_bytes = 1u << 20;  ///< of all shards together, abou
 tenant_keyspace keys_of(const tenant_id& owner) { return tenant_keyspace::of_verified_owner(owner); }
 
 /// They are there until somebody deletes them.
-result<std::uint64_t> count_ended(const kv_store& kv, const kv_snapshot* at, const collection_record& of, shard_id shard, std::int64_t now_ms) {
+result<std::uint64_t> count_ended(const collection_store& store, const collection_record& of, shard_id shard, std::int64_t now_ms) {
   std::uint64_t ended = 0;
   const auto [begin, end] = keys_of(of.owner).range(of.id, shard, 'X');
-  const auto scanned = kv.scan(
+  const auto scanned = store.scan(
       kv_family::points, begin, end,
       [&](std::string_view key, std::string_view) {
         if (static_cast<std::int64_t>(tenant_keyspace::read_be64(tenant_keyspace::rest(key))) > now_ms) return false;
         ++ended;
         return true;
-      },
-      at);
+      });
   if (!scanned) return scanned.error();
   return ended;
 }
 
-result<void> count_points(const kv_store& kv, const kv_snapshot* at, const write_overlay& store, viewed_collection& one, std::int64_t now_ms) {
+result<void> count_points(const tenant_view& view, viewed_collection& one) {
+  auto at_home = one.record;
+  at_home.spread.reset();
+  const collection_store store(view.kv(), view.snapshot(), one.line ? one.record : at_home, one.line);
+  one.points = one.bytes = 0;
   for (std::uint32_t s = 0; s < one.record.config.shard_count; ++s) {
-    const auto bytes = store.get(kv_family::points, keys_of(one.record.owner).counters(one.record.id, shard_id(s)));
+    const auto bytes = store.get(keys_of(one.record.owner).counters(one.record.id, shard_id(s)));
     if (!bytes) return bytes.error();
     const auto counters = *bytes ? decode_counters(**bytes) : result<shard_counters>(shard_counters{});
     if (!counters) return counters.error();
-    const auto ended = counters->expiring == 0 ? result<std::uint64_t>(0) : count_ended(kv, at, one.record, shard_id(s), now_ms);
+    const auto ended = counters->expiring == 0 ? result<std::uint64_t>(0) : count_ended(store, one.record, shard_id(s), view.now_ms());
     if (!ended) return ended.error();
-    one.points += counters->points - *ended;
+    one.points += counters->points - std::min(*ended, counters->points);
     one.bytes += counters->bytes;
   }
   return {};
@@ -44,6 +47,7 @@ result<void> count_points(const kv_store& kv, const kv_snapshot* at, const write
 }  // namespace
 
 failure unreadable(std::string_view collection, const failure& why) {
+  if (why.code == ec::not_ready || why.code == ec::no_quorum || why.code == ec::shutting_down) return why;  // of another node
   failure named(info(why.code).name == info(ec::internal_error).name ? why.code : ec::corrupt_data);
   named.message = "Collection '" + std::string(collection) + "' can't be read";
   json_writer(named.details).begin_object().member("collection", collection).end_object();
@@ -70,7 +74,7 @@ result<tenant_view> tenant_view::take(const kv_store& kv, const tenant_id& owner
   for (auto& record : *records) {
     auto& one = view.collections_.emplace_back();
     one.record = std::move(record);
-    if (const auto counted = count_points(kv, view.snapshot(), store, one, now_ms); !counted)
+    if (const auto counted = count_points(view, one); !counted)
       return unreadable(one.record.config.name, counted.error());
   }
   view.sort();
@@ -84,7 +88,6 @@ result<tenant_view> tenant_view::take_past(const kv_store& kv, const tenant_id& 
   view.lsn_ = lsn;
   view.snapshot_ = kv.snapshot(owner);
   if (!view.snapshot_) return failure(ec::tenant_unavailable);
-  const write_overlay store(kv, view.snapshot());
   const auto past = history_reader::open(kv, view.snapshot(), owner);
   if (!past) return past.error();
   if (!past->reaches(lsn)) return failure::validation("lsn", "is outside of what is kept");
@@ -94,19 +97,40 @@ result<tenant_view> tenant_view::take_past(const kv_store& kv, const tenant_id& 
     auto& one = view.collections_.emplace_back();
     one.record = std::move(was.record);
     one.last = std::move(was.last);
-    if (const auto counted = count_points(kv, view.snapshot(), store, one, now_ms); !counted)
+    if (const auto counted = count_points(view, one); !counted)
       return unreadable(one.record.config.name, counted.error());
   }
   view.sort();
   return view;
 }
 
+bool tenant_view::has_spread() const {
+  return std::ranges::any_of(collections_, [](const viewed_collection& one) { return one.record.spread.has_value(); });
+}
+
+result<void> tenant_view::pin(const std::function<result<std::shared_ptr<const shard_line>>(const collection_record&)>& how) {
+  for (auto& one : collections_) {
+    if (!one.record.spread) continue;
+    auto line = how(one.record);
+    // It was deleted just now, or is lost: the next view knows.
+    if (!line) return line.error().code == ec::collection_not_found ? failure(ec::not_ready, "A shard of '" + one.record.config.name + "' is gone") : line.error();
+    one.line = std::move(*line);
+    if (const auto counted = count_points(*this, one); !counted) return unreadable(one.record.config.name, counted.error());
+  }
+  return {};
+}
+
+collection_store tenant_view::store_of(const collection_record& of) const {
+  const auto one = of.spread ? std::ranges::find(collections_, of.id, [](const viewed_collection& c) { return c.record.id; }) : collections_.end();
+  return {*kv_, snapshot(), of, one == collections_.end() ? nullptr : one->line};
+}
+
 void tenant_view::sort() {
   std::ranges::sort(collections_, {}, [](const viewed_collection& one) -> const std::string& { return one.record.config.name; });
 }
 
-point_cursor::point_cursor(const kv_store& kv, const kv_snapshot* at, const collection_record& of, std::int64_t now_ms)
-    : kv_(kv), snapshot_(at), owner_(of.owner), collection_(of.id), now_ms_(now_ms), page_bytes_(pages_bytes / of.config.shard_count) {
+point_cursor::point_cursor(collection_store store, const collection_record& of, std::int64_t now_ms)
+    : store_(std::move(store)), owner_(of.owner), collection_(of.id), now_ms_(now_ms), page_bytes_(pages_bytes / of.config.shard_count) {
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) lanes_.emplace_back().shard = shard_id(s);
 }
 
@@ -154,7 +178,7 @@ result<void> point_cursor::fill(lane& one) {
   one.at = 0;
   std::size_t bytes = 0;
   result<void> bad;
-  const auto scanned = kv_.scan(
+  const auto scanned = store_.scan(
       kv_family::points, begin, end,
       [&](std::string_view key, std::string_view value) {
         if (stop_ && *stop_) {
@@ -172,7 +196,7 @@ result<void> point_cursor::fill(lane& one) {
         one.behind.assign(key).push_back('\0');
         return bytes < page_bytes_;
       },
-      snapshot_);
+      page_bytes_ + page_bytes_ / 4);
   if (!scanned) return scanned;
   one.ended = bytes < page_bytes_;
   return bad;

@@ -2,13 +2,13 @@
 // A tenant's collections as they are at one position of the log, read from a snapshot of the store: nobody is woken, writers go on. Keep it
 // no longer than needed: it holds old versions on the disk. Blocking; one thread at a time.
 #include <atomic>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <optional>
 #include <vector>
 
-#include "storage/apply/records.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/apply/collection_store.hpp"
 
 namespace waggle {
 
@@ -20,6 +20,7 @@ struct viewed_collection {
   std::uint64_t points = 0;
   std::uint64_t bytes = 0;  ///< logical
   std::vector<seq_no> last;  ///< in a view of the past: the last version of each shard then. The numbers above are those of now.
+  std::shared_ptr<const shard_line> line;  ///< of one that is spread, once it is pinned
 };
 
 class tenant_view {
@@ -30,6 +31,12 @@ class tenant_view {
 
   /// The same as it was at a position that the tenant's history reaches back to (`restore_points`); VALIDATION_ERROR when it does not.
   static result<tenant_view> take_past(const kv_store& kv, const tenant_id& owner, std::int64_t now_ms, std::uint64_t lsn);
+
+  /// Some collection is spread over groups (ADR 0046). Its numbers are what its home was told, and its points can't be read, until it is pinned: each
+  /// shard as it is then. From there on reading waits for other nodes, as this does.
+  bool has_spread() const;
+  result<void> pin(const std::function<result<std::shared_ptr<const shard_line>>(const collection_record&)>& how);
+  collection_store store_of(const collection_record& of) const;
 
   /// Reading its points ends with SHUTTING_DOWN once this says so, however many there are that it does not show. It outlives the cursors.
   void end_when(const std::atomic<bool>& stop) { stop_ = &stop; }
@@ -57,11 +64,12 @@ class tenant_view {
 class point_cursor {
  public:
   /// Those that a view shows.
-  point_cursor(const tenant_view& view, const collection_record& of) : point_cursor(view.kv(), view.snapshot(), of, view.now_ms()) { stop_ = view.stop(); }
+  point_cursor(const tenant_view& view, const collection_record& of) : point_cursor(view.store_of(of), of, view.now_ms()) { stop_ = view.stop(); }
   /// Also in one of the past.
   point_cursor(const tenant_view& view, const viewed_collection& of);
   /// All that are stored now.
-  point_cursor(const kv_store& kv, const collection_record& of) : point_cursor(kv, nullptr, of, 0) {}
+  point_cursor(const kv_store& kv, const collection_record& of, std::shared_ptr<const shard_line> line = nullptr)
+      : point_cursor(collection_store(kv, nullptr, of, std::move(line)), of, 0) {}
   /// None: that was all. The point is there until the next call.
   result<const point*> next();
 
@@ -75,13 +83,12 @@ class point_cursor {
     std::string behind;  ///< the key that may be next; "": none was read
     bool ended = false;
   };
-  point_cursor(const kv_store& kv, const kv_snapshot* at, const collection_record& of, std::int64_t now_ms);
+  point_cursor(collection_store store, const collection_record& of, std::int64_t now_ms);
   result<void> fill(lane& one);
   /// The point under a key of the lane; none: the view doesn't show it.
   result<std::optional<point>> read(const lane& one, std::string_view key, std::string_view value) const;
 
-  const kv_store& kv_;
-  const kv_snapshot* snapshot_;
+  const collection_store store_;
   const tenant_id owner_;
   const collection_id collection_;
   const std::int64_t now_ms_;

@@ -123,8 +123,11 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(request
   if (const auto to = known_tenants().find(scope.who().tenant()); to != known_tenants().end())
     reader = ask_now<opened>(rt_, to->second, message);
   if (!reader) reader = co_await ask_tenant<opened>(scope, std::move(message));
-  if (*reader) scope.saw_collection(name);
-  co_return std::move(*reader);
+  if (!*reader) co_return reader->error();
+  scope.saw_collection(name);
+  if (!(**reader)->record().spread) co_return std::move(*reader);
+  scope.will_read_elsewhere();
+  co_return (**reader)->over(spread_->line_to(scope, (**reader)->record()));
 }
 
 database::reply<std::vector<collection_summary>> database::list(request_scope& scope) {
@@ -132,18 +135,35 @@ database::reply<std::vector<collection_summary>> database::list(request_scope& s
   list_collections message{scope.who()};
   auto all = co_await ask_tenant<readers>(scope, std::move(message));
   if (!all) co_return all.error();
-  auto work = read_disk(scope, [all = *all, &scope]() -> result<std::vector<collection_summary>> {
+  std::vector<std::pair<std::size_t, const collection_reader*>> spread;
+  auto work = run_blocking(rt_, [&]() -> result<std::vector<collection_summary>> {
     std::vector<collection_summary> list;
-    list.reserve(all->size());
-    for (const auto& reader : *all) {
+    list.reserve((*all)->size());
+    for (const auto& reader : **all) {
       if (!may_use(scope, reader->record())) continue;
       auto summary = reader->summary();
       if (!summary) return summary.error();
+      if (reader->record().spread) spread.emplace_back(list.size(), reader.get());
       list.push_back(std::move(*summary));
     }
     return list;
   });
-  co_return co_await std::move(work);
+  auto list = co_await std::move(work);
+  if (!list || spread.empty()) co_return list;
+  // A list does not wait long for shards: without them it has what their home was told.
+  constexpr std::int64_t patience_us = 2'000'000;
+  http_request briefly;
+  briefly.headers = scope.http().headers;
+  briefly.parameters = scope.http().parameters;
+  briefly.deadline_steady_us = system_clock().steady_us() + std::min<std::int64_t>(patience_us, std::int64_t{500} * scope.deadline_ms());
+  request_scope asking(briefly, scope.who(), {}, {nullptr, scope.only_reads() ? 'R' : 'W', {}});
+  for (const auto& [place, reader] : spread) (*list)[place].degraded = true;
+  const std::function<void()> ask_shards = [&] {
+    for (const auto& [place, reader] : spread)
+      if (auto now = reader->over(spread_->line_to(asking, reader->record()))->summary()) (*list)[place] = std::move(*now);
+  };
+  static_cast<void>(co_await spread_->run_waiting(asking, ask_shards));
+  co_return list;
 }
 
 database::reply<write_outcome> database::create(request_scope& scope, collection_config config,
@@ -155,6 +175,7 @@ database::reply<write_outcome> database::create(request_scope& scope, collection
   create_collection message{scope.who(), std::make_shared<const collection_config>(std::move(config)), std::move(notes), key,
                             key.empty() ? 0 : scope.fingerprint(), scope.limits()};
   auto done = co_await ask_tenant<write_outcome>(scope, std::move(message));
+  if (spread_ && done && done->code == ec::ok && done->collection) co_await spread_->made(scope, *done->collection);
   co_return settled(scope, std::move(done), true);
 }
 
@@ -181,13 +202,42 @@ database::reply<write_outcome> database::write(request_scope& scope, std::string
   if (!admitted) co_return admitted.error();
   if (const auto asked = scope.bare_name(name); asked != *admitted && deletes_collection(*command)) co_return is_an_alias(asked, *admitted);
   name = std::move(*admitted);
-  if (is_bulk(*command)) co_await wait_for_builds(scope, name);
   command->limits = scope.limits();
-  write_collection message{scope.who(), name, std::move(command)};
-  auto done = co_await ask_tenant<write_outcome>(scope, std::move(message));
+  const bool limited = command->limits.points || command->limits.bytes;
+  const auto account = spread_ && limited ? accounts_.find(scope.who().tenant()) : std::nullopt;
+  auto writing = account && account->annexes != 0 ? submit_past_leases(scope, name, command) : submit(scope, name, command);
+  auto done = co_await std::move(writing);
+  if (done && done->collection && done->collection->spread) {
+    const auto record = *done->collection;
+    if (done->code == ec::not_ready)
+      done = co_await spread_->write(scope, record, std::move(command));
+    else
+      co_await spread_->changed(scope, record);
+  }
   done = settled(scope, std::move(done), false);
   if (done) scope.saw_collection(name);
   co_return done;
+}
+
+database::reply<write_outcome> database::submit(request_scope& scope, std::string name, std::shared_ptr<write_command> command) {
+  if (is_bulk(*command)) co_await wait_for_builds(scope, name);
+  write_collection message{scope.who(), std::move(name), std::move(command)};
+  co_return co_await ask_tenant<write_outcome>(scope, std::move(message));
+}
+
+database::reply<write_outcome> database::submit_past_leases(request_scope& scope, std::string name, std::shared_ptr<write_command> command) {
+  while (true) {
+    auto copy = std::make_shared<write_command>(*command);  // it is taken apart on its way
+    auto done = co_await submit(scope, name, std::move(copy));
+    if (!done || !done->quota || !done->quota->leased) co_return done;
+    const auto recalled = co_await spread_->recall(scope.who().tenant(), scope.http().deadline_steady_us);
+    if (!recalled) co_return recalled.error();
+  }
+}
+
+database::reply<bool> database::hold(request_scope& scope, std::string name, int ms) {
+  hold_collection message{scope.who(), std::move(name), ms};
+  co_return co_await ask_tenant<bool>(scope, std::move(message));
 }
 
 database::reply<tenant_record> database::account(request_scope& scope) {
@@ -201,6 +251,8 @@ database::reply<tenant_record> database::account(request_scope& scope) {
 database::reply<bool> database::flush(request_scope& scope, std::string name) {
   auto admitted = co_await admit(scope, std::move(name));
   if (!admitted) co_return admitted.error();
+  const auto reader = co_await open(scope, *admitted, false);
+  if (reader && (*reader)->record().spread) co_return co_await spread_->flush(scope, (*reader)->record());
   flush_collection message{scope.who(), std::move(*admitted)};
   auto sealed = co_await ask_tenant<bool>(scope, std::move(message), scope.deadline_ms() / 2);
   if (!sealed && sealed.error().code == ec::deadline_exceeded) co_return false;

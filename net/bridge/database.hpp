@@ -15,6 +15,7 @@
 #include "base/work_limit.hpp"
 #include "net/bridge/embeddings.hpp"
 #include "net/bridge/request_scope.hpp"
+#include "net/bridge/spread_access.hpp"
 #include "net/bridge/tenant_roll.hpp"
 #include "net/bridge/write_pressure.hpp"
 
@@ -31,6 +32,9 @@ class database {
       : rt_(rt), directory_(std::move(directory)), accounts_(accounts), roll_(roll), embeddings_(providers),
         pressure_(std::make_shared<write_pressure>(writes_high_water)) {}
 
+  /// Before the first request, on a node that is one of a cluster.
+  void reach_shards_by(spread_access& spread) { spread_ = &spread; }
+
   const embeddings& providers() const { return embeddings_; }
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
   std::uint64_t writes_stalled() const { return pressure_->stalled; }
@@ -43,6 +47,10 @@ class database {
   reply<write_outcome> create(request_scope& scope, collection_config config, std::string_view step = {}, std::string notes = {});
   /// A refused write is a failure; refused items are in the outcome. One of many points may first wait for builds (ADR 0039).
   reply<write_outcome> write(request_scope& scope, std::string name, std::shared_ptr<write_command> command);
+  /// The same in the tenant's own group, whoever asks, and a refusal of the log is an outcome.
+  reply<write_outcome> submit(request_scope& scope, std::string name, std::shared_ptr<write_command> command);
+  /// Writes of points wait for so long; 0: no longer. True when none is under way.
+  reply<bool> hold(request_scope& scope, std::string name, int ms);
   /// What the tenant holds and used, as of the last write. Wakes nobody.
   reply<tenant_record> account(request_scope& scope);
   /// Begins to seal what is in memory. False: it goes on, after half of the request's time.
@@ -56,6 +64,10 @@ class database {
   template <class F>
   auto compute(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
     using reply = std::invoke_result_t<F&>;
+    if (scope.reads_elsewhere()) {
+      auto work = with_other_nodes(scope, std::move(fn));
+      co_return co_await std::move(work);
+    }
     bool stopped = false;
     const auto run_for = [&](std::int64_t most_us) -> reply {
       const auto left_us = std::int64_t{1000} * scope.deadline_ms();
@@ -89,11 +101,23 @@ class database {
   }
   /// Work that may read the disk, on the blocking pool; `fn` returns result<T>.
   template <class F>
-  auto read_disk(request_scope&, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+  auto read_disk(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+    if (scope.reads_elsewhere()) return with_other_nodes(scope, std::move(fn));
     return run_blocking(rt_, std::move(fn));
   }
 
  private:
+  /// On a thread that may wait for them.
+  template <class F>
+  auto with_other_nodes(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+    std::invoke_result_t<F&> done = failure(ec::internal_error);
+    const std::function<void()> run = [&] { done = fn(); };
+    const auto ran = co_await spread_->run_waiting(scope, run);
+    if (!ran) co_return ran.error();
+    co_return done;
+  }
+  /// When the room that it needs was promised to shards, they give it back.
+  reply<write_outcome> submit_past_leases(request_scope& scope, std::string name, std::shared_ptr<write_command> command);
   /// The bare name, when the key may use the collection. A key with a list of collections gets the name that the list knows, and so
   /// nothing else by an alias.
   reply<std::string> admit(request_scope& scope, std::string name);
@@ -112,6 +136,7 @@ class database {
   tenant_roll& roll_;
   embeddings& embeddings_;
   std::shared_ptr<write_pressure> pressure_;
+  spread_access* spread_ = nullptr;
 };
 
 }  // namespace waggle

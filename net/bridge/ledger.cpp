@@ -3,6 +3,7 @@
 #include "actors/runtime/ask.hpp"
 #include "base/limits.hpp"
 #include "net/bridge/refusal.hpp"
+#include "net/bridge/spread_access.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {
@@ -29,11 +30,25 @@ boost::asio::awaitable<result<write_outcome>> ledger::enter_reads(group_id group
 }
 
 boost::asio::awaitable<result<write_outcome>> ledger::enter_in(const group_set::group& group, log_entry entry, bool grows, int deadline_ms) {
-  entry.time_ms = time_.unix_ms();
-  propose message{entry.owner, std::make_shared<std::string>(encode_entry(entry)), grows};
-  auto done = co_await ask<write_outcome>(rt_, group.actor, std::move(message), deadline_ms);
+  auto done = co_await offer_in(group, entry, grows, deadline_ms);
   if (done && done->code != ec::ok) co_return refusal_of(*done);
   co_return done;
+}
+
+boost::asio::awaitable<result<write_outcome>> ledger::offer(log_entry entry, bool grows, int deadline_ms) {
+  co_return co_await offer_in(groups_.home_of(entry.owner), entry, grows, deadline_ms);
+}
+
+boost::asio::awaitable<result<write_outcome>> ledger::offer_in(const group_set::group& group, log_entry& entry, bool grows, int deadline_ms) {
+  const auto until_us = time_.steady_us() + std::int64_t{1000} * deadline_ms;
+  while (true) {
+    entry.time_ms = time_.unix_ms();
+    propose message{entry.owner, std::make_shared<std::string>(encode_entry(entry)), grows};
+    auto done = co_await ask<write_outcome>(rt_, group.actor, std::move(message), deadline_ms);
+    if (!done || !done->quota || !done->quota->leased || !spread_) co_return done;
+    const auto recalled = co_await spread_->recall(entry.owner, until_us);
+    if (!recalled) co_return recalled.error();
+  }
 }
 
 }  // namespace waggle

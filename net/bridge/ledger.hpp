@@ -10,6 +10,8 @@
 
 namespace waggle {
 
+class spread_access;
+
 class ledger {
  public:
   ledger(runtime& rt, const group_set& groups, const clock& time) : rt_(rt), groups_(groups), time_(time) {}
@@ -24,12 +26,18 @@ class ledger {
   /// In that group, whoever is at home there.
   boost::asio::awaitable<result<write_outcome>> enter_in(const group_set::group& group, log_entry entry, bool grows,
                                                          int deadline_ms = limits::ask_deadline_ms_max);
+  /// The same at home, where a refusal is an outcome.
+  boost::asio::awaitable<result<write_outcome>> offer(log_entry entry, bool grows, int deadline_ms);
+  /// Who has shards give back the room that an entry needs (ADR 0046). Before the first entry.
+  void reach_shards_by(spread_access& spread) { spread_ = &spread; }
   const group_set& groups() const { return groups_; }
 
  private:
+  boost::asio::awaitable<result<write_outcome>> offer_in(const group_set::group& group, log_entry& entry, bool grows, int deadline_ms);
   runtime& rt_;
   const group_set& groups_;
   const clock& time_;
+  spread_access* spread_ = nullptr;
 };
 
 }  // namespace waggle

@@ -76,6 +76,10 @@ class request_scope {
   std::string bare_name(std::string_view name) const;
   /// The key has a list of collections.
   bool is_limited() const { return access_.scopes != nullptr; }
+  bool only_reads() const { return access_.permission_class == 'R'; }
+  /// It has opened a collection that is spread over groups: its work may wait for other nodes.
+  bool reads_elsewhere() const { return reads_elsewhere_; }
+  void will_read_elsewhere() { reads_elsewhere_ = true; }
   /// COLLECTION_NOT_FOUND for a collection that the key is not limited to, whether it exists or not; FORBIDDEN for what
   /// the key may not do there.
   result<void> may_use(const std::string& bare_name) const;
@@ -103,6 +107,7 @@ class request_scope {
     std::uint64_t visited_nodes = 0;
     quota_decisions quotas;
     std::uint32_t calls = 0;  ///< of other routes: they have records of their own
+    std::optional<std::int64_t> staleness_ms;  ///< of the oldest shard that answered without leading
   };
   const observations& seen() const { return seen_; }
   void calls_route() { ++seen_.calls; }
@@ -118,6 +123,7 @@ class request_scope {
     auto& by_type = allowed ? seen_.quotas.allowed : seen_.quotas.refused;
     ++by_type[static_cast<std::size_t>(type)];
   }
+  void saw_staleness(std::int64_t ms) { seen_.staleness_ms = std::max(seen_.staleness_ms.value_or(0), ms); }
   void asked_for(std::size_t k) { seen_.k = k; }
   /// Of one query.
   void saw_results(std::size_t results, std::uint64_t visited_nodes) {
@@ -134,6 +140,7 @@ class request_scope {
   rate_verdict rate_;
   scoped_access access_;
   work_watcher* watcher_ = nullptr;
+  bool reads_elsewhere_ = false;
   observations seen_;
   mutable std::optional<std::uint64_t> fingerprint_;
   std::vector<std::uint64_t> called_;

@@ -18,8 +18,9 @@ saved_account account_of(const tenant_record& record) {
 
 result<saved_tenant> write_file(const node_services& node, const std::string& backup, const tenant_id& tenant, const std::filesystem::path& into,
                                 const work_watch& watch) {
-  const auto view = tenant_view::take(node.kv, tenant, node.time.unix_ms());
+  auto view = tenant_view::take(node.kv, tenant, node.time.unix_ms());
   if (!view) return view.error();
+  if (const auto pinned = view->pin(node.pin_shards); !pinned) return pinned.error();
   saved_tenant out;
   out.tenant = tenant;
   out.lsn = view->lsn();
@@ -151,7 +152,9 @@ tenant_packer::reply<void> tenant_packer::bring_one(const saved_tenant& saved, a
   if (!one.problem.empty()) co_return failure(ec::invalid_backup, "Collection '" + name + "': " + one.problem);
   auto is_like_saved = [this, &one](const collection_record& there) {
     return [this, &one, there]() -> result<bool> {
-      point_cursor points(with_.node.kv, there);
+      const auto line = line_to(with_.node, there);
+      if (!line) return line.error();
+      point_cursor points(with_.node.kv, there, *line);
       const work_watch watch(stopping_, nullptr, &pace_);
       const auto now = merkle_root_of(points, watch);
       if (!now) return now.error();

@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "net/backups/archive_writer.hpp"
+#include "net/backups/whole_view.hpp"
 #include "net/copies/long_steps.hpp"
 #include "net/tenants/stored_collection.hpp"
 
@@ -123,21 +124,19 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
 // ---- handing over -----------------------------------------------------------------------------------------------------
 
 collection_copier::reply<collection_copier::sight> collection_copier::look_at(tenant_id owner, collection_id collection, std::int64_t now_ms) {
-  auto look = [&kv = node_.kv, owner, collection, now_ms]() -> result<sight> {
-    sight out;
-    // First what tells of writes: the view may have more than that says, never less.
-    const auto measured = measure_stored(kv, owner, collection);
-    if (!measured && measured.error().code == ec::collection_not_found) return out;
-    if (!measured) return measured.error();
-    auto view = tenant_view::take(kv, owner, now_ms);
-    if (!view) return view.error();
-    out.last_seqs = measured->last_seqs;
-    out.view = std::move(*view);
-    for (const auto& one : out.view.collections())
-      if (one.record.id == collection) out.record = one.record;
-    return out;
-  };
-  co_return co_await run_blocking(node_.rt, std::move(look));
+  sight out;
+  // First what tells of writes: the view may have more than that says, never less.
+  auto measure = [&kv = node_.kv, owner, collection] { return measure_stored(kv, owner, collection); };
+  const auto measured = co_await run_blocking(node_.rt, std::move(measure));
+  if (!measured && measured.error().code == ec::collection_not_found) co_return out;
+  if (!measured) co_return measured.error();
+  auto view = co_await take_whole_view(node_, owner, now_ms);
+  if (!view) co_return view.error();
+  out.last_seqs = measured->last_seqs;
+  out.view = std::move(*view);
+  for (const auto& one : out.view.collections())
+    if (one.record.id == collection) out.record = one.record;
+  co_return out;
 }
 
 collection_copier::reply<void> collection_copier::hand_over(collection_move& move, const employer& by) {

@@ -55,7 +55,9 @@ tenant_copies::reply<void> tenant_copies::export_all(copy_job& job) {
 tenant_copies::reply<void> tenant_copies::write_files(copy_job& job, export_folder& folder) {
   auto begin = [this, &job, &folder]() -> result<tenant_view> {
     if (auto begun = folder.begin(); !begun) return begun.error();
-    return tenant_view::take(with_.node.kv, job.from, with_.node.time.unix_ms());
+    auto view = tenant_view::take(with_.node.kv, job.from, with_.node.time.unix_ms());
+    const auto pinned = view ? view->pin(with_.node.pin_shards) : result<void>();
+    return pinned ? std::move(view) : pinned.error();
   };
   const auto view = co_await run_patiently(with_.node.rt, stopping_, begin);
   if (!view) co_return view.error();

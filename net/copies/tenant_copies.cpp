@@ -1,3 +1,4 @@
+#include "net/backups/whole_view.hpp"
 #include "net/copies/tenant_copies.hpp"
 
 #include <algorithm>
@@ -299,11 +300,8 @@ tenant_copies::reply<void> tenant_copies::copy_all(copy_job& job) {
   std::shared_ptr<void> spared;
   if (job.wish.delete_source) spared = with_.ending.spare(job.from);
   // All of them as they are now, whatever is written meanwhile. What changes hands does so one by one, as it is then.
-  auto look = [this, &job]() -> result<tenant_view> {
-    if (job.wish.delete_source) return tenant_view();
-    return tenant_view::take(with_.node.kv, job.from, with_.node.time.unix_ms());
-  };
-  const auto view = co_await run_blocking(with_.node.rt, std::move(look));
+  result<tenant_view> view = tenant_view();
+  if (!job.wish.delete_source) view = co_await take_whole_view(with_.node, job.from, with_.node.time.unix_ms());
   if (!view && is_about_the_node(view.error().code)) co_return view.error();
   for (auto& move : job.moves) {
     if (is_done(move)) continue;

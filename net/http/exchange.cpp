@@ -39,6 +39,7 @@ void exchange::begin_request() {
   request_.unread = nullptr;
   request_.answered_steady_us = 0;
   request_.identified_before = false;
+  request_.refused_as = nullptr;
   request_.from_peer = false;
   request_.protocol = "rest";
   request_.correlation_id.clear();

@@ -54,6 +54,7 @@ class http_body_source {
 };
 
 struct http_response;
+struct principal;
 
 /// Sends an answer while it is being made: for bodies that take long, have no end yet, or are larger than memory should hold.
 /// What the handler returns after `begin` is the last piece of the body; when that is an error, or the body has not the length
@@ -105,6 +106,7 @@ struct http_request {
   bool tls = false;
   std::shared_ptr<const shown_certificate> certificate;  ///< the client's; null: it showed none
   bool identified_before = false;  ///< who sent it is asked again: it neither counts as another use, nor is a signature looked at twice
+  std::shared_ptr<const principal> refused_as;  ///< who has proven itself, and named a user whom it may not act for: for the audit log alone
   bool from_peer = false;  ///< another node of the cluster has passed it on: it goes no further
   std::string_view protocol = "rest";  ///< that the client spoke, whose request became this one
   std::string write_id;    ///< X-Waggle-Request-Id of a write that came without, when it may be sent twice

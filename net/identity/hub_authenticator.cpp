@@ -157,8 +157,7 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::look(http_reque
   co_return who;
 }
 
-boost::asio::awaitable<result<principal_ptr>> hub_authenticator::owner_of_key(const http_request& request,
-                                                                              bool blocked) {
+boost::asio::awaitable<result<principal_ptr>> hub_authenticator::owner_of_key(http_request& request, bool blocked) {
   const auto key = find_key(request, query_key_);
   if (!key) co_return key.error();
   if (!*key) co_return failure(ec::auth_missing_key);
@@ -167,7 +166,10 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::owner_of_key(co
   if ((*who)->is_test && !accept_test_keys_) co_return failure(ec::auth_invalid_key);
   const auto user = user_of(request);
   if (!user) co_return user.error();
-  if (!may_act_for(**who, *user)) ++spoofed_user_ids_;
+  if (!may_act_for(**who, *user)) {
+    ++spoofed_user_ids_;
+    request.refused_as = *who;
+  }
   co_return acting_for(std::move(*who), *user);
 }
 

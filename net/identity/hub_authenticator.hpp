@@ -40,7 +40,7 @@ class hub_authenticator final : public authenticator {
   /// No turn for a key that HiveHub has vouched for. HUB_UNAVAILABLE when none comes in time.
   boost::asio::awaitable<result<open_attempts::turn>> wait_for_turn(const std::string& from, std::string_view key);
   boost::asio::awaitable<result<principal_ptr>> look(http_request& request, bool blocked);
-  boost::asio::awaitable<result<principal_ptr>> owner_of_key(const http_request& request, bool blocked);
+  boost::asio::awaitable<result<principal_ptr>> owner_of_key(http_request& request, bool blocked);
   boost::asio::awaitable<result<principal_ptr>> service(const http_request& request);
   service_proof proof_of(const http_request& request, std::string_view shown) const;
   boost::asio::awaitable<result<void>> check_signature_of(http_request& request, sender from);

@@ -48,7 +48,7 @@ boost::asio::awaitable<result<principal_ptr>> local_authenticator::identify(http
 }
 
 /// During a block, only keys that were right before and tokens, which were given for a right password.
-result<principal_ptr> local_authenticator::look(const http_request& request, bool blocked) {
+result<principal_ptr> local_authenticator::look(http_request& request, bool blocked) {
   // Nobody vouches for services here.
   if (request.header("x-hivehub-service")) return failure(ec::auth_service_rejected);
   const auto shown = find_key(request, query_key_);
@@ -62,7 +62,10 @@ result<principal_ptr> local_authenticator::look(const http_request& request, boo
   if (!who || !cluster_mode_) return who;
   const auto user = user_of(request);
   if (!user) return user.error();
-  if (!may_act_for(**who, *user)) ++spoofed_user_ids_;
+  if (!may_act_for(**who, *user)) {
+    ++spoofed_user_ids_;
+    request.refused_as = *who;
+  }
   return acting_for(std::move(*who), *user);
 }
 

@@ -29,7 +29,7 @@ class local_authenticator final : public authenticator {
   bool is_shown_by(const http_request& request) const;
 
  private:
-  result<principal_ptr> look(const http_request& request, bool blocked);
+  result<principal_ptr> look(http_request& request, bool blocked);
 
   local_identity& identity_;
   const bool cluster_mode_;

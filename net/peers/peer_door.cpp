@@ -136,8 +136,9 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     auto told = co_await cluster_backups_(from, std::move(request.body));
     co_return told ? plain(200, std::move(*told)) : plain(400);
   }
-  if (call == "move" && members_.load()) {
-    auto told = co_await moves_(from, std::move(request.body));
+  if ((call == "move" || call == "shard") && members_.load()) {
+    const auto& answer = call == "move" ? moves_ : shards_;
+    auto told = co_await answer(from, std::move(request.body));
     co_return told ? plain(200, std::move(*told)) : plain(400);
   }
   if (call == "ready")

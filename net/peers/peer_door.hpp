@@ -37,6 +37,8 @@ class peer_door final : public http_handler {
   void answer_about_cluster_backups(questions answer) { cluster_backups_ = std::move(answer); }
   /// The same about a tenant's move.
   void answer_about_moves(questions answer) { moves_ = std::move(answer); }
+  /// The same about a shard of a collection that is spread.
+  void answer_about_shards(questions answer) { shards_ = std::move(answer); }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
 
  private:
@@ -55,7 +57,7 @@ class peer_door final : public http_handler {
   state_copy& copies_;
   counter_cell& received_bytes_;
   who_is_awake awake_;
-  questions backups_, cluster_backups_, moves_;
+  questions backups_, cluster_backups_, moves_, shards_;
   cluster_roll* roll_ = nullptr;
   cluster_audit* audit_ = nullptr;
   state_comparison* states_ = nullptr;

@@ -9,10 +9,11 @@ namespace waggle::peer_wire {
 /// 4: aliases and notes of collections, points that end, graphs that are built again,
 /// backups, and collections that are built aside. 5: tenants' history. 6: collections that
 /// are encoded otherwise. 7: graphs in backups; erasures that spare later collections. 8: tenants that move by themselves.
-inline constexpr std::uint32_t speaks = 8;
+/// 9: collections that are spread over groups.
+inline constexpr std::uint32_t speaks = 9;
 
 // From a client they are nothing, and are not passed on.
-/// raft | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | yield | moved | removed; none: a client's request
+/// raft | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | yield | moved | removed; none: a client's request
 inline constexpr std::string_view call_header = "X-Waggle-Peer-Call";
 inline constexpr std::string_view client_header = "X-Waggle-Client";   ///< that client's address
 inline constexpr std::string_view group_header = "X-Waggle-Group";     ///< whose leader the client's request is for

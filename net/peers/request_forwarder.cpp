@@ -17,29 +17,8 @@ namespace {
 constexpr std::int64_t patience_us = 10'000'000;  ///< for somebody to lead
 constexpr std::int64_t farewell_us = 1'000'000;    ///< who led a moment ago may still answer
 constexpr std::int64_t look_again_us_min = 1000, look_again_us_max = 10'000;
-constexpr std::int64_t any_age_ms = std::int64_t{1} << 52;
 
 std::int64_t now_us() { return system_clock().steady_us(); }
-
-/// How old an answer may be; none: not older than the question.
-result<std::optional<std::int64_t>> allowed_age_ms(const http_request& request) {
-  const auto text = request.parameter("consistency") ? request.parameter("consistency") : request.header("X-Waggle-Consistency");
-  if (!text || *text == "strong") return std::optional<std::int64_t>();
-  // Qdrant's clients count replicas: 1 is whoever is asked (contract cluster.md §4).
-  if (!request.segments.empty() && request.segments.front() == "qdrant") {
-    const bool count = !text->empty() && text->size() <= 4 && text->find_first_not_of("0123456789") == text->npos && *text != "0";
-    if (*text == "1") return std::optional(any_age_ms);
-    if (*text == "majority" || *text == "quorum" || *text == "all" || count) return std::optional<std::int64_t>();
-  }
-  if (*text == "eventual") return std::optional(any_age_ms);
-  constexpr std::string_view bounded = "bounded:";
-  std::int64_t ms = 0;
-  const auto number = text->starts_with(bounded) ? text->substr(bounded.size()) : std::string_view();
-  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), ms);
-  if (number.empty() || error != std::errc{} || end != number.data() + number.size() || ms < 0)
-    return failure::validation("consistency", "must be strong, bounded:<milliseconds> or eventual");
-  return std::optional(ms);
-}
 
 bool one_of(std::string_view name, std::initializer_list<std::string_view> list) {
   return std::any_of(list.begin(), list.end(), [name](auto one) { return equals_ignoring_case(name, one); });
@@ -89,6 +68,25 @@ failure nobody_leads(bool may_have_happened) {
   return f;
 }
 }  // namespace
+
+result<std::optional<std::int64_t>> allowed_age_ms(const http_request& request) {
+  const auto text = request.parameter("consistency") ? request.parameter("consistency") : request.header("X-Waggle-Consistency");
+  if (!text || *text == "strong") return std::optional<std::int64_t>();
+  // Qdrant's clients count replicas: 1 is whoever is asked (contract cluster.md §4).
+  if (!request.segments.empty() && request.segments.front() == "qdrant") {
+    const bool count = !text->empty() && text->size() <= 4 && text->find_first_not_of("0123456789") == text->npos && *text != "0";
+    if (*text == "1") return std::optional(any_age_ms);
+    if (*text == "majority" || *text == "quorum" || *text == "all" || count) return std::optional<std::int64_t>();
+  }
+  if (*text == "eventual") return std::optional(any_age_ms);
+  constexpr std::string_view bounded = "bounded:";
+  std::int64_t ms = 0;
+  const auto number = text->starts_with(bounded) ? text->substr(bounded.size()) : std::string_view();
+  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), ms);
+  if (number.empty() || error != std::errc{} || end != number.data() + number.size() || ms < 0)
+    return failure::validation("consistency", "must be strong, bounded:<milliseconds> or eventual");
+  return std::optional(ms);
+}
 
 /// Gives up a leader that stands still, when another one leads or nobody. An answer that comes while it is made, or is very long, goes on
 /// to the client as it comes: then what is given back is its end.

@@ -14,6 +14,10 @@
 
 namespace waggle {
 
+inline constexpr std::int64_t any_age_ms = std::int64_t{1} << 52;
+/// How old the answer to a read may be; none: not older than the question. VALIDATION_ERROR.
+result<std::optional<std::int64_t>> allowed_age_ms(const http_request& request);
+
 class request_forwarder {
  public:
   /// `doubt_us`: so long a node that hears nothing of group 0 still knows who may come in.

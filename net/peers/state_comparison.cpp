@@ -37,7 +37,7 @@ std::string write_order(order_kind kind, std::uint32_t group) {
 state_comparison::state_comparison(parts with)
     : with_(with),
       compared_(with.metrics.counter("waggle_replica_comparisons_total", "Shards whose replicas were compared, by this node")),
-      different_(with.metrics.counter("waggle_replica_differences_total", "Replicas that were found to differ from the majority")),
+      different_(with.metrics.counter("waggle_digest_mismatch_total", "Replicas that were found to differ from the majority")),
       started_us_(with.time.steady_us()) {}
 
 void state_comparison::start() {

@@ -21,13 +21,15 @@ constexpr std::chrono::milliseconds look_every{200};
 constexpr int step_ms_max = 2000;
 
 counter_cell& moves_that(metric_registry& metrics, std::string_view ended) {
-  return metrics.family(metric_kind::counter, "waggle_tenant_moves_total", "Moves of single tenants that this node has ended", {"state"}).counter({ended});
+  return metrics.family(metric_kind::counter, "waggle_moves_total", "Moves of single tenants that this node has ended", {"result"}).counter({ended});
 }
 std::string node_name(std::uint64_t id) { return "Node " + std::to_string(id); }
 }  // namespace
 
 tenant_mover::tenant_mover(parts with)
-    : with_(with), completed_(moves_that(with.metrics, "completed")), failed_(moves_that(with.metrics, "failed")) {}
+    : with_(with), completed_(moves_that(with.metrics, "completed")), failed_(moves_that(with.metrics, "failed")),
+      cutover_(with.metrics.histogram("waggle_move_cutover_seconds", "For how long the requests of a tenant that moved have waited",
+                                      {.01, .025, .05, .1, .25, .5, 1, 2.5, 10})) {}
 
 void tenant_mover::start() { boost::asio::co_spawn(with_.rt.context(0), run(), boost::asio::detached); }
 
@@ -153,6 +155,7 @@ tenant_mover::reply<void> tenant_mover::end(tenant_move move) {
   move.now = phase::over;
   if (const auto written = co_await write(move); !written) co_return written;
   (moved ? completed_ : failed_).add();
+  if (moved) cutover_.observe(static_cast<double>(move.cutover_ms) / 1000);
   log_event(moved ? log_level::info : log_level::warn, "cluster", moved ? "a tenant has moved" : "a tenant stays where it was",
             {{"tenant", to_string(move.tenant)}, {"shard", move.home.value}, {"cutover_ms", move.cutover_ms}, {"why", move.why_not}});
   co_return result<void>();

@@ -66,6 +66,7 @@ class tenant_mover {
 
   const parts with_;
   counter_cell &completed_, &failed_;
+  histogram_cell& cutover_;
   std::atomic<bool> stopping_{false};
 };
 

@@ -3,40 +3,20 @@
 
 #include "net/qdrant/collection_config.hpp"
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/ordering.hpp"
+#include "net/qdrant/shard_questions.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/write_support.hpp"
 #include "storage/payload/payload.hpp"
-#include "storage/shard/row_run.hpp"
 
 namespace waggle::qdrant {
 namespace {
 
-constexpr std::uint64_t counted_rows_max = 10'000;  ///< of larger collections it is an estimate how many points have a key
-
 /// Counts what nobody has counted yet.
 collection_state look_at(shard_view::views views, const collection_notes& notes) {
-  collection_state state;
-  for (const auto& view : views)
-    for (const auto& part : view->parts()) {
-      ++state.segments;
-      if (part.rows->file() && part.rows->file()->graph()) state.indexed_points += part.live;
-    }
-  std::vector<std::pair<std::string, payload_path>> keys;
-  for (const auto& [key, schema] : notes.indexes)
-    if (auto path = payload_path::parse(key, "field_name")) keys.emplace_back(key, std::move(*path));
-  if (keys.empty()) return state;
-  json_parser parser;
-  std::uint64_t rows = 0;
-  each_row(views, [&](const auto&, const row_fields& row) {
-    if (++rows > counted_rows_max) return;
-    const auto root = row.payload.empty() ? result<json_value>(json_value()) : parser.parse(row.payload);
-    for (const auto& [key, path] : keys)
-      if (root && path.any(*root, [](const json_value& v) { return !v.is_null(); })) ++state.points_with[key];
-  });
-  if (rows > counted_rows_max)
-    for (auto& [key, points] : state.points_with) points = points * rows / counted_rows_max;
-  return state;
+  std::vector<std::string> keys;
+  for (const auto& [key, schema] : notes.indexes) keys.push_back(key);
+  const auto files = shard_view::files(views);
+  return {files.rows_in_graphs, files.runs, count_keys(views, keys)};
 }
 
 result<std::string> read_schema(const json_value& schema) {

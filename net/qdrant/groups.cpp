@@ -59,7 +59,7 @@ result<grouping> grouping::parse(const json_value& body) {
   return grouping{std::move(*key), size};
 }
 
-result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted) {
+result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted, bool vectors) {
   const auto groups_max = query.limit;
   // Groups that lie further away than so many points are not found.
   constexpr std::size_t look_max = 100'000;
@@ -70,7 +70,7 @@ result<std::vector<point_group>> find_groups(shard_view::views shards, query_ste
     query.limit = std::min(look, all);
     std::vector<point_group> groups;
     if (query.limit == 0) return groups;
-    auto found = query_run(shards).run(query);
+    auto found = query_run(shards, vectors).run(query);
     if (!found) return found.error();
     if (fill(groups, *found, wanted, groups_max) || found->size() < query.limit || query.limit == all) return groups;
   }

@@ -20,6 +20,6 @@ struct point_group {
 };
 
 /// The best `query.limit` groups, the one with the best point first. A point is in a group for each of its values.
-result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted);
+result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted, bool vectors);
 
 }  // namespace waggle::qdrant

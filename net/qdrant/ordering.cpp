@@ -42,7 +42,7 @@ result<ordering> ordering::parse(const json_value& json) {
   if (!key.is_string()) return failure::validation("order_by", "must be a key, or an object with one");
   auto path = payload_path::parse(key.as_string(), "order_by");
   if (!path) return path.error();
-  ordering o{std::move(*path), false, std::nullopt};
+  ordering o{std::move(*path), false, std::nullopt, json.to_text()};
   if (!json.is_object()) return o;
   if (const auto direction = json["direction"]; !direction.missing()) {
     const auto text = direction.is_string() ? direction.as_string() : "";

@@ -10,7 +10,7 @@
 
 namespace waggle::qdrant {
 
-/// Shows every live row, in no order that counts. A row is valid as long as its view.
+/// Shows every live row of shards that are here, in no order that counts. A row is valid as long as its view.
 void each_row(shard_view::views shards, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look);
 
 /// `order_by`: a key, or {key, direction: asc|desc, start_from}.
@@ -18,6 +18,7 @@ struct ordering {
   payload_path key;
   bool descending = false;
   std::optional<long double> start_from;
+  std::string text;  ///< the JSON that it was read from
 
   static result<ordering> parse(const json_value& json);
   /// The payload's value that decides; none: the point has no place in this order.

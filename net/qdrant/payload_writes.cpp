@@ -23,17 +23,18 @@ struct piece {
 result<piece> change_next(const collection_reader& reader, std::span<const std::string> ids, bool listed, const change& changed) {
   constexpr std::size_t points_max = 500, bytes_max = 32u << 20;
   piece next;
-  for (std::size_t bytes = 0; next.looked_at < std::min(points_max, ids.size()) && bytes < bytes_max;) {
-    const auto& id = ids[next.looked_at++];
-    const auto old = reader.get(id);
-    if (!old) return old.error();
-    if (!*old && listed) return failure(ec::vector_not_found, "No point with id " + id + " found");
-    if (!*old) continue;
-    auto payload = changed((*old)->data.payload);
+  std::size_t bytes = 0;
+  const auto take = [&](const std::string& id, std::optional<point_record>& old) -> result<bool> {
+    ++next.looked_at;
+    if (!old && listed) return failure(ec::vector_not_found, "No point with id " + id + " found");
+    if (!old) return true;
+    auto payload = changed(old->data.payload);
     if (!payload) return payload.error();
     bytes += payload->size();
-    next.ops.push_back({id, std::nullopt, std::move(*payload), (*old)->seq.value});
-  }
+    next.ops.push_back({id, std::nullopt, std::move(*payload), old->seq.value});
+    return bytes < bytes_max;
+  };
+  if (auto read = reader.get_each(ids.first(std::min(points_max, ids.size())), take); !read) return read.error();
   return next;
 }
 

@@ -31,6 +31,7 @@ struct query_step {
   double rrf_k = 2;
   std::optional<ordering> order;
   std::optional<formula> score;
+  std::optional<point_id> from;  ///< the least id, for `by_id`
 
   std::vector<query_step> prefetch;
   filter accept;  ///< together with those of the steps around it

@@ -7,6 +7,7 @@
 #include <random>
 
 #include "base/work_limit.hpp"
+#include "net/qdrant/shard_questions.hpp"
 #include "storage/index/vector_block.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -132,7 +133,7 @@ result<query_run::list> query_run::nearest(const query_step& step, const std::ve
   q.accept = &step.accept;
   q.ef = step.ef;
   q.exact = step.exact;
-  q.vectors = false;
+  q.vectors = vectors_ && shard_view::line_of(shards_);
   // A distance has several that round to the same score: the threshold itself is applied by `cut`.
   if (step.threshold && !distances) q.threshold = step.threshold;
   auto hits = shard_view::search(shards_, q);
@@ -160,6 +161,7 @@ void query_run::cut(list& found, const query_step& step, bool distances) const {
 }
 
 result<std::vector<query_run::candidate>> query_run::candidates(const query_step& step) {
+  vectors_ = vectors_ || step.needs_vectors();
   std::vector<candidate> all;
   std::map<std::string_view, std::size_t> places;  // ids lie in the rows, which stay where they are
   for (std::size_t source = 0; source < step.prefetch.size(); ++source) {
@@ -215,6 +217,12 @@ result<query_run::list> query_run::fused(const query_step& step) {
   return all;
 }
 
+void query_run::look_at_rows(const query_step& step, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look) const {
+  const auto* line = shard_view::line_of(shards_);
+  if (!line) return each_row(shards_, look);
+  for (const auto& one : candidates_of_shards(*line, step, vectors_ || step.needs_vectors())) look(one.owner, one.row);
+}
+
 result<query_run::list> query_run::best_score(const query_step& step) {
   std::vector<prepared_query> liked, disliked;
   for (const auto& e : step.positive) liked.emplace_back(measure_, e.vector);
@@ -230,7 +238,7 @@ result<query_run::list> query_run::best_score(const query_step& step) {
   };
   if (!step.prefetch.empty()) return rescored(step, [&](const candidate& c) -> result<float> { return score(c.row); }, false);
   list found;
-  each_row(shards_, [&](const auto& owner, const row_fields& row) {
+  look_at_rows(step, [&](const auto& owner, const row_fields& row) {
     if (is_example(step, row.id) || !accepts(step, row)) return;
     found.push_back({{owner, row}, score(row), std::nullopt});
     // Now and then what can't be among the best goes.
@@ -252,8 +260,9 @@ query_run::list query_run::in_order(const query_step& step) {
     if (step.what == kind::sample) return a.place < b.place;
     return place_of(a.point.row) < place_of(b.point.row);
   };
-  each_row(shards_, [&](const auto& owner, const row_fields& row) {
-    placed p{{{owner, row}, 1, std::nullopt}, 0};
+  look_at_rows(step, [&](const auto& owner, const row_fields& row) {
+    if (step.from && place_of(row) < id_place{step.from->str(), step.from->integer()}) return;
+    placed p{{{nullptr, row}, 1, std::nullopt}, 0};
     if (step.what == kind::sample) p.place = random();
     // The heap has the worst on top; what is worse needs no look at its payload.
     const bool by_value = step.what == kind::order;
@@ -270,6 +279,7 @@ query_run::list query_run::in_order(const query_step& step) {
       std::pop_heap(found.begin(), found.end(), before);
       found.pop_back();
     }
+    p.point.owner = owner;
     found.push_back(std::move(p));
     std::push_heap(found.begin(), found.end(), before);
   });

@@ -14,7 +14,8 @@ struct scored_point : found_row {
 
 class query_run {
  public:
-  explicit query_run(shard_view::views shards) : shards_(shards), measure_(shards.front()->measure()) {}
+  /// `vectors`: somebody will read those of the points.
+  query_run(shard_view::views shards, bool vectors) : shards_(shards), measure_(shards.front()->measure()), vectors_(vectors) {}
   /// Best first: the greatest score, or the least distance. Every example has its vector.
   result<std::vector<scored_point>> run(const query_step& step);
 
@@ -29,12 +30,15 @@ class query_run {
   result<list> fused(const query_step& step);
   result<list> best_score(const query_step& step);
   list in_order(const query_step& step);
+  /// Every row; of shards in other groups those that may be among the step's.
+  void look_at_rows(const query_step& step, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look) const;
   /// What the prefetches have found, each point once, with its score in each.
   result<std::vector<candidate>> candidates(const query_step& step);
   void cut(list& found, const query_step& step, bool distances) const;
 
   shard_view::views shards_;
   const metric measure_;
+  bool vectors_;
   std::uint64_t visited_nodes_ = 0;
 };
 

@@ -1,19 +1,20 @@
 // Points by id, pages of points, counts and facets.
 #include <algorithm>
-#include <unordered_map>
 
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/query.hpp"
+#include "net/qdrant/query_run.hpp"
+#include "net/qdrant/shard_questions.hpp"
 #include "net/rest/search_request.hpp"
 #include "net/rest/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {
 
-void write_record(json_writer& w, const row_fields& row, const open_collection& in, const selection& show) {
+void write_record(json_writer& w, const row_fields& row, const open_collection& in, const selection& show, const std::optional<std::string>& order_value = {}) {
   w.begin_object().key("id");
   write_id(w, row.id, row.integer_id);
   write_parts(w, row, in.config().measure, in.vector, show);
+  if (order_value) w.member_raw("order_value", *order_value);
   w.end_object();
 }
 
@@ -25,12 +26,11 @@ answer listed(handler_context& c, const open_collection& in, std::vector<std::st
     std::string out;
     json_writer w(out);
     w.begin_array();
-    for (const auto& id : ids) {
-      const auto found = in.reader->get(id);
-      if (!found) return found.error();
-      if (*found) write_record(w, row_of((*found)->data, (*found)->seq), in, show);
-      if (out.size() > answer_bytes_max) return too_large();
-    }
+    const auto read = in.reader->get_each(ids, [&](const std::string&, std::optional<point_record>& found) -> result<bool> {
+      if (found) write_record(w, row_of(found->data, found->seq), in, show);
+      return out.size() <= answer_bytes_max ? result<bool>(true) : too_large();
+    });
+    if (!read) return read.error();
     w.end_array();
     return out;
   });
@@ -66,94 +66,32 @@ result<page> read_page(const json_value& body) {
   return p;
 }
 
-/// One more than the page holds tells where the next one begins.
-std::vector<row_fields> rows_of(shard_view::views shards, const page& p) {
-  std::vector<row_fields> first;  // the last one on top
-  const auto before = [](const row_fields& a, const row_fields& b) { return place_of(a) < place_of(b); };
-  const auto least = p.offset ? id_place{p.offset->str(), p.offset->integer()} : id_place{};
-  each_row(shards, [&](const auto&, const row_fields& row) {
-    if (p.offset && place_of(row) < least) return;
-    if (first.size() > p.limit && !before(row, first.front())) return;
-    if (!p.accept.matches_all() && !p.accept.matches(row.id, row.payload, true)) return;
-    if (first.size() > p.limit) {
-      std::pop_heap(first.begin(), first.end(), before);
-      first.pop_back();
-    }
-    first.push_back(row);
-    std::push_heap(first.begin(), first.end(), before);
-  });
-  std::sort(first.begin(), first.end(), before);
-  return first;
-}
-
-/// By a value of the payload: no next page has a place of its own.
-result<void> write_ordered(std::string& out, json_writer& w, shard_view::views shards, const page& p, const open_collection& in) {
-  std::vector<std::pair<long double, row_fields>> rows;
-  each_row(shards, [&](const auto&, const row_fields& row) {
-    if (!p.accept.matches_all() && !p.accept.matches(row.id, row.payload, true)) return;
-    if (const auto value = p.order->value(row.payload)) rows.emplace_back(*value, row);
-  });
-  const auto before = [&](const auto& a, const auto& b) {
-    return a.first != b.first ? p.order->before(a.first, b.first) : place_of(a.second) < place_of(b.second);
-  };
-  const auto shown = std::min(p.limit, rows.size());
-  std::partial_sort(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(shown), rows.end(), before);
-  for (std::size_t i = 0; i < shown; ++i) {
-    w.begin_object().key("id");
-    write_id(w, rows[i].second.id, rows[i].second.integer_id);
-    write_parts(w, rows[i].second, in.config().measure, in.vector, p.show);
-    w.member_raw("order_value", order_text(rows[i].first)).end_object();
-    if (out.size() > answer_bytes_max) return too_large();
-  }
-  return {};
-}
-
-/// Where the next page begins is told: a page ends early rather than be too large.
+/// Where the next page begins is told: a page by id ends early rather than be too large. One by a value of the payload has no next one.
 result<std::string> write_page(shard_view::views shards, const page& p, const open_collection& in) {
+  query_step step;
+  step.what = p.order ? query_step::kind::order : query_step::kind::by_id;
+  step.order = p.order;
+  step.from = p.offset;
+  step.accept = p.accept;
+  step.limit = p.order ? p.limit : p.limit + 1;
+  const auto rows = query_run(shards, p.show.vector).run(step);
+  if (!rows) return rows.error();
   std::string out;
   json_writer w(out);
   w.begin_object().key("points").begin_array();
-  std::vector<row_fields> rows;
-  if (!p.order)
-    rows = rows_of(shards, p);
-  else if (auto written = write_ordered(out, w, shards, p, in); !written)
-    return written.error();
   std::size_t shown = 0;
-  while (shown < std::min(p.limit, rows.size()) && out.size() < answer_bytes_max) write_record(w, rows[shown++], in, p.show);
+  while (shown < std::min(p.limit, rows->size()) && out.size() < answer_bytes_max) {
+    const auto& one = (*rows)[shown++];
+    write_record(w, one.row, in, p.show, one.order_value);
+  }
+  if (p.order && out.size() >= answer_bytes_max) return too_large();
   w.end_array().key("next_page_offset");
-  if (shown < rows.size())
-    write_id(w, rows[shown].id, rows[shown].integer_id);
+  if (shown < rows->size())
+    write_id(w, (*rows)[shown].row.id, (*rows)[shown].row.integer_id);
   else
     w.null();
   w.end_object();
   return out;
-}
-
-/// How many points have each value: a string, an integer or a boolean, as JSON.
-std::vector<std::pair<std::string, std::uint64_t>> count_values(shard_view::views shards, const payload_path& key, const filter& accept) {
-  std::unordered_map<std::string, std::uint64_t> counts;
-  json_parser parser;
-  each_row(shards, [&](const auto&, const row_fields& row) {
-    if (row.payload.empty() || (!accept.matches_all() && !accept.matches(row.id, row.payload, true))) return;
-    const auto root = parser.parse(row.payload);
-    if (!root) return;
-    std::vector<std::string> seen;
-    const auto add = [&](const json_value& v) {
-      if (!v.is_string() && !v.is_integer() && !v.is_bool()) return;
-      auto text = v.to_text();
-      if (std::find(seen.begin(), seen.end(), text) == seen.end()) seen.push_back(std::move(text));
-    };
-    key.any(*root, [&](const json_value& v) {
-      add(v);
-      if (v.is_array())
-        for (const auto element : v.as_array()) add(json_value(element));
-      return false;
-    });
-    for (auto& value : seen) ++counts[std::move(value)];
-  });
-  std::vector<std::pair<std::string, std::uint64_t>> hits(counts.begin(), counts.end());
-  std::sort(hits.begin(), hits.end(), [](const auto& a, const auto& b) { return a.second != b.second ? a.second > b.second : a.first < b.first; });
-  return hits;
 }
 
 }  // namespace
@@ -257,15 +195,16 @@ answer facet(handler_context& c) {
   const auto name = fields.text({"key"});
   const auto limit = fields.integer({"limit"}, 10, 1, points_max);
   if (fields.failed()) co_return fields.fault();
-  const auto key = payload_path::parse(name, "key");
-  if (!key) co_return key.error();
+  if (const auto key = payload_path::parse(name, "key"); !key) co_return key.error();
   const auto accept = rest::read_filter(body->root());
   if (!accept) co_return accept.error();
   auto in = co_await open(c, true);
   if (!in) co_return in.error();
   auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
     const auto views = in->reader->views();
-    const auto hits = count_values(views, *key, accept->value_or(filter()));
+    const auto counted = count_values(views, name, accept->value_or(filter()));
+    std::vector<std::pair<std::string, std::uint64_t>> hits(counted.begin(), counted.end());
+    std::ranges::stable_sort(hits, std::greater(), [](const auto& hit) { return hit.second; });
     std::string out;
     json_writer w(out);
     w.begin_object().key("hits").begin_array();

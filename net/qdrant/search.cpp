@@ -34,13 +34,14 @@ failure no_vector_called(const std::string& name) { return failure::validation("
 
 /// Vectors of the points that the examples name, from one collection.
 result<void> look_up(const collection_reader& reader, const std::vector<example*>& examples) {
-  for (auto* e : examples) {
-    auto found = reader.get(e->id->str());
-    if (!found) return found.error();
-    if (!*found) return failure(ec::vector_not_found, "No point with id " + e->id->str() + " found");
-    e->vector = std::move((*found)->data.vector);
-  }
-  return {};
+  std::vector<std::string> ids;
+  for (const auto* e : examples) ids.push_back(e->id->str());
+  auto next = examples.begin();
+  return reader.get_each(ids, [&next](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+    if (!found) return failure(ec::vector_not_found, "No point with id " + id + " found");
+    (*next++)->vector = std::move(found->data.vector);
+    return true;
+  });
 }
 
 /// From here on every example has a vector that fits the collection.
@@ -111,7 +112,7 @@ reply<std::vector<std::string>> run_all(handler_context& c, const open_collectio
   for (const auto& q : queries) {
     auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
       const auto views = in.reader->views_to_search();
-      query_run run(views);
+      query_run run(views, q.show.vector);
       auto found = run.run(q.root);
       if (!found) return found.error();
       found->erase(found->begin(), found->begin() + static_cast<std::ptrdiff_t>(std::min(q.offset, found->size())));
@@ -188,7 +189,7 @@ answer in_groups(handler_context& c, query_form form) {
   if (!resolved) co_return resolved.error();
   auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
     const auto views = in->reader->views_to_search();
-    auto groups = find_groups(views, queries.front().root, *wanted);
+    auto groups = find_groups(views, queries.front().root, *wanted, queries.front().show.vector);
     if (!groups) return groups.error();
     std::size_t hits = 0, bytes = 0;
     for (const auto& group : *groups) bytes += weight_of(group.hits, *in, queries.front().show);

@@ -29,7 +29,7 @@ reply<target_points> find_points(handler_context& c, const open_collection& in, 
   auto work = c.db.compute(c.scope, [&]() -> result<target_points> {
     target_points found;
     const auto views = in.reader->views();
-    for (const auto& one : shard_view::matching(views, &wanted.accept, shard_view::count(views, nullptr))) {
+    for (const auto& one : shard_view::matching(views, &wanted.accept, std::numeric_limits<std::size_t>::max(), {}, false)) {
       found.ids.emplace_back(one.row.id);
       found.versions.push_back(one.row.seq);
     }

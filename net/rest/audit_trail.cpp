@@ -16,6 +16,18 @@ std::string_view shortened(std::string_view text, std::size_t end = limits::audi
   return text.substr(0, end);
 }
 
+/// Up to the prefix of the first key that is in it: clients put them anywhere.
+std::string_view without_key(std::string_view text) {
+  constexpr std::size_t key_bytes_min = 32;
+  constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
+  for (auto gap = text.find('_', 2); gap != text.npos; gap = text.find('_', gap + 1)) {
+    const auto rest = text.substr(gap - 2);
+    if ((rest.starts_with("hh") || rest.starts_with("wk")) && rest.substr(0, rest.find_first_not_of(letters)).size() >= key_bytes_min)
+      return text.substr(0, gap - 2 + prefix_of_key(rest).size());
+  }
+  return text;
+}
+
 std::string_view name_of_class(char permission_class) {
   constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
   return letters.substr(letters.find(permission_class), 1);
@@ -72,8 +84,8 @@ audit_record begin_record(const http_request& request, int status, ec why, std::
   r.result = result_of(status);
   if (status >= 400) r.reason = info(why).name;
   r.client_ip = request.client_address;
-  r.user_agent = beginning(request.header("user-agent").value_or(""));
-  r.correlation_id = request.correlation_id;
+  r.user_agent = beginning(without_key(request.header("user-agent").value_or("")));
+  r.correlation_id = without_key(request.correlation_id);
   r.duration_ms = (now_steady_us - request.arrived_steady_us) / 1000;
   return record;
 }
@@ -127,7 +139,7 @@ audit_record audit_record_of(const audited_request& what, std::int64_t now_unix_
   } else {
     r.actor_key_prefix = refused_prefix(what.http);
   }
-  r.target = shortened(what.collection.empty() ? named_target(what.match) : what.collection);
+  r.target = shortened(without_key(what.collection.empty() ? named_target(what.match) : what.collection));
   if (may_be_a_key(what)) r.target = shortened(r.target, prefix_of_key(r.target).size());
   return record;
 }

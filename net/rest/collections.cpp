@@ -10,7 +10,7 @@
 #include "net/rest/shapes.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"
-#include "storage/shard/row_run.hpp"
+#include "storage/index/encoding.hpp"
 
 namespace waggle::rest {
 answer list_collections(handler_context& c) {
@@ -225,12 +225,8 @@ std::string new_id(const handler_context& c) {
   return key.empty() ? new_uuid_v7() : format_uuid(uuid_v5(c.scope.who().tenant().bytes, key));
 }
 
-template <class Test>
-bool has_file(const collection_reader& reader, Test&& test) {
-  for (const auto& view : reader.views())
-    for (const auto& part : view->parts())
-      if (part.rows->file() && test(*part.rows->file())) return true;
-  return false;
+database::reply<file_figures> files_of(handler_context& c, std::shared_ptr<const collection_reader> reader) {
+  return c.db.compute(c.scope, [reader = std::move(reader)]() -> result<file_figures> { return shard_view::files(reader->views()); });
 }
 }  // namespace
 
@@ -246,12 +242,13 @@ answer reindex_collection(handler_context& c) {
   if (fields.failed()) co_return fields.fault();
   if (auto known = all_know_newest_operations(c); !known) co_return known.error();
   const auto after = op.hnsw;
+  const auto files = co_await files_of(c, *reader);
+  if (!files) co_return files.error();
   // Every replica sees by its segments what is to be built again, also after a restart.
   auto wanted = command_of(c, std::move(op));
   const auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(wanted));
   if (!done) co_return done.error();
-  const bool builds = (after.m != before.m || after.ef_construction != before.ef_construction) &&
-                      has_file(**reader, [](const segment& file) { return file.graph() != nullptr; });
+  const bool builds = (after.m != before.m || after.ef_construction != before.ef_construction) && files->graphs > 0;
   std::string out;
   json_writer w(out);
   w.begin_object().member("job_id", new_id(c)).member("collection", c.scope.path_value(0)).member("state", builds ? "running" : "completed");
@@ -273,7 +270,9 @@ answer reencode_collection(handler_context& c) {
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
   if (auto known = all_know_newest_operations(c, known_since); !known) co_return known.error();
-  const bool opens = has_file(**reader, [&](const segment& file) { return file.vectors_as() != *wanted; });
+  const auto files = co_await files_of(c, *reader);
+  if (!files) co_return files.error();
+  const bool opens = (files->encodings & ~(std::uint64_t{1} << static_cast<unsigned>(*wanted))) != 0;
   auto command = command_of(c, std::move(op));
   const auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
   if (!done) co_return done.error();
@@ -368,6 +367,9 @@ answer list_snapshots(handler_context& c) {
 
 answer restore_snapshot(handler_context& c) {
   const auto name = c.scope.path_value(0), id = c.scope.path_value(1);
+  // Of shards in several groups some may have it and others not. Those that have must not go back alone.
+  if (const auto list = co_await snapshots_of(c); c.scope.reads_elsewhere() && (!list || std::ranges::count(*list, id, &snapshot_record::id) == 0))
+    co_return list ? failure(ec::snapshot_not_found) : list.error();
   restore_snapshot_op op;
   op.snapshot = id;
   auto wanted = command_of(c, std::move(op));

@@ -44,12 +44,11 @@ std::vector<std::string> ids_of(const write_command& command) {
 
 result<std::uint64_t> count_absent(const collection_reader& reader, const std::vector<std::string>& ids) {
   std::uint64_t absent = 0;
-  for (const auto& id : ids) {
-    const auto there = reader.get(id);
-    if (!there) return there.error();
-    absent += !*there;
-  }
-  return absent;
+  const auto read = reader.get_each(ids, [&absent](const std::string&, std::optional<point_record>& there) {
+    absent += !there;
+    return true;
+  });
+  return read ? result<std::uint64_t>(absent) : read.error();
 }
 
 database::reply<write_outcome> create_if_allowed(handler_context& c, collection_config config, std::string step, std::string notes) {
@@ -137,14 +136,14 @@ database::reply<void> check_room_for(handler_context& c, std::vector<const point
     growth more{.points = sizes.size()}, less;
     for (const auto& [id, bytes] : sizes) more.bytes += bytes;
     if (auto fits = check_room(limits, now, more, less); fits || !into) return fits;
-    for (const auto& [id, bytes] : sizes) {
-      const auto there = into->get(id);
-      if (!there) return there.error();
-      if (!*there) continue;
-      ++less.points;
-      less.bytes += logical_bytes((*there)->data);
-    }
-    return check_room(limits, now, more, less);
+    std::vector<std::string> ids;
+    for (const auto& [id, bytes] : sizes) ids.push_back(id);
+    const auto read = into->get_each(ids, [&less](const std::string&, std::optional<point_record>& there) {
+      less.points += there.has_value();
+      less.bytes += there ? logical_bytes(there->data) : 0;
+      return true;
+    });
+    return read ? check_room(limits, now, more, less) : read;
   });
   co_return co_await std::move(work);
 }

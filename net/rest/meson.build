@@ -31,13 +31,13 @@ qdrant_requests_lib = static_library('waggle_qdrant_requests',
   include_directories: root_inc, dependencies: [rest_requests_dep, shard_dep])
 qdrant_requests_dep = declare_dependency(link_with: qdrant_requests_lib, dependencies: [rest_requests_dep, shard_dep])
 qdrant_handlers = files('../qdrant/aliases.cpp', '../qdrant/collection_config.cpp', '../qdrant/collections.cpp', '../qdrant/envelope.cpp', '../qdrant/groups.cpp',
-  '../qdrant/notes.cpp', '../qdrant/payload_writes.cpp', '../qdrant/query_run.cpp', '../qdrant/reads.cpp', '../qdrant/search.cpp', '../qdrant/service.cpp',
+  '../qdrant/notes.cpp', '../qdrant/payload_writes.cpp', '../qdrant/query_run.cpp', '../qdrant/reads.cpp', '../qdrant/search.cpp', '../qdrant/service.cpp', '../qdrant/shard_questions.cpp',
   '../qdrant/snapshots.cpp', '../qdrant/targets.cpp', '../qdrant/update_batch.cpp', '../qdrant/write_bodies.cpp', '../qdrant/writes.cpp')
 rest_deps = [backup_files_dep, graphql_requests_dep, qdrant_requests_dep, rest_requests_dep, mcp_messages_dep, audit_dep, bridge_dep, peers_dep, identity_dep, net_config_dep, net_metrics_dep, tenants_dep, usage_dep, objects_dep]
 rest_lib = static_library('waggle_rest', backups, cluster_backups, copies, graphql_front, mcp_handlers, qdrant_handlers,
   'audit.cpp', 'audit_trail.cpp', 'auth_addresses.cpp', 'auth_keys.cpp', 'auth_sessions.cpp', 'auth_users.cpp', 'auth_wire.cpp', 'cluster.cpp', 'collections.cpp',
   'discovery.cpp', 'encryption.cpp', 'expiry.cpp', 'growth.cpp', 'handler.cpp', 'insert.cpp', 'keys.cpp', 'migration.cpp', 'node_lines.cpp', 'nodes.cpp', 'open_stream.cpp', 'openapi.cpp', 'pipeline.cpp', 'pipeline_records.cpp', 'replication.cpp', 'route_caller.cpp', 'route_place.cpp', 'route_schemas.cpp', 'routes.cpp', 'schema_notation.cpp', 'search.cpp',
-  'search_support.cpp', 'server.cpp', 'shapes.cpp', 'shard_moves.cpp', 'slow_searches.cpp', 'tenant_census.cpp', 'tenant_gates.cpp', 'tenant_metrics.cpp', 'tenant_services.cpp', 'tenants.cpp', 'usage.cpp', 'usage_shapes.cpp',
+  'search_support.cpp', 'server.cpp', 'shapes.cpp', 'shard_moves.cpp', 'slow_searches.cpp', 'tenant_census.cpp', 'tenant_gates.cpp', 'tenant_metrics.cpp', 'tenant_services.cpp', 'tenants.cpp', 'transfer.cpp', 'usage.cpp', 'usage_shapes.cpp',
   'vector_pages.cpp', 'vectors.cpp', 'work_metrics.cpp', 'write_support.cpp',
   cpp_args: coroutine_args, cpp_pch: '../../actors/pch.hpp', include_directories: root_inc, dependencies: rest_deps)
 rest_dep = declare_dependency(link_with: rest_lib, dependencies: rest_deps)

@@ -18,6 +18,7 @@
 #include "net/rest/handlers.hpp"
 #include "net/rest/qdrant_handlers.hpp"
 #include "net/rest/route_place.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -75,7 +76,7 @@ failure too_fast(const rate_verdict& rate) {
 principal_ptr acting_by_name(principal_ptr who, const route_match& match) {
   if (match.found->function != "tenant.set_owner" || !who->may.operator_scope || who->tenant) return who;
   const auto named = read_canonical_name(match.values.front());
-  return named && !named->owner.is_nil() ? *acting_for(who, named->owner) : who;
+  return named && !named->owner.is_nil() && !is_annex(named->owner) ? *acting_for(who, named->owner) : who;
 }
 }  // namespace
 
@@ -200,7 +201,7 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
     }
     if (!who && who.error().code == ec::forbidden) {
       auto refusal = refuse(who.error(), request, match, outcome);
-      outcome.who = co_await impostor(request);  // for the record alone
+      outcome.who = request.refused_as;
       co_return refusal;
     }
     if (who) who = co_await acting_by_body(*who, request, match);
@@ -227,13 +228,6 @@ boost::asio::awaitable<result<principal_ptr>> pipeline::identify(http_request& r
   }
   if (!door_.admits_address(*shown, request.client)) co_return failure(ec::ip_denied);
   co_return acting_by_parameter(shown, request);
-}
-
-boost::asio::awaitable<principal_ptr> pipeline::impostor(http_request& request) const {
-  if (std::erase_if(request.headers, [](const auto& h) { return equals_ignoring_case(h.name, "x-hivehub-user-id"); }) == 0) co_return nullptr;
-  request.identified_before = true;
-  const auto who = co_await door_.identify(request);
-  co_return who ? *who : nullptr;
 }
 
 boost::asio::awaitable<result<principal_ptr>> pipeline::who_now(handler_context& outer) {
@@ -264,6 +258,7 @@ char pipeline::class_of(const route& to) const { return config_.cluster.enabled 
 
 /// Whether `who` may call the route at all.
 result<void> pipeline::admit(const principal& who, const route& to) const {
+  if (who.tenant && is_annex(*who.tenant)) return failure(ec::invalid_user_id);
   if (!door_.mandatory() || is_open({&to, {}, {}})) return {};
   const char needed = class_of(to);
   if (auto may = admit_tenant(who, to); !may) return may;
@@ -451,8 +446,8 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
     log_event(log_level::error, "http", "request failed",
               {{"endpoint", to.path}, {"code", info(answer.error().code).name}, {"why", answer.error().log_text},
                {"correlation_id", context.http().correlation_id}, {"traceparent", trace_parent(context.http())}});
-  if (answer && outcome.staleness_ms)
-    answer->headers.push_back({"X-Waggle-Staleness-Ms", std::to_string(*outcome.staleness_ms)});
+  if (const auto stale_ms = std::max(outcome.staleness_ms, scope.seen().staleness_ms); answer && stale_ms)
+    answer->headers.push_back({"X-Waggle-Staleness-Ms", std::to_string(*stale_ms)});
   if (answer && node_.members && is_write(to.permission)) {
     const auto& members = *node_.members;
     const auto wanted = co_await with_factor(scope, copies);

@@ -68,8 +68,6 @@ class pipeline final : public http_handler, public route_caller {
   boost::asio::awaitable<result<http_response>> answer_as(principal_ptr who, http_request& request,
                                                           const route_match& match, request_outcome& outcome);
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request, principal_ptr& shown) const;
-  /// Whose credential it is that was refused for naming another user; null: it was not that.
-  boost::asio::awaitable<principal_ptr> impostor(http_request& request) const;
   bool is_open(const route_match& match) const;
   char class_of(const route& to) const;
   bool is_billed(const principal& who, const route& to) const;

@@ -51,7 +51,8 @@ struct hybrid_lists {
 
 result<hybrid_lists> search_both(shard_view::views views, const hybrid_query& q) {
   const auto* accept = q.accept ? &*q.accept : nullptr;
-  const vector_query near{.vector = q.vector, .limit = q.dense_k, .accept = accept, .vectors = false};
+  const bool now_or_never = shard_view::line_of(views) != nullptr;
+  const vector_query near{.vector = q.vector, .limit = q.dense_k, .accept = accept, .vectors = now_or_never};
   if (!q.sparse.empty()) {
     auto dense = shard_view::search(views, near);
     if (!dense) return dense.error();
@@ -59,7 +60,7 @@ result<hybrid_lists> search_both(shard_view::views views, const hybrid_query& q)
   }
   const auto phrases = phrases_in(q.text);
   const auto limit = phrases.empty() ? q.sparse_k : std::max(q.sparse_k, phrase_rows_max);
-  auto words = shard_view::search_text(views, {.text = q.text, .limit = limit, .accept = accept, .vectors = false});
+  auto words = shard_view::search_text(views, {.text = q.text, .limit = limit, .accept = accept, .vectors = now_or_never});
   // A phrase is asked of every result, also of those that are near.
   auto dense = phrases.empty() ? shard_view::search(views, near)
                                 : shard_view::nearest_of(views, words.hits, q.vector, q.dense_k);

@@ -83,7 +83,13 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   w.member("ef_search", config.hnsw.ef_search).end_object();
   // Segment files are mapped.
   w.member("storage_type", "mmap").key("sharding").begin_object().member("enabled", config.shard_count > 1);
-  w.member("shard_count", config.shard_count).end_object().key("graph").begin_object().member("enabled", false).end_object();
+  w.member("shard_count", config.shard_count);
+  if (c.record.spread) {
+    w.key("groups").begin_array();
+    for (const auto group : c.record.spread->groups) w.value(std::to_string(group.value));
+    w.end_array();
+  }
+  w.end_object().key("graph").begin_object().member("enabled", false).end_object();
   write_indexing_status(w, c);
   w.member("status", c.degraded ? "degraded" : c.indexing ? "indexing" : "ready");
   w.member("replication_factor", config.replication_factor);

@@ -2,12 +2,13 @@
 
 #include "net/identity/authenticator.hpp"
 #include "net/rest/handler.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle::rest {
 
 result<tenant_id> read_tenant_id(std::string_view text) {
   tenant_id tenant;
-  if (!parse_uuid(text, tenant.bytes) || tenant.is_nil()) return failure(ec::invalid_user_id);
+  if (!parse_uuid(text, tenant.bytes) || tenant.is_nil() || is_annex(tenant)) return failure(ec::invalid_user_id);
   return tenant;
 }
 

@@ -1,10 +1,9 @@
-// Reading, changing, moving and deleting single points and batches of them (contract rest.md §5).
+// Reading, changing and deleting single points and batches of them (contract rest.md §5).
 #include <algorithm>
 #include <functional>
 #include <map>
 
 #include "base/limits.hpp"
-#include "net/rest/growth.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_support.hpp"
 #include "net/rest/shapes.hpp"
@@ -283,56 +282,6 @@ answer batch_delete(handler_context& c) {
 
 namespace {
 
-answer transfer(handler_context& c, bool remove) {
-  auto body = body_json::parse(c.http());
-  if (!body) co_return body.error();
-  decoder fields(body->root());
-  const auto destination = fields.text({"destination"});
-  const auto list = fields.array({"ids"});
-  if (fields.failed()) co_return fields.fault();
-  if (auto fits = batch_fits(c, list, "ids"); !fits) co_return fits.error();
-  const auto& source = c.scope.path_value(0);
-  auto from = co_await c.db.open(c.scope, source, false);
-  if (!from) co_return from.error();
-  auto to = co_await c.db.open(c.scope, destination, false);
-  if (!to) co_return to.error();
-  if ((*from)->record().id == (*to)->record().id)
-    co_return failure::validation("destination", "must be another collection");
-  copy_points_op op;
-  op.source = (*from)->record().id;
-  op.remove = remove;
-  for (const auto element : list.as_array()) {
-    auto id = read_id(json_value(element), "ids");
-    if (!id) co_return id.error();
-    op.ids.push_back(id->str());
-  }
-  const auto ids = op.ids;
-  auto command = command_of(c, std::move(op));
-  command->source_shards = (*from)->record().config.shard_count;
-  auto done = co_await insert_points(c, destination, std::move(command));
-  if (!done) co_return done.error();
-  std::string rows;
-  json_writer w(rows);
-  std::size_t moved = 0;
-  w.begin_array();
-  for (std::size_t i = 0; i < ids.size() && i < done->items.size(); ++i) {
-    const auto code = done->items[i].code;
-    moved += code == ec::ok;
-    w.begin_object().member("id", ids[i]);
-    w.member("status", code == ec::ok                  ? "ok"
-                       : code == ec::vector_not_found ? "missing_in_src"
-                                                      : "dst_insert_failed");
-    if (code != ec::ok) w.member("error", info(code).text);
-    w.end_object();
-  }
-  w.end_array();
-  std::string out;
-  json_writer(out).begin_object().member("src", source).member("dst", destination).member("requested", ids.size())
-      .member(remove ? "moved" : "copied", moved).member("failed", ids.size() - moved).member_raw("results", rows)
-      .end_object();
-  co_return json_response(std::move(out));
-}
-
 /// What a filter matches now, with the versions it matched at.
 struct matched_points {
   std::size_t scanned = 0;
@@ -355,7 +304,7 @@ boost::asio::awaitable<result<matched_points>> match(handler_context& c, const s
     matched_points m;
     const auto views = reader->views();
     m.scanned = shard_view::count(views, nullptr);
-    for (const auto& found : shard_view::matching(views, &accept, m.scanned)) {
+    for (const auto& found : shard_view::matching(views, &accept, m.scanned, {}, false)) {
       if (check)
         if (auto good = (*check)(found.row.id, found.row.payload); !good) return good.error();
       m.ids.emplace_back(found.row.id);
@@ -404,9 +353,6 @@ answer write_matched(handler_context& c, const std::string& name, matched_points
 }
 
 }  // namespace
-
-answer move_vectors(handler_context& c) { return transfer(c, true); }
-answer copy_vectors(handler_context& c) { return transfer(c, false); }
 
 answer delete_by_filter(handler_context& c) {
   auto body = body_json::parse(c.http());

@@ -109,14 +109,20 @@ collection_transfer::reply<collection_record> collection_transfer::make_copy(std
 
 collection_transfer::reply<void> collection_transfer::fill(const collection_record& source, const collection_record& copy,
                                                            const quota_limits& limits) {
+  // Only the blocking pool has a thread at once, and it waits for no other node.
+  const auto where = source.spread ? pool_kind::long_work : pool_kind::blocking;
+  auto pin = [this, &source] { return line_to(node_, source); };
+  const auto line = co_await run_on(node_.rt, where, std::move(pin));
+  if (!line) co_return line.error();
+  const collection_store store(node_.kv, nullptr, source, *line);
   for (std::uint32_t s = 0; s < source.config.shard_count; ++s) {
     const shard_id shard(s);
     auto last = [&kv = node_.kv, &copy, shard] { return last_id(kv, copy, shard); };
     auto after = co_await run_blocking(node_.rt, std::move(last));
     if (!after) co_return after.error();
     while (!stop_) {
-      auto read = [&kv = node_.kv, &source, shard, &after] { return next_points(kv, source, shard, *after); };
-      auto page = co_await run_blocking(node_.rt, std::move(read));
+      auto read = [&store, &source, shard, &after] { return next_points(store, source, shard, *after); };
+      auto page = co_await run_on(node_.rt, where, std::move(read));
       if (!page) co_return page.error();
       if (page->empty()) break;
       *after = page->back().id.str();
@@ -133,7 +139,10 @@ collection_transfer::reply<void> collection_transfer::fill(const collection_reco
 }
 
 collection_transfer::reply<point_digest> collection_transfer::digest(const collection_record& of) {
-  auto work = [this, &of] { return digest_of(node_.kv, of, stop_); };
+  auto work = [this, &of] {
+    const auto line = line_to(node_, of);
+    return line ? digest_of(collection_store(node_.kv, nullptr, of, *line), of, stop_) : line.error();
+  };
   co_return co_await run_on(node_.rt, pool_kind::long_work, std::move(work));
 }
 

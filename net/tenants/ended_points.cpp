@@ -79,11 +79,12 @@ result<void> ended_points::find_tenants() {
   const auto news = node_.accounts.expiry_news() + node_.kv.life();  // a store that was opened anew may have more
   if (news == news_) return {};
   std::map<tenant_id, look> found;
-  auto visited = visit_accounts(node_.kv, std::nullopt, [&](const tenant_id& tenant, const tenant_record& account) {
+  const auto take = [&](const tenant_id& tenant, const tenant_record& account) {
     if (account.expires) found.emplace(tenant, looks_[tenant]);
     return true;
-  });
-  if (!visited) return visited;
+  };
+  constexpr bool with_annexes = true;
+  if (auto visited = visit_accounts(node_.kv, std::nullopt, take, with_annexes); !visited) return visited;
   looks_ = std::move(found);
   news_ = news;
   return {};
@@ -115,6 +116,7 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_id& tenan
   const auto now_ms = node_.time.unix_ms();
   auto next_end_ms = std::numeric_limits<std::int64_t>::max();
   for (const auto& collection : *collections) {
+    if (collection.spread) continue;  // its annexes see to it
     log_entry entry;
     entry.owner = tenant;
     entry.collection = collection.id;

@@ -21,6 +21,11 @@ std::string unfinished_name(std::string_view plan, collection_id source) {
   return "migration-" + std::string(plan) + "-" + to_string(source);
 }
 
+bool is_unfinished_name(std::string_view name) {
+  constexpr std::size_t id_digits = 16;
+  return name.starts_with("migration-") && name.size() - name.rfind('-') == id_digits + 1;
+}
+
 std::string encode_move(const collection_move& m) {
   std::string out;
   json_writer w(out);

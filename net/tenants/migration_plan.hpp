@@ -38,6 +38,7 @@ result<collection_move> decode_move(std::string_view json);
 std::string move_key(collection_id source);
 /// What a copy is called until it is complete.
 std::string unfinished_name(std::string_view plan, collection_id source);
+bool is_unfinished_name(std::string_view name);
 
 enum class migration_phase : std::uint8_t { planned, executing, executed, rolling_back, rolled_back, finishing, finished };
 std::string_view name_of(migration_phase phase);

@@ -82,7 +82,7 @@ result<stored_collection> measure_stored(const kv_store& kv, const tenant_id& ow
   return one;
 }
 
-result<std::vector<point>> next_points(const kv_store& kv, const collection_record& of, shard_id shard,
+result<std::vector<point>> next_points(const collection_store& store, const collection_record& of, shard_id shard,
                                        const std::optional<std::string>& after) {
   const auto keys = keys_of(of.owner);
   auto [begin, end] = keys.range(of.id, shard, 'P');
@@ -90,7 +90,7 @@ result<std::vector<point>> next_points(const kv_store& kv, const collection_reco
   std::vector<point> page;
   std::size_t bytes = 0;
   result<void> bad;
-  const auto scanned = kv.scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
+  const auto scanned = store.scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
     auto record = decode_point(tenant_keyspace::rest(key), value);
     if (!record) {
       bad = record.error();
@@ -116,13 +116,13 @@ result<std::optional<std::string>> last_id(const kv_store& kv, const collection_
   return last;
 }
 
-result<point_digest> digest_of(const kv_store& kv, const collection_record& of, const std::atomic<bool>& stop) {
+result<point_digest> digest_of(const collection_store& store, const collection_record& of, const std::atomic<bool>& stop) {
   point_digest digest;
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) {
     std::optional<std::string> after;
     while (true) {
       if (stop) return failure(ec::shutting_down);
-      auto page = next_points(kv, of, shard_id(s), after);
+      auto page = next_points(store, of, shard_id(s), after);
       if (!page) return page.error();
       if (page->empty()) break;
       std::string text;

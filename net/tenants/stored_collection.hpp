@@ -6,8 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/apply/records.hpp"
-#include "storage/kv/kv_store.hpp"
+#include "storage/apply/collection_store.hpp"
 
 namespace waggle {
 
@@ -27,7 +26,7 @@ result<std::optional<collection_record>> find_stored(const kv_store& kv, const t
 
 /// The next points of a shard behind the id `after`, by id: at most a page's bytes, but one at least. None: that was all. Those that have
 /// ended are among them.
-result<std::vector<point>> next_points(const kv_store& kv, const collection_record& of, shard_id shard,
+result<std::vector<point>> next_points(const collection_store& store, const collection_record& of, shard_id shard,
                                        const std::optional<std::string>& after);
 /// The largest id.
 result<std::optional<std::string>> last_id(const kv_store& kv, const collection_record& of, shard_id shard);
@@ -38,6 +37,6 @@ struct point_digest {
   bool operator==(const point_digest&) const = default;
 };
 /// ec::shutting_down once `stop` says so.
-result<point_digest> digest_of(const kv_store& kv, const collection_record& of, const std::atomic<bool>& stop);
+result<point_digest> digest_of(const collection_store& store, const collection_record& of, const std::atomic<bool>& stop);
 
 }  // namespace waggle

@@ -12,6 +12,8 @@
 #include "base/crypto.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
+#include "net/bridge/lanes.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/kv/tenant_route.hpp"
 #include "storage/seal/guard.hpp"
 
@@ -252,6 +254,9 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant,
     return unless_over(s, before);
   };
   if (standing = co_await change(tenant, std::move(note)); !standing) co_return standing.error();
+  // Whoever begins to spread a collection from here on takes new ids, and the entry of the erasure is refused.
+  if (held.annexes != 0)
+    if (const auto gone = co_await erase_annexes(tenant, held.annexes); !gone) co_return gone.error();
   auto erased = co_await enter_erasure(tenant, held.last_collection);
   if (!erased && erased.error().code == ec::tenant_unavailable) {
     if (const auto gone = co_await drop_unusable(tenant); !gone) co_return gone.error();
@@ -287,11 +292,26 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::finish_erasure(tenant_id te
   };
   const auto standing = co_await change(tenant, std::move(finish));
   if (!standing) co_return standing.error();
+  if (is_annex(tenant)) co_return standing;
   log_event(log_level::warn, "tenants", "a tenant was erased",
             {{"tenant", to_string(tenant)}, {"collections", standing->erased.collections},
              {"vectors", standing->erased.vectors}, {"receipt", standing->receipt}});
   tell_(tenant, *standing);
   co_return standing;
+}
+
+tenant_keeper::reply<void> tenant_keeper::erase_annexes(tenant_id tenant, std::uint64_t in_groups) {
+  result<void> done = co_await drop_shards_(tenant);
+  std::vector<tenant_id> annexes;
+  for (const auto& group : with_.groups)
+    if (done && (in_groups >> group.id.value & 1) != 0) annexes.push_back(annex_of(tenant, group.id, with_.groups.size()));
+  const auto erase_one = [&](tenant_id annex) -> boost::asio::awaitable<void> {
+    std::string no_key;
+    const auto erased = co_await erase(annex, false, std::move(no_key), limits::ask_deadline_ms_max);
+    if (!erased && erased.error().code != ec::tenant_not_found) done = erased.error();
+  };
+  co_await for_each_at_once(annexes, erase_one);
+  co_return done;
 }
 
 tenant_keeper::reply<write_outcome> tenant_keeper::enter_erasure(tenant_id tenant, collection_id last) {

@@ -84,6 +84,8 @@ class tenant_keeper {
   /// Deletes this node's files of backups that are not on record, and were written before that moment. Before `start`.
   using backup_sweep = std::function<reply<void>(tenant_id, std::int64_t unix_ms)>;
   void sweep_backups_by(backup_sweep how) { sweep_backups_ = std::move(how); }
+  /// Drops the shards that a tenant has in other groups; their annexes are erased after that, like tenants. Before `start`.
+  void drop_shards_by(std::function<reply<void>(tenant_id)> how) { drop_shards_ = std::move(how); }
   /// Reads the standings. Blocking: before anybody is let in.
   result<void> open();
   /// Goes on with what was interrupted, and begins what is due.
@@ -102,6 +104,7 @@ class tenant_keeper {
   boost::asio::awaitable<void> run_erasure(tenant_id tenant);
   /// `before`: how many erasures the tenant has had. TENANT_NOT_FOUND: the next one is not due, or over. CONFLICT: begin again.
   reply<tenant_standing> carry_out(tenant_id tenant, std::uint64_t before);
+  reply<void> erase_annexes(tenant_id tenant, std::uint64_t in_groups);
   reply<write_outcome> enter_erasure(tenant_id tenant, collection_id last);
   reply<tenant_standing> finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups);
   reply<void> drop_unusable(tenant_id tenant);
@@ -124,6 +127,7 @@ class tenant_keeper {
   std::function<void(const tenant_id&, const tenant_standing&)> tell_ = [](const tenant_id&, const tenant_standing&) {};
   std::function<void(const tenant_id&)> forget_ = [](const tenant_id&) {};
   std::function<reply<void>(tenant_id)> end_access_;  ///< none where it gives none
+  std::function<reply<void>(tenant_id)> drop_shards_;  ///< none on a node that is alone
   backup_end end_backups_;  ///< none where there are no backups
   std::mutex lock_;
   std::map<tenant_id, std::vector<done>> running_;  ///< erasures, and who waits for each

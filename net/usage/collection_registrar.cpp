@@ -8,6 +8,7 @@
 
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
 namespace {
@@ -19,7 +20,7 @@ void collection_news::take(const std::vector<catalog_change>& changes) {
   if (!wanted_) return;
   const std::lock_guard guard(lock_);
   for (const auto& change : changes) {
-    if (!change.created && !change.dropped) continue;
+    if ((!change.created && !change.dropped) || is_annex(change.record.owner)) continue;
     waiting_.push_back(change);
     if (waiting_.size() <= news_max) continue;
     waiting_.pop_front();

@@ -2,6 +2,7 @@
 
 #include <cstring>
 
+#include "storage/apply/annex.hpp"
 #include "storage/kv/tenant_route.hpp"
 
 namespace waggle {
@@ -102,7 +103,7 @@ result<void> visit_mirrors(const kv_store& kv, const std::optional<tenant_id>& a
 }
 }  // namespace
 
-result<void> visit_accounts(const kv_store& kv, const std::optional<tenant_id>& after, const account_visitor& visit) {
+result<void> visit_accounts(const kv_store& kv, const std::optional<tenant_id>& after, const account_visitor& visit, bool with_annexes) {
   if (kv.has_tenant_databases()) return visit_mirrors(kv, after, visit);
   const auto begin = after ? tenant_keyspace::of_verified_owner(*after).behind_owner() : std::string();
   if (after && begin.empty()) return {};
@@ -112,7 +113,7 @@ result<void> visit_accounts(const kv_store& kv, const std::optional<tenant_id>& 
     const auto keys = tenant_keyspace::of_verified_owner(owner);
     auto place = keys.tenant_record();
     if (key < place) return place;
-    if (key == place) {
+    if (key == place && (with_annexes || !is_annex(owner))) {
       auto account = account_in(write_overlay(kv), owner, value);
       if (!account) bad = account.error();
       if (!account || !visit(owner, *account)) return std::nullopt;
@@ -134,7 +135,13 @@ result<std::uint64_t> bytes_of_backups(const write_overlay& store, const tenant_
   return found ? result<std::uint64_t>(found->record.backup_bytes) : found.error();
 }
 
-/// `count(keys, collection, shard)`, a result<shard_counters>, says what is in one shard.
+result<shard_counters> stored_counters(const write_overlay& store, const tenant_keyspace& keys, collection_id c, shard_id s) {
+  const auto stored = store.get(points, keys.counters(c, s));
+  if (!stored) return stored.error();
+  return *stored ? decode_counters(**stored) : shard_counters{};
+}
+
+/// `count(keys, collection, shard)`, a result<shard_counters>, says what is in one shard that is at home.
 template <class Count>
 result<recounted> recount(const write_overlay& store, const tenant_id& owner, Count count) {
   const auto keys = tenant_keyspace::of_verified_owner(owner);
@@ -147,7 +154,7 @@ result<recounted> recount(const write_overlay& store, const tenant_id& owner, Co
   out.bytes = *backups;
   for (const auto& c : *collections)
     for (std::uint32_t s = 0; s < c.config.shard_count; ++s) {
-      const result<shard_counters> there = count(keys, c.id, shard_id(s));
+      const result<shard_counters> there = c.spread ? stored_counters(store, keys, c.id, shard_id(s)) : count(keys, c.id, shard_id(s));
       if (!there) return there.error();
       const auto kept = snapshot_bytes(store, keys, c.id, shard_id(s));
       if (!kept) return kept.error();
@@ -173,11 +180,7 @@ result<recounted> recount_points(const write_overlay& store, const tenant_id& ow
 }
 
 result<recounted> recount_shards(const write_overlay& store, const tenant_id& owner) {
-  return recount(store, owner, [&store](const tenant_keyspace& keys, collection_id c, shard_id s) -> result<shard_counters> {
-    const auto stored = store.get(points, keys.counters(c, s));
-    if (!stored) return stored.error();
-    return *stored ? decode_counters(**stored) : shard_counters{};
-  });
+  return recount(store, owner, [&store](const tenant_keyspace& keys, collection_id c, shard_id s) { return stored_counters(store, keys, c, s); });
 }
 
 // Two looks at the account instead of a snapshot of the store: one would keep on the disk what is erased meanwhile.

@@ -16,9 +16,9 @@ result<std::optional<tenant_record>> load_account(const write_overlay& store, co
 result<std::optional<tenant_record>> known_account(const write_overlay& store, const tenant_id& owner);
 
 /// Every known account, by id, those up to `after` left out; `visit` says whether to go on. Seeks from tenant to tenant, so
-/// what a tenant holds costs nothing.
+/// what a tenant holds costs nothing. Annexes are nobody, unless they are asked for.
 using account_visitor = std::function<bool(const tenant_id& owner, const tenant_record& account)>;
-result<void> visit_accounts(const kv_store& kv, const std::optional<tenant_id>& after, const account_visitor& visit);
+result<void> visit_accounts(const kv_store& kv, const std::optional<tenant_id>& after, const account_visitor& visit, bool with_annexes = false);
 
 /// By id.
 result<std::vector<collection_record>> collections_of(const write_overlay& store, const tenant_keyspace& keys);

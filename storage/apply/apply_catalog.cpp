@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/apply/account.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/apply/reported.hpp"
 #include "storage/apply/runner.hpp"
 
@@ -31,6 +32,7 @@ result<void> state_machine::runner::name_taken(const std::string& name, bool& ta
 void state_machine::runner::put_collection(collection_record record) {
   const auto key = keys_.collection_record(record.id);
   keep_collection(record.id);
+  if (record.spread) ++record.spread->revision;
   tx_.overlay.put(meta, key, encode_collection(record));
   machine_.collections_.erase(key);
   tx_.catalog.push_back({record, false});
@@ -246,6 +248,8 @@ result<void> state_machine::runner::drop_collection(const std::shared_ptr<const 
     const auto [begin, end] = keys_.range(record->id, shard_id(s), 'z');
     tx_.overlay.erase_range(meta, begin, end);
   }
+  if (record->spread)
+    if (auto retired = retire_shards(*record->spread); !retired) return retired;
   keep_collection(record->id);
   if (tx_.history.on()) {
     tx_.history.keep_dropped(*record, bytes);
@@ -258,7 +262,7 @@ result<void> state_machine::runner::drop_collection(const std::shared_ptr<const 
   tx_.overlay.erase(meta, keys_.collection_record(record->id));
   if (tenant_->now.collections > 0) --tenant_->now.collections;
   ++tenant_->now.total.collections_deleted;
-  if (tx_.totals.collections > 0) --tx_.totals.collections;
+  if (tx_.totals.collections > 0 && !is_annex(entry_.owner)) --tx_.totals.collections;
   machine_.collections_.erase(keys_.collection_record(record->id));
   tx_.catalog.push_back({*record, true});
   return {};
@@ -292,6 +296,7 @@ result<void> state_machine::runner::operator()(const erase_tenant_op&) {
   std::erase_if(tx_.shards, [this](const auto& writer) { return writer.first.owner == entry_.owner; });
   machine_.collections_.clear();
   tenant_->limits = {};
+  tenant_->annexes = 0;
   return {};
 }
 

@@ -2,12 +2,14 @@
 #include <algorithm>
 
 #include "base/time_slice.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/apply/runner.hpp"
 
 namespace waggle {
 namespace {
 constexpr auto meta = kv_family::meta;
-}
+constexpr auto has_moved = "The collection's shards have moved; ask again";
+}  // namespace
 
 result<write_outcome> state_machine::runner::run() {
   tx_.begin_entry();
@@ -21,6 +23,8 @@ result<write_outcome> state_machine::runner::run() {
   // What is built aside counts when it takes its place; then the outcome has a collection.
   if (collection_ && collection_->aside() && !out_.collection)
     out_.inserted = out_.updated = out_.deleted = out_.bytes_added = out_.bytes_freed = 0;
+  if (out_.code == ec::ok && collection_ && is_annex(entry_.owner))
+    if (auto counted = count_for_shard(); !counted) return counted.error();
   if (out_.code == ec::ok) settle(out_.collection || tenant_->now.total.collections_deleted != dropped);
   if (out_.code == ec::ok)
     if (auto kept = keep_changes(); !kept) return kept.error();
@@ -33,10 +37,7 @@ result<write_outcome> state_machine::runner::run() {
 
 result<void> state_machine::runner::run_parts() {
   const auto of_no_collection = [](const operation& op) {
-    return std::holds_alternative<create_collection_op>(op) || std::holds_alternative<count_reads_op>(op) ||
-           std::holds_alternative<begin_report_op>(op) || std::holds_alternative<end_report_op>(op) ||
-           std::holds_alternative<erase_tenant_op>(op) || std::holds_alternative<hold_backups_op>(op) ||
-           std::holds_alternative<build_aside_op>(op);
+    return holds_one_of<create_collection_op, count_reads_op, begin_report_op, end_report_op, erase_tenant_op, hold_backups_op, build_aside_op, spread_op>(op);
   };
   if (const auto policy = policy_in(entry_)) return set_history(*policy);
   if (about_records()) return run_records();
@@ -58,6 +59,7 @@ result<void> state_machine::runner::run_parts() {
     if (collection_ && shard_.value >= collection_->config.shard_count) return refuse(ec::collection_not_found);
     for (const auto& op : part.ops) {
       if (!collection_ && !of_no_collection(op)) return refuse(ec::collection_not_found);
+      if (collection_ && collection_->spread && is_about_points(op)) return refuse(ec::not_ready, has_moved);
       if (auto done = std::visit(*this, op); !done) return done;
       if (out_.code != ec::ok) return {};
       if (out_.collection && (!collection_ || out_.collection->id == collection_->id))
@@ -147,6 +149,7 @@ result<void> state_machine::runner::operator()(const copy_points_op& op) {
   auto source = machine_.find_collection(tx_, entry_.owner, op.source);
   if (!source) return source.error();
   if (!*source || op.source_shard.value >= (*source)->config.shard_count) return refuse(ec::collection_not_found);
+  if ((*source)->spread) return refuse(ec::not_ready, has_moved);
   auto from = tx_.shard(*source, op.source_shard);
   if (!from) return from.error();
   auto to = shard();

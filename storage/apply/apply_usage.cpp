@@ -9,29 +9,38 @@ namespace {
 constexpr auto meta = kv_family::meta;
 }
 
-void state_machine::runner::refuse_growth(quota_type type, std::uint64_t limit, std::uint64_t used,
-                                          std::uint64_t requested) {
+void state_machine::runner::refuse_growth(quota_type type, std::uint64_t limit, std::uint64_t used, std::uint64_t requested,
+                                          std::uint64_t bytes_requested) {
   quota_refusal why{type, limit, used, requested};
   why.entitlement_expired = entry_.limits.no_growth;
   why.bytes_limit = entry_.limits.bytes.value_or(0);
   why.bytes_used = tenant_->now.bytes;
-  why.bytes_requested = out_.bytes_added > out_.bytes_freed ? out_.bytes_added - out_.bytes_freed : 0;
+  why.bytes_requested = bytes_requested;
   (void)refuse(ec::quota_exceeded);
   out_.quota = why;
 }
 
+bool state_machine::runner::may_grow(holding held, holding more, holding unleased) {
+  const auto& limits = entry_.limits;
+  const auto points_max = limits.no_growth ? held.points : limits.points, bytes_max = limits.no_growth ? held.bytes : limits.bytes;
+  const auto fits = [&](holding taken, holding by) {
+    if (by.points > 0 && points_max && taken.points + by.points > *points_max)
+      refuse_growth(quota_type::vector_count, *points_max, held.points, more.points, more.bytes);
+    else if (by.bytes > 0 && bytes_max && taken.bytes + by.bytes > *bytes_max)
+      refuse_growth(quota_type::storage, *bytes_max, held.bytes, more.bytes, more.bytes);
+    return out_.code == ec::ok;
+  };
+  if (!fits(held, more)) return false;
+  if (!fits(held + tenant_->leased, unleased)) out_.quota->leased = true;
+  return out_.code == ec::ok;
+}
+
 void state_machine::runner::settle(bool catalog) {
   auto& account = tenant_->now;
-  // What shrinks in the end passes, however full the tenant is.
-  const auto growth = [](std::uint64_t more, std::uint64_t less) { return more > less ? more - less : 0; };
-  const auto points = growth(out_.inserted, out_.deleted), bytes = growth(out_.bytes_added, out_.bytes_freed);
   const auto& limits = entry_.limits;
-  if (limits.no_growth && points > 0) return refuse_growth(quota_type::vector_count, account.points, account.points, points);
-  if (limits.no_growth && bytes > 0) return refuse_growth(quota_type::storage, account.bytes, account.bytes, bytes);
-  if (points > 0 && limits.points && account.points + points > *limits.points)
-    return refuse_growth(quota_type::vector_count, *limits.points, account.points, points);
-  if (bytes > 0 && limits.bytes && account.bytes + bytes > *limits.bytes)
-    return refuse_growth(quota_type::storage, *limits.bytes, account.bytes, bytes);
+  // What shrinks in the end passes, however full the tenant is.
+  const auto growth = holding{out_.inserted, out_.bytes_added}.beyond({out_.deleted, out_.bytes_freed});
+  if (!is_told_ && !may_grow({account.points, account.bytes}, growth, growth)) return;
 
   const auto before = account.total;
   account.points += out_.inserted - out_.deleted;

@@ -42,6 +42,9 @@ class tenant_keyspace {
   /// tenant_route::reported_key.
   std::string reported_record(bool on_its_way) const { return key(collection_id{}, shard_id{}, on_its_way ? 'U' : 'u', {}); }
   std::string name_record(std::string_view name) const { return key(collection_id{}, shard_id{}, 'n', name); }
+  /// Of a collection that is spread over groups, by its first shard; of one such shard, in its annex.
+  std::string spread_record(collection_id first) const { return key(collection_id{}, shard_id{}, 'W', be64(first.value)); }
+  std::string shard_account(collection_id shard) const { return key(collection_id{}, shard_id{}, 'w', be64(shard.value)); }
   std::string request_record(const request_id& r) const;
   // In a tenant's own database only:
   /// Up to which log index it holds what the tenant's entries did.

@@ -9,7 +9,8 @@ namespace waggle {
 namespace {
 constexpr std::uint8_t version = 1;
 constexpr std::uint8_t expiring_version = 2;  // of points that have an end, and of what counts them
-constexpr std::uint8_t collection_version = 3;  // 2 for one without aliases, notes and an end of its points, as earlier versions read it
+// 3 for one that is not spread, 2 if it has no aliases, notes and end of its points either, as earlier versions read them.
+constexpr std::uint8_t collection_version = 4;
 
 failure corrupt(const char* what) {
   failure f(ec::corrupt_data);
@@ -81,8 +82,8 @@ bool has_ended(std::string_view bytes, std::int64_t now_ms) {
 std::string encode_collection(const collection_record& record) {
   std::string out;
   byte_writer w(out);
-  const bool plain = record.aliases.empty() && record.notes.empty() && record.ttl_seconds == 0;
-  w.fixed(plain ? std::uint8_t{2} : collection_version);
+  const bool plain = record.aliases.empty() && record.notes.empty() && record.ttl_seconds == 0 && !record.spread;
+  w.fixed<std::uint8_t>(plain ? 2 : record.spread ? collection_version : 3);
   w.raw({reinterpret_cast<const char*>(record.owner.bytes.data()), 16});
   w.fixed(record.id.value);
   encode_config(out, record.config);
@@ -94,6 +95,10 @@ std::string encode_collection(const collection_record& record) {
   for (const auto& alias : record.aliases) w.text(alias);
   w.text(record.notes);
   w.varint(record.ttl_seconds);
+  if (!record.spread) return out;
+  w.varint(record.spread->first.value);
+  w.varint(record.spread->revision);
+  for (const auto group : record.spread->groups) w.varint(group.value);
   return out;
 }
 
@@ -112,6 +117,12 @@ result<collection_record> decode_collection(std::string_view bytes) {
     for (auto n = r.varint(); n > 0 && r.ok(); --n) record.aliases.emplace_back(r.text());
     record.notes = r.text();
     record.ttl_seconds = r.varint();
+  }
+  if (found >= 4) {
+    auto& place = record.spread.emplace();
+    place.first = collection_id(r.varint());
+    place.revision = r.varint();
+    while (place.groups.size() < record.config.shard_count && r.ok()) place.groups.emplace_back(static_cast<std::uint32_t>(r.varint()));
   }
   if (!r.done()) return corrupt("collection");
   return record;
@@ -145,6 +156,7 @@ namespace {
 constexpr std::uint8_t tenant_version = 3;
 constexpr std::uint8_t expiring_tenant_version = 4;  // says no more than that by its number
 constexpr std::uint8_t tenant_version_with_backups = 5;
+constexpr std::uint8_t tenant_version_with_annexes = 6;
 
 template <class Counters, class Each>
 void each_counter(Counters& u, std::uint8_t record_version, Each each) {
@@ -190,7 +202,11 @@ result<usage_mark> decode_mark(std::string_view bytes) {
 std::string encode_tenant(const tenant_record& record) {
   std::string out;
   byte_writer w(out);
-  w.fixed(record.backup_bytes > 0 ? tenant_version_with_backups : record.expires ? expiring_tenant_version : tenant_version);
+  const auto written = record.annexes != 0       ? tenant_version_with_annexes
+                       : record.backup_bytes > 0 ? tenant_version_with_backups
+                       : record.expires          ? expiring_tenant_version
+                                                 : tenant_version;
+  w.fixed(written);
   w.fixed(record.last_collection.value);
   put(w, record.now);
   w.fixed(record.month);
@@ -199,17 +215,19 @@ std::string encode_tenant(const tenant_record& record) {
   put(w, record.reported);
   w.fixed(static_cast<std::uint8_t>(record.reporting.has_value()));
   if (record.reporting) put(w, *record.reporting);
-  if (record.backup_bytes > 0) {
+  if (written >= tenant_version_with_backups) {
     w.fixed(static_cast<std::uint8_t>(record.expires));
     w.varint(record.backup_bytes);
   }
+  if (written >= tenant_version_with_annexes)
+    for (const auto n : {record.annexes, record.leased.points, record.leased.bytes}) w.varint(n);
   return out;
 }
 
 result<decoded_tenant> decode_tenant(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found < 1 || found > tenant_version_with_backups) return corrupt("tenant version");
+  if (found < 1 || found > tenant_version_with_annexes) return corrupt("tenant version");
   decoded_tenant out;
   auto& record = out.record;
   record.expires = found == expiring_tenant_version;
@@ -225,10 +243,12 @@ result<decoded_tenant> decode_tenant(std::string_view bytes) {
     if (found == 2) record.limits.said_ms = r.fixed<std::int64_t>();
     record.reported = get_mark(r, found);
     if (r.fixed<std::uint8_t>() != 0) record.reporting = get_mark(r, found);
-    if (found == tenant_version_with_backups) {
+    if (found >= tenant_version_with_backups) {
       record.expires = r.fixed<std::uint8_t>() != 0;
       record.backup_bytes = r.varint();
     }
+    if (found >= tenant_version_with_annexes)
+      for (auto* n : {&record.annexes, &record.leased.points, &record.leased.bytes}) *n = r.varint();
   }
   if (!r.done()) return corrupt("tenant");
   return out;

@@ -1,6 +1,7 @@
 #pragma once
 // Records that the state machine keeps in the key-value store, and their bytes (docs/formats/records.md).
 // Each begins with a version byte. Pure; any thread. Bad bytes: ec::corrupt_data.
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -24,6 +25,14 @@ result<point_record> decode_point(std::string_view id, std::string_view bytes);
 /// Of an encoded point, by its first bytes.
 bool has_ended(std::string_view bytes, std::int64_t now_ms);
 
+/// Where a collection's shards are when they are not at home (ADR 0046).
+struct spread_place {
+  collection_id first;           ///< what shard 0 is called in its annex; the others follow
+  std::vector<group_id> groups;  ///< by shard
+  std::uint64_t revision = 0;    ///< of the collection's record
+  bool operator==(const spread_place&) const = default;
+};
+
 /// A collection in its tenant's catalog.
 struct collection_record {
   /// Being built: it has no name, and nobody sees it.
@@ -38,6 +47,7 @@ struct collection_record {
   std::vector<std::string> aliases{};   ///< names that lead to it, too; sorted
   std::string notes{};                  ///< of front ends: JSON, or ""
   std::uint64_t ttl_seconds = 0;        ///< how long a point lives that is written now; 0 = for ever
+  std::optional<spread_place> spread{};
 };
 inline constexpr std::size_t collection_aliases_max = 1000;
 inline constexpr std::size_t collection_notes_bytes_max = 256 * 1024;
@@ -103,6 +113,16 @@ struct usage_mark {
 std::string encode_mark(const usage_mark& mark);
 result<usage_mark> decode_mark(std::string_view bytes);
 
+/// What quotas limit of points.
+struct holding {
+  std::uint64_t points = 0;
+  std::uint64_t bytes = 0;  ///< logical
+  holding operator+(const holding& more) const { return {points + more.points, bytes + more.bytes}; }
+  /// By how much it has more of each.
+  holding beyond(const holding& other) const { return {points - std::min(points, other.points), bytes - std::min(bytes, other.bytes)}; }
+  bool operator==(const holding&) const = default;
+};
+
 /// A tenant's account: what it holds, what it may hold, what it used.
 struct tenant_record {
   collection_id last_collection;
@@ -114,6 +134,8 @@ struct tenant_record {
   std::optional<usage_mark> reporting;  ///< a report that ends here is on its way
   bool expires = false;  ///< some point of it has, or had, an end
   std::uint64_t backup_bytes = 0;       ///< of `now.bytes`: files of its backups
+  std::uint64_t annexes = 0;            ///< a bit for each group in which it has, or had, a shard of a spread collection
+  holding leased;                       ///< to these shards, and not used yet
 };
 std::string encode_tenant(const tenant_record& record);
 /// A record of version 1 knows `last_collection` and `now.collections` only: `complete` is false.
@@ -171,6 +193,7 @@ struct quota_refusal {
   std::uint64_t bytes_requested = 0;
   std::int64_t resets_at_ms = 0;  ///< 0: not by itself
   bool entitlement_expired = false;  ///< HiveHub's word is too old
+  bool leased = false;               ///< there is room, but it is promised to shards, which can give it back
 };
 
 /// What a log entry did. The same request id gets the same outcome again, from the dedup window.

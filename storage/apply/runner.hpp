@@ -1,6 +1,7 @@
 #pragma once
 // Runs the operations of one log entry inside an apply batch, one overload per operation. A refused item or entry is part
 // of the outcome; only the store's failures are errors. Private to storage/apply.
+#include "storage/apply/spread.hpp"
 #include "storage/apply/transaction.hpp"
 
 namespace waggle {
@@ -49,6 +50,9 @@ class state_machine::runner {
   result<void> operator()(const begin_report_op& op);
   result<void> operator()(const end_report_op& op);
   result<void> operator()(const hold_backups_op& op);
+  // Collections that are spread over groups: apply_spread.cpp.
+  result<void> operator()(const spread_op& op);
+  result<void> operator()(const shard_terms_op& op);
 
  private:
   result<void> run_parts();
@@ -58,7 +62,22 @@ class state_machine::runner {
   result<std::uint64_t> version_of(const put_record_op& op);
   /// Refuses what grows beyond the entry's limits; enters the rest into the owner's account. `catalog`: collections came, changed or went.
   void settle(bool catalog);
+  /// False: refused. `unleased`: what no lease covers of `more`.
+  bool may_grow(holding held, holding more, holding unleased);
   result<void> begin_report_here();
+  // apply_spread.cpp, at home:
+  result<void> begin_spreading(const spread_step& step);
+  result<void> finish_spreading(const spread_step& step, spread_state& state);
+  void mirror(spread_state& state, shard_id shard, const shard_account& told);
+  void settle_shards(const spread_step& step, spread_state& state);
+  void sweep_home(spread_state& state);
+  result<void> retire_shards(const spread_place& of);
+  // In an annex:
+  result<std::optional<shard_account>> account_of_shard(collection_id id);
+  result<void> found_shard(const spread_step& step);
+  result<void> drop_shard(collection_id id);
+  /// Refuses what grows beyond the entry's terms; enters the rest into the shard's account.
+  result<void> count_for_shard();
   // The past: apply_history.cpp.
   result<void> begin_history();
   result<void> set_history(const history_policy& policy);
@@ -67,7 +86,7 @@ class state_machine::runner {
   /// Enters what the entry has changed into the owner's history.
   result<void> keep_changes();
   void drop_history();
-  void refuse_growth(quota_type type, std::uint64_t limit, std::uint64_t used, std::uint64_t requested);
+  void refuse_growth(quota_type type, std::uint64_t limit, std::uint64_t used, std::uint64_t requested, std::uint64_t bytes_requested = 0);
   result<void> refuse(ec code, std::string message = {});
   /// Whoever has that name, also as an alias; null: nobody.
   result<std::shared_ptr<const collection_record>> holder_of(const std::string& name);
@@ -99,6 +118,8 @@ class state_machine::runner {
   kept_history past_;  ///< the owner's
   result<void> kept_;      ///< whether what was could be read
   bool took_place_ = false;  ///< the entry's collection, which was aside: it takes no name from others
+  bool is_told_ = false;     ///< the outcome is of what shards have done, and nothing to refuse
+  shard_terms terms_;
 };
 
 }  // namespace waggle

@@ -5,6 +5,7 @@
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/log/entry_codec.hpp"
@@ -81,7 +82,8 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     auto outcome = apart ? apply_apart(tx, committed.index, *entry) : apply_one(tx, committed.index, *entry);
     if (!outcome) return fail(outcome.error());
     last = committed.index;
-    if (!outcome->repeated && outcome->code == ec::ok) tx.totals.points += outcome->inserted - outcome->deleted;
+    // What an annex holds is counted at its tenant's home.
+    if (!outcome->repeated && outcome->code == ec::ok && !is_annex(entry->owner)) tx.totals.points += outcome->inserted - outcome->deleted;
     done.outcomes.push_back(std::move(*outcome));
   }
   for (auto& [key, writer] : tx.shards) {
@@ -112,6 +114,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
       log_event(log_level::error, "tenants", "the key of an erased tenant can't be destroyed; it is tried again at the next start",
                 {{"tenant", to_string(*erased)}, {"why", gone.error().log_text}});
   for (const auto& [owner, account] : done.accounts) {
+    if (is_annex(owner)) continue;
     const auto& before = tx.used_before[owner];
     for (const auto& [name, counter] : billed_counters) done.counted.*counter += account.now.total.*counter - before.*counter;
   }
@@ -158,9 +161,10 @@ result<write_outcome> state_machine::apply_one(transaction& tx, log_index index,
   auto outcome = runner(*this, tx, entry).run();
   if (!outcome) return outcome;
   outcome->index = index;
-  // What had no room may have some when it is tried again.
-  if (!entry.request.is_nil() && outcome->code != ec::quota_exceeded)
-    if (auto kept = remember(tx, entry, *outcome); !kept) return kept.error();
+  // What had no room, or was in the wrong place, may pass when it is tried again.
+  if (entry.request.is_nil() || outcome->code == ec::quota_exceeded || outcome->code == ec::not_ready) return outcome;
+  if (tx.remember_instead) tx.remember_instead->index = index;
+  if (auto kept = remember(tx, entry, tx.remember_instead ? *tx.remember_instead : *outcome); !kept) return kept.error();
   return outcome;
 }
 

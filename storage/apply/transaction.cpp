@@ -66,6 +66,7 @@ void state_machine::transaction::forget(const shard_key& shard) {
 void state_machine::transaction::begin_entry() {
   overlay.mark();
   history.begin({}, 0);
+  remember_instead.reset();
   forgotten_.clear();
   places_.clear();
   accounts_.clear();

@@ -47,6 +47,7 @@ struct state_machine::transaction {
   log_index shared_applied;  ///< what the shared database holds
   group_totals totals;
   bool counted_reads = false;
+  std::optional<write_outcome> remember_instead;  ///< of the outcome of the entry that runs
   std::optional<residences> residences_before;  ///< where the batch changes them
 
  private:

@@ -154,6 +154,8 @@ struct op_writer {
     w.varint(op.first_row);
     w.text(op.piece);
   }
+  void operator()(const spread_op& op) { w.text(op.step); }
+  void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
 
 update_collection_op get_update_collection(byte_reader& r) {
@@ -292,6 +294,8 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     }
     case 28: return set_encoding_op{std::string(r.text())};
     case 29: return carry_graph_op{r.varint(), std::string(r.text())};
+    case 30: return spread_op{std::string(r.text())};
+    case 31: return shard_terms_op{std::string(r.text())};
     default: r.fail(); return delete_collection_op{};
   }
 }

@@ -195,12 +195,32 @@ struct set_encoding_op {
   std::string quantization;
 };
 
+/// A step in the life of a collection that is spread over groups, as storage/apply/spread.hpp writes it.
+struct spread_op {
+  std::string step;
+};
+/// Stands before the operations on a shard of such a collection: its settings, and how far it may grow. Likewise.
+struct shard_terms_op {
+  std::string terms;
+};
+
 using operation = std::variant<create_collection_op, update_collection_op, delete_collection_op, rename_collection_op,
                                upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op,
                                copy_points_op, create_snapshot_op, restore_snapshot_op, put_record_op, erase_record_op,
                                count_reads_op, begin_report_op, end_report_op, erase_tenant_op, adopt_collection_uuid_op,
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
-                               delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op>;
+                               delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
+                               spread_op, shard_terms_op>;
+
+template <class... Kinds>
+bool holds_one_of(const operation& op) {
+  return (std::holds_alternative<Kinds>(op) || ...);
+}
+/// It is done where the points are.
+inline bool is_about_points(const operation& op) {
+  return holds_one_of<upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op, copy_points_op, set_expiry_op,
+                   create_snapshot_op, restore_snapshot_op>(op);
+}
 
 struct shard_ops {
   shard_id shard;

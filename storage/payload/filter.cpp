@@ -145,6 +145,16 @@ result<filter> filter::parse(const json_value& json, tokenizer tokens, std::stri
   return out;
 }
 
+std::string_view filter::text() const { return clauses_ ? std::string_view(clauses_->text) : std::string_view(); }
+
+result<filter> filter::of_text(std::string_view text, tokenizer tokens) {
+  const auto gap = text.rfind('\n');
+  if (gap == text.npos) return filter();
+  json_parser parser;
+  const auto root = parser.parse(text.substr(gap + 1));
+  return root ? parse(*root, tokens, text.substr(0, gap)) : root.error();
+}
+
 bool filter::matches(std::string_view id, std::string_view payload, bool padded) const {
   if (!clauses_) return true;
   row subject(id, payload, padded);

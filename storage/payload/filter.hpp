@@ -25,6 +25,10 @@ class filter {
   /// as has_vector asks for it; "" is Qdrant's name for the unnamed vector.
   static result<filter> parse(const json_value& json, tokenizer tokens, std::string_view vector_name = {});
 
+  /// What it was read from, for another node; "" when it matches all. `of_text` reads it again.
+  std::string_view text() const;
+  static result<filter> of_text(std::string_view text, tokenizer tokens);
+
   /// True when the filter has no condition that could refuse a point.
   bool matches_all() const { return clauses_ == nullptr; }
 

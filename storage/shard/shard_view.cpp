@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
 namespace waggle {
@@ -68,19 +69,38 @@ std::vector<found_row> matching_rows(plain_views shards, const filter* accept, s
 
 }  // namespace
 
-std::size_t shard_view::count(views shards, const filter* accept) { return count_rows(plain(shards), accept); }
+std::size_t shard_view::count(views shards, const filter* accept) {
+  const auto* line = line_of(shards);
+  return line ? scatter::count(*line, accept) : count_rows(plain(shards), accept);
+}
 std::size_t shard_view::count(const filter* accept) const {
   const shard_view* self = this;
   return count_rows({&self, 1}, accept);
 }
 
 std::vector<found_row> shard_view::matching(views shards, const filter* accept, std::size_t limit,
-                                            std::string_view after_id) {
-  return matching_rows(plain(shards), accept, limit, after_id);
+                                            std::string_view after_id, bool vectors) {
+  const auto* line = line_of(shards);
+  return line ? scatter::matching(*line, accept, limit, after_id, vectors) : matching_rows(plain(shards), accept, limit, after_id);
 }
 std::vector<found_row> shard_view::matching(const filter* accept, std::size_t limit, std::string_view after_id) const {
   const shard_view* self = this;
   return matching_rows({&self, 1}, accept, limit, after_id);
+}
+
+file_figures shard_view::files(views shards) {
+  if (const auto* line = line_of(shards)) return scatter::files(*line);
+  file_figures all;
+  for (const auto& view : shards)
+    for (const auto& part : view->parts()) {
+      ++all.runs;
+      const auto* file = part.rows->file();
+      if (file) all.encodings |= std::uint64_t{1} << static_cast<unsigned>(file->vectors_as());
+      if (!file || !file->graph()) continue;
+      ++all.graphs;
+      all.rows_in_graphs += part.live;
+    }
+  return all;
 }
 
 }  // namespace waggle

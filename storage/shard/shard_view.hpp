@@ -1,6 +1,7 @@
 #pragma once
 // What a shard was at one seq: immutable, shared, searched by any thread while the writer goes on. Every question has
-// two forms: about one view, and about the views of all shards of a collection, which answer as one.
+// two forms: about one view, and about the views of all shards of a collection, which answer as one. Shards in other groups have one view
+// together, without rows: questions of the second form go over its line, and may throw `shards_failed` (scatter.hpp).
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -19,11 +20,12 @@ namespace waggle {
 
 class ef_choice;
 class recall_sampler;
+class shard_line;
 class row_run;  // not included: a change of the index would compile every front end again
 
 /// A row as a view found it. `row` is valid as long as `owner`. The row's version is `row.seq`.
 struct found_row {
-  std::shared_ptr<const row_run> owner;
+  std::shared_ptr<const row_run> owner;  ///< of one that came over a line it keeps the row, and points to nothing
   row_fields row;
 };
 
@@ -75,7 +77,22 @@ struct vector_query {
   std::size_t ef = 0;              ///< beam of graph walks; 0 = the collection's
   bool exact = false;              ///< no graph
   const clock* time = nullptr;     ///< for the explain times
-  bool vectors = true;             ///< somebody will look at those of the hits: false saves reading them where they are on disk
+  bool vectors = true;             ///< somebody will look at those of the hits: false saves reading them where they are on disk. Over a line they come now, or never
+};
+
+/// What BM25 needs to know of all documents, for one query.
+struct text_statistics {
+  std::uint64_t documents = 0;
+  std::uint64_t length = 0;              ///< their words
+  std::vector<std::uint64_t> with_term;  ///< documents, by term of the query
+};
+
+/// What segment files there are.
+struct file_figures {
+  std::uint64_t runs = 0;             ///< in files or not
+  std::uint64_t rows_in_graphs = 0;   ///< live ones
+  std::uint64_t graphs = 0;
+  std::uint64_t encodings = 0;        ///< a bit for each that some file has
 };
 
 struct text_query {
@@ -84,6 +101,7 @@ struct text_query {
   std::optional<float> threshold;
   const filter* accept = nullptr;
   bool vectors = true;  ///< as in vector_query
+  const text_statistics* whole = nullptr;  ///< of a collection that has more than these shards
 };
 
 class shard_view {
@@ -114,7 +132,11 @@ class shard_view {
         live_(live),
         memory_(memory),
         lessons_(std::move(lessons)) {}
+  shard_view(metric measure, std::size_t dimension, std::shared_ptr<const shard_line> line)
+      : measure_(measure), dimension_(dimension), ef_search_(0), line_(std::move(line)) {}
 
+  /// Null: they are here.
+  static const shard_line* line_of(views shards) { return shards.empty() ? nullptr : shards.front()->line_.get(); }
   metric measure() const { return measure_; }
   std::size_t dimension() const { return dimension_; }
   /// Of a search that doesn't say it.
@@ -148,6 +170,8 @@ class shard_view {
   /// words as storage/text/phrases.hpp says.
   static search_hits search_text(views shards, const text_query& query);
   search_hits search_text(const text_query& query) const;
+  /// Of shards that are here.
+  static text_statistics statistics(views shards, std::string_view text);
 
   /// Inner product with the rows that share an index with `query`; exact.
   static search_hits search_sparse(views shards, const sparse_vector& query, std::size_t limit,
@@ -158,10 +182,13 @@ class shard_view {
   static std::size_t count(views shards, const filter* accept);
   std::size_t count(const filter* accept) const;
 
-  /// The first `limit` matching rows with an id greater than `after_id`, by id bytes ascending. For their vectors: `read_vectors`.
+  /// The first `limit` matching rows with an id greater than `after_id`, by id bytes ascending. For their vectors: `read_vectors`,
+  /// unless `vectors` says that nobody wants them.
   static std::vector<found_row> matching(views shards, const filter* accept, std::size_t limit,
-                                         std::string_view after_id = {});
+                                         std::string_view after_id = {}, bool vectors = true);
   std::vector<found_row> matching(const filter* accept, std::size_t limit, std::string_view after_id = {}) const;
+
+  static file_figures files(views shards);
 
  private:
   metric measure_;
@@ -172,6 +199,7 @@ class shard_view {
   totals live_;
   run_bytes memory_;
   walk_lessons lessons_;
+  std::shared_ptr<const shard_line> line_;
 };
 
 }  // namespace waggle

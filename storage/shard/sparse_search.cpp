@@ -2,6 +2,7 @@
 // index, as dot_sparse of storage/text takes them, so they don't depend on where a row lies.
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/scatter.hpp"
 #include "storage/text/row_sums.hpp"
 
 namespace waggle {
@@ -85,6 +86,7 @@ class sparse_search {
 
 search_hits shard_view::search_sparse(views shards, const sparse_vector& query, std::size_t limit,
                                       const filter* accept) {
+  if (const auto* line = line_of(shards)) return scatter::search_sparse(*line, query, limit, accept);
   std::vector<const shard_view*> plain;
   for (const auto& view : shards) plain.push_back(view.get());
   return limit == 0 || query.empty() ? search_hits{} : sparse_search(plain, query, limit, accept).run();

@@ -38,6 +38,7 @@ void read_some(const vector_block& block, std::span<found_row* const> rows) {
 void read_vectors(std::span<found_row* const> rows) {
   std::map<const row_run*, std::vector<found_row*>> by_run;
   for (auto* found : rows) {
+    if (!found->owner) continue;  // it came over a line
     const auto block = found->owner->stretch_at(0).block;
     const bool on_disk = block.reader && found->row.vector.data() >= block.data && found->row.vector.data() < block.row(block.count);
     if (on_disk) by_run[found->owner.get()].push_back(found);

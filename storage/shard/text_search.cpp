@@ -8,6 +8,7 @@
 #include "storage/payload/payload.hpp"
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/bm25.hpp"
 #include "storage/text/phrases.hpp"
@@ -54,24 +55,39 @@ class text_part {
   bm25_source source_;
 };
 
+/// Some shards, as bm25 looks at them for one query.
+struct text_sources {
+  text_sources(std::span<const shard_view* const> shards, const text_query& query, std::uint64_t& filter_evaluations)
+      : phrases(phrases_in(query.text)), matcher(phrases), accept(query.accept, filter_evaluations), parts(parts_of(shards, query.accept)),
+        terms(analyze_query(query.text, phrases)) {
+    for (const auto* view : shards) stats.documents += view->live().text_rows, stats.total_length += view->live().text_length;
+    for (const auto& part : parts) all.push_back(text_parts.emplace_back(part, accept, matcher).source());
+  }
+  const decltype(phrases_in({})) phrases;
+  const phrase_matcher matcher;
+  const row_acceptor accept;
+  const std::vector<searched_part> parts;
+  const query_terms terms;
+  corpus_stats stats;
+  std::deque<text_part> text_parts;
+  std::vector<bm25_source> all;
+};
+
+std::vector<const shard_view*> plain(shard_view::views shards) {
+  std::vector<const shard_view*> out;
+  for (const auto& view : shards) out.push_back(view.get());
+  return out;
+}
+
 search_hits search_views(std::span<const shard_view* const> shards, const text_query& query) {
   search_hits out;
   if (query.limit == 0) return out;
-  const auto phrases = phrases_in(query.text);
-  const phrase_matcher matcher(phrases);
-  const row_acceptor accept(query.accept, out.explain.filter_evaluations);
-  const auto parts = parts_of(shards, query.accept);
-  corpus_stats stats;
-  for (const auto* view : shards)
-    stats.documents += view->live().text_rows, stats.total_length += view->live().text_length;
-  std::deque<text_part> text_parts;
-  std::vector<bm25_source> sources;
-  for (const auto& part : parts) sources.push_back(text_parts.emplace_back(part, accept, matcher).source());
-
+  text_sources in(shards, query, out.explain.filter_evaluations);
+  if (const auto* whole = query.whole; whole && whole->with_term.size() == in.terms.terms.size()) in.stats = {whole->documents, whole->length, whole->with_term};
+  const auto& parts = in.parts;
   const auto id_of = [&](const bm25_hit& hit) { return parts[hit.source].rows().row(hit.row).id; };
   const auto before = [&](const bm25_hit& a, const bm25_hit& b) { return id_of(a) < id_of(b); };
-  const auto terms = analyze_query(query.text, phrases);
-  for (const auto& found : bm25_search(sources, terms, query.limit, stats, before)) {
+  for (const auto& found : bm25_search(in.all, in.terms, query.limit, in.stats, before)) {
     search_hit hit;
     hit.score = text_score(found.score, found.exact);
     if (query.threshold && hit.score < *query.threshold) break;
@@ -86,9 +102,16 @@ search_hits search_views(std::span<const shard_view* const> shards, const text_q
 }  // namespace
 
 search_hits shard_view::search_text(views shards, const text_query& query) {
-  std::vector<const shard_view*> plain;
-  for (const auto& view : shards) plain.push_back(view.get());
-  return search_views(plain, query);
+  const auto* line = line_of(shards);
+  return line ? scatter::search_text(*line, query) : search_views(plain(shards), query);
+}
+
+text_statistics shard_view::statistics(views shards, std::string_view text) {
+  std::uint64_t unused = 0;
+  text_query query;
+  query.text = text;
+  const text_sources in(plain(shards), query, unused);
+  return {in.stats.documents, in.stats.total_length, count_documents(in.all, in.terms)};
 }
 
 search_hits shard_view::search_text(const text_query& query) const {

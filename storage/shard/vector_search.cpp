@@ -28,6 +28,7 @@
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/recall_sampler.hpp"
+#include "storage/shard/scatter.hpp"
 #include "storage/shard/search_plan.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/row_set.hpp"
@@ -412,6 +413,7 @@ std::vector<const shard_view*> plain(shard_view::views shards) {
 std::size_t shard_view::ef_search() const { return lessons_.choice ? lessons_.choice->ef() : ef_search_; }
 
 result<search_hits> shard_view::search(views shards, const vector_query& query) {
+  if (const auto* line = line_of(shards)) return scatter::search(*line, query);
   auto hits = search_alone(shards, query);
   if (hits && !shards.empty() && shards.front()->lessons_.sampler) shards.front()->lessons_.sampler->saw(shards, query, *hits);
   return hits;
@@ -436,6 +438,7 @@ result<std::vector<search_hits>> shard_view::search_each(views shards, std::span
 }
 
 std::size_t shard_view::together_max(views shards) {
+  if (line_of(shards)) return 1;
   std::size_t floats = 1;
   for (const auto& view : shards) {
     for (const auto& part : view->parts()) {

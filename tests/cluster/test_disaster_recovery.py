@@ -16,6 +16,7 @@ from client import Disconnected
 from cluster_nodes import Cluster
 from mock_hub import bearer
 from node import built
+from spread_collections import groups_of, make_spread
 
 LOCAL = {"auth.enabled": "true", "cluster.enabled": "true", "cluster.trust": "local", "cluster.groups": "4", "auth.brute_force.failures": "10000",
          "rate_limiting.default_requests_per_minute": "1000000", "rate_limiting.default_requests_per_hour": "1000000",
@@ -339,3 +340,20 @@ def test_hivehub_is_not_told_twice(company, tmp_path):
     for node in new.cluster.nodes:
         assert node.stop() == 0
     assert told() == 71
+
+
+def test_a_collection_over_several_groups_comes_back(make_local):
+    old = make_local(3)
+    acme = new_tenant(old, 1)
+    make_spread(old, old.client(acme["key"]), "large")
+    old.client(acme["key"]).ok("PUT", "/collections/large/points", {"points": [{"id": n, "vector": [n, 1], "payload": {"n": n}} for n in range(2000)]})
+    truth, backup = points_of(old.client(acme["key"]), "large"), old.back_up()
+    safe = old.nodes[0].directory.parent / "elsewhere"
+    shutil.copytree(old.folder(old.keeper_of(backup)) / backup, safe / backup)
+    old.destroy()
+    new = make_local(2)
+    shutil.copytree(safe / backup, new.folder(new.leader()) / backup)
+    code, said = new.run("cluster", "restore", backup)
+    assert code == 0, said
+    new.wait_until(lambda: groups_of(new.client(acme["key"]), "large"))
+    assert points_of(new.client(acme["key"]), "large") == truth and len(truth) == 2000

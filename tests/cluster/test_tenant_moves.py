@@ -8,6 +8,7 @@ import time
 import uuid
 
 from mock_hub import bearer
+from spread_collections import metric
 from test_comparison import lines
 from test_placement import Writers, ctl, on_two_of_three, replicas
 from test_tenants_together import FAST, insist
@@ -21,7 +22,7 @@ def everywhere(company, **settings):
     """Three nodes that have every shard; a collection of each tenant."""
     world = company(**SETTINGS, **settings)
     cluster = world.cluster
-    cluster.wait_until(lambda: {node for shard, node in cluster.shards().items() if shard != "0"} == {"1", "2", "3"})
+    cluster.wait_until(lambda: leaders_rest(cluster))
     for name in world.keys:
         world.client(name).ok("POST", "/collections", {"name": "docs", "dimension": 2})
     return world
@@ -52,16 +53,25 @@ def ended(cluster, job):
 
 
 def begin(cluster, user):
-    """Its job. Replicas may still be going back from the move before. And leaders change after a restart: by the time that it is asked the node may
-    lead the tenant, or no shard, and the job is one for the whole shard."""
-    job = f"tenant-{user}"
+    """Its job. Replicas may still be going back from the move before."""
+    begun = []
 
     def ask():
         answer = cluster.any().post(f"/cluster/tenants/{user}/move", {"to": elsewhere(cluster, user)})
         assert answer.status in (202, 409, 503), answer
-        return answer.status == 202 and answer.json()["job_id"] == job
+        if answer.status == 202:
+            begun.append(answer.json()["job_id"])
+        return begun
     cluster.wait_until(ask)
-    return job
+    assert begun[0] == f"tenant-{user}"
+    return begun[0]
+
+
+def leaders_rest(cluster):
+    """Every shard is led, and nobody leads so many that it would hand one over."""
+    leaders = list(cluster.shards().values())
+    counts = [leaders.count(str(number)) for number in range(1, len(cluster.nodes) + 1)]
+    return len(leaders) == int(SETTINGS["cluster.groups"]) and max(counts) - min(counts) <= 1
 
 
 def move(cluster, user):
@@ -71,8 +81,7 @@ def move(cluster, user):
 
 
 def moves_counted(cluster, state):
-    pages = [node.client(headers=cluster.headers).get("/metrics").text for node in cluster.nodes]
-    return sum(int(n) for page in pages for n in re.findall(rf'^waggle_tenant_moves_total{{state="{state}"}} (\d+)', page, re.M))
+    return metric(cluster, f'waggle_moves_total{{result="{state}"}}')
 
 
 def assert_alike(cluster):
@@ -97,6 +106,7 @@ def test_it_moves_and_nobody_notices(company):
     assert home(cluster, neighbour)[0] == first
     writers.check()
     assert moves_counted(cluster, "completed") == 6 and moves_counted(cluster, "failed") == 0
+    assert metric(cluster, "waggle_move_cutover_seconds_count") == 6
     assert_alike(cluster)
     last = home(cluster, user)[0]
     for node in cluster.nodes:
@@ -241,7 +251,7 @@ def test_nothing_is_lost_whoever_dies_meanwhile(company):
             victim.kill9()
             ended(cluster, job)
             victim.start()
-            cluster.wait_until(lambda: len({n for s, n in cluster.shards().items() if s != "0"}) > 1)
+            cluster.wait_until(lambda: leaders_rest(cluster))
         move(cluster, user)
     finally:
         done.set()

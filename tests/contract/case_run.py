@@ -32,8 +32,9 @@ ALWAYS = {
 class FileRun:
     """A case file on its nodes, which take turns. A case is run once, after all that stand before it."""
 
-    def __init__(self, path, directory, count=1):
-        self.path = path
+    def __init__(self, path, directory, count=1, spread=False):
+        """`spread`: collections that say nothing of it are made with shards in three groups."""
+        self.path, self.spread = path, spread
         self.settings, self.cases = read_case_file(path)
         self.nodes = []
 
@@ -77,11 +78,13 @@ class FileRun:
         self.clients[turn] = node.start().client()
 
     def run(self, case):
-        if "alone" in case.directives and len(self.nodes) > 1:
+        if not is_asked(case, len(self.nodes), self.spread):
             return []
         turn = len(self.faults) % len(self.nodes)
         headers = {key: fill_in(value, self.variables) for key, value in case.headers}
         body = fill_in(case.body, self.variables).encode("utf-8") if case.body else None
+        if self.spread and (case.method, case.path) == ("POST", "/collections") and body and body.startswith(b'{"') and b"shard" not in body:
+            body = b'{"sharding": {"shard_count": 3}, ' + body[1:]
         for word in case.directives:
             if word == "gzip":
                 body = gzip.compress(body)
@@ -93,7 +96,7 @@ class FileRun:
                 body = bytes.fromhex(body.decode())
             elif word == "restart":
                 self.clients[turn] = self.nodes[turn].restart().client()
-            elif word != "alone":
+            elif word not in ("alone", "one-shard"):
                 raise ValueError(f"unknown directive @{word}")
         try:
             answer = self.clients[turn].request(case.method, fill_in(case.path, self.variables), body, headers)
@@ -187,13 +190,18 @@ class FileRun:
             node.close()
 
 
-def cases(nodes):
-    """Of all files. Some speak of a node that is alone."""
+def is_asked(case, nodes, spread):
+    """Some speak of a node that is alone, or of a collection with one shard."""
+    return not (nodes > 1 and "alone" in case.directives) and not (spread and "one-shard" in case.directives)
+
+
+def cases(nodes, spread=False):
+    """Of all files."""
     return [pytest.param(path, number, id=f"{path.stem}-{number + 1:03d} {case.name}")
-            for path in FILES for number, case in enumerate(read_case_file(path)[1]) if nodes == 1 or "alone" not in case.directives]
+            for path in FILES for number, case in enumerate(read_case_file(path)[1]) if is_asked(case, nodes, spread)]
 
 
-def runs(directories, nodes):
+def runs(directories, nodes, spread=False):
     """For a fixture of a module: path → the run of that file. The nodes of the file before are stopped."""
     running = {}
 
@@ -202,7 +210,7 @@ def runs(directories, nodes):
             for other in running.values():
                 other.close()
             running.clear()
-            running[path] = FileRun(path, directories.mktemp(path.stem), nodes)
+            running[path] = FileRun(path, directories.mktemp(path.stem), nodes, spread)
         return running[path]
 
     yield run_of

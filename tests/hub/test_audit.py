@@ -123,6 +123,13 @@ def test_who_names_another_user_is_recorded_as_itself(world):
     assert (record["tenant_id"], record["actor"]["id"]) == (acme, key["id"]) and birch not in json.dumps(record)
 
 
+def test_a_key_in_the_wrong_place_is_not_kept(world):
+    key = world.hub.key(world.users["acme"], "READ_WRITE")["key"]
+    ask(world.client(key), "misplaced", "GET", f"/collections/{key}", **{"User-Agent": f"script/1.0 ({key})"})
+    text = json.dumps(record_of(world.node, "misplaced"))
+    assert key[:9] not in text and f"script/1.0 ({key[:8]}" in text
+
+
 def test_acting_for_a_user_is_recorded(world):
     """Whichever way the tenant is named; and not of a tenant that acts for itself."""
     acme, node = world.users["acme"], world.node

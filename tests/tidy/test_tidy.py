@@ -36,6 +36,7 @@ DIRECTIONS = {
     "net/tenants": ["base", "storage", "storage/*", "actors/*", "net/auth", "net/bridge", "net/hub", "net/usage"],
     "net/identity": ["base", "storage/*", "actors/*", "net/auth", "net/bridge", "net/config", "net/http", "net/hub", "net/metrics"],
     "net/peers": ["net/audit", "base", "storage/apply", "storage/log", "storage/kv", "storage/seal", "cluster/raft", "actors/*", "net/bridge", "net/http", "net/metrics"],
+    "net/spread": ["base", "storage", "storage/*", "actors/*", "net/bridge", "net/metrics", "net/peers"],
     # What is in a file, and who keeps it; linked into net/rest, whose reading of requests it uses.
     "net/backups": ["base", "storage", "storage/*", "actors/*", "net/bridge", "net/config", "net/http", "net/metrics", "net/objects", "net/peers", "net/rest", "net/usage"],
     # Likewise.
@@ -79,8 +80,8 @@ DOORS = {
     r"zlib\.h": ["net/http/"],
 }
 
-# Identity is minted where a request is authenticated, nowhere else.
-MINTS = {"subprojects/base/base/tenant_context.hpp", "net/identity/authenticator.cpp"}
+# Identity is minted where a request is authenticated, or where a member of the cluster asks for a shard; nowhere else.
+MINTS = {"subprojects/base/base/tenant_context.hpp", "net/identity/authenticator.cpp", "net/spread/inner_request.hpp"}
 
 BANNED = {
     r"\b(TODO|FIXME|XXX|HACK)\b": "finish it, or leave it out and say so in the note",

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Three nodes that are one database, beside one node alone: writes that go on when the leader dies or hands over or their tenant moves, what replication
-costs, how fast a new node catches up, what a cluster costs that does nothing. `./waggle bench cluster`; BENCH_KILLS (30),
+costs and a collection over several groups, how fast a new node catches up, what a cluster costs that does nothing. `./waggle bench cluster`; BENCH_KILLS (30),
 BENCH_ELECTION_TIMEOUT_MS (600, as `./waggle cluster up` has it; a node's default is 1500)."""
 import contextlib
 import itertools
@@ -237,6 +237,34 @@ def tenant_moves(nodes):
           f"{failed} of {acked} requests failed")
 
 
+def spread_costs(nodes):
+    """The same points in a collection at home and in one over four groups. All nodes share two cores, so this is the price and none of the gain."""
+    leader, rng, count = next(n for n in nodes if n.leads()), random.Random(7), 40_000
+    for name, shards in (("home", 1), ("spread", 4)):
+        for suffix in ("", "_written"):
+            leader.call("POST", "/collections", {"name": name + suffix, "dimension": DIMENSION, "sharding": {"shard_count": shards}})
+    centres = [[rng.gauss(0, 1) for _ in range(DIMENSION)] for _ in range(100)]
+    near = lambda: [round(x + rng.gauss(0, 0.5), 3) for x in rng.choice(centres)]  # noqa: E731
+    for at in range(0, count, 1000):
+        points = {"points": [{"id": str(i), "vector": near()} for i in range(at, at + 1000)]}
+        for name in ("home", "spread"):
+            leader.call("PUT", f"/collections/{name}/points", points)
+    for name in ("home", "spread"):
+        while not leader.call("POST", f"/collections/{name}/force-save")["flushed"]:
+            pass
+    assert len(leader.call("GET", "/collections/spread")["sharding"]["groups"]) == 4
+    queries = [near() for _ in range(100)]
+    found = lambda name, **more: [{hit["id"] for hit in leader.call("POST", f"/collections/{name}/search", {"vector": q, **more})["results"]} for q in queries]  # noqa: E731
+    truth = found("home", params={"exact": True})
+    recalls = [sum(len(a & b) for a, b in zip(truth, found(name))) / (10 * len(queries)) for name in ("home", "spread")]
+    clients = [Client(leader, itertools.cycle([post(f"/collections/{name}/search", {"vector": q}, {}) for q in queries]), 1) for name in ("home", "spread")]
+    (_, home), (_, spread) = in_turns(clients, 100, ROUNDS)
+    print(f"a search in {count} x {DIMENSION}: p50 {median(home):.0f} us at home (recall@10 {recalls[0]:.3f}), {median(spread):.0f} us over four groups ({recalls[1]:.3f})")
+    pairs = [(batches_per_second(leader, "home_written"), batches_per_second(leader, "spread_written")) for _ in range(ROUNDS // 2)]
+    print(f"batches of {BATCH} x {DIMENSION} over four groups: {100 * median([far / near for near, far in pairs]):.0f} % of "
+          f"{BATCH * median([p[0] for p in pairs]):.0f} points/s at home")
+
+
 def idle(nodes):
     time.sleep(30)  # leaders spread
     before = [n.cpu_seconds() for n in nodes]
@@ -260,6 +288,8 @@ def main():
             eventual_reads(nodes, alone)
     with three_nodes() as (root, nodes):
         catch_up(root, nodes)
+    with three_nodes() as (_, nodes):
+        spread_costs(nodes)
     with mock_hub("--service-key", SERVICE_KEY) as (url, _):
         settings = [*QUICK, *(f"{k}={v}" for k, v in {**SETTINGS, "hub.api_url": url}.items())]
         with three_nodes(settings, environment=ENVIRONMENT, headers=OPERATOR) as (_, nodes):

@@ -1,5 +1,5 @@
 #pragma once
-// What `backup.*` says beside `settings`: where backups go, and how much of tenants' past is kept.
+// What `backup.*` says beside `settings`: where backups go, and how much of tenants' past is kept; and how much of a collection stays at home.
 #include "net/config/bucket_settings.hpp"
 #include "net/config/cluster_backup_settings.hpp"
 #include "net/config/config.hpp"
@@ -11,6 +11,7 @@ struct keeping {
   bucket_settings bucket;
   cluster_backup_settings cluster;
   history_policy past;  ///< nothing without `backup.enabled`: there would be no way back to it
+  std::uint64_t split_points = 0;
 };
 
 keeping keeping_of(const config& loaded);

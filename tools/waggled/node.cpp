@@ -202,23 +202,6 @@ result<std::unique_ptr<authenticator>> node::hub_door() {
   return std::unique_ptr<authenticator>(std::move(*door));
 }
 
-/// Who was let in to what is written down.
-result<void> node::open_audit() {
-  if (!config_.audit.enabled) return {};
-  audit_file_options options{config_.audit.dir, state_.node_id, config_.audit.retain_days};
-  if (const auto& file = config_.audit.signing_key_file; !file.empty()) {
-    auto key = audit_key::load_private(file);
-    if (!key) return key.error();
-    options.key = std::move(*key);
-  }
-  auto log = audit_log::open(std::move(options), clock_, metrics_);
-  if (!log) return log.error();
-  audit_log_ = std::move(*log);
-  const bool blocks = config_.cluster.enabled && config_.audit.on_failure == "block";
-  audit_ = std::make_unique<rest::audit_trail>(*audit_log_, clock_, blocks);
-  return {};
-}
-
 result<void> node::open_store() {
   const std::filesystem::path data_dir(config_.data_dir);
   std::error_code failed;
@@ -298,7 +281,10 @@ result<void> node::start_actors() {
     inactive_.take(changes);
     events_seen_.take(changes);
   };
-  services_->take_catalog = [this](const auto& changes) { collection_news_.take(changes); };
+  services_->take_catalog = [this](const auto& changes) {
+    collection_news_.take(changes);
+    if (auto* spread = hears_catalog_.load()) spread->take(changes);
+  };
   groups_->start([this](group_id id, const auto& status) {
     auto group = spawn_replication_group(*services_, id, status);
     runtime_->adopt(group);
@@ -318,9 +304,6 @@ result<void> node::start_actors() {
                                                  config_.tenancy.idle_hibernate_seconds);
   recount_ = std::make_unique<usage_recount>(*runtime_, *kv_, clock_, metrics_);
   ended_ = std::make_unique<ended_points>(*services_, *ledger_, [this] { return restoring_.on(); });
-  metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Points that this node has deleted after their end")
-      .sampled({}, [this] { return static_cast<double>(ended_->deleted()); });
-  metrics_.family(metric_kind::gauge, "waggle_mcp_sessions", "MCP sessions that are remembered").sampled({}, [this] { return static_cast<double>(mcp_.sessions.size()); });
   limits_ = std::make_unique<default_limits>(default_limits_of(config_));
   keeper_ = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory, *groups_, *ledger_, *records_, standings_, *roll_,
                                                                  *usage_writer_, state_.node_id});
@@ -387,6 +370,7 @@ result<void> node::listen() {
     placer_->start();
     mover_->start();
     comparison_->start();
+    spread_->start();
     if (audit_log_) start_audit_witness();
     peer_door_->open(*pipeline_, *membership_, static_cast<cluster_roll&>(*roll_), audit_records_.get(), *comparison_,
                      [this](std::vector<tenant_id> tenants) { return keeper_->awake(std::move(tenants)); });
@@ -447,6 +431,7 @@ void node::stop() {
   if (usage_reporter_ && hub_->takes_reports()) usage_reporter_->stop();
   if (operation_log_) operation_log_->stop();
   if (peer_server_) peer_server_->stop();
+  if (spread_) spread_->stop();
   if (builds_) builds_->stop();
   liveness_.reset();
   if (runtime_) {
@@ -481,6 +466,7 @@ void node::stop() {
   backup_replicas_.reset();
   backup_copies_.reset();
   keeper_.reset();
+  spread_.reset();  // when no thread of backups is left to use its lines
   records_.reset();
   ledger_.reset();
   operation_log_.reset();

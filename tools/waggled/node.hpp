@@ -39,6 +39,7 @@
 #include "net/rest/pipeline.hpp"
 #include "net/rest/tenant_census.hpp"
 #include "net/rest/tenant_services.hpp"
+#include "net/spread/spread_collections.hpp"
 #include "net/tenants/ended_points.hpp"
 #include "net/tenants/history_upkeep.hpp"
 #include "net/tenants/hub_events.hpp"
@@ -76,6 +77,7 @@ class node {
   result<void> find_company();
   result<void> hear_peers(tenant_directory_actor directory);
   void start_audit_witness();
+  void open_spread();
   std::vector<boost::asio::io_context*> contexts();
   void close_store();
   result<void> start_actors();
@@ -92,6 +94,7 @@ class node {
   tenant_watch watch_tenants();
   void register_metrics();
   void register_write_metrics();
+  void register_cluster_metrics();
   void register_door_metrics();
   void register_tenant_metrics();
 
@@ -135,6 +138,8 @@ class node {
   std::unique_ptr<tenant_mover> mover_;
   std::unique_ptr<state_comparison> comparison_;
   std::unique_ptr<request_forwarder> forwarder_;
+  std::unique_ptr<spread_collections> spread_;
+  std::atomic<spread_collections*> hears_catalog_{nullptr};  ///< the same, for the groups, which run before there is one
   std::unique_ptr<database> database_;
   usage_meter meter_;
   std::unique_ptr<default_limits> limits_;

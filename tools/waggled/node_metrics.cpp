@@ -32,7 +32,11 @@ void node::register_metrics() {
   gauge("vectorizer_vectors_total", "Stored points", [this] { return number(groups_->sum(&group_status::points)); });
   gauge("vectorizer_memory_usage_bytes", "Resident memory of the process",
         [this] { return static_cast<double>(state_.resident_bytes()); });
+  gauge("waggle_mcp_sessions", "MCP sessions that are remembered", [this] { return number(mcp_.sessions.size()); });
+  metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Points that this node has deleted after their end")
+      .sampled({}, [this] { return number(ended_->deleted()); });
   register_write_metrics();
+  register_cluster_metrics();
   auto& used = metrics_.family(metric_kind::counter, "waggle_usage_events_total", "What tenants are billed for, all of them together",
                                {"counter"});
   for (std::size_t i = 0; i < billed_counters.size(); ++i)
@@ -67,6 +71,45 @@ tenant_watch node::watch_tenants() {
                                    "Actors that ended by a fault; the next request starts them again", {"kind"})
                        .counter({"tenant"});
   return {[&woke](double seconds) { woke.observe(seconds); }, [&restarts] { restarts.add(); }};
+}
+
+/// What lags is known where a group is led, but for how old a replica is.
+void node::register_cluster_metrics() {
+  const auto gauge = [this](std::string_view name, std::string_view help, std::function<double()> read) {
+    metrics_.family(metric_kind::gauge, name, help).sampled({}, std::move(read));
+  };
+  const auto behind = [](std::uint64_t ahead, std::uint64_t own) { return ahead - std::min(ahead, own); };
+  gauge("vectorizer_replication_lag_ms", "For how long the oldest replica on this node may have lacked something", [this] {
+    std::int64_t lag_us = 0;
+    for (const auto& group : *groups_)
+      if (!groups_->leads(group) && !group.status->elsewhere)
+        lag_us = std::max(lag_us, clock_.steady_us() - std::max(group.status->fresh_us.load(), state_.started_steady_us));
+    return static_cast<double>(lag_us / 1000);
+  });
+  gauge("vectorizer_replication_operations_pending", "Entries that wait for a log write, or are committed and not applied on this node", [this, behind] {
+    std::uint64_t pending = groups_->sum(&group_status::waiting);
+    for (const auto& group : *groups_) pending += group.status->elsewhere ? 0 : behind(group.status->committed, group.status->applied);
+    return number(pending);
+  });
+  metrics_.family(metric_kind::counter, "waggle_fenced_writes_total", "Writes that came under a lead, or to a place, that was over")
+      .sampled({}, [this] { return number(groups_->sum(&group_status::fenced)); });
+  gauge("waggle_under_replicated_units", "Groups that this node leads, and that have fewer replicas that vote and answer than they should", [this] {
+    return static_cast<double>(std::count_if(groups_->begin(), groups_->end(), [this](const auto& group) {
+      if (!placer_ || !group.status->leads) return false;
+      const auto there = std::ranges::count_if(group.status->members(), [this](const auto& m) { return m.votes && lines_->reaches(m.id); });
+      return static_cast<std::size_t>(there) < placer_->wanted(group).size();
+    }));
+  });
+  metrics_.family(metric_kind::gauge, "waggle_replica_lag_operations", "Committed entries that a node lacks, of the groups that this one leads", {"peer"})
+      .sampled_list([this, behind] {
+        std::map<std::uint64_t, std::uint64_t> lags;
+        for (const auto& group : *groups_)
+          for (const auto& m : group.status->members())
+            if (card_ && group.status->leads && m.id != card_->member) lags[m.id] += behind(group.status->committed, m.matched);
+        metric_family::listed all;
+        for (const auto& [peer, lag] : lags) all.push_back({{std::to_string(peer)}, number(lag)});
+        return all;
+      });
 }
 
 /// Who asks is asked only where it matters.

@@ -144,6 +144,7 @@ result<void> node::hear_peers(tenant_directory_actor directory) {
   mover_.reset(new tenant_mover({*runtime_, *membership_, *ledger_, *records_, placements_, *placer_, *moves_, *move_witness_, clock_, metrics_}));
   comparison_.reset(new state_comparison({*runtime_, *membership_, *records_, comparisons_, *copies_, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
+  open_spread();
   records_->when_written([this](std::uint64_t index) { return membership_->spread(index); });
   state_.forwarder = forwarder_.get();
   state_.members = membership_.get();

@@ -1,4 +1,4 @@
-// What operators and HiveHub have decided about tenants, and who has a part in an erasure.
+// What operators and HiveHub have decided about tenants, who has a part in an erasure, and where it is written down.
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
@@ -16,6 +16,23 @@ result<void> node::open_tenants() {
   if (auto opened = keeper_->open(); !opened || !hub_) return opened;
   hub_events_ = std::make_unique<hub_events>(*hub_, *keeper_, *records_, events_seen_, clock_, config_.tenancy.delete_grace_seconds);
   return hub_events_->open();
+}
+
+/// Who was let in to what is written down.
+result<void> node::open_audit() {
+  if (!config_.audit.enabled) return {};
+  audit_file_options options{config_.audit.dir, state_.node_id, config_.audit.retain_days};
+  if (const auto& file = config_.audit.signing_key_file; !file.empty()) {
+    auto key = audit_key::load_private(file);
+    if (!key) return key.error();
+    options.key = std::move(*key);
+  }
+  auto log = audit_log::open(std::move(options), clock_, metrics_);
+  if (!log) return log.error();
+  audit_log_ = std::move(*log);
+  const bool blocks = config_.cluster.enabled && config_.audit.on_failure == "block";
+  audit_ = std::make_unique<rest::audit_trail>(*audit_log_, clock_, blocks);
+  return {};
 }
 
 }  // namespace waggle

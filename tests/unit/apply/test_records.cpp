@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "storage/apply/records.hpp"
+#include "storage/apply/spread.hpp"
 
 using namespace waggle;
 
@@ -94,6 +95,31 @@ TEST_CASE("tenant: version 5 has what backups take, and is written only then") {
   check_golden("tenant_v5.bin", bytes);
   CHECK(decode_tenant(bytes)->record.backup_bytes == 70001);
   CHECK(decode_tenant(bytes)->record.expires);
+}
+
+TEST_CASE("what is spread over groups reads and writes the golden bytes") {
+  const auto check = [](const std::string& name, const auto& value, auto encode, auto decode) {
+    const std::string bytes = encode(value);
+    check_golden(name, bytes);
+    CHECK(encode(*decode(bytes)) == bytes);
+    for (std::size_t length = 0; length < bytes.size(); ++length) CHECK(!decode(bytes.substr(0, length)));
+  };
+  auto tenant = tenant_of(mark_v2);
+  tenant.annexes = 0b1010;
+  tenant.leased = {300, 70000};
+  check("tenant_v6.bin", decoded_tenant{tenant}, [](const decoded_tenant& t) { return encode_tenant(t.record); }, decode_tenant);
+  auto record = collection();
+  record.config.shard_count = 2;
+  record.spread = {collection_id(300), {group_id(1), group_id(3)}, 7};
+  check("collection_v4.bin", record, encode_collection, decode_collection);
+  const shard_account account{1, {seq_no(2), 3, 4, 5, 6, 7}, 8, 9, 10, 11, 12, 1700000000000};
+  check("shard_account_v1.bin", account, encode_shard_account, decode_shard_account);
+  const spread_state state{collection_id(5), collection_id(300), spread_state::phase::serving, 1700000000001, 1, {{group_id(3), account, {13, true, {14, 70000}}}}};
+  check("spread_state_v1.bin", state, encode_spread_state, decode_spread_state);
+  const spread_step step{spread_step::kind::found, collection_id(300), {group_id(3)}, 70000, {{shard_id(1), account, {2, 3}}}, "outcome", record.config, 17};
+  check("spread_step_v1.bin", step, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
+  const shard_terms terms{1, {24, 300, 0}, "sq8", 86400, 4, 70000, std::nullopt, 3};
+  check("shard_terms_v1.bin", terms, [](const shard_terms& t) { return encode_terms(t).terms; }, [](const std::string& b) { return decode_terms({b}); });
 }
 
 TEST_CASE("tenant: version 2 is still read, without time and bytes") {

@@ -174,7 +174,9 @@ TEST_CASE("version 4 reads and writes the golden bytes") {
                                                      {"/log_entry_v4_records.bin", records_of_the_node()},
                                                      {"/log_entry_v4_backups.bin", operations_of_backups()},
                                                      {"/log_entry_v4_encoding.bin", entry_with(set_encoding_op{"binary"})},
-                                                     {"/log_entry_v4_graph.bin", entry_with(carry_graph_op{70000, "links"})}};
+                                                     {"/log_entry_v4_graph.bin", entry_with(carry_graph_op{70000, "links"})},
+                                                     {"/log_entry_v4_spread.bin", entry_with(spread_op{"step"})},
+                                                     {"/log_entry_v4_terms.bin", entry_with(shard_terms_op{"terms"})}};
   for (const auto& [name, entry] : files) {
     if (std::getenv("WAGGLE_GOLDEN_WRITE")) std::ofstream(WAGGLE_GOLDEN_DIR + name, std::ios::binary) << encode_entry(entry);
     const auto golden = read_file(WAGGLE_GOLDEN_DIR + name);

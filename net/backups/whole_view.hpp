@@ -1,0 +1,20 @@
+#pragma once
+// A view of a tenant in which all points can be read, also those in other groups. Coroutines; any worker's.
+#include "actors/protocol/services.hpp"
+#include "actors/runtime/jobs.hpp"
+#include "net/backups/tenant_view.hpp"
+
+namespace waggle {
+
+/// As `tenant_view::take`. Its points are not to be read on the blocking pool.
+inline boost::asio::awaitable<result<tenant_view>> take_whole_view(const node_services& node, tenant_id owner, std::int64_t now_ms,
+                                                                   std::shared_ptr<const kv_snapshot> at = nullptr) {
+  auto take = [&] { return tenant_view::take(node.kv, owner, now_ms, std::move(at)); };
+  auto view = co_await run_blocking(node.rt, std::move(take));
+  if (!view || !view->has_spread()) co_return view;
+  auto pin = [&] { return view->pin(node.pin_shards); };
+  if (const auto pinned = co_await run_on(node.rt, pool_kind::long_work, std::move(pin)); !pinned) co_return pinned.error();
+  co_return view;
+}
+
+}  // namespace waggle

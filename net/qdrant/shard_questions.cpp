@@ -1,0 +1,168 @@
+#include "net/qdrant/shard_questions.hpp"
+
+#include <algorithm>
+
+#include "net/qdrant/query_run.hpp"
+#include "storage/shard/scatter.hpp"
+#include "storage/shard/stored_vectors.hpp"
+
+namespace waggle::qdrant {
+namespace {
+enum class asked : std::uint8_t { values, keys, candidates };
+
+counts sum_of_shards(const shard_line& line, asked what, const std::vector<std::string>& keys, const filter* accept) {
+  std::string question;
+  byte_writer w(question);
+  w.fixed(static_cast<std::uint8_t>(what));
+  scatter::write_filter(w, accept);
+  for (const auto& key : keys) w.text(key);
+  counts all;
+  scatter::gather(line, shard_topic::qdrant, question, [&all](byte_reader& r) {
+    while (r.ok() && r.left() > 0) {
+      auto& sum = all[std::string(r.text())];
+      sum += r.varint();
+    }
+  });
+  return all;
+}
+
+void write_id_of(byte_writer& w, const std::optional<point_id>& id) {
+  w.varint(!id ? 0 : id->integer() ? 2 : 1);
+  if (id) w.text(id->str());
+}
+std::optional<point_id> read_id_of(byte_reader& r) {
+  const auto kind = r.varint();
+  return kind == 0 ? std::nullopt : std::optional(point_id::trusted(std::string(r.text()), kind == 2));
+}
+
+void write_step(byte_writer& w, const query_step& step) {
+  for (const auto n : {static_cast<std::size_t>(step.what), step.limit, std::size_t{step.lookup_from.has_value()}}) w.varint(n);
+  scatter::write_optional(w, step.threshold);
+  write_id_of(w, step.from);
+  w.text(step.order ? step.order->text : "");
+  for (const auto* examples : {&step.positive, &step.negative}) {
+    w.varint(examples->size());
+    for (const auto& one : *examples) {
+      write_id_of(w, one.id);
+      w.floats(one.vector);
+    }
+  }
+}
+
+result<query_step> read_step(byte_reader& r, std::size_t dimension) {
+  using kind = query_step::kind;
+  query_step step;
+  step.what = static_cast<kind>(r.varint());
+  step.limit = r.varint();
+  if (r.varint() != 0) step.lookup_from.emplace();
+  step.threshold = scatter::read_optional(r);
+  step.from = read_id_of(r);
+  if (const auto text = r.text(); step.what == kind::order) {
+    json_parser parser;
+    const auto root = parser.parse(text);
+    auto order = root ? ordering::parse(*root) : root.error();
+    if (!order) return order.error();
+    step.order = std::move(*order);
+  }
+  for (auto* examples : {&step.positive, &step.negative})
+    for (auto n = r.varint(); n > 0 && r.ok(); --n) {
+      auto& one = examples->emplace_back(example{read_id_of(r), {}});
+      r.floats(one.vector);
+      if (one.vector.size() != dimension) r.fail();
+    }
+  const bool looks_at_all = step.what == kind::by_id || step.what == kind::order || step.what == kind::sample || step.what == kind::best_score;
+  if (!r.done() || !looks_at_all || step.limit == 0) return failure(ec::bad_request);
+  return step;
+}
+}  // namespace
+
+counts count_values(shard_view::views shards, const std::string& key, const filter& accept) {
+  if (const auto* line = shard_view::line_of(shards)) return sum_of_shards(*line, asked::values, {key}, &accept);
+  counts all;
+  const auto path = payload_path::parse(key, "key");
+  if (!path) return all;
+  json_parser parser;
+  each_row(shards, [&](const auto&, const row_fields& row) {
+    if (row.payload.empty() || (!accept.matches_all() && !accept.matches(row.id, row.payload, true))) return;
+    const auto root = parser.parse(row.payload);
+    if (!root) return;
+    std::vector<std::string> seen;
+    const auto add = [&](const json_value& v) {
+      if (!v.is_string() && !v.is_integer() && !v.is_bool()) return;
+      auto text = v.to_text();
+      if (std::find(seen.begin(), seen.end(), text) == seen.end()) seen.push_back(std::move(text));
+    };
+    path->any(*root, [&](const json_value& v) {
+      add(v);
+      if (v.is_array())
+        for (const auto element : v.as_array()) add(json_value(element));
+      return false;
+    });
+    for (auto& value : seen) ++all[std::move(value)];
+  });
+  return all;
+}
+
+counts count_keys(shard_view::views shards, const std::vector<std::string>& keys) {
+  constexpr std::uint64_t counted_rows_max = 10'000;
+  counts all;
+  if (keys.empty()) return all;
+  if (const auto* line = shard_view::line_of(shards)) return sum_of_shards(*line, asked::keys, keys, nullptr);
+  std::vector<std::pair<std::string, payload_path>> paths;
+  for (const auto& key : keys)
+    if (auto path = payload_path::parse(key, "field_name")) paths.emplace_back(key, std::move(*path));
+  json_parser parser;
+  std::uint64_t rows = 0;
+  each_row(shards, [&](const auto&, const row_fields& row) {
+    if (++rows > counted_rows_max) return;
+    const auto root = row.payload.empty() ? result<json_value>(json_value()) : parser.parse(row.payload);
+    for (const auto& [key, path] : paths)
+      if (root && path.any(*root, [](const json_value& v) { return !v.is_null(); })) ++all[key];
+  });
+  if (rows > counted_rows_max)
+    for (auto& [key, points] : all) points = points * rows / counted_rows_max;
+  return all;
+}
+
+std::vector<found_row> candidates_of_shards(const shard_line& line, const query_step& step, bool vectors) {
+  std::string question;
+  byte_writer w(question);
+  w.fixed(static_cast<std::uint8_t>(asked::candidates));
+  scatter::write_filter(w, &step.accept);
+  w.varint(vectors);
+  write_step(w, step);
+  std::vector<found_row> all;
+  scatter::gather(line, shard_topic::qdrant, question, [&all](byte_reader& r) {
+    while (r.ok() && r.left() > 0) all.push_back(scatter::read_row(r));
+  });
+  return all;
+}
+
+result<std::string> answer_for_shard(shard_view::views shards, std::string_view question) {
+  byte_reader r(question);
+  const auto what = static_cast<asked>(r.fixed<std::uint8_t>());
+  const auto accept = scatter::read_filter(r);
+  std::string out;
+  byte_writer w(out);
+  if (what == asked::candidates) {
+    const bool vectors = r.varint() != 0;
+    auto step = read_step(r, shards.front()->dimension());
+    if (!step) return step.error();
+    step->accept = accept;
+    auto found = query_run(shards, vectors).run(*step);
+    if (!found) return found.error();
+    if (vectors) read_vectors(*found);
+    for (const auto& one : *found) scatter::write_row(w, one.row, vectors);
+    return out;
+  }
+  std::vector<std::string> keys;
+  while (r.ok() && r.left() > 0) keys.emplace_back(r.text());
+  if (!r.ok() || keys.empty()) return failure(ec::bad_request);
+  for (const auto& [name, count] : what == asked::values ? count_values(shards, keys.front(), accept) : count_keys(shards, keys)) {
+    w.text(name);
+    w.varint(count);
+  }
+  return out;
+}
+
+}  // namespace waggle::qdrant

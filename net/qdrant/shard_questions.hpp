@@ -1,0 +1,22 @@
+#pragma once
+// What Qdrant's routes find out by looking at every row. Shards in other groups look at their own, and send what may count (ADR 0046).
+// CPU work, or with a line as storage/shard/scatter.hpp says.
+#include <map>
+
+#include "net/qdrant/query.hpp"
+#include "storage/shard/shard_view.hpp"
+
+namespace waggle::qdrant {
+
+using counts = std::map<std::string, std::uint64_t>;
+/// How many points have each value under `key`, a valid path: a string, an integer or a boolean, as JSON.
+counts count_values(shard_view::views shards, const std::string& key, const filter& accept);
+/// How many have each key; in large collections that is an estimate.
+counts count_keys(shard_view::views shards, const std::vector<std::string>& keys);
+/// The best of each shard for a step that has no prefetch and no index.
+std::vector<found_row> candidates_of_shards(const shard_line& line, const query_step& step, bool vectors);
+
+/// The other end of the line, for `shard_topic::qdrant`. BAD_REQUEST.
+result<std::string> answer_for_shard(shard_view::views shards, std::string_view question);
+
+}  // namespace waggle::qdrant

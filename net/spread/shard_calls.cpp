@@ -1,0 +1,128 @@
+#include "net/spread/shard_calls.hpp"
+
+#include <boost/asio/detached.hpp>
+#include <boost/asio/redirect_error.hpp>
+
+#include "net/bridge/lanes.hpp"
+#include "net/spread/inner_request.hpp"
+
+namespace waggle {
+namespace {
+constexpr std::int64_t patience_us = 10'000'000, farewell_us = 1'000'000;
+constexpr std::int64_t to_answer_us = 100'000;  ///< left of the request's time for that
+
+counter_cell& calls_that(metric_registry& metrics, std::string_view ended) {
+  return metrics.family(metric_kind::counter, "waggle_shard_calls_total", "Calls of this node to shards of collections that are spread", {"result"}).counter({ended});
+}
+
+/// Another node, or this one later, may do it.
+bool passes(ec code) {
+  return code == ec::not_ready || code == ec::no_quorum || code == ec::shutting_down || code == ec::tenant_unavailable || code == ec::deadline_exceeded;
+}
+
+result<shard_reply> reply_in(const result<http_client_reply>& answer) {
+  if (!answer || answer->status != 200) return failure(ec::not_ready, "The node that has a shard does not answer");
+  return decode_reply(answer->body);
+}
+
+http_client_request request_of(const shard_call& call, std::int64_t until_us) {
+  http_client_request request;
+  request.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, (until_us - steady_now_us()) / 1000));
+  request.body = encode_call(call, request.timeout_ms);
+  return request;
+}
+}  // namespace
+
+shard_calls::shard_calls(const group_set& groups, peer_lines& lines, shard_host& here, metric_registry& metrics)
+    : groups_(groups),
+      lines_(lines),
+      here_(here),
+      answered_here_(calls_that(metrics, "local")),
+      answered_elsewhere_(calls_that(metrics, "remote")),
+      unanswered_(calls_that(metrics, "unanswered")) {}
+
+boost::asio::awaitable<std::vector<result<shard_reply>>> shard_calls::call_all(std::vector<shard_call> calls, std::int64_t until_us) {
+  std::vector<result<shard_reply>> replies(calls.size(), failure(ec::internal_error));
+  const auto call_one = [&](const shard_call& one) -> boost::asio::awaitable<void> {
+    auto answer = co_await call(one, until_us - to_answer_us);
+    replies[static_cast<std::size_t>(&one - calls.data())] = std::move(answer);
+  };
+  co_await for_each_at_once(calls, call_one);
+  co_return replies;
+}
+
+std::uint64_t shard_calls::whom_to_ask(const shard_call& call, unsigned attempt) const {
+  const auto& status = *groups_.find(call.group)->status;
+  if (!call.age_ms) return status.leader;
+  if (attempt % 2 == 0 && !status.elsewhere) return lines_.self();
+  if (const std::uint64_t leader = status.leader; leader != 0 && lines_.reaches(leader)) return leader;
+  const auto all = status.members();
+  return all.empty() ? 0 : all[attempt / 2 % all.size()].id;
+}
+
+shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::int64_t until_us) {
+  const auto began_us = steady_now_us();
+  const bool writes = what.what == shard_call::kind::write;
+  bool in_doubt = false;
+  for (unsigned attempt = 0; !stopping_; ++attempt) {
+    if (const auto node = whom_to_ask(what, attempt); node != 0) {
+      auto asking = node == lines_.self() ? call_at(node, what, until_us) : call_leader(node, what, until_us);
+      auto answer = co_await std::move(asking);
+      if (answer || !passes(answer.error().code)) {
+        (node == lines_.self() ? answered_here_ : answered_elsewhere_).add();
+        if (answer) answer->node = node;
+        if (answer || !in_doubt || answer.error().code == ec::collection_not_found) co_return answer;
+        break;
+      }
+      if (!writes && answer.error().code == ec::deadline_exceeded) co_return answer;
+      in_doubt = writes;
+    }
+    const auto now_us = steady_now_us();
+    if (now_us >= std::min(until_us, began_us + patience_us)) break;
+    // A handover takes milliseconds, an election a second.
+    if (attempt > 0) co_await pause_for_us(std::clamp<std::int64_t>((now_us - began_us) / 20, 1000, 10'000));
+  }
+  unanswered_.add();
+  failure nobody(ec::no_quorum, writes ? "The write could not be confirmed; it may have happened. Repeat it with the same request id"
+                                       : "No node answers for one of the collection's shards now");
+  nobody.retry_after_seconds = 1;
+  co_return nobody;
+}
+
+shard_calls::reply<shard_reply> shard_calls::call_at(std::uint64_t node, const shard_call& call, std::int64_t until_us) {
+  if (node == lines_.self()) {
+    auto own = call;
+    co_return co_await here_.answer(std::move(own), until_us);
+  }
+  auto request = request_of(call, until_us);
+  const auto answer = co_await lines_.call(node, "shard", std::move(request));
+  co_return reply_in(answer);
+}
+
+shard_calls::reply<shard_reply> shard_calls::call_leader(std::uint64_t node, const shard_call& call, std::int64_t until_us) {
+  struct waiting {
+    explicit waiting(const boost::asio::any_io_executor& here) : timer(here) {}
+    std::optional<result<shard_reply>> reply;
+    boost::asio::steady_timer timer;  ///< ends early when the reply is there
+  };
+  const auto here = co_await boost::asio::this_coro::executor;
+  const auto state = std::make_shared<waiting>(here);
+  auto ask = [&lines = lines_, node, state, request = request_of(call, until_us)]() mutable -> boost::asio::awaitable<void> {
+    const auto answer = co_await lines.call(node, "shard", std::move(request));
+    state->reply.emplace(reply_in(answer));
+    state->timer.cancel();
+  };
+  boost::asio::co_spawn(here, std::move(ask), boost::asio::detached);
+  const auto& status = *groups_.find(call.group)->status;
+  boost::system::error_code ignored;
+  for (auto led_us = steady_now_us(); !state->reply;) {
+    const auto now_us = steady_now_us();
+    if (status.leader == node || (call.age_ms && lines_.reaches(node))) led_us = now_us;
+    if (now_us - led_us > farewell_us || now_us > until_us || stopping_) co_return failure(ec::not_ready);
+    state->timer.expires_after(std::chrono::milliseconds(100));
+    co_await state->timer.async_wait(boost::asio::redirect_error(boost::asio::use_awaitable, ignored));
+  }
+  co_return std::move(*state->reply);
+}
+
+}  // namespace waggle

@@ -1,0 +1,189 @@
+#include "net/spread/shard_lines.hpp"
+
+#include <boost/asio/detached.hpp>
+#include <future>
+
+#include "net/bridge/lanes.hpp"
+#include "net/peers/request_forwarder.hpp"
+#include "net/spread/inner_request.hpp"
+
+namespace waggle {
+namespace {
+using kind = shard_call::kind;
+constexpr std::int64_t pinned_call_us_max = 30'000'000;
+
+result<std::vector<std::string>> bodies_of(std::vector<result<shard_reply>>& replies) {
+  std::vector<std::string> all;
+  for (auto& one : replies) {
+    if (!one) return one.error();
+    all.push_back(std::move(one->body));
+  }
+  return all;
+}
+
+template <class F>
+class task_of final : public blocking_pool::task {
+ public:
+  explicit task_of(F fn) : fn_(std::move(fn)) {}
+  void run() override { fn_(); }
+
+ private:
+  F fn_;
+};
+}  // namespace
+
+class shard_lines::request_line final : public shard_line {
+ public:
+  request_line(shard_lines& lines, request_scope& scope, const collection_record& of)
+      : shard_line(of.config.shard_count), lines_(lines), scope_(scope), of_(of) {}
+
+  result<std::vector<std::string>> ask(shard_topic topic, std::vector<question> questions) const override {
+    const auto age_ms = scope_.only_reads() ? allowed_age_ms(scope_.http()) : std::optional<std::int64_t>();
+    if (!age_ms) return age_ms.error();
+    if (scope_.deadline_ms() <= 0) return failure(ec::deadline_exceeded);
+    std::vector<shard_call> calls;
+    for (auto& [shard, text] : questions) {
+      auto& call = calls.emplace_back(call_to(kind::ask, of_, shard.value));
+      call.topic = topic;
+      call.body = std::move(text);
+      call.age_ms = *age_ms;
+    }
+    auto asking = [&to = lines_.calls_, calls = std::move(calls), until_us = scope_.http().deadline_steady_us]() mutable { return to.call_all(std::move(calls), until_us); };
+    auto all = lines_.wait_for(std::move(asking), questions.size());
+    for (const auto& one : all)
+      if (one && one->staleness_ms) scope_.saw_staleness(*one->staleness_ms);
+    return bodies_of(all);
+  }
+
+ private:
+  shard_lines& lines_;
+  request_scope& scope_;
+  const collection_record of_;
+};
+
+class shard_lines::pinned_line final : public shard_line {
+ public:
+  using pins = std::vector<std::pair<std::uint64_t, shard_call>>;
+  pinned_line(shard_lines& lines, pins at_nodes) : shard_line(static_cast<std::uint32_t>(at_nodes.size())), lines_(lines), at_nodes_(std::move(at_nodes)) {}
+
+  /// Each to its node, at once.
+  static boost::asio::awaitable<replies> call_each(shard_calls& to, pins calls, std::int64_t within_us) {
+    replies all(calls.size(), failure(ec::internal_error));
+    const auto call_one = [&](const pins::value_type& one) -> boost::asio::awaitable<void> {
+      auto answer = co_await to.call_at(one.first, one.second, steady_now_us() + within_us);
+      all[static_cast<std::size_t>(&one - calls.data())] = std::move(answer);
+    };
+    co_await for_each_at_once(calls, call_one);
+    co_return all;
+  }
+
+  result<std::vector<std::string>> ask(shard_topic topic, std::vector<question> questions) const override {
+    if (topic != shard_topic::keys) return failure::internal("only keys are kept as they were");
+    pins calls;
+    for (auto& [shard, text] : questions) calls.emplace_back(at_nodes_[shard.value]).second.body = std::move(text);
+    auto asking = [&to = lines_.calls_, calls = std::move(calls)]() mutable { return call_each(to, std::move(calls), pinned_call_us_max); };
+    auto all = lines_.wait_for(std::move(asking), questions.size());
+    return bodies_of(all);
+  }
+
+ private:
+  shard_lines& lines_;
+  const pins at_nodes_;
+};
+
+shard_lines::replies shard_lines::wait_for(std::function<boost::asio::awaitable<replies>()> asking, std::size_t count) {
+  const auto told = std::make_shared<std::promise<replies>>();
+  auto answer = told->get_future();
+  auto run = [told, asking = std::move(asking)]() -> boost::asio::awaitable<void> {
+    auto all = co_await asking();
+    told->set_value(std::move(all));
+  };
+  boost::asio::co_spawn(rt_.next_context(), std::move(run), [told](std::exception_ptr thrown) {
+    if (thrown) told->set_exception(thrown);
+  });
+  while (answer.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready)
+    if (calls_.stopping()) return replies(count, failure(ec::shutting_down));
+  return answer.get();
+}
+
+std::shared_ptr<const shard_line> shard_lines::line_to(request_scope& scope, const collection_record& of) {
+  return std::make_shared<const request_line>(*this, scope, of);
+}
+
+void shard_lines::turns::leave(const tenant_id& tenant) {
+  const std::lock_guard guard(lock);
+  auto& own = tenants[tenant];
+  if (own.waiting.empty()) {
+    if (--own.running == 0) tenants.erase(tenant);
+    return;
+  }
+  own.waiting.front()->put(0, true);
+  own.waiting.pop_front();
+}
+
+shard_lines::reply<void> shard_lines::run_waiting(request_scope& scope, const std::function<void()>& work) {
+  const auto tenant = scope.who().tenant();
+  std::shared_ptr<answers<bool>> turn;
+  {
+    const std::lock_guard guard(turns_->lock);
+    if (auto& own = turns_->tenants[tenant]; own.running < threads_of_tenant_max)
+      ++own.running;
+    else
+      turn = own.waiting.emplace_back(std::make_shared<answers<bool>>(1));
+  }
+  if (turn) co_await completion::wait(turn, completion::no_deadline);
+  const auto run = [&]() -> result<void> {
+    try {
+      const work_limit limit(std::chrono::steady_clock::now() + std::chrono::milliseconds(scope.deadline_ms()), calls_.stopping());
+      work();
+      return {};
+    } catch (const work_stopped&) {
+      return failure(calls_.stopping() ? ec::shutting_down : ec::deadline_exceeded);
+    } catch (const shards_failed& thrown) {
+      return thrown.why;
+    }
+  };
+  const auto ended = std::make_shared<answers<void>>(1);
+  job_detail::answering what{run, owed_answer<void>(ended, 0, ec::shutting_down)};
+  const auto queued = threads_.submit(std::make_unique<task_of<decltype(what)>>(std::move(what)));
+  if (queued) co_await completion::wait(ended, completion::no_deadline);
+  turns_->leave(tenant);
+  co_return queued ? ended->take_one(ec::shutting_down) : queued;
+}
+
+result<std::shared_ptr<const shard_line>> shard_lines::pin(const collection_record& of) {
+  std::vector<shard_call> calls;
+  for (std::uint32_t s = 0; s < of.config.shard_count; ++s) calls.push_back(call_to(kind::pin, of, s));
+  const auto all = wait_for([&to = calls_, calls] { return to.call_all(calls, steady_now_us() + pinned_call_us_max); }, calls.size());
+  pinned_line::pins at_nodes;
+  for (std::size_t s = 0; s < all.size(); ++s) {
+    if (!all[s]) continue;
+    auto& call = at_nodes.emplace_back(all[s]->node, call_to(kind::ask, of, s)).second;
+    call.pin = all[s]->number;
+  }
+  const auto line = std::make_shared<const pinned_line>(*this, at_nodes);
+  {
+    const std::lock_guard guard(lock_);
+    pins_.push_back({line, std::move(at_nodes), steady_now_us()});
+  }
+  if (const auto whole = unless_failed(all); !whole) return whole.error();
+  return std::shared_ptr<const shard_line>(line);
+}
+
+boost::asio::awaitable<void> shard_lines::tend_pins() {
+  pinned_line::pins calls;
+  {
+    const std::lock_guard guard(lock_);
+    std::erase_if(pins_, [&, now_us = steady_now_us()](held_pins& one) {
+      const bool over = one.line.expired();
+      if (!over && now_us - one.renewed_us < shard_host::pin_us_max / 6) return false;
+      one.renewed_us = now_us;
+      for (const auto& pin : one.at_nodes) calls.emplace_back(pin).second.what = over ? kind::unpin : kind::renew;
+      return over;
+    });
+  }
+  constexpr std::int64_t within_us = 2'000'000;
+  static_cast<void>(co_await pinned_line::call_each(calls_, std::move(calls), within_us));
+}
+
+}  // namespace waggle

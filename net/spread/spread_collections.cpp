@@ -1,0 +1,207 @@
+#include "net/spread/spread_collections.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+
+#include "base/log.hpp"
+#include "net/spread/inner_request.hpp"
+#include "storage/apply/account.hpp"
+#include "storage/apply/history.hpp"
+
+namespace waggle {
+namespace {
+using phase = spread_state::phase;
+constexpr std::int64_t round_us = 1'000'000, after_failure_us = 10'000'000, catch_up_us_max = 2'000'000;
+/// Requests that opened a collection before it was spread have ended by then.
+constexpr std::int64_t sweep_after_ms = limits::ask_deadline_ms_max + 5000;
+
+counter_cell& spread_that(metric_registry& metrics, std::string_view ended) {
+  return metrics.family(metric_kind::counter, "waggle_collections_spread_total", "Collections that this node has spread over groups", {"result"}).counter({ended});
+}
+}  // namespace
+
+spread_collections::spread_collections(parts with)
+    : with_(std::move(with)),
+      host_({with_.node, with_.db, with_.book, with_.lines, with_.qdrant}),
+      calls_(with_.book.groups(), with_.lines, host_, with_.metrics),
+      lines_(with_.node.rt, calls_),
+      writer_(with_.node, with_.book, calls_, with_.metrics),
+      spreader_(with_.node, with_.db, with_.book.groups(), calls_, writer_),
+      completed_(spread_that(with_.metrics, "completed")),
+      failed_(spread_that(with_.metrics, "failed")) {}
+
+void spread_collections::start() {
+  boost::asio::co_spawn(with_.node.rt.context(0), run(), boost::asio::detached);
+  boost::asio::co_spawn(with_.node.rt.context(0), tend_pins(), boost::asio::detached);
+}
+
+void spread_collections::stop() {
+  calls_.stop();
+  lines_.stop();
+}
+
+// ---- for requests -------------------------------------------------------------------------------------------------------
+
+spread_collections::reply<bool> spread_collections::flush(request_scope& scope, const collection_record& of) {
+  std::vector<shard_call> calls;
+  for (std::uint32_t s = 0; s < of.config.shard_count; ++s) calls.push_back(call_to(shard_call::kind::flush, of, s));
+  const auto replies = co_await calls_.call_all(std::move(calls), scope.http().deadline_steady_us);
+  if (const auto asked = unless_failed(replies); !asked) co_return asked.error();
+  co_return std::ranges::all_of(replies, [](const auto& one) { return one->number != 0; });
+}
+
+boost::asio::awaitable<void> spread_collections::made(request_scope& scope, const collection_record& record) {
+  if (record.config.shard_count == 1 || !may_spread()) co_return;
+  // Nobody's request waits for a group that nobody leads.
+  if (claim(record)) boost::asio::co_spawn(with_.node.rt.context(0), spread(record), boost::asio::detached);
+  const auto until_us = steady_now_us() + std::min<std::int64_t>(catch_up_us_max, std::int64_t{500} * scope.deadline_ms());
+  while (is_claimed(record.owner, record.id) && steady_now_us() < until_us) co_await pause_for_us(2000);
+}
+
+boost::asio::awaitable<void> spread_collections::changed(request_scope& scope, const collection_record& record) {
+  static_cast<void>(co_await writer_.catch_up(record, std::min(scope.http().deadline_steady_us, steady_now_us() + catch_up_us_max)));
+}
+
+spread_collections::reply<void> spread_collections::drop_all(tenant_id owner) {
+  auto read = [this, owner] { return spread_states_of(write_overlay(with_.node.kv), owner); };
+  auto states = co_await run_blocking(with_.node.rt, std::move(read));
+  if (!states) co_return states.error();
+  for (auto& state : *states)
+    if (const auto dropped = co_await spreader_.drop(owner, std::move(state)); !dropped) co_return dropped;
+  co_return result<void>();
+}
+
+// ---- upkeep -------------------------------------------------------------------------------------------------------------
+
+void spread_collections::take(const std::vector<catalog_change>& changes) {
+  for (const auto& change : changes)
+    if (change.record.config.shard_count > 1) note(change.record.owner);
+}
+
+void spread_collections::note(const tenant_id& tenant) {
+  const std::lock_guard guard(lock_);
+  noted_.insert(tenant);
+}
+
+bool spread_collections::claim(const collection_record& record) {
+  const std::lock_guard guard(lock_);
+  return claimed_.emplace(record.owner, record.id).second;
+}
+
+bool spread_collections::is_claimed(const tenant_id& owner, collection_id collection) {
+  const std::lock_guard guard(lock_);
+  return claimed_.contains({owner, collection});
+}
+
+result<spread_collections::chores> spread_collections::find_chores(const tenant_id& tenant) const {
+  const write_overlay store(with_.node.kv);
+  const auto keys = tenant_keyspace::of_verified_owner(tenant);
+  auto states = spread_states_of(store, tenant);
+  if (!states) return states.error();
+  auto records = collections_of(store, keys);
+  if (!records) return records.error();
+  const auto past = load_history(store, tenant);
+  if (!past) return past.error();
+  chores found{std::move(*states), {}, {}};
+  for (auto& record : *records) {
+    if (record.spread) {
+      found.spread.push_back(std::move(record));
+      continue;
+    }
+    if (past->window_ms != 0 || !may_spread() || with_.is_unfinished(record)) continue;
+    const collection_reader reader(std::make_shared<const collection_record>(record), with_.node.kv, with_.node.time, {});
+    const auto now = reader.summary();
+    if (!now) return now.error();
+    if (record.config.shard_count == 1 && now->counters.points <= with_.split_points) continue;
+    const auto snapshots = reader.snapshots();
+    if (!snapshots) return snapshots.error();
+    if (snapshots->empty()) found.to_spread.push_back(std::move(record));
+  }
+  return found;
+}
+
+result<void> spread_collections::find_tenants() {
+  return visit_accounts(with_.node.kv, std::nullopt, [this](const tenant_id& tenant, const tenant_record& account) {
+    if (!with_.book.groups().leads(tenant) || (account.annexes == 0 && (account.now.collections == 0 || !may_spread()))) return true;
+    if (const auto found = find_chores(tenant); !found || !found->states.empty() || !found->to_spread.empty()) note(tenant);
+    return !calls_.stopping();
+  });
+}
+
+/// Another number when this node leads others, or may do more for them.
+std::uint64_t spread_collections::leadership() const {
+  const auto& groups = with_.book.groups();
+  std::uint64_t number = 2 * groups.homes_version().value_or(0) + may_spread();
+  for (const auto& group : groups) number = number * 1'000'003 + (group.status->leads ? group.status->term.load() : 0);
+  return number;
+}
+
+boost::asio::awaitable<void> spread_collections::run() {
+  constexpr std::int64_t rest_per_round = 10, rest_us_max = 30'000'000;
+  while (!calls_.stopping()) {
+    if (const auto now = leadership(); now != leadership_ && with_.book.groups().size() > 2) {
+      auto look = [this] { return find_tenants(); };
+      if (const auto found = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(look))) leadership_ = now;
+    }
+    std::set<tenant_id> tenants;
+    {
+      const std::lock_guard guard(lock_);
+      tenants.swap(noted_);
+    }
+    with_.node.accounts.each([&](const tenant_id& tenant, const tenant_record& account) {
+      if (account.now.points > with_.split_points) tenants.insert(tenant);
+    });
+    const auto began_us = steady_now_us();
+    for (const auto& tenant : tenants) {
+      if (calls_.stopping() || !with_.book.groups().leads(tenant)) continue;
+      if (with_.is_left_alone(tenant) || co_await tend(tenant)) note(tenant);
+    }
+    co_await pause_for_us(std::clamp(rest_per_round * (steady_now_us() - began_us), round_us, rest_us_max));
+  }
+}
+
+boost::asio::awaitable<void> spread_collections::tend_pins() {
+  while (!calls_.stopping()) {
+    host_.forget_old_pins();
+    co_await lines_.tend_pins();
+    co_await pause_for_us(round_us);
+  }
+}
+
+boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
+  auto look = [this, tenant] { return find_chores(tenant); };
+  auto found = co_await run_blocking(with_.node.rt, std::move(look));
+  if (!found) co_return true;
+  // What fails is found again in the next round.
+  for (const auto& state : found->states) {
+    if (state.now == phase::retired || (state.now == phase::filling && !is_claimed(tenant, state.collection))) {
+      static_cast<void>(co_await spreader_.drop(tenant, state));
+    } else if (state.shards_at_home != 0 && std::abs(with_.node.time.unix_ms() - state.since_ms) > sweep_after_ms) {
+      spread_step sweep{spread_step::kind::sweep, state.first};
+      static_cast<void>(co_await writer_.take_step(tenant, std::move(sweep), steady_now_us() + catch_up_us_max));
+    }
+  }
+  for (const auto& record : found->spread) static_cast<void>(co_await writer_.catch_up(record, steady_now_us() + catch_up_us_max));
+  std::erase_if(not_before_us_, [now_us = steady_now_us()](const auto& one) { return one.second <= now_us; });
+  // One at a time: it is as much work as writing the collection was.
+  if (!found->to_spread.empty() && !is_spreading_ && !not_before_us_.contains(tenant) && claim(found->to_spread.front())) {
+    is_spreading_ = true;
+    boost::asio::co_spawn(with_.node.rt.context(0), spread(found->to_spread.front()), [this](std::exception_ptr) { is_spreading_ = false; });
+  }
+  co_return !found->states.empty() || !found->to_spread.empty();
+}
+
+/// Of one that is claimed; on the upkeep's worker.
+boost::asio::awaitable<void> spread_collections::spread(collection_record record) {
+  const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
+  const auto done = co_await spreader_.spread(record, shards);
+  (done ? completed_ : failed_).add();
+  if (!done) not_before_us_[record.owner] = steady_now_us() + after_failure_us;
+  log_event(done ? log_level::info : log_level::warn, "cluster", done ? "a collection was spread over groups" : "a collection was not spread over groups",
+            {{"tenant", to_string(record.owner)}, {"collection", to_string(record.id)}, {"shards", shards}, {"why", done ? "" : done.error().message + " " + done.error().log_text}});
+  const std::lock_guard guard(lock_);
+  claimed_.erase({record.owner, record.id});
+  noted_.insert(record.owner);
+}
+
+}  // namespace waggle

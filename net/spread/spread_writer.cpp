@@ -1,0 +1,310 @@
+#include "net/spread/spread_writer.hpp"
+
+#include "actors/data/collection_state.hpp"
+#include "actors/data/write_split.hpp"
+#include "base/uuid.hpp"
+#include "net/bridge/refusal.hpp"
+#include "net/spread/inner_request.hpp"
+#include "storage/apply/account.hpp"
+#include "storage/log/entry_codec.hpp"
+
+namespace waggle {
+namespace {
+using kind = shard_call::kind;
+
+counter_cell& leases_that(metric_registry& metrics, std::string_view were) {
+  return metrics.family(metric_kind::counter, "waggle_quota_leases_total", "Parts of quotas that this node has promised to shards, or asked back", {"event"}).counter({were});
+}
+
+failure unconfirmed() {
+  failure f(ec::no_quorum, "The write could not be confirmed; it may have happened. Repeat it with the same request id");
+  f.retry_after_seconds = 1;
+  return f;
+}
+
+shard_terms settings_of(const collection_record& record) {
+  shard_terms terms;
+  terms.revision = record.spread->revision;
+  terms.hnsw = record.config.hnsw;
+  terms.quantization = record.config.quantization;
+  terms.ttl_seconds = record.ttl_seconds;
+  return terms;
+}
+
+shard_terms terms_of(const collection_record& record, const shard_lease& lease, const quota_limits& limits) {
+  auto terms = settings_of(record);
+  if (lease.open && !limits.no_growth) terms.lease = lease.number;
+  if (limits.points || limits.no_growth) terms.points_max = lease.ceiling.points;
+  if (limits.bytes || limits.no_growth) terms.bytes_max = lease.ceiling.bytes;
+  return terms;
+}
+
+/// Of what has a limit.
+holding limited(holding all, const quota_limits& limits) { return {limits.points ? all.points : 0, limits.bytes ? all.bytes : 0}; }
+
+/// The limits have come down since.
+bool promises_too_much(const tenant_record& account, const quota_limits& limits) {
+  const auto& [points, bytes] = account.leased;
+  return (limits.points && points > 0 && account.now.points + points > *limits.points) || (limits.bytes && bytes > 0 && account.now.bytes + bytes > *limits.bytes);
+}
+
+/// The ids of the items that operations have, and how much they add if all their points are new.
+struct contents {
+  std::vector<std::string> ids;
+  holding at_most;
+
+  explicit contents(const std::vector<operation>& ops) {
+    for (const auto& op : ops) std::visit(*this, op);
+  }
+  template <class Op>
+  void operator()(const Op& op) {
+    if constexpr (requires { op.points; }) {
+      for (const auto& p : op.points) {
+        ids.push_back(p.id.str());
+        at_most = at_most + holding{1, logical_bytes(p)};
+      }
+    } else if constexpr (requires { op.ids; }) {
+      ids.insert(ids.end(), op.ids.begin(), op.ids.end());
+    } else if constexpr (requires { op.id; }) {
+      ids.push_back(op.id);
+    }
+  }
+};
+}  // namespace
+
+struct spread_writer::at_home {
+  spread_state state;
+  tenant_record account;
+  std::optional<remembered_outcome> before;  ///< of the request
+};
+
+struct spread_writer::part {
+  shard_ops what;
+  contents has;
+  std::optional<result<shard_reply>> answer = {};
+
+  bool is_due() const { return !answer || (*answer && (*answer)->wants); }
+};
+
+spread_writer::spread_writer(node_services& node, ledger& book, shard_calls& calls, metric_registry& metrics)
+    : node_(node), book_(book), calls_(calls), granted_(leases_that(metrics, "granted")), recalled_(leases_that(metrics, "recalled")) {}
+
+shard_call spread_writer::write_call(shard_call to, std::vector<operation> ops, const shard_terms& terms) {
+  log_entry entry;
+  ops.insert(ops.begin(), encode_terms(terms));
+  entry.parts.push_back({shard_id{}, std::move(ops)});
+  to.body = encode_entry(entry);
+  to.request_key = new_uuid_v4();
+  return to;
+}
+
+spread_writer::reply<spread_writer::at_home> spread_writer::look(const collection_record& of, request_id request) {
+  auto read = [&]() -> result<at_home> {
+    const write_overlay store(node_.kv);
+    auto state = find_spread_state(store, of.owner, of.spread->first);
+    if (!state) return state.error();
+    if (!*state || (*state)->now != spread_state::phase::serving) return failure(ec::collection_not_found, "Collection '" + of.config.name + "' not found");
+    const auto account = load_account(store, of.owner);
+    if (!account) return account.error();
+    at_home found{std::move(**state), account->value_or(tenant_record{}), {}};
+    if (request.is_nil()) return found;
+    const auto bytes = store.get(kv_family::meta, tenant_keyspace::of_verified_owner(of.owner).request_record(request));
+    if (!bytes || !*bytes) return bytes ? result<at_home>(std::move(found)) : bytes.error();
+    auto before = decode_outcome(**bytes);
+    if (!before) return before.error();
+    found.before = std::move(*before);
+    return found;
+  };
+  co_return co_await run_blocking(node_.rt, std::move(read));
+}
+
+spread_writer::reply<write_outcome> spread_writer::offer(log_entry entry, spread_step step, std::int64_t until_us) {
+  entry.parts.emplace_back().ops.emplace_back(encode_step(step));
+  while (true) {
+    const auto left_ms = std::clamp<std::int64_t>((until_us - steady_now_us()) / 1000, 1, limits::ask_deadline_ms_max);
+    auto same = entry;
+    auto done = co_await book_.offer(std::move(same), false, static_cast<int>(left_ms));
+    // The tenant, or the lead of its group, is changing hands.
+    const auto code = done ? done->code : done.error().code;
+    if ((code != ec::not_ready && code != ec::no_quorum) || steady_now_us() >= until_us || calls_.stopping()) co_return done;
+    co_await pause_for_us(20'000);
+  }
+}
+
+spread_writer::reply<write_outcome> spread_writer::take_step(tenant_id owner, spread_step step, std::int64_t until_us) {
+  log_entry entry;
+  entry.owner = owner;
+  auto done = co_await offer(std::move(entry), std::move(step), until_us);
+  if (done && done->code != ec::ok) co_return refusal_of(*done);
+  co_return done;
+}
+
+// ---- a client's write ---------------------------------------------------------------------------------------------------
+
+spread_writer::reply<void> spread_writer::send(request_scope& scope, const collection_record& to, const write_command& command, at_home home,
+                                               std::vector<part>& parts) {
+  const auto until_us = scope.http().deadline_steady_us;
+  const auto& limits = command.limits;
+  auto copies = read_write_concern(scope.http());
+  if (!copies) co_return copies.error();
+  copies->copies = std::max<std::size_t>(copies->copies, to.config.write_consistency_factor);
+  const auto key = command.request_key.empty() ? new_uuid_v4() : command.request_key;
+  for (bool guessing = true;; guessing = false) {
+    spread_step grant{spread_step::kind::settle, to.spread->first};
+    for (const auto& one : parts) {
+      if (!one.is_due()) continue;
+      // What a shard has refused it has counted; until then every point may be new.
+      const auto wants = guessing ? limited(one.has.at_most, limits) : *(*one.answer)->wants;
+      if (!guessing || wants.beyond(home.state.shards[one.what.shard.value].leased()) != holding{})
+        grant.lines.push_back({one.what.shard, guessing ? shard_account{} : (*one.answer)->account, wants});
+    }
+    if (!guessing && grant.lines.empty()) co_return result<void>();
+    const bool too_much = promises_too_much(home.account, limits), grants = !grant.lines.empty();
+    if (too_much)
+      if (const auto recalled = co_await recall(to.owner, until_us); !recalled) co_return recalled;
+    if (grants) {
+      log_entry entry;
+      entry.owner = to.owner;
+      entry.limits = limits;
+      const auto count = grant.lines.size();
+      const auto done = co_await offer(std::move(entry), std::move(grant), until_us);
+      if (!done) co_return done.error();
+      if (done->code == ec::ok) granted_.add(count);
+      for (auto& one : parts)
+        if (done->code != ec::ok && !guessing && *one.answer && std::exchange((*one.answer)->wants, std::nullopt)) (*one.answer)->outcome = *done;
+    }
+    if (too_much || grants) {
+      const request_id none;
+      auto now = co_await look(to, none);
+      if (!now) co_return now.error();
+      home = std::move(*now);
+    }
+    std::vector<part*> asked;
+    std::vector<shard_call> calls;
+    for (auto& one : parts) {
+      if (!one.is_due()) continue;
+      const auto s = one.what.shard.value;
+      asked.push_back(&one);
+      auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(to, home.state.shards[s].lease, limits)));
+      call.request_key = key + "\n" + to_string(call.shard);
+      call.fingerprint = command.fingerprint;
+      call.copies = *copies;
+    }
+    auto replies = co_await calls_.call_all(std::move(calls), until_us);
+    for (std::size_t i = 0; i < asked.size(); ++i) asked[i]->answer = std::move(replies[i]);
+  }
+}
+
+spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, const collection_record& to, std::shared_ptr<write_command> command) {
+  const bool keyed = !command->request_key.empty();
+  log_entry entry;
+  entry.owner = to.owner;
+  entry.request = request_id_of(to.owner, command->request_key);
+  entry.fingerprint = command->fingerprint;
+  entry.limits = command->limits;
+  auto split = split_write(write_command{std::move(command->ops), command->request_key, 0, 1, command->by_filter, {}}, to.config.shard_count);
+  if (split.parts.empty()) co_return write_outcome{};
+  auto home = co_await look(to, entry.request);
+  if (!home) co_return home.error();
+  if (auto& before = home->before) {
+    if (before->fingerprint != entry.fingerprint) co_return failure(ec::conflict, "This request id was used for another request");
+    if (before->outcome.code == ec::ok) restore_order(before->outcome, split.places);
+    co_return std::move(before->outcome);
+  }
+  std::vector<part> parts;
+  for (auto& one : split.parts) {
+    contents has(one.ops);
+    parts.push_back({std::move(one), std::move(has)});
+  }
+  const auto sent = co_await send(scope, to, *command, std::move(*home), parts);
+
+  write_outcome all;
+  spread_step told{spread_step::kind::settle, to.spread->first};
+  std::optional<result<write_outcome>> refusal;
+  bool in_doubt = false, has_items = true;
+  for (auto& one : parts) {
+    if (one.is_due()) one.answer = sent.error();
+    const auto& [what, has, answer] = one;
+    if (*answer && (*answer)->outcome.code == ec::ok) {
+      const auto& done = (*answer)->outcome;
+      told.lines.push_back({what.shard, (*answer)->account});
+      for (const auto n : {&write_outcome::inserted, &write_outcome::updated, &write_outcome::deleted, &write_outcome::bytes_added, &write_outcome::bytes_freed})
+        all.*n += done.*n;
+      all.items.insert(all.items.end(), done.items.begin(), done.items.end());
+      if (keyed) all.ids.insert(all.ids.end(), done.ids.begin(), done.ids.end());
+      continue;
+    }
+    const auto code = *answer ? (*answer)->outcome.code : answer->error().code;
+    in_doubt = in_doubt || code == ec::no_quorum;
+    has_items = has_items && !has.ids.empty();
+    if (!refusal) refusal = *answer ? result<write_outcome>((*answer)->outcome) : answer->error();
+    all.items.insert(all.items.end(), has.ids.size(), item_outcome{code, {}, false});
+    if (keyed) all.ids.insert(all.ids.end(), has.ids.begin(), has.ids.end());
+  }
+  if (told.lines.empty()) co_return in_doubt ? unconfirmed() : *refusal;
+  // Only what is whole is remembered: a repeated request goes on with the shards that have not done their part.
+  if (refusal) entry.request = {};
+  if (!entry.request.is_nil()) told.outcome = encode_outcome(all, entry.fingerprint);
+  const auto settled = co_await offer(std::move(entry), std::move(told), scope.http().deadline_steady_us - 100'000);
+  if (!settled || settled->code == ec::not_ready || in_doubt) co_return unconfirmed();
+  if (settled->code != ec::ok) co_return settled;
+  if (refusal && !has_items) co_return *refusal;
+  all.index = settled->index;
+  restore_order(all, split.places);
+  co_return all;
+}
+
+// ---- keeping the books --------------------------------------------------------------------------------------------------
+
+spread_writer::reply<void> spread_writer::settle(tenant_id owner, const spread_state& state, std::vector<spread_step::line> lines,
+                                                 const std::vector<result<shard_reply>>& replies, std::int64_t until_us) {
+  spread_step step{spread_step::kind::settle, state.first};
+  for (std::size_t i = 0; i < lines.size(); ++i)
+    if (replies[i] && replies[i]->account.position > state.shards[lines[i].shard.value].told.position) step.lines.push_back({lines[i].shard, replies[i]->account});
+  if (!step.lines.empty())
+    if (const auto done = co_await take_step(owner, std::move(step), until_us); !done) co_return done.error();
+  co_return unless_failed(replies);
+}
+
+spread_writer::reply<void> spread_writer::recall(tenant_id owner, std::int64_t until_us) {
+  auto read = [this, owner] { return spread_states_of(write_overlay(node_.kv), owner); };
+  const auto states = co_await run_blocking(node_.rt, std::move(read));
+  if (!states) co_return states.error();
+  for (const auto& state : *states) {
+    std::vector<spread_step::line> lines;
+    std::vector<shard_call> calls;
+    for (std::uint32_t s = 0; s < state.shards.size(); ++s) {
+      if (state.shards[s].leased() == holding{}) continue;
+      shard_terms terms;
+      terms.void_upto = state.shards[s].lease.number;
+      lines.push_back({shard_id(s), {}});
+      calls.push_back(write_call(call_to(kind::write, owner, state, s), {}, terms));
+    }
+    recalled_.add(calls.size());
+    const auto replies = co_await calls_.call_all(std::move(calls), until_us);
+    const auto done = co_await settle(owner, state, std::move(lines), replies, until_us);
+    // One that was deleted meanwhile has given back everything.
+    if (!done && done.error().code != ec::collection_not_found) until_us = 0;
+  }
+  if (steady_now_us() < until_us) co_return result<void>();
+  failure f(ec::no_quorum, "The room that is left is promised to shards that do not answer now");
+  f.retry_after_seconds = 1;
+  co_return f;
+}
+
+spread_writer::reply<void> spread_writer::catch_up(const collection_record& of, std::int64_t until_us) {
+  const request_id none;
+  const auto home = co_await look(of, none);
+  if (!home) co_return home.error();
+  std::vector<spread_step::line> lines;
+  std::vector<shard_call> calls;
+  for (std::uint32_t s = 0; s < home->state.shards.size(); ++s) {
+    lines.push_back({shard_id(s), {}});
+    const bool lacks = home->state.shards[s].told.revision < of.spread->revision;
+    calls.push_back(lacks ? write_call(call_to(kind::write, of, s), {}, settings_of(of)) : call_to(kind::look, of, s));
+  }
+  const auto replies = co_await calls_.call_all(std::move(calls), until_us);
+  co_return co_await settle(of.owner, home->state, std::move(lines), replies, until_us + 1'000'000);
+}
+
+}  // namespace waggle

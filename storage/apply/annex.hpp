@@ -1,0 +1,15 @@
+#pragma once
+// What a tenant has in a replication group other than its home lies under an id of its own: its annex there (ADR 0046). To logs, stores and actors
+// that is a tenant like any other; no client can be it, and no list shows it. Pure; any thread.
+#include "base/ids.hpp"
+
+namespace waggle {
+
+/// No UUID that anybody makes has this version and variant.
+inline constexpr std::uint8_t annex_version = 0xfa, annex_variant = 0xea;
+inline bool is_annex(const tenant_id& id) { return id.bytes[6] == annex_version && id.bytes[8] == annex_variant; }
+
+/// At home in `group`, one of `groups`. It reaches the disk, so the function never changes.
+tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups);
+
+}  // namespace waggle

@@ -1,0 +1,260 @@
+// The state machine's part in collections that are spread over groups (ADR 0046). A home counts what shards have told it, and what it has promised them:
+//
+//   held at home + Σ max(what a shard has told, its lease) ≤ the tenant's limit;   a shard grows up to its lease, and no further
+#include <algorithm>
+
+#include "base/limits.hpp"
+#include "storage/apply/account.hpp"
+#include "storage/apply/annex.hpp"
+#include "storage/apply/runner.hpp"
+
+namespace waggle {
+namespace {
+constexpr auto meta = kv_family::meta;
+using kind = spread_step::kind;
+using phase = spread_state::phase;
+
+/// What came and went between two counts, given what has ever come at each. After `wagglectl recover` a shard may have gone back.
+void add_difference(std::uint64_t held_before, std::uint64_t held, std::uint64_t ever_before, std::uint64_t ever, std::uint64_t& came, std::uint64_t& went) {
+  const auto more = std::max(ever - std::min(ever, ever_before), held - std::min(held, held_before));
+  came += more;
+  went += held_before + more - held;
+}
+
+/// Of what is left under a limit: so much that shards ask seldom, so little that others seldom have to ask it back.
+std::uint64_t share_of(const std::optional<std::uint64_t>& limit, std::uint64_t taken, std::size_t shards, std::uint64_t most) {
+  return limit && *limit > taken ? std::min<std::uint64_t>((*limit - taken) / (4 * shards), most) : 0;
+}
+
+holding leased_by(const spread_state& state) {
+  holding all;
+  for (const auto& shard : state.shards) all = all + shard.leased();
+  return all;
+}
+}  // namespace
+
+result<void> state_machine::runner::operator()(const spread_op& op) {
+  const auto step = decode_step(op);
+  const bool of_annex = step && (step->what == kind::found || step->what == kind::drop);
+  if (!step || of_annex != is_annex(entry_.owner)) return refuse(ec::bad_request, "The step can't be taken here");
+  if (step->what == kind::found) return found_shard(*step);
+  if (step->what == kind::drop) return drop_shard(step->which);
+  if (step->what == kind::begin) return begin_spreading(*step);
+  auto found = find_spread_state(tx_.overlay, entry_.owner, step->which);
+  if (!found) return found.error();
+  if (!*found) return refuse(ec::collection_not_found);
+  auto& state = **found;
+  const auto needed = step->what == kind::finish || step->what == kind::retire ? phase::filling : step->what == kind::forget ? phase::retired : phase::serving;
+  if (state.now != needed) return refuse(state.now == phase::retired ? ec::collection_not_found : ec::conflict);
+  if (std::ranges::any_of(step->lines, [&](const auto& line) { return line.shard.value >= state.shards.size(); })) return refuse(ec::bad_request);
+  if (step->what == kind::forget) {
+    tx_.overlay.erase(meta, keys_.spread_record(state.first));
+    return {};
+  }
+  if (step->what == kind::retire) state.now = phase::retired;
+  if (step->what == kind::sweep) sweep_home(state);
+  if (step->what == kind::settle) settle_shards(*step, state);
+  if (step->what == kind::finish)
+    if (auto done = finish_spreading(*step, state); !done) return done;
+  tx_.overlay.put(meta, keys_.spread_record(state.first), encode_spread_state(state));
+  return {};
+}
+
+// ---- at home ------------------------------------------------------------------------------------------------------------
+
+result<void> state_machine::runner::begin_spreading(const spread_step& step) {
+  const auto record = machine_.find_collection(tx_, entry_.owner, step.which);
+  if (!record) return record.error();
+  if (!*record || (*record)->aside()) return refuse(ec::collection_not_found);
+  const bool fits = step.groups.size() >= (*record)->config.shard_count && std::ranges::all_of(step.groups, [](group_id g) { return g.value < 64; });
+  if ((*record)->spread || !fits) return refuse(ec::conflict);
+  spread_state state{step.which, collection_id(tenant_->last_collection.value + 1), phase::filling, entry_.time_ms, 0, {}};
+  for (const auto group : step.groups) {
+    state.shards.push_back({group, {}, {}});
+    tenant_->annexes |= std::uint64_t{1} << group.value;
+  }
+  tenant_->last_collection.value += step.groups.size();
+  tx_.overlay.put(meta, keys_.spread_record(state.first), encode_spread_state(state));
+  out_.items.push_back({ec::ok, seq_no(state.first.value), true});
+  return {};
+}
+
+result<void> state_machine::runner::finish_spreading(const spread_step& step, spread_state& state) {
+  const auto found = machine_.find_collection(tx_, entry_.owner, state.collection);
+  if (!found) return found.error();
+  if (!*found) return refuse(ec::collection_not_found);
+  auto record = **found;
+  if (record.spread || past_.window_ms != 0 || step.lines.size() != state.shards.size()) return refuse(ec::conflict);
+  bool has_snapshots = false;
+  const auto [begin, end] = keys_.range(record.id, shard_id{}, 'z');
+  if (auto scanned = tx_.overlay.scan(meta, begin, end, [&](auto, auto) { has_snapshots = true; }); !scanned) return scanned;
+  std::uint64_t last_seqs = 0;
+  holding before, after;
+  for (std::uint32_t s = 0; s < record.config.shard_count; ++s) {
+    const auto counters = tx_.counters(record, shard_id(s));
+    if (!counters) return counters.error();
+    last_seqs += counters->last_seq.value;
+    before = before + holding{counters->points, counters->bytes};
+    tx_.overlay.erase(kv_family::points, keys_.manifest(record.id, shard_id(s)));
+  }
+  for (const auto& line : step.lines) after = after + line.told.held();
+  if (has_snapshots || last_seqs != step.seq || after.beyond(before) != holding{}) return refuse(ec::conflict, "The collection was written to meanwhile");
+  // What is missing has ended.
+  out_.deleted = before.points - after.points;
+  out_.bytes_freed = before.bytes - after.bytes;
+  for (const auto& line : step.lines) mirror(state, line.shard, line.told);
+  state.now = phase::serving;
+  state.since_ms = record.updated_ms = entry_.time_ms;
+  state.shards_at_home = std::exchange(record.config.shard_count, static_cast<std::uint32_t>(state.shards.size()));
+  record.spread = {state.first, {}, 0};
+  for (const auto& shard : state.shards) record.spread->groups.push_back(shard.group);
+  put_collection(std::move(record));
+  return {};
+}
+
+/// Whoever counts what a collection holds finds it where it is for any other.
+void state_machine::runner::mirror(spread_state& state, shard_id shard, const shard_account& told) {
+  state.shards[shard.value].told = told;
+  tx_.forget({entry_.owner, state.collection, shard});
+  tx_.overlay.put(kv_family::points, keys_.counters(state.collection, shard), encode_counters(told.counters));
+  if (told.bytes > told.counters.bytes)
+    tx_.overlay.put(meta, keys_.snapshot_record(state.collection, shard, ""), encode_snapshot({"", 0, 0, told.bytes - told.counters.bytes}));
+}
+
+void state_machine::runner::settle_shards(const spread_step& step, spread_state& state) {
+  const auto others = tenant_->leased.beyond(leased_by(state));
+  holding wanted, missing;
+  for (const auto& [id, told, wants] : step.lines) {
+    auto& shard = state.shards[id.value];
+    if (const auto before = shard.told; told.position > before.position) {
+      add_difference(before.counters.points, told.counters.points, before.points_inserted, told.points_inserted, out_.inserted, out_.deleted);
+      add_difference(before.bytes, told.bytes, before.bytes_added, told.bytes_added, out_.bytes_added, out_.bytes_freed);
+      mirror(state, id, told);
+    }
+    if (shard.told.void_upto >= shard.lease.number) shard.lease = {shard.told.void_upto, false, {}};
+    wanted = wanted + wants;
+    missing = missing + wants.beyond(shard.leased());
+  }
+  is_told_ = true;
+  tenant_->leased = others + leased_by(state);
+  const holding held{tenant_->now.points + out_.inserted - out_.deleted, tenant_->now.bytes + out_.bytes_added - out_.bytes_freed};
+  if (!may_grow(held, wanted, missing)) return;
+  const auto taken = held + tenant_->leased + missing;
+  const holding ahead{share_of(entry_.limits.points, taken.points, state.shards.size(), limits::seal_rows * 2),
+                      share_of(entry_.limits.bytes, taken.bytes, state.shards.size(), std::uint64_t{64} << 20)};
+  for (const auto& line : step.lines) {
+    auto& shard = state.shards[line.shard.value];
+    const auto lacks = line.wants.beyond(shard.leased());
+    if (lacks == holding{}) continue;
+    const auto ceiling = shard.told.held() + shard.leased() + lacks + ahead.beyond(shard.leased());
+    shard.lease = {shard.lease.number + !shard.lease.open, true, ceiling};
+  }
+  tenant_->leased = others + leased_by(state);
+  if (step.outcome.empty()) return;
+  if (auto known = decode_outcome(step.outcome)) tx_.remember_instead = std::move(known->outcome);
+}
+
+void state_machine::runner::sweep_home(spread_state& state) {
+  for (std::uint32_t s = 0; s < state.shards_at_home; ++s) {
+    const auto kind_range = [&](char of) { return keys_.range(state.collection, shard_id(s), of); };
+    tx_.overlay.erase_range(kv_family::points, kind_range('A').first, kind_range('N').first);
+    tx_.overlay.erase_range(kv_family::points, kind_range('N').second, kind_range('Z').second);
+  }
+  state.shards_at_home = 0;
+}
+
+result<void> state_machine::runner::retire_shards(const spread_place& of) {
+  auto found = find_spread_state(tx_.overlay, entry_.owner, of.first);
+  if (!found || !*found) return found ? result<void>() : found.error();
+  auto& state = **found;
+  tenant_->leased = tenant_->leased.beyond(leased_by(state));
+  for (auto& shard : state.shards) shard.lease.open = false;
+  state.now = phase::retired;
+  tx_.overlay.put(meta, keys_.spread_record(state.first), encode_spread_state(state));
+  return {};
+}
+
+// ---- in an annex --------------------------------------------------------------------------------------------------------
+
+result<std::optional<shard_account>> state_machine::runner::account_of_shard(collection_id id) {
+  const auto bytes = tx_.overlay.get(meta, keys_.shard_account(id));
+  if (!bytes || !*bytes) return bytes ? result<std::optional<shard_account>>() : bytes.error();
+  const auto account = decode_shard_account(**bytes);
+  if (!account) return account.error();
+  return std::optional(*account);
+}
+
+result<void> state_machine::runner::found_shard(const spread_step& step) {
+  const auto there = account_of_shard(step.which);
+  if (!there) return there.error();
+  if (*there) return (*there)->founded_ms == step.founded_ms ? result<void>() : refuse(ec::conflict);
+  // Who comes late brings back nothing that was dropped.
+  if (step.which <= tenant_->last_collection) return refuse(ec::conflict);
+  collection_record record{entry_.owner, step.which, step.config, entry_.time_ms, entry_.time_ms, {}};
+  record.config.name = to_string(step.which);
+  record.config.shard_count = 1;
+  shard_account account;
+  account.position = 1;
+  account.counters.last_seq = seq_no(step.seq);
+  account.founded_ms = step.founded_ms;
+  ++tenant_->now.collections;
+  tx_.overlay.put(meta, keys_.name_record(record.config.name), tenant_keyspace::be64(record.id.value));
+  tx_.overlay.put(meta, keys_.shard_account(record.id), encode_shard_account(account));
+  tx_.overlay.put(kv_family::points, keys_.counters(record.id, shard_id{}), encode_counters(account.counters));
+  put_collection(std::move(record));
+  return {};
+}
+
+result<void> state_machine::runner::drop_shard(collection_id id) {
+  tenant_->last_collection = std::max(tenant_->last_collection, id);
+  ++tenant_->now.position;  // so that this is written
+  tx_.overlay.erase(meta, keys_.shard_account(id));
+  const auto record = machine_.find_collection(tx_, entry_.owner, id);
+  if (!record) return record.error();
+  return *record ? drop_collection(*record, false) : result<void>();
+}
+
+result<void> state_machine::runner::operator()(const shard_terms_op& op) {
+  auto terms = decode_terms(op);
+  const auto account = account_of_shard(collection_->id);
+  if (!account) return account.error();
+  if (!terms || !*account) return refuse(ec::bad_request, "The terms can't be taken here");
+  terms_ = std::move(*terms);
+  if (terms_.revision <= (*account)->revision) return {};
+  collection_record record = *collection_;
+  record.config.hnsw = terms_.hnsw;
+  record.config.quantization = terms_.quantization;
+  record.ttl_seconds = terms_.ttl_seconds;
+  if (record.ttl_seconds != 0) tenant_->expires = true;
+  change_collection(std::move(record));
+  return {};
+}
+
+/// The refusal says by how much it would have grown.
+result<void> state_machine::runner::count_for_shard() {
+  auto found = account_of_shard(collection_->id);
+  if (!found) return found.error();
+  if (!*found) return refuse(ec::collection_not_found);
+  auto& account = **found;
+  const auto before = account.held();
+  const auto counters = tx_.counters(*collection_, shard_id{});
+  if (!counters) return counters.error();
+  ++account.position;
+  account.counters = *counters;
+  account.bytes += out_.bytes_added - out_.bytes_freed;
+  account.points_inserted += out_.inserted;
+  account.bytes_added += out_.bytes_added;
+  account.revision = std::max(account.revision, terms_.revision);
+  account.void_upto = std::max(account.void_upto, terms_.void_upto);
+  const auto now = account.held(), grown = now.beyond(before);
+  const auto is_over = [&](const std::optional<std::uint64_t>& most, std::uint64_t held, std::uint64_t by) {
+    return most && by > 0 && (terms_.lease <= account.void_upto || held > *most);
+  };
+  if (is_over(terms_.points_max, now.points, grown.points) || is_over(terms_.bytes_max, now.bytes, grown.bytes))
+    refuse_growth(quota_type::vector_count, 0, before.points, grown.points, grown.bytes);
+  else
+    tx_.overlay.put(meta, keys_.shard_account(collection_->id), encode_shard_account(account));
+  return {};
+}
+
+}  // namespace waggle

@@ -1,0 +1,123 @@
+#include "storage/apply/collection_store.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "base/codec.hpp"
+#include "storage/apply/keyspace.hpp"
+
+namespace waggle {
+namespace {
+enum class asked : std::uint8_t { get, scan };
+/// Owner, collection and shard: each end of a line has its own, and only what follows travels.
+constexpr std::size_t shard_prefix_bytes = tenant_keyspace::prefix_bytes - 1;
+constexpr std::size_t first_page_bytes = 32u << 10, page_bytes_max = 4u << 20;
+
+std::string_view within_shard(std::string_view key) { return key.substr(shard_prefix_bytes); }
+
+shard_id shard_in(std::string_view key) {
+  return shard_id(static_cast<std::uint32_t>(tenant_keyspace::read_be64(key.substr(shard_prefix_bytes - 8, 8))));
+}
+}  // namespace
+
+result<std::vector<std::string>> collection_store::ask(std::vector<shard_line::question> questions) const {
+  if (!line_) return failure::internal("a collection that is spread over groups was read without a line to its shards");
+  return line_->ask(shard_topic::keys, std::move(questions));
+}
+
+result<collection_store::value> collection_store::get(const std::string& key) const {
+  if (is_spread_) {
+    auto one = get(std::span(&key, 1));
+    return one ? result<value>(std::move(one->front())) : one.error();
+  }
+  std::string bytes;
+  const auto found = kv_->get(kv_family::points, key, bytes, at_);
+  if (!found) return found.error();
+  return *found ? value(std::move(bytes)) : value();
+}
+
+result<std::vector<collection_store::value>> collection_store::get(std::span<const std::string> keys) const {
+  std::vector<value> values(keys.size());
+  std::map<shard_id, std::vector<std::size_t>> places;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (is_spread_)
+      places[shard_in(keys[i])].push_back(i);
+    else if (auto one = get(keys[i]))
+      values[i] = std::move(*one);
+    else
+      return one.error();
+  }
+  if (places.empty()) return values;
+  std::vector<shard_line::question> questions;
+  for (const auto& [shard, all] : places) {
+    byte_writer w(questions.emplace_back(shard_line::question{shard, {}}).text);
+    w.fixed(static_cast<std::uint8_t>(asked::get));
+    for (const auto i : all) w.text(within_shard(keys[i]));
+  }
+  const auto answers = ask(std::move(questions));
+  if (!answers) return answers.error();
+  auto answer = answers->begin();
+  for (const auto& [shard, all] : places) {
+    byte_reader r(*answer++);
+    for (const auto i : all)
+      if (r.fixed<std::uint8_t>() != 0) values[i].emplace(r.text());
+    if (!r.done()) return failure(ec::corrupt_data);
+  }
+  return values;
+}
+
+result<void> collection_store::scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, std::size_t bytes) const {
+  if (!is_spread_) return kv_->scan(family, begin, end, visit, at_);
+  std::string key = begin;
+  for (auto page_bytes = bytes != 0 ? bytes : first_page_bytes;; page_bytes = std::min(4 * page_bytes, page_bytes_max)) {
+    shard_line::question question{shard_in(begin), {}};
+    byte_writer w(question.text);
+    w.fixed(static_cast<std::uint8_t>(asked::scan));
+    w.fixed(static_cast<std::uint8_t>(family == kv_family::meta));
+    w.text(within_shard(key));
+    w.text(within_shard(end));
+    w.varint(page_bytes);
+    const auto page = ask({std::move(question)});
+    if (!page) return page.error();
+    for (byte_reader r(page->front()); r.left() > 0;) {
+      key.resize(shard_prefix_bytes);
+      key += r.text();
+      const auto stored = r.text();
+      if (!r.ok()) return failure(ec::corrupt_data);
+      if (!visit(key, stored)) return {};
+    }
+    if (page->front().size() < page_bytes) return {};
+    key += '\0';
+  }
+}
+
+result<std::string> collection_store::answer(const kv_store& kv, const kv_snapshot* at, const tenant_id& annex, collection_id collection,
+                                             std::string_view question) {
+  const auto prefix = tenant_keyspace::of_verified_owner(annex).counters(collection, shard_id{}).substr(0, shard_prefix_bytes);
+  byte_reader r(question);
+  const auto next_key = [&] { return std::string(prefix).append(r.text()); };
+  std::string out;
+  byte_writer w(out);
+  if (r.fixed<std::uint8_t>() == static_cast<std::uint8_t>(asked::get)) {
+    for (std::string bytes; r.ok() && r.left() > 0;) {
+      const auto found = kv.get(kv_family::points, next_key(), bytes, at);
+      if (!found) return found.error();
+      w.fixed(static_cast<std::uint8_t>(*found));
+      if (*found) w.text(bytes);
+    }
+    return r.ok() ? result<std::string>(std::move(out)) : failure(ec::bad_request);
+  }
+  const auto family = r.fixed<std::uint8_t>() != 0 ? kv_family::meta : kv_family::points;
+  const auto begin = next_key(), end = next_key();
+  const auto page_bytes = r.varint();
+  if (!r.done() || page_bytes > 2 * page_bytes_max) return failure(ec::bad_request);
+  const auto add = [&](std::string_view key, std::string_view stored) {
+    w.text(within_shard(key));
+    w.text(stored);
+    return out.size() < page_bytes;
+  };
+  if (auto scanned = kv.scan(family, begin, end, add, at); !scanned) return scanned.error();
+  return out;
+}
+
+}  // namespace waggle

@@ -1,0 +1,198 @@
+#include "storage/apply/spread.hpp"
+
+#include <algorithm>
+
+#include "base/checksum.hpp"
+#include "storage/apply/annex.hpp"
+#include "storage/apply/home_group.hpp"
+#include "storage/apply/keyspace.hpp"
+#include "storage/apply/write_overlay.hpp"
+#include "storage/log/entry_codec.hpp"
+
+namespace waggle {
+namespace {
+constexpr std::uint8_t version = 1;
+
+/// `write(w, out)` behind the version.
+template <class Write>
+std::string encoded(Write write) {
+  std::string out;
+  byte_writer w(out);
+  w.fixed(version);
+  write(w, out);
+  return out;
+}
+
+template <class T, class Read>
+result<T> decoded(std::string_view bytes, const char* what, Read read) {
+  byte_reader r(bytes);
+  T value;
+  if (r.fixed<std::uint8_t>() != version) r.fail();
+  read(r, value);
+  if (r.done()) return value;
+  failure f(ec::corrupt_data);
+  f.log_text = std::string("record: ") + what;
+  return f;
+}
+
+template <class Id>
+Id read_id(byte_reader& r) {
+  return Id(static_cast<typename Id::rep>(r.varint()));
+}
+
+template <class Enum>
+Enum read_choice(byte_reader& r, Enum last) {
+  const auto value = static_cast<Enum>(r.fixed<std::uint8_t>());
+  if (value > last) r.fail();
+  return value;
+}
+}  // namespace
+
+tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups) {
+  const auto digest = sha256("annex " + to_string(owner) + " " + std::to_string(group.value));
+  tenant_id id;
+  std::copy_n(digest.begin(), id.bytes.size(), id.bytes.begin());
+  id.bytes[6] = annex_version;
+  id.bytes[8] = annex_variant;
+  // Two bytes are counted up until it is at home there.
+  for (std::uint32_t n = 0; n <= 0xffff; ++n) {
+    id.bytes[7] = static_cast<std::uint8_t>(n >> 8);
+    id.bytes[9] = static_cast<std::uint8_t>(n);
+    if (home_group(id, groups) == group) break;
+  }
+  return id;
+}
+
+void write_account(byte_writer& w, const shard_account& a) {
+  const auto& c = a.counters;
+  for (const auto n : {a.position, c.last_seq.value, c.points, c.documents, c.bytes, c.payload_bytes, c.expiring, a.bytes, a.points_inserted,
+                       a.bytes_added, a.revision, a.void_upto})
+    w.varint(n);
+  w.fixed(a.founded_ms);
+}
+
+shard_account read_account(byte_reader& r) {
+  shard_account a;
+  auto& c = a.counters;
+  for (auto* n : {&a.position, &c.last_seq.value, &c.points, &c.documents, &c.bytes, &c.payload_bytes, &c.expiring, &a.bytes, &a.points_inserted,
+                  &a.bytes_added, &a.revision, &a.void_upto})
+    *n = r.varint();
+  a.founded_ms = r.fixed<std::int64_t>();
+  return a;
+}
+
+std::string encode_shard_account(const shard_account& account) {
+  return encoded([&](byte_writer& w, std::string&) { write_account(w, account); });
+}
+
+result<shard_account> decode_shard_account(std::string_view bytes) {
+  return decoded<shard_account>(bytes, "shard account", [](byte_reader& r, shard_account& a) { a = read_account(r); });
+}
+
+std::string encode_spread_state(const spread_state& s) {
+  return encoded([&](byte_writer& w, std::string&) {
+    w.varint(s.collection.value);
+    w.varint(s.first.value);
+    w.fixed(static_cast<std::uint8_t>(s.now));
+    w.fixed(s.since_ms);
+    w.varint(s.shards_at_home);
+    w.varint(s.shards.size());
+    for (const auto& [group, told, lease] : s.shards) {
+      w.varint(group.value);
+      write_account(w, told);
+      for (const auto n : {lease.number, std::uint64_t{lease.open}, lease.ceiling.points, lease.ceiling.bytes}) w.varint(n);
+    }
+  });
+}
+
+result<spread_state> decode_spread_state(std::string_view bytes) {
+  return decoded<spread_state>(bytes, "spread collection", [](byte_reader& r, spread_state& s) {
+    s.collection = read_id<collection_id>(r);
+    s.first = read_id<collection_id>(r);
+    s.now = read_choice(r, spread_state::phase::retired);
+    s.since_ms = r.fixed<std::int64_t>();
+    s.shards_at_home = static_cast<std::uint32_t>(r.varint());
+    for (auto n = r.varint(); n > 0 && r.ok(); --n)
+      s.shards.push_back({read_id<group_id>(r), read_account(r), {r.varint(), r.varint() != 0, {r.varint(), r.varint()}}});
+  });
+}
+
+result<std::optional<spread_state>> find_spread_state(const write_overlay& store, const tenant_id& owner, collection_id first) {
+  const auto bytes = store.get(kv_family::meta, tenant_keyspace::of_verified_owner(owner).spread_record(first));
+  if (!bytes) return bytes.error();
+  if (!*bytes) return std::optional<spread_state>();
+  auto state = decode_spread_state(**bytes);
+  if (!state) return state.error();
+  return std::optional(std::move(*state));
+}
+
+result<std::vector<spread_state>> spread_states_of(const write_overlay& store, const tenant_id& owner) {
+  result<std::vector<spread_state>> all;
+  const auto [begin, end] = tenant_keyspace::of_verified_owner(owner).range(collection_id{}, shard_id{}, 'W');
+  const auto scanned = store.scan(kv_family::meta, begin, end, [&all](std::string_view, std::string_view value) {
+    auto state = decode_spread_state(value);
+    if (!state) all = state.error();
+    if (all) all->push_back(std::move(*state));
+  });
+  if (!scanned) return scanned.error();
+  return all;
+}
+
+spread_op encode_step(const spread_step& s) {
+  return {encoded([&](byte_writer& w, std::string& out) {
+    w.fixed(static_cast<std::uint8_t>(s.what));
+    w.varint(s.which.value);
+    w.varint(s.groups.size());
+    for (const auto group : s.groups) w.varint(group.value);
+    w.varint(s.seq);
+    w.varint(s.lines.size());
+    for (const auto& line : s.lines) {
+      w.varint(line.shard.value);
+      write_account(w, line.told);
+      w.varint(line.wants.points);
+      w.varint(line.wants.bytes);
+    }
+    w.text(s.outcome);
+    if (s.what != spread_step::kind::found) return;
+    encode_config(out, s.config);
+    w.fixed(s.founded_ms);
+  })};
+}
+
+result<spread_step> decode_step(const spread_op& op) {
+  return decoded<spread_step>(op.step, "step of a spread collection", [](byte_reader& r, spread_step& s) {
+    s.what = read_choice(r, spread_step::kind::drop);
+    s.which = read_id<collection_id>(r);
+    for (auto n = r.varint(); n > 0 && r.ok(); --n) s.groups.push_back(read_id<group_id>(r));
+    s.seq = r.varint();
+    for (auto n = r.varint(); n > 0 && r.ok(); --n) s.lines.push_back({read_id<shard_id>(r), read_account(r), {r.varint(), r.varint()}});
+    s.outcome = r.text();
+    if (s.what != spread_step::kind::found) return;
+    s.config = decode_config(r);
+    s.founded_ms = r.fixed<std::int64_t>();
+  });
+}
+
+shard_terms_op encode_terms(const shard_terms& t) {
+  return {encoded([&](byte_writer& w, std::string&) {
+    for (const auto n : {t.revision, t.ttl_seconds, t.lease, t.void_upto}) w.varint(n);
+    for (const auto n : {t.hnsw.m, t.hnsw.ef_construction, t.hnsw.ef_search}) w.varint(n);
+    w.text(t.quantization);
+    for (const auto& most : {t.points_max, t.bytes_max}) {
+      w.fixed(static_cast<std::uint8_t>(most.has_value()));
+      if (most) w.varint(*most);
+    }
+  })};
+}
+
+result<shard_terms> decode_terms(const shard_terms_op& op) {
+  return decoded<shard_terms>(op.terms, "terms of a shard", [](byte_reader& r, shard_terms& t) {
+    for (auto* n : {&t.revision, &t.ttl_seconds, &t.lease, &t.void_upto}) *n = r.varint();
+    for (auto* n : {&t.hnsw.m, &t.hnsw.ef_construction, &t.hnsw.ef_search}) *n = static_cast<std::uint32_t>(r.varint());
+    t.quantization = r.text();
+    for (auto* most : {&t.points_max, &t.bytes_max})
+      if (r.fixed<std::uint8_t>() != 0) *most = r.varint();
+  });
+}
+
+}  // namespace waggle

@@ -1,0 +1,109 @@
+#pragma once
+// A collection whose shards lie in annexes (ADR 0046): what its home keeps of them, what each keeps of itself, and the steps by which the logs
+// change either. Bytes: docs/formats/records.md. Values; any thread. Bad bytes: CORRUPT_DATA.
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/codec.hpp"
+#include "storage/apply/records.hpp"
+
+namespace waggle {
+
+class write_overlay;
+
+/// Written with each entry of a shard. Its home has the last one that it was told.
+struct shard_account {
+  std::uint64_t position = 0;  ///< entries so far
+  shard_counters counters;
+  std::uint64_t bytes = 0;  ///< logical, snapshots included
+  std::uint64_t points_inserted = 0, bytes_added = 0;  ///< ever
+  std::uint64_t revision = 0;   ///< of the collection's settings that it has
+  std::uint64_t void_upto = 0;  ///< leases up to this number let nothing grow any more
+  std::int64_t founded_ms = 0;  ///< `spread_state::since_ms` of whoever made it
+
+  holding held() const { return {counters.points, bytes}; }
+};
+void write_account(byte_writer& w, const shard_account& account);
+shard_account read_account(byte_reader& r);
+std::string encode_shard_account(const shard_account& account);
+result<shard_account> decode_shard_account(std::string_view bytes);
+
+/// The part of its tenant's quota up to which a shard may grow without asking.
+struct shard_lease {
+  std::uint64_t number = 0;
+  bool open = false;
+  holding ceiling;
+};
+
+struct spread_state {
+  enum class phase : std::uint8_t {
+    filling,  ///< points are copied into the shards; the collection is still at home
+    serving,
+    retired,  ///< the shards are to be dropped
+  };
+  struct shard {
+    group_id group;
+    shard_account told;
+    shard_lease lease;
+    /// What is promised to it, and not used yet.
+    holding leased() const { return lease.open ? lease.ceiling.beyond(told.held()) : holding{}; }
+  };
+  collection_id collection;
+  collection_id first;  ///< what shard 0 is called in its annex; the others follow
+  phase now = phase::filling;
+  std::int64_t since_ms = 0;
+  std::uint32_t shards_at_home = 0;  ///< whose points of before are still there, for those who read just then
+  std::vector<shard> shards;
+};
+std::string encode_spread_state(const spread_state& state);
+result<spread_state> decode_spread_state(std::string_view bytes);
+/// Blocking.
+result<std::optional<spread_state>> find_spread_state(const write_overlay& store, const tenant_id& owner, collection_id first);
+result<std::vector<spread_state>> spread_states_of(const write_overlay& store, const tenant_id& owner);
+
+/// The text of a `spread_op`. Each may be done twice.
+struct spread_step {
+  enum class kind : std::uint8_t {
+    // At home. `which`: the state's `first`.
+    begin,   ///< `which`: the collection. The outcome's one item has `first` as its version
+    finish,  ///< the shards take over; CONFLICT unless the collection's last changes have the sum `seq`
+    settle,  ///< takes what shards have told, then grants what they want; all or nothing
+    sweep,   ///< the points of before go
+    retire,  ///< one that is filling
+    forget,  ///< one that is retired
+    // In an annex. `which`: the shard.
+    found,  ///< its versions begin behind `seq`
+    drop,
+  };
+  struct line {
+    shard_id shard;
+    shard_account told;  ///< position 0: no news
+    holding wants = {};  ///< room for so much more than it holds
+  };
+  kind what = kind::settle;
+  collection_id which;
+  std::vector<group_id> groups = {};
+  std::uint64_t seq = 0;
+  std::vector<line> lines = {};
+  std::string outcome = {};  ///< `encode_outcome` of the client's write: the home remembers it under the entry's request id
+  collection_config config = {};
+  std::int64_t founded_ms = 0;
+};
+spread_op encode_step(const spread_step& step);
+result<spread_step> decode_step(const spread_op& op);
+
+/// The text of a `shard_terms_op`.
+struct shard_terms {
+  std::uint64_t revision = 0;  ///< of the next three
+  hnsw_params hnsw;
+  std::string quantization;
+  std::uint64_t ttl_seconds = 0;
+  std::uint64_t lease = 0;                           ///< its number; 0: there is none
+  std::optional<std::uint64_t> points_max, bytes_max;  ///< by that lease; none: the tenant has no such limit
+  std::uint64_t void_upto = 0;
+};
+shard_terms_op encode_terms(const shard_terms& terms);
+result<shard_terms> decode_terms(const shard_terms_op& op);
+
+}  // namespace waggle

@@ -1,0 +1,167 @@
+// A home and its annexes in one machine: which group has which does not matter to apply.
+#include <random>
+
+#include "storage/apply/annex.hpp"
+#include "storage/apply/collection_store.hpp"
+#include "storage/apply/home_group.hpp"
+#include "storage/apply/spread.hpp"
+#include "tests/unit/apply/machine_world.hpp"
+
+using namespace apply_test;
+
+namespace {
+using kind = spread_step::kind;
+constexpr std::uint32_t shards = 3, groups = 4;
+const tenant_id who = owner(1);
+
+struct spread_world : machine_world {
+  collection_id docs = make(*this, who, "docs"), first;
+  quota_limits limits;
+
+  write_outcome step(const tenant_id& at, const spread_step& what) {
+    auto e = entry(at, {}, encode_step(what));
+    e.limits = is_annex(at) ? quota_limits{} : limits;
+    return one(std::move(e));
+  }
+  static tenant_id annex(std::uint32_t s) { return annex_of(who, group_id(1 + s), groups); }
+  collection_id shard(std::uint32_t s) const { return collection_id(first.value + s); }
+  spread_state state() { return **find_spread_state(write_overlay(kv()), who, first); }
+  shard_account account_of(std::uint32_t s) {
+    return *decode_shard_account(**write_overlay(kv()).get(kv_family::meta, tenant_keyspace::of_verified_owner(annex(s)).shard_account(shard(s))));
+  }
+  write_outcome found(std::uint32_t s) {
+    spread_step what{kind::found, shard(s)};
+    what.config.dimension = 2;
+    return step(annex(s), what);
+  }
+  void begin() {
+    first = collection_id(step(who, {kind::begin, docs, {group_id(1), group_id(2), group_id(3)}}).items.at(0).seq.value);
+    for (std::uint32_t s = 0; s < shards; ++s) REQUIRE(found(s).code == ec::ok);
+  }
+  write_outcome tell_all(kind what, std::uint64_t seq = 0) {
+    spread_step all{what, first, {}, seq};
+    for (std::uint32_t s = 0; s < shards; ++s) all.lines.push_back({shard_id(s), account_of(s)});
+    return step(who, all);
+  }
+  log_entry in_shard(std::uint32_t s, const shard_terms& terms, operation op) {
+    auto e = entry(annex(s), shard(s), encode_terms(terms));
+    e.parts.front().ops.push_back(std::move(op));
+    return e;
+  }
+  std::uint64_t really_held() {
+    auto all = counters(who, collection_id(docs.value + shards + 1)).points;
+    for (std::uint32_t s = 0; s < shards; ++s) all += counters(annex(s), shard(s)).points;
+    return all;
+  }
+};
+}  // namespace
+
+TEST_CASE("an annex is at home in its group, and never changes its id") {
+  for (const std::uint32_t count : {2u, 8u, 64u})
+    for (std::uint32_t g = 0; g < count; ++g) {
+      const auto id = annex_of(who, group_id(g), count);
+      CHECK((is_annex(id) && home_group(id, count) == group_id(g) && id != annex_of(owner(2), group_id(g), count)));
+    }
+  CHECK(to_string(annex_of(who, group_id(3), 8)) == "f17e1f65-733c-fa00-ea03-9b9de7bfa91b");
+}
+
+TEST_CASE("shards take over only what the home still has") {
+  spread_world w;
+  w.one(entry(who, w.docs, upsert({make_point("a", 1)})));
+  w.begin();
+  w.one(w.in_shard(1, {}, upsert({make_point("a", 1)})));
+  w.one(entry(who, w.docs, upsert({make_point("b", 1)})));
+  CHECK(w.tell_all(kind::finish, 1).code == ec::conflict);
+  w.one(w.in_shard(2, {}, upsert({make_point("b", 1)})));
+  const auto before = account(w, who).now;
+  CHECK(w.tell_all(kind::finish, 2).collection->config.shard_count == shards);
+  CHECK((account(w, who).now.total == before.total && account(w, who).now.points == 2 && w.machine().totals().points == 2));
+  CHECK(w.one(entry(who, w.docs, upsert({make_point("c", 1)}))).code == ec::not_ready);
+  CHECK(w.step(who, {kind::retire, w.first}).code == ec::conflict);
+
+  const auto old_point = tenant_keyspace::of_verified_owner(who).point(w.docs, shard_id{}, "a");
+  CHECK(write_overlay(w.kv()).get(kv_family::points, old_point)->has_value());
+  w.step(who, {kind::sweep, w.first});
+  CHECK(!write_overlay(w.kv()).get(kv_family::points, old_point)->has_value());
+  CHECK(recount_points(write_overlay(w.kv()), who)->points == 2);
+
+  CHECK(w.one(entry(who, w.docs, delete_collection_op{})).deleted == 2);
+  CHECK(w.tell_all(kind::settle).code == ec::collection_not_found);
+  w.step(w.annex(0), {kind::drop, w.shard(0)});
+  CHECK(w.found(0).code == ec::conflict);  // a message that comes late
+  CHECK(w.step(who, {kind::drop, w.docs}).code == ec::bad_request);
+}
+
+TEST_CASE("however late messages come, shards never hold more than the limit, and in the end all of it can be had") {
+  for (unsigned seed = 0; seed < 30; ++seed) {
+    CAPTURE(seed);
+    std::minstd_rand random(seed + 1);
+    spread_world w;
+    w.begin();
+    REQUIRE(w.tell_all(kind::finish).code == ec::ok);
+    const auto small = make(w, who, "small");
+    w.limits.points = 20 + random() % 150;
+    const auto at_home = [&](const std::string& id) {
+      auto e = entry(who, small, upsert({make_point(id, 1)}));
+      e.limits = w.limits;
+      return w.one(std::move(e));
+    };
+    const auto terms_of = [&](std::uint32_t s, bool recall) {
+      const auto lease = w.state().shards[s].lease;
+      shard_terms terms;
+      terms.lease = lease.open ? lease.number : 0;
+      terms.points_max = lease.ceiling.points;
+      terms.void_upto = recall ? lease.number : 0;
+      return terms;
+    };
+    std::vector<log_entry> on_their_way;
+    for (int i = 0; i < 700; ++i) {
+      const auto s = static_cast<std::uint32_t>(random() % shards);
+      const auto id = std::to_string(random() % 120);
+      const auto what = random() % 20;
+      if (what < 9) on_their_way.push_back(w.in_shard(s, terms_of(s, false), upsert({make_point(id, 1), make_point(id + "b", 1)})));
+      if (what == 9) on_their_way.push_back(w.in_shard(s, terms_of(s, false), delete_points_op{{id, id + "b"}, {}}));
+      if (what == 10) on_their_way.push_back(w.in_shard(s, terms_of(s, true), delete_points_op{}));
+      if (what == 11) at_home(id);
+      if (what > 11) {
+        auto e = entry(who, {}, encode_step({kind::settle, w.first, {}, 0, {{shard_id(s), w.account_of(s), {random() % 6, 0}}}}));
+        e.limits = w.limits;
+        on_their_way.push_back(std::move(e));
+      }
+      // Some come twice.
+      while (!on_their_way.empty() && random() % 2 == 0) {
+        const auto next = on_their_way.begin() + static_cast<std::ptrdiff_t>(random() % on_their_way.size());
+        w.one(*next);
+        if (random() % 10 != 0) on_their_way.erase(next);
+        REQUIRE(w.really_held() <= *w.limits.points);
+      }
+    }
+    for (std::uint32_t s = 0; s < shards; ++s) w.one(w.in_shard(s, terms_of(s, true), delete_points_op{}));
+    w.tell_all(kind::settle);
+    const auto now = account(w, who);
+    CHECK((now.leased == holding{} && now.now.points == w.really_held() && now.now.points > 10));
+    CHECK(now.now.total.vectors_inserted - now.now.total.vectors_deleted == now.now.points);
+    CHECK(recount_points(write_overlay(w.kv()), who)->bytes == now.now.bytes);
+    for (int n = 0; at_home("last" + std::to_string(n)).code == ec::ok;) ++n;
+    for (const auto& late : on_their_way)
+      if (is_annex(late.owner) && std::holds_alternative<upsert_points_op>(late.parts.front().ops.back())) w.one(late);
+    CHECK(w.really_held() == *w.limits.points);
+  }
+}
+
+TEST_CASE("a question about keys reaches no further than its shard") {
+  spread_world w;
+  w.begin();
+  w.one(w.in_shard(0, {}, upsert({make_point("a", 1)})));
+  const auto ask = [&](std::uint32_t s) {
+    std::string question("\1\0", 2);
+    byte_writer to(question);
+    to.text("");
+    to.text("\xff\xff");
+    to.varint(1 << 20);
+    return *collection_store::answer(w.kv(), nullptr, w.annex(0), w.shard(s), question);
+  };
+  CHECK(ask(0).find("Pa") != std::string::npos);
+  CHECK(ask(1).empty());
+  CHECK(!collection_store::answer(w.kv(), nullptr, w.annex(0), w.shard(0), "\1"));
+}

@@ -175,7 +175,7 @@ database::reply<write_outcome> database::create(request_scope& scope, collection
   create_collection message{scope.who(), std::make_shared<const collection_config>(std::move(config)), std::move(notes), key,
                             key.empty() ? 0 : scope.fingerprint(), scope.limits()};
   auto done = co_await ask_tenant<write_outcome>(scope, std::move(message));
-  if (spread_ && done && done->code == ec::ok && done->collection) co_await spread_->made(scope, *done->collection);
+  if (spread_ && done && done->code == ec::ok && done->collection && !done->repeated) co_await spread_->made(scope, *done->collection);
   co_return settled(scope, std::move(done), true);
 }
 

@@ -41,6 +41,7 @@ result<page> read_changes(const kv_store& kv, const collection_record& of, std::
   if (!found || !*found) return found ? failure(ec::collection_not_found) : found.error();
   const auto record = decode_collection(bytes);
   if (!record) return record.error();
+  if (record->spread) return failure(ec::precondition_failed, "It is spread already");
   out.name = record->config.name;
   for (std::uint32_t s = 0; s < copied.size() && out.is_last; ++s) {
     const shard_id shard(s);

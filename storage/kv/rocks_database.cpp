@@ -4,7 +4,9 @@
 #include <rocksdb/convenience.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/statistics.h>
+#include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
+#include <rocksdb/table_properties.h>
 #include <rocksdb/wal_filter.h>
 
 #include <algorithm>
@@ -14,6 +16,7 @@
 #include <cstring>
 
 #include "base/log.hpp"
+#include "base/time_slice.hpp"
 #include "storage/kv/encrypted_env.hpp"
 
 namespace waggle {
@@ -113,6 +116,43 @@ class gap_check final : public rocksdb::WalFilter {
   std::uint64_t next_ = 0;
 };
 
+// ---- time slices ----------------------------------------------------------------------------------------------------
+
+// Flushes, compactions and large batches take milliseconds in one call. These two are asked about each of their keys, decide nothing, and
+// let the scheduler see that a slice is over (ADR 0045).
+
+void look_now_and_then() {
+  constexpr unsigned keys_between = 16;
+  thread_local unsigned keys = 0;
+  if (++keys % keys_between == 0) end_slice_if_over();
+}
+
+class while_files_are_written final : public rocksdb::TablePropertiesCollectorFactory {
+  struct collector final : rocksdb::TablePropertiesCollector {
+    rocksdb::Status AddUserKey(const rocksdb::Slice&, const rocksdb::Slice&, rocksdb::EntryType, rocksdb::SequenceNumber, std::uint64_t) override {
+      look_now_and_then();
+      return rocksdb::Status::OK();
+    }
+    rocksdb::Status Finish(rocksdb::UserCollectedProperties*) override { return rocksdb::Status::OK(); }
+    rocksdb::UserCollectedProperties GetReadableProperties() const override { return {}; }
+    const char* Name() const override { return "waggle.time_slices"; }
+  };
+
+ public:
+  rocksdb::TablePropertiesCollector* CreateTablePropertiesCollector(Context) override { return new collector; }
+  const char* Name() const override { return "waggle.time_slices"; }
+};
+
+class while_batches_are_inserted final : public rocksdb::SliceTransform {
+ public:
+  bool InDomain(const rocksdb::Slice&) const override {
+    look_now_and_then();
+    return false;  // no key has a hint
+  }
+  rocksdb::Slice Transform(const rocksdb::Slice& key) const override { return key; }
+  const char* Name() const override { return "waggle.time_slices"; }
+};
+
 // ---- tuning ---------------------------------------------------------------------------------------------------------
 
 rocksdb::CompressionType lz4_if_built_in() {
@@ -145,6 +185,8 @@ rocksdb::ColumnFamilyOptions tune_family(kv_family family, const kv_store::optio
     cf.max_write_buffer_number = 2;
     cf.arena_block_size = 32u << 10;  // what an open database takes as soon as it is written to
   }
+  cf.table_properties_collector_factories.push_back(std::make_shared<while_files_are_written>());
+  cf.memtable_insert_with_hint_prefix_extractor = std::make_shared<while_batches_are_inserted>();
   cf.level_compaction_dynamic_level_bytes = true;
   cf.compression = lz4_if_built_in();
   if (family == kv_family::raft_log) {

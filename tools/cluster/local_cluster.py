@@ -116,10 +116,11 @@ class Node(Program):
 
 def wait_until(true, what):
     limit = time.monotonic() + PATIENCE
-    while not true():
+    while not (found := true()):
         if time.monotonic() > limit:
             sys.exit(f"waited {PATIENCE:.0f} s for {what}")
         time.sleep(0.05)
+    return found
 
 
 def known_nodes():
@@ -164,7 +165,7 @@ def up(count):
     status()
     last = f"http://127.0.0.1:{nodes[-1].port}"
     print(f"\nAny node takes any request: {' '.join(f'http://127.0.0.1:{n.port}' for n in nodes)}",
-          f"keys: Acme {ACME}  Birch {BIRCH}  operator {OPERATOR}\n",
+          f"keys: Acme {ACME}  Birch {BIRCH}  operator {OPERATOR}", f"for wagglectl: export WAGGLE_TOKEN={OPERATOR}\n",
           f"curl -s {last}/collections/glosses/search/text -H 'Authorization: Bearer {ACME}' -H 'Content-Type: application/json' "
           "-d '{\"query\":\"make honey\",\"limit\":2,\"include_vectors\":false}'", sep="\n")
 
@@ -189,7 +190,7 @@ def demo():
         nonlocal failed, gap
         last, run = time.monotonic(), time.time_ns()
         for i in range(10**9):
-            if ended.is_set():
+            if ended.wait(0.02):  # Acme may ask 1,000 times a minute
                 return
             point = {"id": f"{run}-{i}", "vector": [i, 1]}
             if call(asked[i % len(asked)].port, "POST", "/collections/demo/points", {"points": [point]}, key=ACME):
@@ -206,14 +207,14 @@ def demo():
     time.sleep(5)
     ended.set()
     writer.join()
+    leader.start(Hub())
     held, cursor = set(), ""
-    while cursor is not None:  # a user may ask only so often
-        page = call(asked[0].port, "GET", f"/collections/demo/vectors?limit=1000{cursor}", key=ACME)
+    while cursor is not None:
+        page = wait_until(lambda: call(asked[0].port, "GET", f"/collections/demo/vectors?limit=1000{cursor}", key=ACME), "the points to be read")
         held |= {v["id"] for v in page["vectors"]}
         cursor = f"&cursor={urllib.parse.quote(page['next_cursor'])}" if page.get("next_cursor") else None
     there = sum(i in held for i in acked)
     print(f"{len(acked)} points acknowledged, {there} of them there, {failed} requests failed, longest pause {gap * 1000:.0f} ms")
-    leader.start(Hub())
     wait_until(lambda: len(voters(asked[0].port)) == len(nodes), "the killed node to come back")
     status()
     return 0 if there == len(acked) else 1

@@ -140,6 +140,19 @@ result<collection_summary> collection_reader::summary() const {
     if (i < cells_.size() && cells_[i]) look_at(*cells_[i], shard);
     add(shard, s);
   }
+  if (record_->config.shard_count == 1) {
+    // It may have been spread since its record was read; then these were the counters of one shard among several.
+    auto found = kv_->get(kv_family::points, keys_.counters(record_->id, shard_id(1)), bytes);
+    if (found && *found) found = kv_->get(kv_family::meta, keys_.collection_record(record_->id), bytes);
+    if (!found) return found.error();
+    if (*found) {
+      auto now = decode_collection(bytes);
+      if (!now) return now.error();
+      const auto whole = now->config.shard_count == 1 ? result<collection_summary>(s) : collection_reader(std::make_shared<const collection_record>(*now), *kv_, *time_, {}).summary();
+      if (!whole) return whole.error();
+      s.counters = whole->counters;
+    }
+  }
   // A collection that never held a point was last changed in the catalog.
   if (s.touched_ms > 0 || s.counters.last_seq == seq_no()) s.touched_ms = std::max(s.touched_ms, record_->updated_ms);
   return s;

@@ -207,6 +207,11 @@ database::reply<write_outcome> database::write(request_scope& scope, std::string
   const auto account = spread_ && limited ? accounts_.find(scope.who().tenant()) : std::nullopt;
   auto writing = account && account->annexes != 0 ? submit_past_leases(scope, name, command) : submit(scope, name, command);
   auto done = co_await std::move(writing);
+  if (done && done->quota && done->quota->leased) {  // the tenant's first collection was spread just now
+    failure again(ec::not_ready, "The room that is left is promised to shards; ask again");
+    again.retry_after_seconds = 1;
+    co_return again;
+  }
   if (done && done->collection && done->collection->spread) {
     const auto record = *done->collection;
     if (done->code == ec::not_ready)

@@ -27,7 +27,7 @@ using beast::error_code;
 
 namespace {
 using steady = std::chrono::steady_clock;
-constexpr std::size_t idle_connections_max = 16;            ///< per origin and io_context
+constexpr std::size_t idle_connections_max = 128;           ///< per origin and io_context; twice what a tenant's searches over shards take
 constexpr auto idle_connection_max = std::chrono::seconds(20);  ///< services commonly close after 30 to 60
 constexpr std::size_t answer_head_bytes_max = 16 * 1024;
 constexpr auto silence_max = std::chrono::seconds(60);  ///< in an answer that a sink takes
@@ -248,7 +248,9 @@ struct http_client::core {
     const std::lock_guard lock(mutex);
     c->idle_since = steady::now();
     c->tcp().expires_never();
-    if (auto& list = idle[o]; list.size() < idle_connections_max) list.push_back(std::move(c));
+    auto& list = idle[o];
+    list.erase(list.begin(), std::ranges::find_if(list, [&](const auto& one) { return c->idle_since - one->idle_since <= idle_connection_max; }));
+    if (list.size() < idle_connections_max) list.push_back(std::move(c));
   }
 
   const std::shared_ptr<asio::ssl::context> tls;

@@ -56,6 +56,7 @@ answer delete_points(handler_context& c) {
     if (tries > 0 && !command->request_key.empty()) command->request_key += "\n" + std::to_string(tries);
     auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
     if (!done) co_return done.error();
+    if (auto failed = rest::first_refusal(*done)) co_return *failed;
     // What somebody has changed meanwhile may still match.
     const bool changed = std::ranges::any_of(done->items, [](const auto& item) { return item.code == ec::precondition_failed; });
     if (!changed) co_return written(c, body->root(), rest::operation_id(c));

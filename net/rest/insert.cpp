@@ -238,7 +238,7 @@ answer upsert_points(handler_context& c) {
   auto reading = c.db.take_in(c.scope, [&c]() -> result<std::vector<point>> {
     const auto body = body_json::parse(c.http());
     if (!body) return body.error();
-    return read_upsert(body->root(), c.config.limits.payload_bytes_max);
+    return read_upsert(body->root(), c.config.limits.payload_bytes_max, [&c](std::size_t n) { return fresh_id(c, n); });
   });
   auto points = co_await std::move(reading);
   if (!points) co_return points.error();

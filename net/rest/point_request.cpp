@@ -26,7 +26,7 @@ result<point> read_point(const json_value& json, std::size_t payload_bytes_max) 
   return p;
 }
 
-result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max) {
+result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max, const std::function<std::string(std::size_t)>& id_of) {
   std::vector<point> points;
   decoder d(root);
   if (const auto batch = d.object({"batch"}); batch.present()) {
@@ -64,6 +64,7 @@ result<std::vector<point>> read_upsert(json_value root, std::size_t payload_byte
   for (const auto element : list.as_array()) {
     auto p = read_point(json_value(element), payload_bytes_max);
     if (!p) return p.error();
+    if (json_value(element)["id"].missing()) p->id = point_id::trusted(id_of(points.size()), false);
     points.push_back(std::move(*p));
   }
   return points;

@@ -1,5 +1,6 @@
 #pragma once
 // Points with vectors, as requests carry them. Dimension and length are the collection's to judge. Pure; any thread.
+#include <functional>
 #include <vector>
 
 #include "net/rest/decoder.hpp"
@@ -12,7 +13,7 @@ inline constexpr std::uint64_t expires_ms_max = 253'402'300'799'999;  // the end
 std::int64_t read_expiry(decoder& fields);
 /// One point; without an id it gets a fresh UUIDv4.
 result<point> read_point(const json_value& json, std::size_t payload_bytes_max);
-/// {batch: {ids, vectors, payloads?}} as a list of points; {points: [...]} likewise. Validated as a whole.
-result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max);
+/// {batch: {ids, vectors, payloads?}} as a list of points; {points: [...]} likewise. Validated as a whole. `id_of(n)`: for the n-th point, if it has none.
+result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max, const std::function<std::string(std::size_t)>& id_of);
 
 }  // namespace waggle::rest

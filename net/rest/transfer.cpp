@@ -27,41 +27,74 @@ database::reply<codes> in_one_entry(handler_context& c, const transfer_wish& wis
   co_return all;
 }
 
-/// One of them is spread over groups: a point is read, written, and then deleted unless it has changed.
-database::reply<codes> step_by_step(handler_context& c, const transfer_wish& wish) {
+using points_by_id = std::map<std::string, point_record>;
+
+database::reply<points_by_id> read_points(handler_context& c, const collection_reader& from, const std::vector<std::string>& ids) {
   constexpr std::uint64_t bytes_max = 32u << 20;
-  auto command = command_of(c, upsert_points_op{});
-  command->by_filter = true;  // a repeated move finds fewer
-  std::vector<std::string> written;
-  std::map<std::string, seq_no> versions;
+  points_by_id all;
   auto reading = c.db.read_disk(c.scope, [&] {
     std::uint64_t bytes = 0;
-    return wish.from->get_each(wish.ids, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
-      if (!found || !versions.emplace(id, found->seq).second) return true;
+    return from.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+      if (!found || all.contains(id)) return true;
       if ((bytes += logical_bytes(found->data)) > bytes_max) return failure(ec::payload_too_large, "The points are more than 32 MiB; name fewer");
-      if (const auto ends_ms = std::exchange(found->data.expires_ms, 0)) command->ops.emplace_back(set_expiry_op{id, static_cast<std::uint64_t>(ends_ms)});
-      written.push_back(id);
-      std::get<upsert_points_op>(command->ops.front()).points.push_back(std::move(found->data));
+      all.emplace(id, std::move(*found));
       return true;
     });
   });
   if (const auto read = co_await std::move(reading); !read) co_return read.error();
+  co_return all;
+}
+
+/// Deletes at the source what the destination is seen to have: a repeated request has written nothing anew. What stays gets its reason in `by_id`.
+database::reply<void> remove_arrived(handler_context& c, const transfer_wish& wish, const points_by_id& read, std::map<std::string, ec>& by_id) {
+  const auto to = co_await c.db.open(c.scope, wish.destination, false);
+  if (!to) co_return to.error();
+  std::vector<std::string> ids;
+  for (const auto& [id, code] : by_id)
+    if (code == ec::ok && read.contains(id)) ids.push_back(id);
+  const auto arrived = co_await read_points(c, **to, ids);
+  if (!arrived) co_return arrived.error();
+  delete_points_op gone;
+  for (const auto& id : ids) {
+    const auto& here = read.at(id);
+    const auto there = arrived->find(id);
+    if (there == arrived->end() || there->second.data.vector != here.data.vector || there->second.data.payload != here.data.payload || there->second.data.sparse != here.data.sparse) {
+      by_id[id] = ec::precondition_failed;
+      continue;
+    }
+    gone.ids.push_back(id);
+    gone.only_versions.push_back(here.seq);
+  }
+  ids = gone.ids;
+  if (ids.empty()) co_return result<void>();
+  auto removal = command_of(c, std::move(gone));
+  removal->request_key.clear();  // by their versions it is done once
+  const auto removed = co_await c.db.write(c.scope, wish.source, std::move(removal));
+  if (!removed) co_return removed.error();
+  for (std::size_t i = 0; i < ids.size() && i < removed->items.size(); ++i)
+    if (const auto code = removed->items[i].code; code != ec::vector_not_found) by_id[ids[i]] = code;
+  co_return result<void>();
+}
+
+/// One of them is spread over groups: a point is read, written, and then deleted unless it has changed.
+database::reply<codes> step_by_step(handler_context& c, const transfer_wish& wish) {
+  const auto read = co_await read_points(c, *wish.from, wish.ids);
+  if (!read) co_return read.error();
+  auto command = command_of(c, upsert_points_op{});
+  command->by_filter = true;  // a repeated move finds fewer
+  std::vector<std::string> written;
+  for (const auto& [id, found] : *read) {
+    auto& copy = std::get<upsert_points_op>(command->ops.front()).points.emplace_back(found.data);
+    if (const auto ends_ms = std::exchange(copy.expires_ms, 0)) command->ops.emplace_back(set_expiry_op{id, static_cast<std::uint64_t>(ends_ms)});
+    written.push_back(id);
+  }
   const auto done = co_await insert_points(c, wish.destination, std::move(command));
   if (!done) co_return done.error();
   if (!c.scope.request_key().empty()) written = done->ids;
   std::map<std::string, ec> by_id;
-  delete_points_op gone;
-  for (std::size_t i = 0; i < written.size() && i < done->items.size(); ++i) {
-    const auto version = versions.find(written[i]);
-    if (!by_id.emplace(written[i], done->items[i].code).second || done->items[i].code != ec::ok || version == versions.end()) continue;
-    gone.ids.push_back(version->first);
-    gone.only_versions.push_back(version->second);
-  }
-  if (wish.remove && !gone.ids.empty()) {
-    auto removal = command_of(c, std::move(gone));
-    if (!removal->request_key.empty()) removal->request_key += "\nsource";
-    if (const auto removed = co_await c.db.write(c.scope, wish.source, std::move(removal)); !removed) co_return removed.error();
-  }
+  for (std::size_t i = 0; i < written.size() && i < done->items.size(); ++i) by_id.emplace(written[i], done->items[i].code);
+  if (wish.remove)
+    if (const auto removed = co_await remove_arrived(c, wish, *read, by_id); !removed) co_return removed.error();
   codes all;
   for (const auto& id : wish.ids) all.push_back(by_id.contains(id) ? by_id[id] : ec::vector_not_found);
   co_return all;
@@ -87,8 +120,13 @@ answer transfer(handler_context& c, bool remove) {
     if (!id) co_return id.error();
     wish.ids.push_back(id->str());
   }
-  auto work = (*from)->record().spread || (*to)->record().spread ? step_by_step(c, wish) : in_one_entry(c, wish);
-  const auto done = co_await std::move(work);
+  const bool at_home = !(*from)->record().spread && !(*to)->record().spread;
+  auto work = at_home ? in_one_entry(c, wish) : step_by_step(c, wish);
+  auto done = co_await std::move(work);
+  if (at_home && !done && done.error().code == ec::not_ready) {
+    to = co_await c.db.open(c.scope, wish.destination, false);
+    if (to && (*to)->record().spread) done = co_await step_by_step(c, wish);  // since just now
+  }
   if (!done) co_return done.error();
   const auto& ids = wish.ids;
   std::string rows;

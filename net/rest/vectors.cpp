@@ -333,6 +333,7 @@ answer write_matched(handler_context& c, const std::string& name, matched_points
   if (!dry && (!m.ids.empty() || !command->request_key.empty())) {
     auto written = co_await c.db.write(c.scope, name, std::move(command));
     if (!written) co_return written.error();
+    if (auto failed = first_refusal(*written)) co_return *failed;
     done = std::move(*written);
     if (!c.scope.request_key().empty()) m.ids = std::move(done.ids);
   }

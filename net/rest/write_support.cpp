@@ -5,6 +5,7 @@
 
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
+#include "net/bridge/refusal.hpp"
 #include "net/peers/membership.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/node_state.hpp"
@@ -120,7 +121,17 @@ std::uint64_t operation_id(const handler_context& c) {
   return static_cast<std::uint64_t>(began_us + time.steady_us());
 }
 
+std::optional<failure> first_refusal(const write_outcome& outcome) {
+  if (outcome.message.empty()) return std::nullopt;
+  const auto item = std::ranges::find_if(outcome.items, [](const auto& one) { return one.code != ec::ok && one.code != ec::vector_not_found && one.code != ec::precondition_failed; });
+  if (item == outcome.items.end()) return std::nullopt;
+  auto why = outcome.quota ? refusal_of(*outcome.quota) : failure(item->code);
+  why.message += (why.message.ends_with('.') ? " " : ". ") + outcome.message;
+  return why;
+}
+
 std::optional<failure> first_failure(const write_outcome& outcome) {
+  if (auto refused = first_refusal(outcome)) return refused;
   for (const auto& item : outcome.items)
     if (item.code != ec::ok) return failure(item.code);
   return std::nullopt;

@@ -42,5 +42,7 @@ void set_error(batch_item& row, const failure& f);
 std::uint64_t operation_id(const handler_context& c);
 /// The first item that failed, as the answer of a request that is one unit.
 std::optional<failure> first_failure(const write_outcome& outcome);
+/// Of a write that some shards have done and others refused (ADR 0046): why, and that it is done in part.
+std::optional<failure> first_refusal(const write_outcome& outcome);
 
 }  // namespace waggle::rest

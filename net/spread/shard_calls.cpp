@@ -10,6 +10,7 @@ namespace waggle {
 namespace {
 constexpr std::int64_t patience_us = 10'000'000, farewell_us = 1'000'000;
 constexpr std::int64_t to_answer_us = 100'000;  ///< left of the request's time for that
+constexpr std::size_t at_once_max = 8;          ///< each takes a connection, and a new one costs a TLS handshake
 
 counter_cell& calls_that(metric_registry& metrics, std::string_view ended) {
   return metrics.family(metric_kind::counter, "waggle_shard_calls_total", "Calls of this node to shards of collections that are spread", {"result"}).counter({ended});
@@ -43,11 +44,14 @@ shard_calls::shard_calls(const group_set& groups, peer_lines& lines, shard_host&
 
 boost::asio::awaitable<std::vector<result<shard_reply>>> shard_calls::call_all(std::vector<shard_call> calls, std::int64_t until_us) {
   std::vector<result<shard_reply>> replies(calls.size(), failure(ec::internal_error));
-  const auto call_one = [&](const shard_call& one) -> boost::asio::awaitable<void> {
-    auto answer = co_await call(one, until_us - to_answer_us);
-    replies[static_cast<std::size_t>(&one - calls.data())] = std::move(answer);
+  std::size_t next = 0;
+  const auto lane = [&]() -> boost::asio::awaitable<void> {
+    for (auto i = next++; i < calls.size(); i = next++) {
+      auto answer = co_await call(calls[i], until_us - to_answer_us);
+      replies[i] = std::move(answer);
+    }
   };
-  co_await for_each_at_once(calls, call_one);
+  co_await run_lanes(std::min(calls.size(), at_once_max), lane);
   co_return replies;
 }
 

@@ -14,7 +14,7 @@ class shard_calls {
   using reply = boost::asio::awaitable<result<T>>;
   shard_calls(const group_set& groups, peer_lines& lines, shard_host& here, metric_registry& metrics);
 
-  /// All at once, each until it is answered; so a write needs a request key. NO_QUORUM when that is not so by `until_us` (steady clock), or
+  /// Eight at a time, each until it is answered; so a write needs a request key. NO_QUORUM when that is not so by `until_us` (steady clock), or
   /// nobody has led its group for ten seconds: a write may have happened. After any other failure it has not.
   boost::asio::awaitable<std::vector<result<shard_reply>>> call_all(std::vector<shard_call> calls, std::int64_t until_us);
   /// Once, to that node: where a pin is.

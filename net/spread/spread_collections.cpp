@@ -51,7 +51,7 @@ spread_collections::reply<bool> spread_collections::flush(request_scope& scope, 
 }
 
 boost::asio::awaitable<void> spread_collections::made(request_scope& scope, const collection_record& record) {
-  if (record.config.shard_count == 1 || !may_spread()) co_return;
+  if (record.config.shard_count == 1 || !may_spread() || with_.stays_at_home(record)) co_return;
   // Nobody's request waits for a group that nobody leads.
   if (claim(record)) boost::asio::co_spawn(with_.node.rt.context(0), spread(record), boost::asio::detached);
   const auto until_us = steady_now_us() + std::min<std::int64_t>(catch_up_us_max, std::int64_t{500} * scope.deadline_ms());
@@ -108,7 +108,7 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
       found.spread.push_back(std::move(record));
       continue;
     }
-    if (past->window_ms != 0 || !may_spread() || with_.is_unfinished(record)) continue;
+    if (past->window_ms != 0 || !may_spread() || with_.stays_at_home(record)) continue;
     const collection_reader reader(std::make_shared<const collection_record>(record), with_.node.kv, with_.node.time, {});
     const auto now = reader.summary();
     if (!now) return now.error();
@@ -176,7 +176,7 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
   for (const auto& state : found->states) {
     if (state.now == phase::retired || (state.now == phase::filling && !is_claimed(tenant, state.collection))) {
       static_cast<void>(co_await spreader_.drop(tenant, state));
-    } else if (state.shards_at_home != 0 && std::abs(with_.node.time.unix_ms() - state.since_ms) > sweep_after_ms) {
+    } else if (state.has_old_points && std::abs(with_.node.time.unix_ms() - state.since_ms) > sweep_after_ms) {
       spread_step sweep{spread_step::kind::sweep, state.first};
       static_cast<void>(co_await writer_.take_step(tenant, std::move(sweep), steady_now_us() + catch_up_us_max));
     }

@@ -20,7 +20,7 @@ class spread_collections final : public spread_access {
     std::uint64_t split_points;        ///< a collection with more is spread, whatever it was made with
     std::function<bool()> may_spread;  ///< there are other nodes, and all understand it
     std::function<bool(const tenant_id&)> is_left_alone;  ///< it is being erased, or restored
-    std::function<bool(const collection_record&)> is_unfinished;  ///< something fills it past the front door
+    std::function<bool(const collection_record&)> stays_at_home;  ///< something fills or reads it past the front door
   };
   explicit spread_collections(parts with);
 

@@ -196,6 +196,8 @@ spread_writer::reply<void> spread_writer::send(request_scope& scope, const colle
 }
 
 spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, const collection_record& to, std::shared_ptr<write_command> command) {
+  // It was made for a collection at home.
+  if (std::ranges::any_of(command->ops, [](const auto& op) { return std::holds_alternative<copy_points_op>(op); })) co_return failure(ec::not_ready);
   const bool keyed = !command->request_key.empty();
   log_entry entry;
   entry.owner = to.owner;
@@ -206,9 +208,11 @@ spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, c
   if (split.parts.empty()) co_return write_outcome{};
   auto home = co_await look(to, entry.request);
   if (!home) co_return home.error();
+  // Outcomes are remembered in the order in which they were before it was spread: a request may be repeated across that.
+  const bool in_clients_order = home->state.shards_before == 1;
   if (auto& before = home->before) {
     if (before->fingerprint != entry.fingerprint) co_return failure(ec::conflict, "This request id was used for another request");
-    if (before->outcome.code == ec::ok) restore_order(before->outcome, split.places);
+    if (before->outcome.code == ec::ok && !in_clients_order) restore_order(before->outcome, split.places);
     co_return std::move(before->outcome);
   }
   std::vector<part> parts;
@@ -242,6 +246,7 @@ spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, c
     if (keyed) all.ids.insert(all.ids.end(), has.ids.begin(), has.ids.end());
   }
   if (told.lines.empty()) co_return in_doubt ? unconfirmed() : *refusal;
+  if (in_clients_order) restore_order(all, split.places);
   // Only what is whole is remembered: a repeated request goes on with the shards that have not done their part.
   if (refusal) entry.request = {};
   if (!entry.request.is_nil()) told.outcome = encode_outcome(all, entry.fingerprint);
@@ -249,8 +254,10 @@ spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, c
   if (!settled || settled->code == ec::not_ready || in_doubt) co_return unconfirmed();
   if (settled->code != ec::ok) co_return settled;
   if (refusal && !has_items) co_return *refusal;
+  if (refusal) all.message = "The points of the collection's other shards are written; repeat the request for the rest";
+  if (refusal && *refusal) all.quota = (*refusal)->quota;
   all.index = settled->index;
-  restore_order(all, split.places);
+  if (!in_clients_order) restore_order(all, split.places);
   co_return all;
 }
 

@@ -105,7 +105,8 @@ result<void> state_machine::runner::finish_spreading(const spread_step& step, sp
   for (const auto& line : step.lines) mirror(state, line.shard, line.told);
   state.now = phase::serving;
   state.since_ms = record.updated_ms = entry_.time_ms;
-  state.shards_at_home = std::exchange(record.config.shard_count, static_cast<std::uint32_t>(state.shards.size()));
+  state.has_old_points = true;
+  state.shards_before = std::exchange(record.config.shard_count, static_cast<std::uint32_t>(state.shards.size()));
   record.spread = {state.first, {}, 0};
   for (const auto& shard : state.shards) record.spread->groups.push_back(shard.group);
   put_collection(std::move(record));
@@ -155,12 +156,12 @@ void state_machine::runner::settle_shards(const spread_step& step, spread_state&
 }
 
 void state_machine::runner::sweep_home(spread_state& state) {
-  for (std::uint32_t s = 0; s < state.shards_at_home; ++s) {
+  for (std::uint32_t s = 0; state.has_old_points && s < state.shards_before; ++s) {
     const auto kind_range = [&](char of) { return keys_.range(state.collection, shard_id(s), of); };
     tx_.overlay.erase_range(kv_family::points, kind_range('A').first, kind_range('N').first);
     tx_.overlay.erase_range(kv_family::points, kind_range('N').second, kind_range('Z').second);
   }
-  state.shards_at_home = 0;
+  state.has_old_points = false;
 }
 
 result<void> state_machine::runner::retire_shards(const spread_place& of) {

@@ -95,7 +95,8 @@ std::string encode_spread_state(const spread_state& s) {
     w.varint(s.first.value);
     w.fixed(static_cast<std::uint8_t>(s.now));
     w.fixed(s.since_ms);
-    w.varint(s.shards_at_home);
+    w.varint(s.shards_before);
+    w.varint(s.has_old_points);
     w.varint(s.shards.size());
     for (const auto& [group, told, lease] : s.shards) {
       w.varint(group.value);
@@ -111,7 +112,8 @@ result<spread_state> decode_spread_state(std::string_view bytes) {
     s.first = read_id<collection_id>(r);
     s.now = read_choice(r, spread_state::phase::retired);
     s.since_ms = r.fixed<std::int64_t>();
-    s.shards_at_home = static_cast<std::uint32_t>(r.varint());
+    s.shards_before = static_cast<std::uint32_t>(r.varint());
+    s.has_old_points = r.varint() != 0;
     for (auto n = r.varint(); n > 0 && r.ok(); --n)
       s.shards.push_back({read_id<group_id>(r), read_account(r), {r.varint(), r.varint() != 0, {r.varint(), r.varint()}}});
   });

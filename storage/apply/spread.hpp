@@ -53,7 +53,8 @@ struct spread_state {
   collection_id first;  ///< what shard 0 is called in its annex; the others follow
   phase now = phase::filling;
   std::int64_t since_ms = 0;
-  std::uint32_t shards_at_home = 0;  ///< whose points of before are still there, for those who read just then
+  std::uint32_t shards_before = 0;  ///< that it had at home
+  bool has_old_points = false;      ///< theirs are still there, for those who read just then
   std::vector<shard> shards;
 };
 std::string encode_spread_state(const spread_state& state);

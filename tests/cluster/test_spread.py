@@ -1,4 +1,6 @@
 """Collections over several groups (ADR 0046): how they come to be, and that quotas, usage, isolation, backups and erasure hold for them."""
+import contextlib
+import pathlib
 import random
 import secrets
 import signal
@@ -23,6 +25,17 @@ def some(first, count):
 def annexes(node, world):
     """Directories of a node that are no tenant's own."""
     return {path.name for path in node.data_dir.iterdir() if path.name.count("-") == 4 and any(one.is_file() for one in path.rglob("*"))} - set(world.users.values())
+
+
+def connections_to(node):
+    """Made to any of its ports: those that are open, and those that were a moment ago."""
+    own = set()
+    for descriptor in pathlib.Path(f"/proc/{node.process.pid}/fd").iterdir():
+        with contextlib.suppress(OSError):
+            own.add(str(descriptor.readlink()))
+    rows = [line.split() for line in pathlib.Path(f"/proc/{node.process.pid}/net/tcp").read_text().splitlines()[1:]]
+    ports = {row[1][-4:] for row in rows if row[3] == "0A" and f"socket:[{row[9]}]" in own}
+    return {frozenset(row[1:3]) for row in rows if ports & {row[1][-4:], row[2][-4:]}}
 
 
 def told(world, what):
@@ -176,6 +189,67 @@ def test_a_limit_that_comes_down_holds_for_what_was_promised(company):
     client.ok("POST", "/collections/docs/points", some(0, 50))
     world.service().ok("PUT", f"/hub/tenant/{world.users['acme']}/quota", {"limits": {"vector_count": 55}})
     assert [client.post("/collections/docs/points", some(n, 1)).status for n in range(50, 60)] == [200] * 5 + [429] * 5
+
+
+def test_a_write_that_some_shards_refuse_says_so(company):
+    world = company(**SETTINGS, **ROOMY)
+    client, once = world.client("acme"), {"X-Waggle-Request-Id": "once"}
+    make_spread(world.cluster, client, shards=6)
+    client.ok("POST", "/collections/docs/points", some(0, 50))
+    quota = f"/hub/tenant/{world.users['acme']}/quota"
+    world.service().ok("PUT", quota, {"limits": {"vector_count": 50}})
+    batch = {"points": [{"id": f"p{n}", "vector": [7, 7]} for n in range(51)]}
+    refused = client.post("/collections/docs/points", batch, headers=once)
+    assert refused.code == "QUOTA_EXCEEDED" and refused.json()["details"]["limit"] == 50 and "other shards are written" in refused.json()["message"], refused
+    assert 0 < sum(vector == [7, 7] for vector, _ in points_of(client).values()) < 50
+    world.service().ok("PUT", quota, {"limits": {"vector_count": 51}})
+    assert client.post("/collections/docs/points", batch, headers=once).status == 200
+    assert [vector for vector, _ in points_of(client).values()] == [[7, 7]] * 51
+
+
+def test_a_repeated_request_gets_its_first_answer_when_it_was_spread_between(company):
+    world = company(**SETTINGS, **ROOMY, **{"limits.shard_split_points": "1000"})
+    client = world.client("acme")
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+
+    def insert(key):
+        batch = {"collection": "docs", "vectors": [{"id": f"{key}{n}", "embedding": [n, 1]} for n in range(20)]}
+        answer = client.post("/insert_vectors", batch, headers={"X-Waggle-Request-Id": key}).json()
+        assert answer["inserted"] == 20
+        return answer["results"]
+    before = insert("before")
+    client.ok("POST", "/collections/docs/points", some(0, 1000))
+    world.cluster.wait_until(lambda: groups_of(client))
+    assert insert("before") == before and insert("after") == insert("after")
+    assert len(points_of(client)) == 1040
+
+
+def test_a_repeated_move_deletes_no_point_that_it_has_not_moved(company):
+    world = company(**SETTINGS, **ROOMY)
+    client, once = world.client("acme"), {"X-Waggle-Request-Id": "once"}
+    make_spread(world.cluster, client)
+    client.ok("POST", "/collections", {"name": "small", "dimension": 2})
+    client.ok("POST", "/collections/small/points", some(0, 5))
+    wish = {"destination": "docs", "ids": ["p1", "p2"]}
+    assert client.post("/collections/small/vectors/move", wish, headers=once).json()["moved"] == 2
+    client.ok("POST", "/collections/small/points", {"points": [{"id": "p1", "vector": [9, 9]}]})
+    again = client.post("/collections/small/vectors/move", wish, headers=once).json()
+    assert [row["status"] for row in again["results"]] == ["dst_insert_failed", "ok"]
+    assert points_of(client, "small")["p1"][0] == [9, 9] and points_of(client)["p1"][0] == [1, 1]
+
+
+def test_searches_over_many_shards_keep_their_connections(company):
+    world = company(**SETTINGS, **ROOMY)
+    cluster, client = world.cluster, world.client("acme")
+    make_spread(cluster, client, shards=64)
+    client.ok("POST", "/collections/docs/points", some(0, 200))
+    cluster.wait_until(lambda: leaders_rest(cluster))
+    calls = 'waggle_shard_calls_total{result="remote"}'
+    called, connected = metric(cluster, calls), set().union(*map(connections_to, cluster.nodes))
+    for _ in range(100):
+        client.ok("POST", "/collections/docs/search", {"vector": [1, 1]})
+    assert len(set().union(*map(connections_to, cluster.nodes)) - connected) < 100
+    assert metric(cluster, calls) > called + 3000
 
 
 def test_nodes_that_stand_still_or_die(company):

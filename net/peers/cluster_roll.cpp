@@ -69,12 +69,18 @@ cluster_roll::reply<std::string> cluster_roll::ask_leader(std::uint64_t leader, 
 // ---- asking -------------------------------------------------------------------------------------------------------------
 
 cluster_roll::reply<std::optional<tenant_record>> cluster_roll::account(tenant_id tenant) {
-  const auto home = groups_.home_of(tenant).id;
-  const auto where = share(group_bits{1} << home.value);
+  const auto& home = groups_.home_of(tenant);
+  const auto where = share(group_bits{1} << home.id.value);
   if (!where) co_return where.error();
-  if (where->elsewhere.empty()) co_return co_await tenant_roll::account(tenant);
+  const bool here = where->elsewhere.empty();
+  const std::uint64_t leader = here ? home.status->leader.load() : where->elsewhere.begin()->first;
+  if (here) {
+    auto found = co_await tenant_roll::account(tenant);
+    // A follower may not have a new tenant's first write yet.
+    if (!found || *found || leader == 0 || leader == lines_.self() || !lines_.reaches(leader)) co_return found;
+  }
   question what{kind::account, all_groups, tenant, 0, 0};
-  const auto answer = co_await ask_leader(where->elsewhere.begin()->first, std::move(what));
+  const auto answer = co_await ask_leader(leader, std::move(what));
   if (!answer) co_return answer.error();
   if (answer->empty()) co_return std::optional<tenant_record>();
   byte_reader r(*answer);

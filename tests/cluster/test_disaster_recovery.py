@@ -248,7 +248,7 @@ def test_a_restore_goes_on_after_kill_9(make_local, tmp_path):
     rng, broken = random.Random(7), 0
     for _ in range(4):
         job = begin(new.any(), f"/cluster/backups/{backup}/restore")
-        time.sleep(rng.uniform(0.1, 1.2))
+        time.sleep(rng.uniform(0.1, 1.2) if broken else 0.02)  # a fast machine is done in half a second
         victim = new.nodes[int(job["node_id"]) - 1]
         victim.kill9()
         new.wait_until(lambda: any(new.role(node) == "leader" for node in new.alive()))

@@ -94,7 +94,7 @@ void decode_body(const std::string& body) {
   json_parser parser;
   const auto root = parser.parse(body);
   if (!root) return;
-  if (const auto points = rest::read_upsert(*root, payload_bytes_max)) check_points(*points);
+  if (const auto points = rest::read_upsert(*root, payload_bytes_max, [](std::size_t n) { return std::to_string(n); })) check_points(*points);
   if (const auto point = rest::read_point(*root, payload_bytes_max)) check_points({*point});
   if (auto text = rest::read_text(*root, {}, payload_bytes_max))
     if (rest::cut_text(*text, payload_bytes_max)) check_points(text->points);

@@ -5,15 +5,15 @@
 
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "storage/apply/parents.hpp"
 #include "storage/shard/row_run.hpp"
+#include "storage/stable_hash.hpp"
 
 namespace waggle {
 
 shard_id shard_of(std::string_view id, std::uint32_t shard_count) {
   if (shard_count <= 1) return shard_id{};
-  // FNV-1a 64: placement reaches disk, so the function never changes.
-  std::uint64_t hash = 0xcbf29ce484222325ull;
-  for (const char c : id.substr(0, id.find('#'))) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3ull;
+  const auto hash = fnv1a(id.substr(0, id.find('#')));
   return shard_id(static_cast<std::uint32_t>((hash ^ hash >> 32) % shard_count));
 }
 
@@ -167,6 +167,9 @@ result<std::string> collection_reader::answer_summary() const {
   for (const auto n : summed) w.varint((*s).*n);
   for (const auto ms : {s->build_began_ms, s->build_ended_ms, s->touched_ms}) w.fixed(ms);
   for (const bool is : {s->indexing, s->degraded}) w.varint(is);
+  const auto parents = sample_parents(*kv_, keys_, record_->id);
+  if (!parents) return parents.error();
+  write_sample(w, *parents);
   return out;
 }
 
@@ -175,6 +178,7 @@ result<collection_summary> collection_reader::gather_summary() const {
   if (!answers) return answers.error();
   collection_summary s;
   s.record = *record_;
+  std::vector<parent_sample> parents;
   for (const auto& one : *answers) {
     byte_reader r(one);
     const auto counters = decode_counters(r.text());
@@ -182,10 +186,12 @@ result<collection_summary> collection_reader::gather_summary() const {
     for (const auto n : summed) shard.*n = r.varint();
     for (auto* ms : {&shard.build_began_ms, &shard.build_ended_ms, &shard.touched_ms}) *ms = r.fixed<std::int64_t>();
     for (bool* is : {&shard.indexing, &shard.degraded}) *is = r.varint() != 0;
+    parents.push_back(read_sample(r));
     if (!counters || !r.done()) return failure(ec::corrupt_data);
     shard.counters = *counters;
     add(shard, s);
   }
+  s.counters.documents -= std::min(s.counters.documents, parents_counted_again(parents));
   return s;
 }
 

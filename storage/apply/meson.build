@@ -4,6 +4,6 @@ records_lib = static_library('waggle_records', 'records.cpp', include_directorie
 records_dep = declare_dependency(link_with: records_lib, dependencies: [base_dep, log_dep])
 apply_lib = static_library('waggle_apply',
   'account.cpp', 'apply_apart.cpp', 'apply_aside.cpp', 'apply_catalog.cpp', 'apply_history.cpp', 'apply_points.cpp', 'apply_records.cpp', 'apply_residence.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'collection_store.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp', 'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp',
-  'reported.cpp', 'residence.cpp', 'shard_writer.cpp', 'spread.cpp', 'state_machine.cpp', 'transaction.cpp', 'write_overlay.cpp',
+  'parents.cpp', 'reported.cpp', 'residence.cpp', 'shard_writer.cpp', 'spread.cpp', 'state_machine.cpp', 'transaction.cpp', 'write_overlay.cpp',
   include_directories: root_inc, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])
 apply_dep = declare_dependency(link_with: apply_lib, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])

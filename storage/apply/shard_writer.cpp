@@ -1,6 +1,7 @@
 #include "storage/apply/shard_writer.hpp"
 
 #include "base/json.hpp"
+#include "storage/apply/parents.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle {
@@ -62,24 +63,10 @@ result<std::optional<point_record>> shard_writer::find(const std::string& id, wr
 
 result<void> shard_writer::count_parent(const std::string& payload, int change) {
   const auto parent = parent_of(payload);
-  if (!parent) {
-    counters_.documents += static_cast<std::uint64_t>(static_cast<std::int64_t>(change));
-    return {};
-  }
-  // One count for the whole collection: the chunks of a parent may lie in several shards. A shard's share of `documents`
-  // may then be negative (modulo 2^64); only the sum over the shards means something.
-  const auto key = keys_.parent_count(collection_->id, shard_id{}, *parent);
-  auto bytes = overlay_.get(points, key);
-  if (!bytes) return bytes.error();
-  const auto before = *bytes ? tenant_keyspace::read_be64(**bytes) : 0;
-  const auto after = before + static_cast<std::uint64_t>(static_cast<std::int64_t>(change));
-  if (before == 0) ++counters_.documents;
-  if (after == 0) {
-    --counters_.documents;
-    overlay_.erase(points, key);
-  } else {
-    overlay_.put(points, key, tenant_keyspace::be64(after));
-  }
+  const auto more = parent ? count_child(overlay_, keys_, collection_->id, *parent, change) : result<int>(change);
+  if (!more) return more.error();
+  // A shard's share may be negative (modulo 2^64); only the sum over the shards of a group means something.
+  counters_.documents += static_cast<std::uint64_t>(std::int64_t{*more});
   return {};
 }
 

@@ -3,20 +3,11 @@
 #include <algorithm>
 #include <limits>
 
+#include "storage/stable_hash.hpp"
 #include "storage/text/analyzer.hpp"
 
 namespace waggle {
 namespace {
-
-/// fmix64 of MurmurHash3 (Austin Appleby, public domain): a bijection.
-std::uint64_t finish_hash(std::uint64_t h) {
-  h ^= h >> 33;
-  h *= 0xFF51AFD7ED558CCDull;
-  h ^= h >> 33;
-  h *= 0xC4CEB9FE1A85EC53ull;
-  h ^= h >> 33;
-  return h;
-}
 
 struct term_sequence {
   std::vector<std::uint64_t> terms;  // with repetitions, in text order
@@ -65,11 +56,7 @@ std::uint32_t length_of(const term_sequence& sequence) {
 
 }  // namespace
 
-std::uint64_t hash_term(std::string_view stem) {
-  std::uint64_t h = 0xCBF29CE484222325ull;
-  for (const char c : stem) h = (h ^ static_cast<unsigned char>(c)) * 0x00000100000001B3ull;
-  return finish_hash(h);
-}
+std::uint64_t hash_term(std::string_view stem) { return finish_hash(fnv1a(stem)); }
 
 document_terms analyze_document(std::string_view utf8) { return analyze_document(utf8, {}); }
 

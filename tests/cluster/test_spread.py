@@ -191,15 +191,17 @@ def test_a_limit_that_comes_down_holds_for_what_was_promised(company):
     assert [client.post("/collections/docs/points", some(n, 1)).status for n in range(50, 60)] == [200] * 5 + [429] * 5
 
 
-def test_a_parent_is_one_document_at_home_and_one_in_each_shard_when_spread(company):
-    """The second half is short of the contract, as docs/several-nodes.md says."""
+def test_a_parent_is_one_document_in_however_many_shards(company):
     world = company(**SETTINGS, **ROOMY)
     client = world.client("acme")
-    client.ok("POST", "/collections", {"name": "small", "dimension": 2})
     make_spread(world.cluster, client, shards=2)
-    for name, documents in ("small", 2), ("docs", 3):
-        client.ok("POST", f"/collections/{name}/points", {"points": [{"id": id, "vector": [1, 2], "payload": {"parent_id": id[0]}} for id in [*(f"a{n}" for n in range(20)), "b#0", "b#1"]]})
-        assert client.ok("GET", f"/collections/{name}")["document_count"] == documents
+    children = [f"a{n}" for n in range(20)]
+    client.ok("POST", "/collections/docs/points", {"points": [{"id": id, "vector": [1, 2], "payload": {"parent_id": id[0]}} for id in [*children, "b#0", "b#1"]]})
+    assert client.ok("GET", "/collections/docs")["document_count"] == 2
+    for id in children:
+        assert [one["document_count"] for one in client.ok("GET", "/collections")["collections"]] == [2]
+        client.ok("DELETE", f"/collections/docs/vectors/{id}")
+    assert client.ok("GET", "/collections/docs")["document_count"] == 1
 
 
 def test_a_write_that_some_shards_refuse_says_so(company):

@@ -4,6 +4,7 @@
 #include "storage/apply/annex.hpp"
 #include "storage/apply/collection_store.hpp"
 #include "storage/apply/home_group.hpp"
+#include "storage/apply/parents.hpp"
 #include "storage/apply/spread.hpp"
 #include "tests/unit/apply/machine_world.hpp"
 
@@ -63,6 +64,32 @@ TEST_CASE("an annex is at home in its group, and never changes its id") {
       CHECK((is_annex(id) && home_group(id, count) == group_id(g) && id != annex_of(owner(2), group_id(g), count)));
     }
   CHECK(to_string(annex_of(who, group_id(3), 8)) == "f17e1f65-733c-fa00-ea03-9b9de7bfa91b");
+}
+
+TEST_CASE("parents are counted once over all shards: exactly while they are few or in one shard each, else within 3 %") {
+  struct kind_of_data {
+    std::size_t parents;
+    std::uint32_t in_shards_max;
+    double off_by;
+  };
+  for (const auto [parents, in_shards_max, off_by] : {kind_of_data{5000, shards, 0}, {40'000, 1, 0}, {40'000, shards, 0.03}}) {
+    spread_world w;
+    w.begin();
+    std::vector<point> points[shards];
+    for (std::size_t p = 0; p < parents; ++p)
+      for (std::size_t child = 0; child <= p * in_shards_max / parents; ++child)
+        points[(p + child) % shards].push_back(make_point(std::to_string(p), 1, R"({"parent_id":"doc-)" + std::to_string(p) + "\"}"));
+    std::vector<parent_sample> samples;
+    std::uint64_t documents = 0;
+    for (std::uint32_t s = 0; s < shards; ++s) {
+      w.one(w.in_shard(s, {}, upsert(points[s])));
+      documents += w.counters(w.annex(s), w.shard(s)).documents;
+      samples.push_back(*sample_parents(w.kv(), tenant_keyspace::of_verified_owner(w.annex(s)), w.shard(s)));
+      CHECK(samples.back().hashes.size() == std::min(points[s].size(), parent_sample::size_max));
+    }
+    const auto counted = static_cast<double>(documents - parents_counted_again(samples));
+    CHECK(std::abs(counted / static_cast<double>(parents) - 1) <= off_by);
+  }
 }
 
 TEST_CASE("shards take over only what the home still has") {

@@ -282,34 +282,47 @@ std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group
 #else
 std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group, float bound) {
   constexpr std::size_t ahead = 2048;
+  // The entries for so many bytes of a row add up to 8 bits.
+  constexpr std::size_t at_once = 255 / (2 * sketch_tables::entry_max);
+  static_assert(code_lanes / 8 % at_once == 0);
   const hn::CappedTag<std::uint8_t, sketch_rows> d8;
   const hn::Repartition<std::uint16_t, decltype(d8)> d16;
   const hn::Repartition<std::uint32_t, decltype(d8)> d32;
   const hn::Repartition<std::int32_t, decltype(d8)> whole;
   const hn::Repartition<float, decltype(d8)> d;
+  constexpr std::size_t width = hn::MaxLanes(d8), parts = sketch_rows / width;
   const std::size_t bytes = query.entries.size() / 32;
   const std::uint8_t* entries = query.entries.data();
-  const auto* numbers = reinterpret_cast<const std::uint32_t*>(group + bytes * sketch_rows);
   const auto four_bits = hn::Set(d8, 15);
+  // Two rows share a lane of `both`: the odd one's sum is taken out again at the end.
+  hn::Vec<decltype(d16)> both[parts], odd[parts];
+  WAGGLE_EACH_ROW(p, parts) both[p] = odd[p] = hn::Zero(d16);
+  for (std::size_t first = 0; first < bytes; first += at_once) {
+    hn::Vec<decltype(d8)> sum[parts];
+    WAGGLE_EACH_ROW(p, parts) sum[p] = hn::Zero(d8);
+    _Pragma("GCC unroll 2") for (std::size_t i = first; i < first + at_once; ++i) {
+      hwy::Prefetch(group + i * sketch_rows + ahead);
+      const auto of_low = hn::LoadDup128(d8, entries + 32 * i), of_high = hn::LoadDup128(d8, entries + 32 * i + 16);
+      WAGGLE_EACH_ROW(p, parts) {
+        const auto bits = hn::Load(d8, group + i * sketch_rows + p * width);
+        const auto high = hn::And(hn::BitCast(d8, hn::ShiftRight<4>(hn::BitCast(d16, bits))), four_bits);
+        sum[p] = hn::Add(sum[p], hn::Add(hn::TableLookupBytes(of_low, hn::And(bits, four_bits)), hn::TableLookupBytes(of_high, high)));
+      }
+    }
+    WAGGLE_EACH_ROW(p, parts) {
+      both[p] = hn::Add(both[p], hn::BitCast(d16, sum[p]));
+      odd[p] = hn::Add(odd[p], hn::ShiftRight<8>(hn::BitCast(d16, sum[p])));
+    }
+  }
+  const auto* numbers = reinterpret_cast<const std::uint32_t*>(group + bytes * sketch_rows);
+  WAGGLE_EACH_ROW(quarter, 4) hwy::Prefetch(numbers + 16 * quarter + ahead / sizeof *numbers);
   const auto low_half = hn::Set(d32, 0xffff);
   std::uint64_t too_far = 0;
-  for (std::size_t first = 0; first < sketch_rows; first += hn::Lanes(d8)) {
-    // Two rows share a lane of `both`: the odd one's sum is taken out again at the end.
-    auto both = hn::Zero(d16), odd = hn::Zero(d16);
-    _Pragma("GCC unroll 4") for (std::size_t i = 0; i < bytes; ++i) {
-      hwy::Prefetch(group + i * sketch_rows + ahead);
-      const auto bits = hn::Load(d8, group + i * sketch_rows + first);
-      const auto high = hn::And(hn::BitCast(d8, hn::ShiftRight<4>(hn::BitCast(d16, bits))), four_bits);
-      const auto two = hn::BitCast(d16, hn::Add(hn::TableLookupBytes(hn::LoadDup128(d8, entries + 32 * i), hn::And(bits, four_bits)),
-                                                hn::TableLookupBytes(hn::LoadDup128(d8, entries + 32 * i + 16), high)));
-      both = hn::Add(both, two);
-      odd = hn::Add(odd, hn::ShiftRight<8>(two));
-    }
-    const auto evens = hn::BitCast(d32, hn::Sub(both, hn::ShiftLeft<8>(odd))), odds = hn::BitCast(d32, odd);
+  WAGGLE_EACH_ROW(p, parts) {
+    const auto evens = hn::BitCast(d32, hn::Sub(both[p], hn::ShiftLeft<8>(odd[p]))), odds = hn::BitCast(d32, odd[p]);
     const hn::Vec<decltype(d32)> sums[] = {hn::And(evens, low_half), hn::And(odds, low_half), hn::ShiftRight<16>(evens), hn::ShiftRight<16>(odds)};
     WAGGLE_EACH_ROW(quarter, 4) {
-      const std::size_t row = 16 * quarter + first / 4;
-      hwy::Prefetch(numbers + row + ahead / sizeof *numbers);
+      const std::size_t row = 16 * quarter + p * width / 4;
       const auto own = hn::Load(d32, numbers + row);
       const auto product = hn::MulAdd(hn::Set(d, query.step), hn::ConvertTo(d, hn::BitCast(whole, sums[quarter])), hn::Set(d, query.shift));
       const auto least = hn::NegMulAdd(hn::BitCast(d, hn::ShiftLeft<16>(own)), product, hn::BitCast(d, hn::AndNot(low_half, own)));

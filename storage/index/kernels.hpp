@@ -53,7 +53,8 @@ constexpr std::size_t sketch_place(std::size_t row) { return row % 16 * 4 + row 
 
 /// A query for a sketch. A row's sum is that of the entries which its bits choose, and less than 2^16.
 struct sketch_tables {
-  aligned_array<std::uint8_t> entries;  ///< 16 for each four bits, at most 127
+  static constexpr std::size_t entry_max = 15;
+  aligned_array<std::uint8_t> entries;  ///< 16 for each four bits
   float step = 0, shift = 0;
 };
 

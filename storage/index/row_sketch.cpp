@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstring>
 
+#include "base/work_limit.hpp"
 #include "storage/index/row_codes.hpp"
 
 namespace waggle {
@@ -28,22 +29,30 @@ row_sketch::row_sketch(std::size_t rows, std::size_t lanes)
   assert(lanes <= lanes_max);
 }
 
+row_sketch::row_sketch(const row_sketch& whole, std::span<const std::uint32_t> rows) : row_sketch(rows.size(), whole.lanes_) {
+  for (std::size_t row = 0, bytes = lanes_ / 8; row < rows.size(); ++row) {
+    if (row % (16 * sketch_rows) == 0) work_limit::check();
+    const std::uint8_t* from = &whole.groups_[whole.bits_at(rows[row])];
+    std::uint8_t* to = &groups_[bits_at(row)];
+    for (std::size_t byte = 0; byte < bytes; ++byte) to[byte * sketch_rows] = from[byte * sketch_rows];
+    std::memcpy(&groups_[numbers_at(row)], &whole.groups_[whole.numbers_at(rows[row])], sizeof(std::uint32_t));
+  }
+}
+
 void row_sketch::set(std::size_t row, const std::int8_t* codes, float offset, float factor) {
   static const kernels& k = best_kernels();
   float turned[lanes_max], signs[lanes_max];
   std::copy_n(codes, lanes_, turned);
   rotation_.turn(turned);
-  std::uint8_t* group = groups_.data() + row / sketch_rows * sketch_rows * row_bytes();
-  const std::size_t own = row % sketch_rows;
   for (std::size_t i = 0; i < lanes_; ++i) signs[i] = turned[i] > 0 ? 1.0f : -1.0f;
   for (std::size_t byte = 0; byte < lanes_ / 8; ++byte) {
     unsigned bits = 0;
     for (unsigned bit = 0; bit < 8; ++bit) bits |= unsigned{turned[8 * byte + bit] > 0} << bit;
-    group[byte * sketch_rows + sketch_place(own)] = static_cast<std::uint8_t>(bits);
+    groups_[bits_at(row) + byte * sketch_rows] = static_cast<std::uint8_t>(bits);
   }
   const float sizes = k.dot(turned, signs, lanes_), scale = sizes > 0 ? k.dot(turned, turned, lanes_) / sizes : 0.0f;
   const std::uint32_t numbers = upper_half(offset, offset < 0) << 16 | upper_half(std::min(factor * scale, 1e38f), true);
-  std::memcpy(group + lanes_ / 8 * sketch_rows + own * sizeof numbers, &numbers, sizeof numbers);
+  std::memcpy(&groups_[numbers_at(row)], &numbers, sizeof numbers);
 }
 
 sketch_query::sketch_query(const row_sketch& sketch, const code_query& query, float weight) : sketch_(sketch), reach_(best_kernels().sketch_reach) {
@@ -57,7 +66,7 @@ sketch_query::sketch_query(const row_sketch& sketch, const code_query& query, fl
     for (std::size_t i = 4 * t; i < 4 * t + 4; ++i) four += std::fabs(turned[i]);
     sizes += four, largest = std::max(largest, four);
   }
-  const float steps = static_cast<float>(std::min<std::size_t>(127, 0xffff / tables)) / largest;
+  const float steps = static_cast<float>(sketch_tables::entry_max) / largest;
   tables_.entries.resize(16 * tables);
   for (std::size_t t = 0; t < tables; ++t) {
     const float* four = &turned[4 * t];
@@ -68,14 +77,15 @@ sketch_query::sketch_query(const row_sketch& sketch, const code_query& query, fl
   }
   const float length = std::sqrt(best_kernels().dot(turned.data(), turned.data(), lanes));
   tables_.step = weight * 2 / steps;
-  deviation_ = weight * deviation * length;
+  // Each entry is rounded.
+  deviation_ = std::hypot(weight * deviation * length, tables_.step * std::sqrt(static_cast<float>(tables) / 12));
   tables_.shift = deviations * deviation_ - weight * sizes;
 }
 
 bool sketch_query::misjudges(std::span<const neighbor> nearest) const {
   auto strict = tables_;
   strict.shift -= (deviations - suspect_deviations) * deviation_;
-  const auto is_off = [&](const neighbor& n) { return (in_reach(strict, n.row / sketch_rows, n.distance) >> n.row % sketch_rows & 1) == 0; };
+  const auto is_off = [&](const neighbor& n) { return (reach_(strict, group_of(sketch_, n.row / sketch_rows), n.distance) >> n.row % sketch_rows & 1) == 0; };
   return 3 * static_cast<std::size_t>(std::ranges::count_if(nearest, is_off)) > nearest.size();
 }
 

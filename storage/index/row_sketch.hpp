@@ -24,6 +24,8 @@ class row_sketch {
 
   /// Room for so many rows of `lanes` codes, a multiple of `code_lanes`.
   row_sketch(std::size_t rows, std::size_t lanes);
+  /// Of these rows of `whole`. Calls `work_limit::check`.
+  row_sketch(const row_sketch& whole, std::span<const std::uint32_t> rows);
   /// Once for each row. `factor` >= 0.
   void set(std::size_t row, const std::int8_t* codes, float offset, float factor);
   std::size_t row_bytes() const { return lanes_ / 8 + sizeof(std::uint32_t); }
@@ -31,6 +33,12 @@ class row_sketch {
 
  private:
   friend class sketch_query;
+  /// In `groups_`: where the row's bits begin, `sketch_rows` bytes apart, and where its two numbers are.
+  std::size_t bits_at(std::size_t row) const { return row / sketch_rows * sketch_rows * row_bytes() + sketch_place(row % sketch_rows); }
+  std::size_t numbers_at(std::size_t row) const {
+    return (row / sketch_rows * row_bytes() + lanes_ / 8) * sketch_rows + row % sketch_rows * sizeof(std::uint32_t);
+  }
+
   std::size_t lanes_;
   rotation rotation_;
   aligned_array<std::uint8_t> groups_;  ///< as `kernels::sketch_fn` reads them
@@ -42,15 +50,16 @@ class sketch_query {
   /// `weight` >= 0.
   sketch_query(const row_sketch& sketch, const code_query& query, float weight);
   /// Of the `sketch_rows` rows of this group a bit for each whose distance may be `bound` or less. Those behind the last row mean nothing.
-  std::uint64_t in_reach(std::size_t group, float bound) const { return in_reach(tables_, group, bound); }
+  std::uint64_t in_reach(std::size_t group, float bound) const { return in_reach(sketch_, group, bound); }
+  /// The same in an excerpt of `whole()`.
+  std::uint64_t in_reach(const row_sketch& rows, std::size_t group, float bound) const { return reach_(tables_, group_of(rows, group), bound); }
+  const row_sketch& whole() const { return sketch_; }
   /// Whether many of these rows, with their true distances, seem much farther than they are. Rows that are alike have the same error, as all have where
   /// they vary in few directions: then nearer ones may have been out of reach.
   bool misjudges(std::span<const neighbor> nearest) const;
 
  private:
-  std::uint64_t in_reach(const sketch_tables& tables, std::size_t group, float bound) const {
-    return reach_(tables, sketch_.groups_.data() + group * sketch_rows * sketch_.row_bytes(), bound);
-  }
+  static const std::uint8_t* group_of(const row_sketch& rows, std::size_t group) { return rows.groups_.data() + group * sketch_rows * rows.row_bytes(); }
   const row_sketch& sketch_;
   const kernels::sketch_fn reach_;
   sketch_tables tables_;

@@ -3,8 +3,10 @@
 // One search; one thread. They stop at the thread's work limit.
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/sketch_excerpts.hpp"
 #include "storage/text/callable_ref.hpp"
 
 namespace waggle {
@@ -18,8 +20,9 @@ struct scan_shortcut {
   const sketch_query* sketch = nullptr;  ///< null: it looks at all
   std::size_t wanted = 0;                ///< only so many of the nearest matter
   float bound = 0;                       ///< and they are known to be no farther than this
+  const sketch_excerpt* excerpt = nullptr;  ///< of the selected rows; null: the whole sketch is read
 };
-/// `by_codes` gains the nearest of them.
-std::size_t scan_codes(const searched_part& part, const row_distances& codes, const scan_shortcut& shortcut, top_k& by_codes);
+/// `by_codes` becomes the nearest `most` of them, nearest first.
+std::size_t scan_codes(const searched_part& part, const row_distances& codes, const scan_shortcut& shortcut, std::size_t most, std::vector<neighbor>& by_codes);
 
 }  // namespace waggle

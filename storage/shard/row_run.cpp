@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/shard/sketch_excerpts.hpp"
 #include "storage/text/row_set.hpp"
 
 namespace waggle {
@@ -57,7 +58,11 @@ std::shared_ptr<const row_set> row_run::dead_rows(std::size_t count, std::size_t
 }
 
 sealed_run::sealed_run(std::shared_ptr<const segment> file)
-    : file_(std::move(file)), deleted_at_(std::make_unique<std::atomic<std::uint64_t>[]>(file_->rows())) {}
+    : file_(std::move(file)),
+      deleted_at_(std::make_unique<std::atomic<std::uint64_t>[]>(file_->rows())),
+      excerpts_(std::make_unique<sketch_excerpts>(file_->rows())) {}
+
+sealed_run::~sealed_run() = default;
 
 row_run::stretch sealed_run::stretch_at(std::size_t) const {
   return {0, file_->vectors(), file_->seqs().data(), deleted_at_.get()};
@@ -74,7 +79,7 @@ void sealed_run::store_deleted(std::size_t row, std::uint64_t at) {
 
 run_bytes sealed_run::bytes() const {
   auto bytes = file_->bytes();
-  bytes.index += file_->rows() * sizeof(std::uint64_t);
+  bytes.index += file_->rows() * sizeof(std::uint64_t) + excerpts_->bytes();
   return {bytes.vectors, bytes.payload, bytes.index};
 }
 

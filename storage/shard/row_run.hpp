@@ -23,6 +23,7 @@
 namespace waggle {
 
 class row_set;
+class sketch_excerpts;
 struct memory_lists;
 
 class row_run : public row_source {
@@ -51,6 +52,8 @@ class row_run : public row_source {
   virtual run_bytes bytes() const = 0;
   /// Words and sparse vectors of rows that are in memory only, else null.
   virtual const memory_lists* lists() const = 0;
+  /// Of rows in a file, else null.
+  virtual sketch_excerpts* excerpts() const { return nullptr; }
 
   /// The dead ones of the first `count` rows, of which `live` are visible as of that seq. The largest set is kept: dead
   /// rows only get more, so sets of the same size are the same, and a larger one starts with those of a smaller one.
@@ -72,11 +75,13 @@ class row_run : public row_source {
 class sealed_run final : public row_run {
  public:
   explicit sealed_run(std::shared_ptr<const segment> file);
+  ~sealed_run() override;
   row_fields row(std::size_t number) const override { return file_->row(number); }
   const document_terms* terms(std::size_t) const override { return nullptr; }
   stretch stretch_at(std::size_t row) const override;
   const segment* file() const override { return file_.get(); }
   const memory_lists* lists() const override { return nullptr; }
+  sketch_excerpts* excerpts() const override { return excerpts_.get(); }
   std::uint32_t text_length(std::size_t row) const override;
   run_bytes bytes() const override;
 
@@ -85,6 +90,7 @@ class sealed_run final : public row_run {
 
   std::shared_ptr<const segment> file_;
   std::unique_ptr<std::atomic<std::uint64_t>[]> deleted_at_;
+  std::unique_ptr<sketch_excerpts> excerpts_;
 };
 
 /// Calls f(stretch, rows of it) for the first `count` rows of `run`, in order.

@@ -36,7 +36,7 @@ double plain_scan_ns(const matches_to_search& what) {
 double sketch_scan_ns(const matches_to_search& what) {
   if (what.sketch_bytes == 0) return std::numeric_limits<double>::infinity();
   const double in_reach = in_reach_share * static_cast<double>(what.matches) + in_reach_per_wanted * static_cast<double>(what.wanted);
-  return static_cast<double>(what.rows) * (sketched_row_ns + scanned_byte_ns * static_cast<double>(what.sketch_bytes)) + in_reach * distance_ns_of(what) / 2;
+  return static_cast<double>(what.has_excerpt ? what.matches : what.rows) * (sketched_row_ns + scanned_byte_ns * static_cast<double>(what.sketch_bytes)) + in_reach * distance_ns_of(what) / 2;
 }
 
 }  // namespace

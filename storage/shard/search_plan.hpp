@@ -1,6 +1,5 @@
 #pragma once
-// How a run of rows with a graph is searched when it is known how many of them match: the way that is reckoned to take the least time. Pure, so that
-// the same search takes the same way each time and finds the same rows.
+// How a run of rows with a graph is searched when it is known how many of them match: the way that is reckoned to take the least time. Pure.
 #include <cstddef>
 
 namespace waggle {
@@ -17,6 +16,7 @@ struct matches_to_search {
   std::size_t wanted = 0;   ///< matches that a walk looks for
   std::size_t bytes = 0;    ///< of a row, from which its distance is computed
   std::size_t sketch_bytes = 0;  ///< of a row in the sketch; 0: there is none
+  bool has_excerpt = false;      ///< there is a sketch of the matches alone
 };
 
 struct planned_search {

@@ -125,6 +125,7 @@ class vector_search {
     explain_.filter_us += sampling.us();
     const auto* file = parts_[p].rows().file();
     const auto* graph = file && !query_.exact ? file->graph() : nullptr;
+    excerpt_ = graph && matches_known(parts_[p]) ? parts_[p].rows().excerpts()->find(parts_[p].selected) : nullptr;
     const auto bounds = graph ? bounds_for(parts_[p], sample) : walk_bounds(0);
     bool walked = false;
     walked_bound_ = search_stats().coded_bound;
@@ -199,7 +200,7 @@ class vector_search {
     const auto block = part.rows().stretch_at(0).block;
     const auto wanted = std::max(ef_, std::min(query_.limit, part.live()));
     if (!block.codes) return {part.count(), live_matches(part), wanted, block.dimension * sizeof(float)};
-    return {part.count(), live_matches(part), block.codes->reach() * wanted, block.codes->row_bytes(), block.codes->sketch_row_bytes()};
+    return {part.count(), live_matches(part), block.codes->reach() * wanted, block.codes->row_bytes(), block.codes->sketch_row_bytes(), excerpt_ != nullptr};
   }
 
   walk_bounds bounds_among_matches(const searched_part& part, std::size_t need) const {
@@ -289,21 +290,23 @@ class vector_search {
     const auto sketch = scans_sketch(matches_in(parts_[p])) ? coded->sketched() : nullptr;
     const auto reach = block.codes->reach();
     const auto first = (reach == 1 ? 2 * query_.limit : reach * std::max(ef_, query_.limit)) + coded_rows_more;
-    scan_shortcut shortcut{sketch.get(), query_.limit, walked_bound_};
+    scan_shortcut shortcut{sketch.get(), query_.limit, walked_bound_, excerpt_.get()};
+    if (!excerpt_ && parts_[p].selected && block.codes->sketch_row_bytes() != 0) parts_[p].rows().excerpts()->count_scan(parts_[p].selected, *coded);
     for (auto kept = first; kept <= coded_rows_again * first;) {
-      top_k by_codes(kept), nearest(query_.limit + ties_seen);
-      explain_.distances += scan_codes(parts_[p], *coded, shortcut, by_codes);
-      const auto candidates = by_codes.sorted();
+      top_k nearest(query_.limit + ties_seen);
+      std::vector<neighbor> candidates;
+      explain_.distances += scan_codes(parts_[p], *coded, shortcut, kept, candidates);
       const auto telling = query_.limit + ties_seen;
-      if (shortcut.sketch && (candidates.size() < query_.limit || sketch->misjudges(candidates.first(std::min(telling, candidates.size()))))) {
+      if (shortcut.sketch && (candidates.size() < query_.limit || sketch->misjudges(std::span(candidates).first(std::min(telling, candidates.size()))))) {
         shortcut.sketch = nullptr;
         continue;
       }
       if (candidates.size() < query_.limit) return false;
       explain_.distances += rescore(block, prepared_, *coded, candidates, nearest);
       shortcut.bound = candidates[query_.limit - 1].distance;
+      const bool are_all = candidates.size() < kept;
       kept *= coded_rows_again;
-      if (by_codes.full() && too_coarse(*block.codes, *coded, candidates, nearest)) continue;
+      if (!are_all && too_coarse(*block.codes, *coded, candidates, nearest)) continue;
       for (const auto& n : nearest.sorted()) ranking_.offer(p, n.row, n.distance);
       return true;
     }
@@ -385,6 +388,7 @@ class vector_search {
   ranking ranking_;
   std::size_t ef_;
   float walked_bound_ = 0;  ///< of the part that is searched: `search_stats::coded_bound`
+  std::shared_ptr<const sketch_excerpt> excerpt_;  ///< of its matches, or null
 };
 
 result<void> check(std::span<const shard_view* const> shards, const vector_query& query) {

@@ -48,7 +48,7 @@ def test_search(tmp_path):
 def test_filter(tmp_path):
     found, plot = run(tmp_path, "filter", SHARES=(0.1,))
     check(found, plot, "queries_per_s", careless={"hnswlib, then filtered"})
-    assert len(found["rows"]) == 2 + 3 * 3
+    assert len(found["rows"]) == 2 + 3 * 4
 
 
 def test_insert(tmp_path):

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Searches with filters, by the share of rows that match and by where these are: anywhere, near the queries, or far from them. Beside the
-node itself when it looks at every row that matches, hnswlib whose many answers are filtered afterwards, and with --peers other databases.
+node itself when no filter comes twice and when it looks at every row that matches, hnswlib whose many answers are filtered afterwards, and with --peers other databases.
 `./waggle bench filter`."""
 import numpy
 from support import datasets, peers
@@ -36,7 +36,7 @@ def main():
                 compare(report, [*served, afterwards], data, EF, matching=1.0, where="anywhere")
                 for where in data.values:
                     for share in SHARES:
-                        compare(report, [*served, waggle.exactly(), afterwards], data, EF, (where, share), matching=share, where=where)
+                        compare(report, [*served, waggle.never_again(), waggle.exactly(), afterwards], data, EF, (where, share), matching=share, where=where)
     report.write(x="matching", y="queries_per_s", line="engine", panel="where")
 
 

@@ -54,8 +54,7 @@ TEST_CASE("rows in reach of a sketch are the same on every instruction set") {
   std::mt19937 random(5);
   for (const std::size_t bytes : {8, 16, 24, 96, 512}) {
     sketch_tables query{aligned_array<std::uint8_t>(32 * bytes), 2, -100};
-    const auto most = std::min<std::size_t>(127, 0xffff / (2 * bytes));
-    for (auto& entry : query.entries) entry = static_cast<std::uint8_t>(most - random() % 32);
+    for (auto& entry : query.entries) entry = static_cast<std::uint8_t>(sketch_tables::entry_max - random() % 4);
     aligned_array<std::uint8_t> group(sketch_rows * (bytes + 4));
     for (auto& bits : group) bits = static_cast<std::uint8_t>(random());
     float least[sketch_rows];
@@ -90,6 +89,23 @@ TEST_CASE("a sketch keeps the nearest rows in reach, and few others") {
       CHECK(dense.in_reach < 0.1);
       CHECK(ask_sketch(sparse(rows, dimension, 2).block(measure), sparse(50, dimension, 3)).kept >= 0.99);
     }
+}
+
+TEST_CASE("an excerpt has the same rows in reach as the whole sketch") {
+  const auto set = clustered(row_sketch::rows_min + 5, 100, 20, 1);
+  vector_codes codes(set.block(metric::cosine));
+  codes.sketch(metric::cosine);
+  const coded_query query(codes, prepared_query(metric::cosine, set.at(3)));
+  const auto sketch = query.sketched();
+  std::vector<std::uint32_t> rows;
+  for (std::uint32_t r = 0; r < set.count(); r += 1 + r * r % 7) rows.push_back(r);
+  const row_sketch excerpt(sketch->whole(), rows);
+  for (const std::uint32_t other : {1, 2, 4}) {
+    float bound = 0;
+    query.distances_to(&other, 1, &bound);
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      REQUIRE((sketch->in_reach(excerpt, i / sketch_rows, bound) >> i % sketch_rows & 1) == (sketch->in_reach(rows[i] / sketch_rows, bound) >> rows[i] % sketch_rows & 1));
+  }
 }
 
 TEST_CASE("where rows vary in two directions a sketch is wrong about all of them now and then, and mostly says so") {

@@ -1,7 +1,9 @@
 // Searching views with filters: at every selectivity, near the query and far from it.
 #include <random>
 
+#include "base/work_limit.hpp"
 #include "searched_shard.hpp"
+#include "storage/shard/sketch_excerpts.hpp"
 
 namespace waggle::test {
 
@@ -91,18 +93,52 @@ TEST_CASE("of many matches far from the query few get a distance, and the neares
     for (std::size_t n = 1; n < rows; n += 14) s.erase("p" + std::to_string(n));
     const auto view = s.core.publish();
     const auto far = filter_of(R"({"must":[{"key":"side","match":{"value":"far"}}]})");
-    constexpr int queries = 20;
-    double found = 0, distances = 0;
-    for (int i = 0; i < queries; ++i) {
-      const auto query = draw(1.2f);
-      const auto hits = view->search(query_for(query, 10, &far));
-      found += recall(answers_of(hits), s.truth.search(query, 10, &far));
-      distances += static_cast<double>(hits->explain.distances);
+    // The first round reads the whole sketch, the second an excerpt.
+    for (const bool has_excerpt : {false, true}) {
+      constexpr int queries = sketch_excerpts::scans_min;
+      double found = 0, distances = 0;
+      for (int i = 0; i < queries; ++i) {
+        CHECK((view->parts().front().rows->excerpts()->bytes() != 0) == has_excerpt);
+        const auto query = draw(1.2f);
+        const auto hits = view->search(query_for(query, 10, &far));
+        found += recall(answers_of(hits), s.truth.search(query, 10, &far));
+        distances += static_cast<double>(hits->explain.distances);
+      }
+      CAPTURE(measure);
+      CHECK(found / queries >= 0.99);
+      CHECK(distances / queries < rows / 2 / 2);
     }
-    CAPTURE(measure);
-    CHECK(found / queries >= 0.99);
-    CHECK(distances / queries < rows / 2 / 2);
   }
+}
+
+TEST_CASE("excerpts have no more rows than their file, and only one that is not used makes room") {
+  constexpr std::size_t rows = 12'000;
+  shard_and_model s(metric::euclidean, 48, 1000);
+  fill_graph(s, rows);
+  const auto view = s.core.publish();
+  const auto& run = *view->parts().front().rows;
+  const auto query = s.chance.smooth_vector();
+  const auto codes = run.file()->vectors().codes->distances_from(prepared_query(metric::euclidean, query));
+  const auto first = [&](int n) { return run.file()->values().select(filter_of(R"({"must":[{"key":"n","range":{"lt":)" + std::to_string(n) + "}}]}")); };
+  while (!first(1)) continue;  // until the values are collected
+  const auto a = first(7000), b = first(6000), c = first(5000);
+  auto& excerpts = *run.excerpts();
+  const auto scan_in_turn = [&](std::initializer_list<sketch_excerpts::matches> all) {
+    for (std::uint32_t i = 0; i < 3 * sketch_excerpts::scans_min; ++i)
+      for (const auto& of : all)
+        if (!excerpts.find(of)) excerpts.count_scan(of, *codes);
+  };
+  {
+    const std::atomic<bool> stop{true};
+    const work_limit at_once(std::chrono::steady_clock::now(), stop);
+    CHECK_THROWS_AS(scan_in_turn({a}), work_stopped);
+  }
+  CHECK(excerpts.bytes() == 0);
+  scan_in_turn({a, b, c});
+  CHECK((excerpts.find(a) && !excerpts.find(b) && excerpts.find(c)));
+  scan_in_turn({b, c});
+  CHECK((!excerpts.find(a) && excerpts.find(b) && excerpts.find(c)));
+  CHECK(excerpts.find(b)->rows.size() == 6000);
 }
 
 TEST_CASE("where a fifth of many rows matches, a walk looks at matches alone; explain has their true number") {

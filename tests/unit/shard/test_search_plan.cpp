@@ -33,6 +33,8 @@ TEST_CASE("a sketch is read where many rows match, and makes a scan of them chea
   CHECK(scans_sketch(with_sketch(50'000)));
   CHECK(plan_search(with_sketch(50'000)).scan_ns < planned(100'000, 0.5).scan_ns / 2);
   CHECK_FALSE(scans_sketch({100'000, 50'000, 128, 128}));
+  CHECK(plan_search(with_sketch(50'000)).plan == search_plan::walk);
+  CHECK(plan_search({100'000, 50'000, 128, 128, 20, true}).plan == search_plan::scan);
 }
 
 TEST_CASE("more matches never make a scan of what was a walk; wider rows favour walks") {

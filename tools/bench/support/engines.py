@@ -26,7 +26,7 @@ ROUNDS = max(1, round(SECONDS))  # of one second each
 class Waggle:
     """A node with one collection, over HTTP: 16 connections, JSON, ids and scores."""
 
-    node = None
+    node, filters_differ = None, False
 
     def __init__(self, directory, name="waggle over HTTP", **collection):
         self.directory, self.name, self.params = directory, name, {}
@@ -44,6 +44,12 @@ class Waggle:
         other.name, other.params = "waggle, exact", {"exact": True}
         return other
 
+    def never_again(self):
+        """The same node, asked for the same rows in other words each time: what it keeps of a filter is of no use."""
+        other = copy.copy(self)
+        other.name, other.filters_differ = "waggle, each filter new", True
+        return other
+
     def add(self, file):
         began = time.perf_counter()
         # On the core of whoever times searches meanwhile, who must not wait for it.
@@ -55,9 +61,10 @@ class Waggle:
 
     def bodies(self, ef, accept=None):
         common = {"limit": K, "include_vectors": False, "include_metadata": False, "params": {"ef": ef, **self.params}}
-        if accept:
-            common["filter"] = {"must": [{"key": accept[0], "range": {"lt": accept[1]}}]}
-        return [{"vector": [float(f"{x:.7g}") for x in query], **common} for query in self.data.queries]
+        bodies = [{"vector": [float(f"{x:.7g}") for x in query], **common} for query in self.data.queries]
+        for n, body in enumerate(bodies if accept else ()):
+            body["filter"] = {"must": [{"key": accept[0], "range": {"lt": accept[1], **({"gt": -1 - n} if self.filters_differ else {})}}]}
+        return bodies
 
     def found(self, ef, accept=None):
         connection = self.node.connect()

@@ -15,7 +15,7 @@ namespace {
 
 /// A thread with shorter slices takes the core at once when it wakes up, instead of waiting milliseconds for a build or a compaction; its share of the
 /// core stays the same. Linux before 6.12 pays no heed.
-void ask_for_short_slices() {
+void ask_for_slices(std::uint64_t ns) {
   struct {  // sched_attr, which glibc lacks
     std::uint32_t size, policy;
     std::uint64_t flags;
@@ -23,14 +23,15 @@ void ask_for_short_slices() {
     std::uint64_t runtime_ns, deadline, period;
   } attributes{};
   if (::syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) != 0 || attributes.policy != SCHED_OTHER) return;
-  attributes.runtime_ns = 500'000;
+  attributes.runtime_ns = ns;
   ::syscall(SYS_sched_setattr, 0, &attributes, 0);
 }
 
 }  // namespace
 
 void blocking_pool::rank_this_thread(rank as) {
-  if (as == rank::urgent) ask_for_short_slices();
+  // The others' are hardly longer: an urgent thread that has used up its own slice waits for one of theirs.
+  ask_for_slices(as == rank::urgent ? 500'000 : 600'000);
   // Linux: priority belongs to the thread.
   if (as == rank::background || as == rank::bulk) setpriority(PRIO_PROCESS, static_cast<id_t>(syscall(SYS_gettid)), as == rank::bulk ? 5 : 10);
 }

@@ -224,6 +224,7 @@ constexpr std::array table{
              .max = 4096},
     key_spec{.path = "collections.defaults.hnsw.ef_search", .kind = integer, .fallback = "100",
              .max = limits::ef_search_max},
+    key_spec{.path = "search.memory_lock", .kind = boolean, .fallback = "false"},
     key_spec{.path = "search.recall_target", .kind = choice, .fallback = "0.99", .choices = "0|0.9|0.95|0.98|0.99|0.995|0.999"},
     key_spec{.path = "durability.fsync", .kind = boolean, .fallback = "true"},
     key_spec{.path = "durability.group_commit_us", .kind = duration, .fallback = "500", .unit = "us", .max = 1000000},

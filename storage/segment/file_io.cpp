@@ -258,6 +258,11 @@ void mapped_file::release(std::string_view part) const {
   if (shows_file_ && begin < end) ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_DONTNEED);
 }
 
+result<void> mapped_file::lock(std::string_view part) const {
+  if (::mlock(part.data(), part.size()) != 0) return failure(ec::io_error, std::strerror(errno));
+  return {};
+}
+
 mapped_file::mapped_file(mapped_file&& other) noexcept
     : base_(std::exchange(other.base_, nullptr)), size_(std::exchange(other.size_, 0)), shows_file_(other.shows_file_) {}
 

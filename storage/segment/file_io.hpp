@@ -85,6 +85,8 @@ class mapped_file {
   bool shows_file() const { return shows_file_; }
   /// The process lets go of the memory behind `part`, which comes back from the file as soon as somebody looks. Only if `shows_file`.
   void release(std::string_view part) const;
+  /// `part` stays in memory for as long as the mapping lives. Errors: io_error, as beyond RLIMIT_MEMLOCK.
+  result<void> lock(std::string_view part) const;
 
  private:
   mapped_file(const void* base, std::size_t size, bool shows_file) : base_(base), size_(size), shows_file_(shows_file) {}

@@ -1,10 +1,12 @@
 #include "storage/segment/segment.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <bit>
 #include <cmath>
 
 #include "base/limits.hpp"
+#include "base/log.hpp"
 #include "storage/index/binary_codes.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/product_codes.hpp"
@@ -13,6 +15,9 @@
 #include "storage/text/word_lists.hpp"
 
 namespace waggle {
+namespace {
+std::atomic<bool> locks_segments{false};
+}
 
 static_assert(std::endian::native == std::endian::little, "sections are read in place");
 
@@ -209,6 +214,13 @@ void segment::leave_on_disk(const std::string& path) {
   file_.release(floats());
 }
 
+result<void> segment::lock() const {
+  const auto all = file_.bytes();
+  if (!stored_) return file_.lock(all);
+  if (auto before = file_.lock({all.data(), floats().data()}); !before) return before;
+  return file_.lock({floats().end(), all.end()});
+}
+
 void segment::let_go() const {
   if (stored_) file_.release(floats());
 }
@@ -255,7 +267,11 @@ result<std::shared_ptr<segment>> open_segment(const std::string& path, const sha
                           [s = opened.get()](std::uint32_t row) { return s->row(row).payload; },
                           opened->payload_bytes_.size() + opened->rows() * values_per_row_bytes);
   opened->leave_on_disk(path);
+  if (const auto locked = locks_segments ? opened->lock() : result<void>(); !locked)
+    log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});
   return opened;
 }
+
+void lock_segments_in_memory() { locks_segments = true; }
 
 }  // namespace waggle

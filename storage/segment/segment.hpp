@@ -60,6 +60,8 @@ class segment final : public row_source {
   segment(mapped_file file, segment_layout layout, encoding vectors_as)
       : file_(std::move(file)), layout_(std::move(layout)), vectors_as_(vectors_as) {}
   void leave_on_disk(const std::string& path);
+  /// All but the vectors that are left on disk.
+  result<void> lock() const;
   std::string_view floats() const { return *layout_.find(section::vectors); }
 
   mapped_file file_;
@@ -85,5 +87,7 @@ class segment final : public row_source {
 /// ones are taken, and at last the floats. Those of a sealed file are in memory always.
 result<std::shared_ptr<segment>> open_segment(const std::string& path, const shard_key& expected, metric measure,
                                               std::uint32_t dimension, encoding vectors_as = encoding::none);
+/// From now on, in this process: what is opened stays resident. Where the system refuses that, a warning is logged. Any thread.
+void lock_segments_in_memory();
 
 }  // namespace waggle

@@ -113,3 +113,23 @@ def test_a_damaged_file_is_replaced_by_its_points(node):
     assert client.ok("POST", "/collections/docs/force-save")["flushed"]
     assert not file.exists()
     assert sorted(row["vector"] for row in found(client, "docs", [3, 1])) == [[n, 1] for n in range(1, 6)]
+
+
+def locked(node):
+    """By byte of the vectors."""
+    with open(f"/proc/{node.process.pid}/status", encoding="ascii") as f:
+        return int(re.search(r"VmLck:\s+(\d+) kB", f.read())[1]) * 1024 / FLOATS
+
+
+def test_files_are_resident_when_the_operator_says_so(make_node):
+    """A user may lock 8 MiB by default: enough for all but the floats."""
+    node = make_node(settings={"search.memory_lock": True}).start()
+    rows, queries = vectors()
+    fill(node.client(), rows, "docs", quantization={"type": "binary"})
+    assert recall(node.client(), "docs", rows, queries[:5]) >= 0.9
+    links = ROWS * 32 * 4 / FLOATS
+    assert links < locked(node) < 0.2
+    node.stop()
+    node.settings["search.memory_lock"] = False
+    found(node.start().client(), "docs", queries[0])
+    assert locked(node) == 0

@@ -60,6 +60,6 @@ def test_every_key_in_effect_is_read():
     rows = table.split("key_spec{")[1:]
     keys = [re.match(r'\.path = "([\w.]+)"', row)[1] for row in rows if ".effect" not in row]
     assert len(keys) > 30
-    readers = read("net/config/config.cpp") + read("net/config/rules.cpp") + read("tools/waggled/providers.cpp") + read("tools/waggled/keeping.cpp")
+    readers = "".join(map(read, ("net/config/config.cpp", "net/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
     unread = [key for key in keys if f'"{key}"' not in readers]
     assert not unread, f"keys that nothing reads: {unread}"

@@ -1,20 +1,22 @@
 // waggled: one node. Reads the configuration, runs until SIGTERM or SIGINT, drains, exits 0.
+#include <mimalloc.h>
 #include <signal.h>
 
 #include <CLI/CLI.hpp>
 #include <iostream>
 #include <optional>
 
+#include "actors/runtime/blocking_pool.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/log.hpp"
 #include "net/config/config.hpp"
+#include "storage/segment/segment.hpp"
 #include "tools/waggled/node.hpp"
 #include "tools/waggled/providers.hpp"
 #include "tools/waggled/reload.hpp"
 #include "tools/wagglectl/completion.hpp"
 #include "tools/wagglectl/unlock.hpp"
 #include "version.hpp"
-
 
 namespace {
 using namespace waggle;
@@ -133,6 +135,7 @@ int run(config loaded, const config_sources& sources) {
       log_stop();
       return 1;
     }
+  if (loaded.flag("search.memory_lock")) lock_segments_in_memory();
   std::optional<int> code;
   // Clients find it where it was, also when any port would do at first.
   for (auto port = settings.server.port; !code;) {
@@ -189,6 +192,10 @@ int main(int argc, char** argv) {
     std::cerr << "waggled: --set takes path=value, not '" << bad.front() << "'\n";
     return 2;
   }
+  // Threads that libraries start inherit its slices.
+  blocking_pool::rank_this_thread(blocking_pool::rank::of_requests);
+  // By itself mimalloc gives pages back after 25 ms, and each large write has to fault its buffers in again.
+  mi_option_set(mi_option_decommit_delay, std::chrono::milliseconds(spare_memory_kept).count());
   auto loaded = config::load(sources);
   if (!loaded) return report(loaded.error());
   if (a.check) {

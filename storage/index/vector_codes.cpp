@@ -129,19 +129,30 @@ coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
   for (std::size_t i = 0; i < turned.size(); ++i) values_.set(i, static_cast<std::int16_t>(rounded(turned[i] * steps, most)));
   // Finite times any product: an infinite one would make NaN of a product that is 0.
   product_weight_ = std::min(2 * codes.steps_per_unit_ / steps, 1e28f);
-  if (measure_ == metric::dot) return;
   static const kernels& k = best_kernels();
-  const float own = -k.dot(turned.data(), turned.data(), turned.size()) * codes.steps_per_unit_ * codes.steps_per_unit_;
+  const float squares = k.dot(turned.data(), turned.data(), turned.size());
+  if (measure_ == metric::dot) {
+    at_centre_ = -k.dot(turned.data(), codes.centre_.data(), turned.size());
+    unit_ = 1 / steps;
+    length_ = std::sqrt(squares);
+    return;
+  }
+  const float own = -squares * codes.steps_per_unit_ * codes.steps_per_unit_;
   if (std::isfinite(own)) origin_ = own;
 }
 
 std::unique_ptr<row_distances> vector_codes::distances_from(const prepared_query& query) const { return std::make_unique<coded_query>(*this, query); }
 
 std::optional<float> coded_query::least(const neighbor& n) const {
+  // In steps. Rounding moves a row by 1/12 squared in each dimension, and towards the query by 0.29 give or take: hardly ever by this.
+  constexpr float moved_max = 0.75f;
+  if (measure_ == metric::dot) {
+    const float least = at_centre_ + unit_ * n.distance - moved_max * codes_.row_numbers_[n.row] * length_;
+    return std::isfinite(least) ? std::optional(least) : std::nullopt;
+  }
   if (!origin_) return std::nullopt;
-  // In steps. Rounding moves a row by 1/12 squared in each dimension, and towards the query by 0.29 give or take: hardly ever by 0.75.
   const float squares = std::max(0.0f, n.distance - *origin_ - static_cast<float>(codes_.centre_.size()) / 8);
-  const float length = std::max(0.0f, std::sqrt(squares) - 0.75f) / codes_.steps_per_unit_;
+  const float length = std::max(0.0f, std::sqrt(squares) - moved_max) / codes_.steps_per_unit_;
   return measure_ == metric::cosine ? length * length / 2 - 1 : length * length;
 }
 

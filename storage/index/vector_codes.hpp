@@ -74,6 +74,8 @@ class coded_query final : public row_distances {
   const metric measure_;
   float product_weight_;  ///< of a product beside the squares
   std::optional<float> origin_;
+  /// For dot: the distance of the centre, what 1 of a row's number adds to it, and the query's length.
+  float at_centre_ = 0, unit_ = 0, length_ = 0;
   code_query values_;
 };
 

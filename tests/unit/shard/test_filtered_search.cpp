@@ -111,6 +111,35 @@ TEST_CASE("of many matches far from the query few get a distance, and the neares
   }
 }
 
+TEST_CASE("by dot product, matches that are closer together than codes can say are found all the same") {
+  shard_and_model s(metric::dot, 64, 1000);
+  std::mt19937 random(4);
+  std::normal_distribution<float> normal;
+  const auto draw = [&](float around, float by) {
+    std::vector<float> x(64);
+    for (float& v : x) v = around + by * normal(random);
+    return x;
+  };
+  for (std::size_t n = 0; n < 9000; ++n) {
+    auto r = s.chance.make(++s.seq, "p" + std::to_string(n));
+    r.data.vector = n % 3 == 1 ? draw(0, 0.001f) : draw(1, 1);
+    r.data.payload = "{\"n\":" + std::to_string(n % 3) + "}";
+    s.insert(std::move(r));
+  }
+  s.core.freeze();
+  build_all(s.core);
+  const auto view = s.core.publish();
+  REQUIRE(view->parts().front().rows->file()->vectors().codes);
+  const auto third = filter_of(R"({"must":[{"key":"n","match":{"value":1}}]})");
+  constexpr int queries = 30;
+  double found = 0;
+  for (int i = 0; i < queries; ++i) {
+    const auto query = draw(0, 1);
+    found += recall(answers_of(view->search(query_for(query, 10, &third))), s.truth.search(query, 10, &third));
+  }
+  CHECK(found / queries >= 0.99);
+}
+
 TEST_CASE("excerpts have no more rows than their file, and only one that is not used makes room") {
   constexpr std::size_t rows = 12'000;
   shard_and_model s(metric::euclidean, 48, 1000);

@@ -177,7 +177,9 @@ collection_transfer::reply<void> collection_transfer::delete_source(const collec
   }
   auto remove = [directory = node_.data_dir / to_string(move.from) / to_string(move.source)]() -> result<void> {
     std::error_code failed;
-    std::filesystem::remove_all(directory, failed);
+    // Its former owner's actors may be removing the same files: `remove_all` stops at one that is gone.
+    do std::filesystem::remove_all(directory, failed);
+    while (failed == std::errc::no_such_file_or_directory);
     return failed ? failure(ec::io_error, directory.string() + " can't be removed: " + failed.message()) : result<void>();
   };
   co_return co_await run_blocking(node_.rt, std::move(remove));

@@ -116,7 +116,8 @@ def test_a_damaged_key_is_mended_from_the_others(company, tmp_path):
     bad = next(n for n in cluster.nodes if n not in (cluster.leader(), cluster.leader_of(world.users[hurt])))
     number = next(m["id"] for m in cluster.members() if m["name"] == bad.settings["cluster.node_id"])
     bad.stop()
-    (bad.data_dir / world.users[hurt] / "data.key").write_text("nonsense")
+    key = bad.data_dir / world.users[hurt] / "data.key"
+    key.write_text("nonsense")
     bad.start()
 
     def own(id):
@@ -129,6 +130,13 @@ def test_a_damaged_key_is_mended_from_the_others(company, tmp_path):
     check(world.client(well), well)
     shard = next(iter(cluster.shards(world.users[hurt])))
     cluster.wait_until(lambda: cluster.leader().client(headers=cluster.headers).post(f"/cluster/replicas/{number}/resync", {"shard_id": shard}).status == 202)
+
+    def is_mended():
+        try:
+            return key.read_bytes() != b"nonsense"
+        except FileNotFoundError:  # the folder is being exchanged
+            return False
+    cluster.wait_until(is_mended)  # a read may succeed before that, and the next one fail
     cluster.wait_until(lambda: own("later") == 200)
     assert own(f"id-{hurt}-last") == 200
 

@@ -37,6 +37,7 @@ void write_progress(json_writer& w, const migration_plan& plan) {
   w.member("failed", count(move_status::failed)).member("skipped", count(move_status::skipped));
   write_moment(w, "started_at", plan.started_ms);
   write_moment(w, "completed_at", plan.completed_ms);
+  w.member("stopped", plan.stopped);
 }
 
 http_response plan_answer(const migration_plan& plan) {

@@ -70,7 +70,7 @@ constexpr named_schema named[] = {
     {"Quota", "{tenant_id: string, storage: Limit, vectors: Limit, collections: Limit, rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
     {"TenantState", "{tenant_id: string, state: string}"},
     {"IpLists", "{tenant_id?: string, allowlist?: [string], blocklist?: [string]}"},
-    {"Migration", "{plan_id: string, phase: string, total: integer, succeeded: integer, failed: integer, skipped: integer}"},
+    {"Migration", "{plan_id: string, phase: string, total: integer, succeeded: integer, failed: integer, skipped: integer, stopped: boolean}"},
     // Qdrant's clients
     {"QdrantTrue", "{result: boolean, status: string, time: number}"},
     {"QdrantWritten", "{result: {operation_id: integer, status: string}, status: string, time: number}"},

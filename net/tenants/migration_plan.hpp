@@ -55,6 +55,7 @@ struct migration_plan {
   std::int64_t started_ms = 0;    ///< of the phase that works, or worked last
   std::int64_t completed_ms = 0;  ///< 0: not yet
   bool dry_run = false;           ///< never written down
+  bool stopped = false;           ///< its phase has a job to do, and none runs; never written down
   std::vector<collection_move> moves;  ///< by name; records of their own
 };
 /// Without the moves.

@@ -188,10 +188,13 @@ tenant_migration::reply<migration_plan> tenant_migration::plan(wish what) {
 }
 
 tenant_migration::reply<migration_plan> tenant_migration::find(std::string id) {
+  const bool was_busy = *busy_;  // a job may end, or begin, while its record is read
   auto job = co_await load();
   if (!job) co_return job.error();
   if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "There is no migration of that id");
-  co_return std::move((*job)->plan);
+  auto& plan = (*job)->plan;
+  plan.stopped = is_at_work(plan.phase) && !was_busy && !*busy_;
+  co_return std::move(plan);
 }
 
 tenant_migration::reply<collection_summary> tenant_migration::hand_over(collection_move move, int deadline_ms) {

@@ -236,14 +236,18 @@ def test_what_an_owner_may_not_have_is_refused(switch):
     assert node.drift() == {TENANT: 1500, node.users["acme"]: 703, node.users["birch"]: 0}
 
 
-def test_the_command_line(switch):
-    node = switch()
+def command_line(node):
     key = node.world.hub.key(node.users["birch"], "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")["key"]
 
     def run(*words):
         return subprocess.run([built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{node.node.port}", *words],
-                              capture_output=True, text=True, env={"WAGGLE_TOKEN": key})
+                              capture_output=True, text=True, env={"WAGGLE_TOKEN": key}, timeout=120)
+    return run
 
+
+def test_the_command_line(switch):
+    node = switch()
+    run = command_line(node)
     told = run("migrate", "scan")
     assert told.returncode == 0 and "wide" in told.stdout and "1500" in told.stdout, told
     wish = ("--default-owner", node.users["acme"], "--map", f"wide={node.users['birch']},blank={node.users['birch']}")
@@ -261,3 +265,19 @@ def test_the_command_line(switch):
     assert json.loads(run("--output", "json", "migrate", "execute", plan).stdout)["succeeded"] == 4
     assert run("migrate", "finish", plan, "--yes").returncode == 0 and node.scan() == {}
     assert json.loads(run("--output", "json", "migrate", "status", plan).stdout)["phase"] == "finished"
+
+
+def test_the_command_line_tells_of_a_job_that_has_stopped(switch):
+    node = switch()
+    run, plan = command_line(node), node.plan()["id"]
+    assert node.act("execute", plan)["stopped"] is False
+    files = node.node.data_dir / TENANT
+    aside = files.rename(node.node.data_dir.parent / "aside") if files.exists() else None
+    files.symlink_to(files)  # nothing below it can be removed, not by root either
+    told = run("migrate", "finish", plan, "--yes")
+    assert told.returncode == 1 and "has stopped" in told.stderr, told
+    assert "finishing, stopped" in run("migrate", "status", plan).stdout
+    files.unlink()
+    if aside:
+        aside.rename(files)
+    assert run("migrate", "finish", plan, "--yes").returncode == 0 and node.scan() == {}

@@ -23,6 +23,8 @@ std::uint64_t number(json_value value) {
   return value.get_uint64(n) ? n : 0;
 }
 
+bool has_stopped(json_value plan) { return plan["stopped"].is_bool() && plan["stopped"].as_bool(); }
+
 void print_moves(std::ostream& out, json_value moves) {
   std::vector<std::vector<std::string>> rows;
   if (moves.is_array())
@@ -43,7 +45,7 @@ void print_plan(command_context& context, json_value plan) {
   if (plan["dry_run"].is_bool() && plan["dry_run"].as_bool())
     out << "dry run: nothing was written down\n";
   else
-    out << "plan " << shown(plan["id"]) << ": " << shown(plan["phase"]) << '\n';
+    out << "plan " << shown(plan["id"]) << ": " << shown(plan["phase"]) << (has_stopped(plan) ? ", stopped\n" : "\n");
 }
 
 std::string body_of(const std::string& plan) {
@@ -114,6 +116,8 @@ outcome<exit_code> run_migrate_act(command_context& context, const std::string& 
   auto root = api.post("/hub/migration/" + what, body_of(plan));
   bool asked = true;
   while (root && (*root)["completed_at"].missing()) {
+    if (has_stopped(*root))
+      return command_failure(exit_code::failed, "plan " + printable(plan) + " has stopped; the node's log says why. It goes on with 'migrate " + what + "'");
     std::this_thread::sleep_for(between_looks);
     root = api.get("/hub/migration/" + encode_segment(plan));
     asked = false;

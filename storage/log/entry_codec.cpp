@@ -5,6 +5,7 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "storage/log/lz4_block.hpp"
 #include "storage/log/point_codec.hpp"
 
 namespace waggle {
@@ -13,6 +14,7 @@ constexpr std::uint8_t format_version = 4;
 constexpr std::uint8_t format_version_oldest = 1;
 constexpr std::uint8_t flag_lz4 = 1;
 constexpr std::size_t compress_bytes_min = 2048;  // LZ4 clears 16 KiB for each entry: most of an upsert's cost here
+constexpr std::size_t head_bytes = 10, sample_bytes = 16 << 10;
 
 template <class Tag>
 void put(byte_writer& w, const bytes16<Tag>& id) {
@@ -69,7 +71,13 @@ struct op_writer {
   }
   void operator()(const delete_collection_op& op) { w.fixed(static_cast<std::uint8_t>(op.only_empty)); }
   void operator()(const rename_collection_op& op) { w.text(op.new_name); }
-  void operator()(const upsert_points_op& op) { put(w, op.points); }
+  void operator()(const upsert_points_op& op) {
+    constexpr std::size_t around_point = 32;  // lengths and flags, about
+    auto bytes = out.size();
+    for (const auto& p : op.points) bytes += p.id.str().size() + p.vector.size() * sizeof(float) + p.payload.size() + around_point;
+    out.reserve(bytes);
+    put(w, op.points);
+  }
   void operator()(const replace_text_op& op) {
     w.text(op.parent);
     put(w, op.points);
@@ -320,6 +328,14 @@ std::vector<operation> get_ops(byte_reader& r, std::uint8_t version) {
   return ops;
 }
 
+/// Compression has to pay for the reader's work.
+bool pays(std::size_t packed, std::size_t plain) { return packed < plain - plain / 16; }
+/// Of a large body a sample tells, and its worker is free sooner: floats hardly ever shrink.
+bool may_pay(std::string_view body) {
+  if (body.size() < 4 * sample_bytes) return body.size() >= compress_bytes_min;
+  return pays(pack_lz4(body.substr(body.size() / 2, sample_bytes)).size(), sample_bytes);
+}
+
 struct entry_body {
   std::uint8_t version = 0;
   std::string bytes;
@@ -411,8 +427,8 @@ quota_limits decode_limits_alone(byte_reader& r) {
 }
 
 std::string encode_entry(const log_entry& entry) {
-  std::string body;
-  byte_writer w(body);
+  std::string out(head_bytes, '\0');
+  byte_writer w(out);
   put(w, entry.owner);
   w.varint(entry.collection.value);
   put(w, entry.request);
@@ -422,30 +438,22 @@ std::string encode_entry(const log_entry& entry) {
   w.varint(entry.parts.size());
   for (const auto& part : entry.parts) {
     w.varint(part.shard.value);
-    put_ops(w, body, part.ops);
+    put_ops(w, out, part.ops);
   }
 
-  std::string out;
-  byte_writer head(out);
-  const auto write_head = [&](std::uint8_t flags) {
-    head.fixed(format_version);
-    head.fixed(flags);
-    head.fixed(static_cast<std::uint32_t>(body.size()));
-    head.fixed(crc32c(body));
-  };
-  if (body.size() >= compress_bytes_min) {
-    std::string packed(LZ4_compressBound(static_cast<int>(body.size())), '\0');
-    const int n = LZ4_compress_default(body.data(), packed.data(), static_cast<int>(body.size()),
-                                       static_cast<int>(packed.size()));
-    // Compression has to pay for the reader's work.
-    if (n > 0 && static_cast<std::size_t>(n) < body.size() - body.size() / 16) {
-      write_head(flag_lz4);
-      out.append(packed, 0, static_cast<std::size_t>(n));
-      return out;
-    }
-  }
-  write_head(0);
-  out += body;
+  const auto body = std::string_view(out).substr(head_bytes);
+  const auto size = static_cast<std::uint32_t>(body.size()), crc = crc32c(body);
+  const auto packed = may_pay(body) ? pack_lz4(body) : std::string();
+  const auto block = std::string_view(packed).substr(std::min(packed.size(), sizeof size));  // the head has the size
+  const bool packs = !block.empty() && pays(block.size(), size);
+  std::string head;
+  byte_writer h(head);
+  h.fixed(format_version);
+  h.fixed(packs ? flag_lz4 : std::uint8_t{0});
+  h.fixed(size);
+  h.fixed(crc);
+  if (packs) return head.append(block);
+  out.replace(0, head_bytes, head);
   return out;
 }
 

@@ -242,6 +242,21 @@ TEST_CASE("a large compressible entry is packed") {
   CHECK(std::get<upsert_points_op>(decode_entry(bytes)->parts[0].ops[0]).points[0].vector.size() == 4096);
 }
 
+TEST_CASE("a very large entry is packed if a sample of it shrinks, and comes back either way") {
+  std::mt19937 chance(3);
+  std::vector<float> noise(40'000);
+  for (auto& x : noise) x = std::normal_distribution<float>()(chance);
+  for (const auto& vector : {noise, std::vector<float>(noise.size(), 0.5f)}) {
+    log_entry e;
+    e.parts.push_back({shard_id{}, {upsert_points_op{{make_point("a", vector, "")}}}});
+    const auto bytes = encode_entry(e);
+    CHECK((bytes.size() > 4 * vector.size()) == (vector == noise));
+    const auto back = decode_entry(bytes);
+    REQUIRE(back.has_value());
+    CHECK(std::get<upsert_points_op>(back->parts[0].ops[0]).points[0].vector == vector);
+  }
+}
+
 TEST_CASE("every flipped byte and every cut is refused") {
   for (const auto& bytes : {encode_entry(every_operation_v4()), encode_entry(records_of_the_node())})
     for (std::size_t i = 0; i < bytes.size(); ++i) {

@@ -1,11 +1,15 @@
 #include "storage/shard/sketch_excerpts.hpp"
 
 #include <algorithm>
+#include <boost/scope_exit.hpp>
 
+#include "base/work_limit.hpp"
 #include "storage/index/row_filter.hpp"
 
 namespace waggle {
 namespace {
+
+constexpr std::size_t rows_between_checks = 16384;
 
 auto entry_of(auto& entries, const sketch_excerpts::matches& of) {
   return std::ranges::find_if(entries, [&](const auto& e) { return !e.of.owner_before(of) && !of.owner_before(e.of); });
@@ -23,16 +27,17 @@ std::shared_ptr<const sketch_excerpt> sketch_excerpts::find(const matches& of) c
 
 void sketch_excerpts::count_scan(const matches& of, const row_distances& codes) {
   if (!is_due(of)) return;
-  try {
-    std::vector<std::uint32_t> rows;
-    rows.reserve(of->count);
-    row_filter(of->bits).for_each(rows_max_, [&](std::uint32_t row) { rows.push_back(row); });
-    row_sketch sketch(codes.sketched()->whole(), rows);
-    keep(of, std::make_shared<const sketch_excerpt>(sketch_excerpt{std::move(rows), std::move(sketch)}));
-  } catch (...) {
-    keep(of, nullptr);  // the next scan tries again, maybe with more time
-    throw;
-  }
+  std::shared_ptr<const sketch_excerpt> made;
+  // Also when the work limit ends it: the next scan tries again, maybe with more time.
+  BOOST_SCOPE_EXIT_ALL(&) { keep(of, std::move(made)); };
+  std::vector<std::uint32_t> rows;
+  rows.reserve(of->count);
+  row_filter(of->bits).for_each(rows_max_, [&](std::uint32_t row) {
+    if (rows.size() % rows_between_checks == 0) work_limit::check();
+    rows.push_back(row);
+  });
+  row_sketch sketch(codes.sketched()->whole(), rows);
+  made = std::make_shared<const sketch_excerpt>(sketch_excerpt{std::move(rows), std::move(sketch)});
 }
 
 bool sketch_excerpts::is_due(const matches& of) {

@@ -17,6 +17,8 @@ namespace waggle {
 
 inline constexpr std::uint32_t no_row = 0xffffffff;
 
+class packed_links;
+
 /// The bytes to store, in this order and each at a multiple of `section_alignment` in the file, so that a mapped file
 /// can be walked in place. Little-endian. The file format around them adds owner and checksum.
 struct graph_sections {
@@ -36,6 +38,7 @@ struct graph_view {
   std::span<const std::uint32_t> level0;
   std::span<const std::uint32_t> upper_offsets;  ///< count + 1, in lists
   std::span<const std::uint32_t> upper;
+  const packed_links* packed = nullptr;  ///< of `level0`: where there are any, walks read those instead
 
   const std::uint32_t* level0_list(std::uint32_t row) const { return level0.data() + std::size_t{row} * stride; }
   /// 1 <= level <= level_of(row).

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "storage/index/packed_links.hpp"
+
 namespace waggle {
 namespace {
 
@@ -37,6 +39,7 @@ class graph_walk {
     if (const std::size_t most = rows_at_once * graph.stride; s_.distances.size() < most) {
       s_.distances.resize(most);
       s_.keys.resize(most);
+      s_.unpacked.resize(most);
       for (auto& rows : s_.fresh) rows.resize(most);
     }
     const bool over_all = filters() && !bounds.through_refused;
@@ -67,33 +70,47 @@ class graph_walk {
  private:
   bool filters() const { return &found_ != &s_.in_sight; }
 
+  bool unpacks() const { return level_ == 0 && graph_.packed; }
+  std::size_t slots() const { return level_ == 0 ? graph_.stride : graph_.m; }
+
+  /// The row's list on this level. Valid until the next call.
+  const std::uint32_t* links_of(std::uint32_t row) {
+    if (!unpacks()) return level_ == 0 ? graph_.level0_list(row) : graph_.upper_list(row, level_);
+    graph_.packed->unpack(row, s_.unpacked.data());
+    return s_.unpacked.data();
+  }
+
+  void prefetch_links(std::uint32_t row) {
+    if (unpacks()) return graph_.packed->prefetch(row);
+    const std::uint32_t* list = links_of(row);
+    for (std::size_t slot = 0; slot < slots(); slot += slots_per_line) __builtin_prefetch(list + slot);
+  }
+
   /// Until the nearest `count` rows in sight are expanded, or of no use.
   void expand_nearest(std::size_t count) {
-    const std::size_t slots = level_ == 0 ? graph_.stride : graph_.m;
     std::size_t ready = 0;  // neighbours in fresh[turn], whose vectors are on the way
-    std::size_t chosen = choose(count, slots);
+    std::size_t chosen = choose(count);
     for (int turn = 0; chosen > 0 || ready > 0; turn = 1 - turn) {
       std::uint32_t* unseen = s_.fresh[1 - turn].data();
       std::size_t next = 0;
-      for (std::size_t c = 0; c < chosen; ++c) next += s_.visited.insert_all(lists_[c], slots, unseen + next);
+      for (std::size_t c = 0; c < chosen; ++c) next += s_.visited.insert_all(links_of(chosen_[c]), slots(), unseen + next);
       distances_.prefetch(unseen, next);
-      chosen = level_ == 0 ? choose(count, slots) : 0;
+      chosen = level_ == 0 ? choose(count) : 0;
       measure(s_.fresh[turn].data(), ready);
       ready = next;
-      if (chosen == 0) chosen = choose(count, slots);
+      if (chosen == 0) chosen = choose(count);
     }
   }
 
-  /// The lists of the nearest rows that were not expanded yet go into `lists_`; returns how many.
-  std::size_t choose(std::size_t among, std::size_t slots) {
+  /// The nearest rows that were not expanded yet go into `chosen_`; returns how many.
+  std::size_t choose(std::size_t among) {
     beam& rows = s_.in_sight;
     among = stats_.gave_up ? 0 : std::min(among, rows.size());
     std::size_t n = 0;
     for (; n < rows_at_once; ++n) {
       const std::size_t at = rows.first_open();
       if (at >= among || rows[at].distance > bound_) break;
-      lists_[n] = level_ == 0 ? graph_.level0_list(rows[at].row) : graph_.upper_list(rows[at].row, level_);
-      for (std::size_t slot = 0; slot < slots; slot += slots_per_line) __builtin_prefetch(lists_[n] + slot);
+      prefetch_links(chosen_[n] = rows[at].row);
       rows.mark_expanded(at);
     }
     stats_.visited_nodes += n;
@@ -174,14 +191,13 @@ class graph_walk {
   /// The unseen accepted rows next to `row`, and behind refused ones about as many as a row may have links: fewer than twice that.
   std::size_t accepted_around(std::uint32_t row, std::uint32_t* out) {
     std::uint32_t* next = s_.fresh[1].data();
-    const std::size_t unseen = s_.visited.insert_all(graph_.level0_list(row), graph_.stride, next);
+    const std::size_t unseen = s_.visited.insert_all(links_of(row), graph_.stride, next);
     std::size_t count = 0, refused = 0;
     for (std::size_t i = 0; i < unseen; ++i) (accept_(next[i]) ? out[count++] : next[refused++]) = next[i];
-    for (std::size_t i = 0; i < refused; ++i)
-      for (std::size_t slot = 0; slot < graph_.stride; slot += slots_per_line) __builtin_prefetch(graph_.level0_list(next[i]) + slot);
+    for (std::size_t i = 0; i < refused; ++i) prefetch_links(next[i]);
     ++stats_.visited_nodes;
     for (std::size_t i = 0; i < refused && count < graph_.stride; ++i, ++stats_.visited_nodes) {
-      const std::uint32_t* list = graph_.level0_list(next[i]);
+      const std::uint32_t* list = links_of(next[i]);
       for (std::size_t slot = 0; slot < graph_.stride && list[slot] != no_row; ++slot)
         if (accept_(list[slot]) && s_.visited.insert(list[slot])) out[count++] = list[slot];
     }
@@ -198,7 +214,7 @@ class graph_walk {
   const std::size_t always_;           ///< of the nearest rows are expanded, however far behind
   float bound_ = infinity;             ///< farther rows are of no use
   std::uint32_t level_ = 0;
-  const std::uint32_t* lists_[rows_at_once] = {};
+  std::uint32_t chosen_[rows_at_once] = {};
   std::size_t around_left_ = 0, accepted_around_ = 0;
   search_stats stats_;
 };

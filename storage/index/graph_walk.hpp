@@ -87,6 +87,7 @@ struct search_scratch {
   visited_set visited;
   beam in_sight, accepted;
   std::array<std::vector<std::uint32_t>, 2> fresh;
+  std::vector<std::uint32_t> unpacked;
   std::vector<float> distances;
   std::vector<std::int64_t> keys;
   std::vector<neighbor> nearest;

@@ -211,7 +211,8 @@ void segment::leave_on_disk(const std::string& path) {
   // Without codes each search looks at too many floats to read them all.
   if (vectors_as_ == encoding::none || !file_.shows_file() || !codes_) return;
   vectors_.reader = &stored_.emplace(path, file_.bytes().data());
-  file_.release(floats());
+  if (!locks_segments) graph_->packed = &packed_.emplace(*graph_);
+  let_go();
 }
 
 result<void> segment::lock() const {
@@ -223,6 +224,7 @@ result<void> segment::lock() const {
 
 void segment::let_go() const {
   if (stored_) file_.release(floats());
+  if (packed_) file_.release(links());
 }
 
 row_fields segment::row(std::size_t i) const {
@@ -246,6 +248,7 @@ segment_bytes segment::bytes() const {
   out.payload = payload_bytes_.size();
   out.index = file_.bytes().size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + values_->bytes() +
               (text_ ? text_->notes_bytes() : 0) + (sparse_ ? sparse_->bytes() : 0);
+  if (packed_) out.index = out.index - links().size() + packed_->bytes();
   return out;
 }
 

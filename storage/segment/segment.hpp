@@ -10,6 +10,7 @@
 #include "base/error.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/index/graph_view.hpp"
+#include "storage/index/packed_links.hpp"
 #include "storage/index/vector_block.hpp"
 #include "storage/payload/value_index.hpp"
 #include "storage/segment/file_io.hpp"
@@ -47,7 +48,7 @@ class segment final : public row_source {
   /// Rows by the values of their payloads.
   const value_index& values() const { return *values_; }
   segment_bytes bytes() const;
-  /// After many rows' `vector` was looked at: where those are on disk, they are in memory no longer.
+  /// After many rows' `vector` or `level0_list` was looked at: where those are on disk, they are in memory no longer.
   void let_go() const;
   /// False: it has to be written again for that. Opened all the same, it is so as `sq8`.
   bool opens_as(encoding how) const { return how != encoding::pq || !graph_ || layout_.find(section::product_codes); }
@@ -63,6 +64,7 @@ class segment final : public row_source {
   /// All but the vectors that are left on disk.
   result<void> lock() const;
   std::string_view floats() const { return *layout_.find(section::vectors); }
+  std::string_view links() const { return *layout_.find(section::graph_level0); }
 
   mapped_file file_;
   segment_layout layout_;
@@ -75,6 +77,7 @@ class segment final : public row_source {
   std::optional<postings_view> text_;
   std::optional<sparse_lists> sparse_;  ///< in memory, made when a search asks
   std::optional<graph_view> graph_;
+  std::optional<packed_links> packed_;  ///< of links that are left on disk with the vectors
   std::optional<value_index> values_;
   std::unique_ptr<row_codes> codes_;  ///< only beside a graph, where they keep the order
   encoding vectors_as_;

@@ -78,6 +78,7 @@ TEST_CASE("what is found does not depend on what is in memory") {
     world w(how);
     REQUIRE(w.file().graph() != nullptr);
     CHECK((w.file().vectors().reader != nullptr) == (how != encoding::none));
+    CHECK((w.file().graph()->packed != nullptr) == (how != encoding::none));
     CHECK((w.file().vectors().codes->row_bytes() < dimension) == (how == encoding::binary || how == encoding::pq));
     CHECK(w.recall() >= 0.97);
     const auto even = filter_of(R"({"must":[{"key":"even","match":{"value":true}}]})"), few = filter_of(R"({"must":[{"key":"n","range":{"lt":200}}]})");
@@ -132,7 +133,8 @@ TEST_CASE("what is in memory is as small as it should be") {
   CHECK(none.first == floats);
   CHECK(sq8.first == 0);
   CHECK(binary.first == 0);
-  CHECK(sq8.second == none.second);
+  // The same codes; but a link to one of 3000 rows takes 12 bits, and 8 bytes lie behind the last.
+  CHECK(none.second - sq8.second == rows * 32 * (32 - 12) / 8 - 8);
   CHECK(sq8.second - binary.second > floats / 6);
 }
 

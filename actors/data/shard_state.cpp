@@ -8,6 +8,7 @@
 
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
+#include "storage/text/analyzer.hpp"
 
 namespace waggle {
 namespace {
@@ -103,6 +104,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.dimension = c.dimension;
     config.hnsw = c.hnsw;
     config.vectors_as = encoding_of(c.quantization).value_or(encoding::none);
+    config.indexes = declared_indexes(record_->notes, &word_tokens);
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     return config;
@@ -197,7 +199,8 @@ class shard_state final : public shard_actor::base, public tenanted {
   }
 
   void changed(const collection_record& record) {
-    const bool other_index = record.config.hnsw != record_->config.hnsw || record.config.quantization != record_->config.quantization;
+    const bool other_index = record.config.hnsw != record_->config.hnsw || record.config.quantization != record_->config.quantization ||
+                             record.notes != record_->notes;
     record_ = std::make_shared<const collection_record>(record);
     if (!other_index || phase_ != phase::awake) return;
     take_index();
@@ -206,8 +209,10 @@ class shard_state final : public shard_actor::base, public tenanted {
   }
 
   void take_index() {
-    core_->set_hnsw(record_->config.hnsw);
-    core_->set_encoding(encoding_of(record_->config.quantization).value_or(encoding::none));
+    auto now = config();
+    core_->set_hnsw(now.hnsw);
+    core_->set_encoding(now.vectors_as);
+    core_->set_indexes(std::move(now.indexes));
   }
 
   void look() {
@@ -277,8 +282,13 @@ class shard_state final : public shard_actor::base, public tenanted {
     }
     if (build.outcome->carried) tell_of_carried_graph(*build.outcome->carried);
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
+    const bool same_files = build.outcome->in_place;
     core_->install(std::move(*build.outcome));
     publish();
+    if (same_files) {
+      building_ = false;
+      return look();
+    }
     update.manifest = core_->manifest();
     auto fn = [&kv = node_.kv, update = std::move(update), self = shard_actor(this)] {
       caf::anon_send(self, manifest_recorded{std::make_shared<recorded_manifest>(record_manifest(kv, update))});

@@ -3,6 +3,7 @@
 #include "net/bridge/request_scope.hpp"
 #include "net/rest/collection_request.hpp"
 #include "net/rest/decoder.hpp"
+#include "storage/payload/declared_index.hpp"
 
 namespace waggle {
 namespace {
@@ -11,10 +12,7 @@ constexpr std::uint64_t ttl_seconds_max = 100ull * 366 * 86400;
 
 std::vector<std::string> indexed_keys(const std::string& notes) {
   std::vector<std::string> keys;
-  json_parser parser;
-  const auto root = parser.parse(notes.empty() ? "{}" : notes);
-  if (root && (*root)["indexes"].is_object())
-    for (const auto [key, schema] : (*root)["indexes"].as_object()) keys.emplace_back(key);
+  for (auto& index : declared_indexes(notes, nullptr)) keys.push_back(std::move(index.key));
   return keys;
 }
 

@@ -22,7 +22,7 @@ void row_bitmap::select(row_bits& out) const {
     if (parts.typecodes[i] == BITSET_CONTAINER_TYPE_CODE) {
       const auto* words = static_cast<const bitset_container_t*>(parts.containers[i])->array;
       const auto count = std::min<std::size_t>(BITSET_CONTAINER_SIZE_IN_WORDS, out.size() - first / 64);
-      for (std::size_t word = 0; word < count; ++word) out[first / 64 + word] |= words[word];
+      unite(std::span(out).subspan(first / 64, count), {words, count});
     } else {
       assert(parts.typecodes[i] == ARRAY_CONTAINER_TYPE_CODE);  // runs are made only on request
       const auto* few = static_cast<const array_container_t*>(parts.containers[i]);

@@ -3,16 +3,12 @@
 #include <cstdint>
 #include <memory>
 #include <span>
-#include <vector>
+
+#include "storage/payload/row_bits.hpp"
 
 struct roaring_bitmap_s;
 
 namespace waggle {
-
-/// Bit r%64 of word r/64 stands for row r: the form in which a search asks about one row after the other.
-using row_bits = std::vector<std::uint64_t>;
-
-inline void set_bit(row_bits& bits, std::uint32_t row) { bits[row / 64] |= std::uint64_t{1} << (row % 64); }
 
 class row_bitmap {
  public:

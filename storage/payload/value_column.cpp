@@ -1,6 +1,7 @@
 #include "storage/payload/value_column.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <numeric>
 
 #include "base/work_limit.hpp"
@@ -24,9 +25,17 @@ json_value read_value(std::string_view text) {
   return parser.parse(text).value();
 }
 
+template <class Number>
+std::optional<long double> read_whole(std::string_view text) {
+  Number number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size() ? std::optional<long double>(number) : std::nullopt;
+}
+
+/// As `exact_number`, without a parser: a range is looked for among many.
 std::optional<long double> number_in(std::string_view text) {
-  const char first = text.front();
-  return first == '-' || (first >= '0' && first <= '9') ? std::optional(exact_number(read_value(text))) : std::nullopt;
+  if (const auto integer = text.front() == '-' ? read_whole<std::int64_t>(text) : read_whole<std::uint64_t>(text)) return integer;
+  return read_whole<double>(text);
 }
 
 /// Nothing in a time needs an escape.
@@ -46,8 +55,7 @@ void row_list::select(std::uint32_t first, std::uint32_t end, row_bits& out) con
   while (first < end) {
     const auto next = std::min(end, (first / stretch_ + 1) * stretch_);
     if (!bits_.empty() && next - first == stretch_) {
-      const auto* bits = bits_.data() + first / stretch_ * words_;
-      for (std::size_t i = 0; i < words_; ++i) out[i] |= bits[i];
+      unite(out, std::span(bits_).subspan(first / stretch_ * words_, words_));
       first = next;
     }
     for (; first < next; ++first) set_bit(out, rows_[first]);
@@ -182,7 +190,7 @@ bool value_column::select_words(const has_words& test, row_bits& out) const {
     }
     row_bits with_word(out.size());
     select_text(word, with_word);
-    for (std::size_t i = 0; i < out.size(); ++i) out[i] &= with_word[i];
+    intersect(out, with_word);
   }
   return one_will_do || (test.how == has_words::mode::every && !several_strings_);
 }

@@ -1,12 +1,13 @@
 #include "storage/payload/value_index.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <chrono>
 #include <limits>
 #include <optional>
 #include <utility>
 #include <variant>
+
+#include "base/time_slice.hpp"
 
 namespace waggle {
 namespace {
@@ -14,6 +15,9 @@ namespace {
 constexpr std::size_t keys_max = 32;  // of a segment
 // What one search spends on collecting.
 constexpr std::chrono::milliseconds share_of_search{100};
+// What is collected of a declared index before another thread may have the core.
+constexpr std::chrono::microseconds declared_at_once{100};
+constexpr std::size_t all_text = std::numeric_limits<std::size_t>::max();
 // Filters whose rows are kept: a bit for each row of the segment and each filter.
 constexpr std::size_t kept_filters_max = 16;
 constexpr std::size_t kept_text_max = 1024;
@@ -39,15 +43,14 @@ class value_index::selection {
     for (const auto& c : clauses.must_not) {
       selected_rows refused = std::visit(*this, c);
       out.exact &= refused.exact;
-      if (!refused.exact) continue;
-      for (std::size_t i = 0; i < out.bits.size(); ++i) out.bits[i] &= ~refused.bits[i];
+      if (refused.exact) subtract(out.bits, refused.bits);
     }
     if (!clauses.should.empty()) {
       selected_rows any = none();
       for (const auto& c : clauses.should) {
         const selected_rows one = std::visit(*this, c);
         any.exact &= one.exact;
-        for (std::size_t i = 0; i < any.bits.size(); ++i) any.bits[i] |= one.bits[i];
+        unite(any.bits, one.bits);
       }
       narrow(out, any);
     }
@@ -57,8 +60,9 @@ class value_index::selection {
 
   selected_rows operator()(const value_condition& c) {
     selected_rows out = none();
-    if (const auto column = index_.column_of(c.path, c.test)) return column->select(c.test, out.bits) ? out : all(false);
     const auto* test = std::get_if<has_words>(&c.test);
+    const auto values = test && knows_words(c.path, test->tokens) ? nullptr : index_.column_of(c.path, c.test);
+    if (values) return values->select(c.test, out.bits) ? std::move(out) : all(false);
     const auto words = test ? index_.column_of(c.path, c.test, test->tokens) : nullptr;
     if (!words) return all(false);
     out.exact = words->select_words(*test, out.bits);
@@ -73,6 +77,12 @@ class value_index::selection {
   }
 
  private:
+  /// Then the key's strings need not be collected.
+  bool knows_words(const payload_path& path, tokenizer words) const {
+    const std::lock_guard hold(index_.mutex_);
+    const key* known = index_.find(path, words);
+    return known && known->values;
+  }
   selected_rows none() const { return {row_bits((index_.rows_ + 63) / 64), 0, true}; }
   selected_rows all(bool exact) const {
     selected_rows out{row_bits((index_.rows_ + 63) / 64, ~std::uint64_t{0}), 0, exact};
@@ -81,7 +91,7 @@ class value_index::selection {
   }
   static void narrow(selected_rows& out, const selected_rows& by) {
     out.exact &= by.exact;
-    for (std::size_t i = 0; i < out.bits.size(); ++i) out.bits[i] &= by.bits[i];
+    intersect(out.bits, by.bits);
   }
 
   const value_index& index_;
@@ -97,7 +107,7 @@ value_index::selected value_index::select(const filter& accept) const {
   if (!clauses || rows_ == 0) return nullptr;
   if (auto known = kept(clauses->text)) return known;
   selected_rows out = selection(*this).of(*clauses);
-  for (const auto word : out.bits) out.count += static_cast<std::size_t>(std::popcount(word));
+  out.count = count_bits(out.bits);
   if (!out.exact && out.count == rows_) return nullptr;
   auto rows = std::make_shared<const selected_rows>(std::move(out));
   // Others may become exact, when more values have been collected.
@@ -127,22 +137,59 @@ void value_index::keep(std::string_view text, const selected& rows) const {
   kept_.insert(kept_.begin(), std::move(added));
 }
 
+bool value_index::declare(const std::vector<declared_index>& indexes, const std::atomic<bool>& cancel) const {
+  std::unique_lock hold(mutex_);
+  for (const auto& before : std::exchange(declared_, {})) {
+    const auto path = payload_path::parse(before.key, "field_name");
+    const key* gone = path && std::ranges::count(indexes, before) == 0 ? find(*path, before.words) : nullptr;
+    if (!gone || gone->at_work) continue;
+    if (gone->values) bytes_ -= gone->values->bytes();
+    std::erase_if(keys_, [gone](const auto& k) { return k.get() == gone; });
+  }
+  for (const auto& index : indexes) {
+    const auto path = payload_path::parse(index.key, "field_name");
+    for (bool more = path.has_value(); more;) {
+      if (cancel) return false;
+      hold.unlock();
+      collected(*path, index.words, all_text, declared_at_once);
+      end_slice_if_over();
+      hold.lock();
+      const key* mine = find(*path, index.words);
+      more = mine && mine->collector;
+    }
+  }
+  declared_ = indexes;
+  return true;
+}
+
+bool value_index::has_declared(const std::vector<declared_index>& indexes) const {
+  const std::lock_guard hold(mutex_);
+  return declared_ == indexes;
+}
+
+value_index::key* value_index::find(const payload_path& path, tokenizer words) const {
+  const auto known = std::ranges::find_if(keys_, [&](const auto& k) { return k->path == path && k->words == words; });
+  return known == keys_.end() ? nullptr : known->get();
+}
+
 value_index::column value_index::column_of(const payload_path& path, const predicate& test, tokenizer words) const {
-  const auto text_max = words || value_column::is_looked_up(test) ? std::numeric_limits<std::size_t>::max() : value_column::asked_text_max;
+  const auto values = collected(path, words, words || value_column::is_looked_up(test) ? all_text : value_column::asked_text_max, share_of_search);
+  return values && (words || values->can_tell(test)) ? values : nullptr;
+}
+
+value_index::column value_index::collected(const payload_path& path, tokenizer words, std::size_t text_max, std::chrono::microseconds at_most) const {
   key* mine = nullptr;
   {
     const std::lock_guard hold(mutex_);
-    const auto known = std::find_if(keys_.begin(), keys_.end(), [&](const auto& k) { return k->path == path && k->words == words; });
-    if (known == keys_.end()) {
+    mine = find(path, words);
+    if (!mine) {
       if (keys_.size() == keys_max) return nullptr;
       mine = keys_.emplace_back(std::make_unique<key>()).get();
       mine->path = path;
       mine->words = words;
       mine->collector.emplace(path, words, rows_, payload_, bytes_max_ - std::min(bytes_max_, bytes()));
-    } else {
-      mine = known->get();
     }
-    if (mine->values) return words || mine->values->can_tell(test) ? mine->values : nullptr;
+    if (mine->values) return mine->values;
     if (!mine->collector || mine->at_work || mine->collector->text_bytes() > text_max) return nullptr;
     mine->at_work = true;
   }
@@ -151,15 +198,14 @@ value_index::column value_index::column_of(const payload_path& path, const predi
     k->at_work = false;
   };
   const std::unique_ptr<key, decltype(leave)> at_work(mine, leave);
-  const auto how = mine->collector->go_on(std::chrono::steady_clock::now() + share_of_search, text_max);
+  const auto how = mine->collector->go_on(std::chrono::steady_clock::now() + at_most, text_max);
   if (how == value_collector::state::going_on) return nullptr;
   const auto made = how == value_collector::state::complete ? std::make_shared<const value_column>(mine->collector->take()) : nullptr;
   const std::lock_guard hold(mutex_);
   mine->collector.reset();
   mine->values = made;
-  if (!made) return nullptr;
-  bytes_ += made->bytes();
-  return words || made->can_tell(test) ? made : nullptr;
+  if (made) bytes_ += made->bytes();
+  return made;
 }
 
 }  // namespace waggle

@@ -21,6 +21,11 @@ std::size_t build_job::rows() const {
 result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   built_segment built;
   built.ref = target_;
+  if (const auto* file = sources_.front().run->file(); written_ && file->vectors_as() == config_.vectors_as) {
+    if (!file->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
+    built.in_place = true;
+    return built;
+  }
   std::vector<picked_row> rows;
   std::optional<earlier_graph> earlier;
   for (const auto& source : sources_) {
@@ -30,7 +35,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
     for_each_stretch(*source.run, source.rows, [&](const row_run::stretch& s, std::size_t n) {
       // Dead at whatever seq: no view that is published after the install can see the row.
       for (std::size_t i = 0; i < n; ++i)
-        if (s.deleted_at[i].load(std::memory_order_relaxed) == 0)
+        if (s.deleted_at(i) == 0)
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
     if (!source.keeps_links) continue;
@@ -56,6 +61,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   }
   auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as);
   if (!opened) return opened.error();
+  if (!(*opened)->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   built.file = *opened;
   return built;
 }

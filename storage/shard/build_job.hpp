@@ -19,6 +19,7 @@ struct built_segment {
   segment_ref ref;
   std::vector<std::shared_ptr<const row_run>> sources;
   std::optional<result<std::size_t>> carried;  ///< where a graph was carried: how many rows have its links, or why none has
+  bool in_place = false;                       ///< nothing is to be exchanged: the source has got its declared indexes
 };
 
 class build_job {
@@ -28,7 +29,7 @@ class build_job {
     std::size_t rows = 0;
     bool keeps_links = false;  ///< its graph is where the new one begins; of one source at most
   };
-  /// `written`: the target is the file of the only source, which is opened again as the configuration says now.
+  /// `written`: the target is the file of the only source, which is opened again as the configuration says now, or only gets its declared indexes.
   build_job(shard_config config, segment_ref target, std::vector<source> sources, bool written = false)
       : config_(std::move(config)), target_(std::move(target)), sources_(std::move(sources)), written_(written) {}
 
@@ -40,8 +41,8 @@ class build_job {
   std::size_t rows() const;
   /// Nothing is written: a file is opened again.
   bool reopens() const { return written_; }
-  /// Blocking: picks the rows that live, writes the file (with a graph if they are enough), opens it. Rows deleted
-  /// meanwhile are carried over by `shard_core::install`. May be run again after a failure. Errors: storage_full,
+  /// Blocking: picks the rows that live, writes the file (with a graph if they are enough), opens it, collects its declared indexes. Rows
+  /// deleted meanwhile are carried over by `shard_core::install`. May be run again after a failure. Errors: storage_full,
   /// io_error, corrupt_data (what was written did not read back), shutting_down (cancelled).
   result<built_segment> run(const std::atomic<bool>& cancel) const;
 

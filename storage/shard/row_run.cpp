@@ -58,14 +58,12 @@ std::shared_ptr<const row_set> row_run::dead_rows(std::size_t count, std::size_t
 }
 
 sealed_run::sealed_run(std::shared_ptr<const segment> file)
-    : file_(std::move(file)),
-      deleted_at_(std::make_unique<std::atomic<std::uint64_t>[]>(file_->rows())),
-      excerpts_(std::make_unique<sketch_excerpts>(file_->rows())) {}
+    : file_(std::move(file)), excerpts_(std::make_unique<sketch_excerpts>(file_->rows())) {}
 
 sealed_run::~sealed_run() = default;
 
 row_run::stretch sealed_run::stretch_at(std::size_t) const {
-  return {0, file_->vectors(), file_->seqs().data(), deleted_at_.get()};
+  return {0, file_->vectors(), file_->seqs().data(), shown_tombstones_.load(std::memory_order_acquire)};
 }
 
 std::uint32_t sealed_run::text_length(std::size_t row) const {
@@ -74,12 +72,16 @@ std::uint32_t sealed_run::text_length(std::size_t row) const {
 }
 
 void sealed_run::store_deleted(std::size_t row, std::uint64_t at) {
-  deleted_at_[row].store(at, std::memory_order_relaxed);
+  if (!tombstones_) {
+    tombstones_ = std::make_unique<std::atomic<std::uint64_t>[]>(file_->rows());
+    shown_tombstones_.store(tombstones_.get(), std::memory_order_release);
+  }
+  tombstones_[row].store(at, std::memory_order_relaxed);
 }
 
 run_bytes sealed_run::bytes() const {
   auto bytes = file_->bytes();
-  bytes.index += file_->rows() * sizeof(std::uint64_t) + excerpts_->bytes();
+  bytes.index += (stretch_at(0).tombstones ? file_->rows() * sizeof(std::uint64_t) : 0) + excerpts_->bytes();
   return {bytes.vectors, bytes.payload, bytes.index};
 }
 

@@ -34,10 +34,11 @@ class row_run : public row_source {
     std::size_t first = 0;
     vector_block block;
     const std::uint64_t* seqs = nullptr;
-    const std::atomic<std::uint64_t>* deleted_at = nullptr;
+    const std::atomic<std::uint64_t>* tombstones = nullptr;  ///< null: none of the rows had one
 
+    std::uint64_t deleted_at(std::size_t offset) const { return tombstones ? tombstones[offset].load(std::memory_order_relaxed) : 0; }
     bool visible(std::size_t offset, std::uint64_t as_of) const {
-      const auto at = deleted_at[offset].load(std::memory_order_relaxed);
+      const auto at = deleted_at(offset);
       return at == 0 || at > as_of;
     }
   };
@@ -71,7 +72,7 @@ class row_run : public row_source {
   mutable std::atomic<std::shared_ptr<const known_dead>> dead_;
 };
 
-/// A segment file's rows. The tombstones are in memory: whoever opens the file replays later deletes.
+/// A segment file's rows. The tombstones are in memory, from the first one on: whoever opens the file replays later deletes.
 class sealed_run final : public row_run {
  public:
   explicit sealed_run(std::shared_ptr<const segment> file);
@@ -89,7 +90,8 @@ class sealed_run final : public row_run {
   void store_deleted(std::size_t row, std::uint64_t at) override;
 
   std::shared_ptr<const segment> file_;
-  std::unique_ptr<std::atomic<std::uint64_t>[]> deleted_at_;
+  std::unique_ptr<std::atomic<std::uint64_t>[]> tombstones_;  ///< the writer's
+  std::atomic<const std::atomic<std::uint64_t>*> shown_tombstones_{nullptr};
   std::unique_ptr<sketch_excerpts> excerpts_;
 };
 

@@ -6,6 +6,7 @@
 #include "base/error.hpp"
 #include "base/limits.hpp"
 #include "storage/index/encoding.hpp"
+#include "storage/payload/declared_index.hpp"
 #include "storage/segment/segment_format.hpp"
 #include "storage/types.hpp"
 
@@ -33,6 +34,7 @@ struct shard_config {
   std::string directory;  ///< exists; its segment files belong to this shard alone
   build_bounds bounds;
   recall_sampler* sampler = nullptr;  ///< of the node; outlives the shard's views. Without one an automatic ef stays what it begins with
+  std::vector<declared_index> indexes = {};
 };
 
 /// A segment file that the owner has on record. `file` is a name inside the shard's directory.

@@ -39,7 +39,7 @@ std::uint64_t row_bytes(const row_fields& r) {
 
 bool is_dead(const row_run& run, std::size_t row) {
   const auto s = run.stretch_at(row);
-  return s.deleted_at[row - s.first].load(std::memory_order_relaxed) != 0;
+  return s.deleted_at(row - s.first) != 0;
 }
 
 }  // namespace
@@ -295,7 +295,8 @@ std::optional<build_job> shard_core::next_job() {
   if (job_out_) return std::nullopt;
   auto job = next_build();
   if (!job) {
-    const auto u = std::find_if(units_.begin(), units_.end(), [this](const unit& one) { return is_opened_otherwise(one); });
+    const auto lacks_indexes = [this](const unit& u) { return !u.file.empty() && !u.run->file()->values().has_declared(config_.indexes); };
+    const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) { return is_opened_otherwise(one) || lacks_indexes(one); });
     if (u != units_.end()) job = build_job(config_, {u->file, u->range}, {{u->run, u->rows}}, true);
   }
   job_out_ = job.has_value();
@@ -327,6 +328,7 @@ void shard_core::carry_graph(std::vector<std::string> pieces) {
 
 void shard_core::install(built_segment built) {
   job_out_ = false;
+  if (built.in_place) return;
   carried_.reset();
   // A build that was given up may still arrive: it counts only while its sources are where they were.
   const auto same = [](const unit& u, const auto& source) { return u.run == source; };
@@ -354,7 +356,7 @@ void shard_core::carry_over_deletes(const unit& from, unit& to) {
   auto next = seqs.begin();
   for_each_stretch(*from.run, from.rows, [&](const row_run::stretch& s, std::size_t n) {
     for (std::size_t i = 0; i < n; ++i) {
-      const auto at = s.deleted_at[i].load(std::memory_order_relaxed);
+      const auto at = s.deleted_at(i);
       if (at == 0) continue;
       next = std::lower_bound(next, seqs.end(), s.seqs[i]);
       if (next == seqs.end() || *next != s.seqs[i]) continue;  // dead before the build read it

@@ -37,6 +37,8 @@ class shard_core {
   void set_hnsw(const hnsw_params& params) { config_.hnsw = params; }
   /// Takes effect with the next build; files that were opened otherwise are due to be opened again.
   void set_encoding(encoding vectors_as) { config_.vectors_as = vectors_as; }
+  /// Files that have others are due to get these.
+  void set_indexes(std::vector<declared_index> indexes) { config_.indexes = std::move(indexes); }
 
   /// Adds the next row. Errors: dimension_mismatch; internal_error when `r.seq` is not greater than that of
   /// every row before and of the last published view.

@@ -217,3 +217,36 @@ TEST_CASE("rows by value: times, places and words of which each row has its own;
   agrees(R"({"key":"say","match":{"phrase":"a3 b7"}})", false);
   agrees(R"({"key":"two","match":{"text":"a3 b7"}})", false);
 }
+
+TEST_CASE("rows by value: no filter reads a payload for a declared index") {
+  const auto all = numbered(3000);
+  const auto declared = declared_indexes(R"({"indexes":{"n":"integer","kind":{"type":"text"},"no path[":"bool"}})", test::words);
+  REQUIRE(declared == std::vector<declared_index>{{"n"}, {"kind", test::words}, {"no path["}});
+  std::size_t read = 0;
+  const value_index index(all.rows(), [&](std::uint32_t row) { return ++read, all.at(row); }, 1 << 24);
+  CHECK_FALSE(index.declare(declared, std::atomic<bool>(true)));
+  CHECK_FALSE(index.has_declared(declared));
+  CHECK(index.declare(declared, std::atomic<bool>(false)));
+  CHECK(index.has_declared(declared));
+  CHECK(std::exchange(read, 0) == 2 * all.rows());
+  CHECK(index.select(parsed(R"({"must":[{"key":"n","range":{"lt":100}}]})"))->count == 90);
+  CHECK(index.select(parsed(R"({"must":[{"key":"kind","match":{"text":"k3"}},{"key":"n","range":{"lt":70}}]})"))->count == 9);
+  CHECK(read == 0);
+  CHECK(index.select(parsed(R"({"must":[{"key":"half","range":{"lt":100}}]})"))->count == 90);
+  CHECK(read == all.rows());
+  // What is declared no longer is collected again by use.
+  CHECK(index.declare({declared.front()}, std::atomic<bool>(false)));
+  CHECK(index.select(parsed(R"({"must":[{"key":"kind","match":{"text":"k3"}},{"key":"n","range":{"lt":10}}]})"))->count == 1);
+  CHECK(read == 2 * all.rows());
+}
+
+TEST_CASE("rows by value: ranges tell numbers apart that no double does") {
+  payloads all;
+  for (const auto* n : {"-1e300", "-9223372036854775808", "-9223372036854775807", "-0.0", "5e-324", "1", "1.5", "9007199254740993", "18446744073709551614",
+                        "18446744073709551615", "1e20", "1.7976931348623157e308", "\"7\"", "true", "null"})
+    all.add(std::string("{\"n\":") + n + "}");
+  all.seal();
+  const auto index = all.index();
+  const auto from = [&](const std::string& least) { return index.select(parsed(R"({"must":[{"key":"n","range":{"gte":)" + least + "}}]}"))->count; };
+  for (std::uint32_t row = 0; row < 12; ++row) CHECK(from(std::string(all.at(row).substr(5, all.at(row).size() - 6))) == 12 - row);
+}

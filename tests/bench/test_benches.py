@@ -48,7 +48,7 @@ def test_search(tmp_path):
 def test_filter(tmp_path):
     found, plot = run(tmp_path, "filter", SHARES=(0.1,))
     check(found, plot, "queries_per_s", careless={"hnswlib, then filtered"})
-    assert len(found["rows"]) == 2 + 3 * 4
+    assert len(found["rows"]) == 2 + 3 * 4 and all(row["of_unfiltered"] > 0 for row in found["rows"][2:])
 
 
 def test_insert(tmp_path):
@@ -61,3 +61,9 @@ def test_memory(tmp_path):
     found, plot = run(tmp_path, "memory", EFS=(100,), REST=0)
     check(found, plot, "queries_per_s", 0.5)
     assert all(row["data_per_raw"] > 1 for row in found["rows"] if row["engine"] in ("hnswlib", "faiss", "waggle, none"))
+
+
+def test_batch(tmp_path):
+    found, plot = run(tmp_path, "batch", SIZES=(4,), FLAT_ROWS=1000)
+    check(found, plot, "queries_per_s")
+    assert [row["engine"] for row in found["rows"]] == 2 * ["one by one", "4 in a batch"]

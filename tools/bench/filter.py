@@ -32,11 +32,13 @@ def main():
         with data_directory() as root:
             waggle, afterwards = Waggle(root), Library(root, "hnswlib", "hnswlib, then filtered")
             served = [waggle, *peers.installed(report, root)]
+            unfiltered = ("of_unfiltered", lambda: waggle.load(EF))
             with filled([*served, afterwards], data):
                 compare(report, [*served, afterwards], data, EF, matching=1.0, where="anywhere")
                 for where in data.values:
                     for share in SHARES:
-                        compare(report, [*served, waggle.never_again(), waggle.exactly(), afterwards], data, EF, (where, share), matching=share, where=where)
+                        compare(report, [*served, waggle.never_again(), waggle.exactly(), afterwards], data, EF, (where, share), unfiltered,
+                                matching=share, where=where)
     report.write(x="matching", y="queries_per_s", line="engine", panel="where")
 
 

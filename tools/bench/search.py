@@ -26,9 +26,10 @@ def main():
             waggle = Waggle(root)
             engines = [waggle, Library(root, "ours", "waggle in process"), *libraries(root)]
             engines += peers.installed(report, root)
+            rival = next((e for e in engines if e.name == "hnswlib"), None)
             with filled(engines, data):
                 for ef in EFS:
-                    compare(report, engines, data, ef)
+                    compare(report, engines, data, ef, beside=rival and ("x_hnswlib", lambda: rival.load(ef)))
                 restart(report, waggle)
     report.write(x="recall_at_10", y="queries_per_s", line="engine", panel="data")
 

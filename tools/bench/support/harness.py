@@ -3,6 +3,7 @@
 Environment: WAGGLE_BUILD = build directory (default build/release), BENCH_DIR = where data goes (default: the checkout,
 because /tmp may be memory), BENCH_SECONDS = length of one measurement."""
 import contextlib
+import gc
 import http.client
 import json
 import os
@@ -155,11 +156,13 @@ class Node:
     def paced(self, path, bodies, per_second, going):
         """Requests that are due at fixed times, as long as `going()`: the seconds from when each was due, and the answers."""
         connection, began, times, answers = self.connect(), time.perf_counter(), [], []
+        gc.disable()  # a look at all the answers takes some 40 ms, which would count as the node's
         while going():
             due = began + len(times) / per_second
             time.sleep(max(0.0, due - time.perf_counter()))
             answers.append(self.call("POST", path, bodies[len(times) % len(bodies)], connection=connection))
             times.append(time.perf_counter() - due)
+        gc.enable()
         return times, answers
 
     def load(self, connections, path, script=None, headers=None, seconds=SECONDS):

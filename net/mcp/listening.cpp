@@ -120,11 +120,13 @@ rest::answer listen_to_session(rest::handler_context& c, std::string session) {
   const auto notes = sessions.notes(tenant, session);
   if (!notes) co_return failure(ec::not_ready, "The session has just ended");
   patience p(co_await boost::asio::this_coro::executor);
+  // Before the head is sent: a client that has it may ask for the next stream, which another thread serves.
+  const auto me = ++notes->asked;
   const auto stream = rest::open_stream::listen(c, head_of_events(), p.ends());
   if (!stream) co_return stream.error();
   if (notes->tools == 0) notes->tools = digest_of_tools(c, *c.who);
   // A message goes to one stream only: the newest, because the client may have lost the others without a word.
-  const auto me = ++notes->listener;
+  for (auto newest = notes->listener.load(); newest < me && !notes->listener.compare_exchange_weak(newest, me);) {}
   std::function<bool()> goes_on = [&, owner = owner_of(*c.who)] {
     return notes->listener == me && sessions.use(tenant, session, owner, system_clock().unix_ms() / 1000, limits_of(c));
   };

@@ -23,7 +23,8 @@ struct session_limits {
 /// What the session's requests and the stream that listens for it tell each other.
 struct session_notes {
   std::atomic<std::uint64_t> tools{0};     ///< a digest of those that the client was shown; 0 = none yet
-  std::atomic<std::uint64_t> listener{0};  ///< the newest stream
+  std::atomic<std::uint64_t> asked{0};     ///< how many streams were asked for
+  std::atomic<std::uint64_t> listener{0};  ///< the last of them that was not refused
 };
 
 class session_book {

@@ -1,5 +1,6 @@
 """Answers that come as events while a tool works, and streams that wait for news."""
 import json
+import os
 import time
 
 import pytest
@@ -159,3 +160,22 @@ def test_a_client_that_takes_no_events_is_promised_none(node):
     assert answer["result"]["capabilities"]["tools"] == {"listChanged": False}
     mcp = Mcp(node.client())
     assert mcp.send("subscriptions/listen", {"notifications": {}}, Accept="application/json").status == 406
+
+
+def test_the_stream_that_was_asked_for_last_hears_whichever_thread_is_faster(make_node):
+    node = make_node({"limits.max_streams_per_tenant": "1000"}).start()
+    # On one core, a thread that has sent the head of an answer gives way to the client that waits for it.
+    tasks = [int(task) for task in os.listdir(f"/proc/{node.process.pid}/task")]
+    cores, pairs = os.sched_getaffinity(0), []
+    try:
+        for task in (0, *tasks):
+            os.sched_setaffinity(task, {min(cores)})
+        for task in tasks:
+            os.sched_setscheduler(task, os.SCHED_IDLE, os.sched_param(0))
+        for _ in range(80):
+            mcp = Mcp(node.client(), "2025-11-25")
+            mcp.open()
+            pairs.append((mcp.listen(), mcp.listen()))
+    finally:
+        os.sched_setaffinity(0, cores)
+    assert all(older.status == newer.status == 200 and older.next() is None for older, newer in pairs)

@@ -2,6 +2,7 @@
 import http.client
 import itertools
 import json
+import time
 
 STATELESS = "2026-07-28"
 ACCEPT = "application/json, text/event-stream"
@@ -24,8 +25,9 @@ class Events:
         self.status, self.headers, self.last_id, self.retry = self.answer.status, self.answer.headers, None, None
 
     def next(self):
-        """The next message; None when the stream has ended."""
-        while True:
+        """The next message; None when the stream has ended. Signs of life don't prolong the timeout."""
+        deadline = time.monotonic() + self.connection.timeout
+        while time.monotonic() < deadline:
             event = {}
             while line := self.answer.readline().decode().rstrip("\r\n"):
                 name, _, value = line.partition(":")
@@ -35,6 +37,7 @@ class Events:
                 return json.loads(event["data"])
             if not event and self.answer.isclosed():
                 return None
+        raise TimeoutError("the stream neither ends nor has a message")
 
     def __iter__(self):
         return iter(self.next, None)

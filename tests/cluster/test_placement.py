@@ -289,6 +289,8 @@ def test_one_node_of_several_goes_on_alone_with_what_it_has(make_cluster):
     cluster.any().ok("POST", "/collections", {"name": "docs", "dimension": 2})
     left, lacks = cluster.nodes[0], [shard for shard, nodes in replicas(cluster).items() if "1" not in nodes]
     assert len(lacks) == 1
+    # The map is ahead of the disk. Killed before this, the node has a replica that lags, and `recover` says where its log ends.
+    cluster.wait_until(lambda: any("its data are deleted here" in e["message"] for e in left.log_events()))
     for node in cluster.nodes:
         node.kill9()
     looked = ctl(left, "--dry-run", "recover", "--data-dir", left.data_dir)

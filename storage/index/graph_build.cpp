@@ -77,6 +77,7 @@ class graph_builder {
     std::mt19937_64 random(789);
     const double per_level = 1 / std::log(static_cast<double>(m_));
     for (std::size_t r = 0; r < block_.count; ++r) {
+      end_slice_if_over();
       const double u = (static_cast<double>(random() >> 11) + 1) * 0x1p-53;
       const auto level = static_cast<std::uint32_t>(-std::log(u) * per_level);
       offsets_[r + 1] = offsets_[r] + std::min(level, graph_view::levels_max - 1);
@@ -98,6 +99,7 @@ class graph_builder {
     for (std::uint32_t was = 0; was < earlier.graph.count && !cancelled(); ++was) {
       const std::uint32_t row = earlier.rows[was];
       if (row == no_row) continue;
+      end_slice_if_over();
       const auto links = links_of(earlier.graph, was);
       std::uint32_t *const list = list_of(row), *end = list;
       for (const auto to : links)
@@ -201,6 +203,7 @@ class graph_builder {
 
   /// The row's present links are those of `level`; as many as an upper list holds.
   void keep_list(std::uint32_t row, std::uint32_t level) {
+    end_slice_if_over();
     near_.clear();
     for (const auto to : links_of(view_, row)) near_.push_back({0, to});
     if (near_.size() > m_) measure(query_of(row));
@@ -216,6 +219,7 @@ class graph_builder {
     const auto spread_from = [&](std::uint32_t first) {
       reached[first] = true;
       for (open.push_back(first); !open.empty();) {
+        end_slice_if_over();
         const std::uint32_t* list = list_of(open.back());
         open.pop_back();
         for (std::uint32_t i = 0; i < stride_ && list[i] != no_row; ++i) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/codec.hpp"
+#include "base/time_slice.hpp"
 
 namespace waggle {
 namespace {
@@ -33,6 +34,7 @@ std::span<const std::uint32_t> words(std::span<const std::byte> bytes, std::uint
 
 /// Neighbours below `count`, then nothing but `no_row`.
 bool list_ok(std::span<const std::uint32_t> list, std::uint32_t count) {
+  end_slice_if_over();
   const auto end = std::find_if(list.begin(), list.end(), [&](std::uint32_t n) { return n >= count; });
   return std::all_of(end, list.end(), [](std::uint32_t n) { return n == no_row; });
 }

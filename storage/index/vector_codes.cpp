@@ -79,10 +79,12 @@ void vector_codes::measure(const vector_block& block, std::vector<float>& turned
   const std::size_t step = (count_ + sample_rows_max - 1) / sample_rows_max, samples = (count_ + step - 1) / step;
   std::vector<float> sample(samples * block.dimension), column(samples), largest(samples, 0.0f);
   for (std::size_t s = 0; s < samples; ++s) {
+    end_slice_if_over();
     turn(block, s * step, turned.data());
     for (std::size_t i = 0; i < block.dimension; ++i) sample[i * samples + s] = turned[i];
   }
   for (std::size_t i = 0; i < block.dimension; ++i) {
+    end_slice_if_over();
     const auto first = sample.begin() + static_cast<std::ptrdiff_t>(i * samples);
     column.assign(first, first + static_cast<std::ptrdiff_t>(samples));
     centre_[i] = value_at(column, 0.5);

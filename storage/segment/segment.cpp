@@ -7,6 +7,7 @@
 
 #include "base/limits.hpp"
 #include "base/log.hpp"
+#include "base/time_slice.hpp"
 #include "storage/index/binary_codes.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/product_codes.hpp"
@@ -61,10 +62,13 @@ class segment_checker {
   }
 
   static result<void> check_finite(section kind, std::span<const float> values) {
-    // 0 * x is 0 for every finite x, else NaN: one sum tells, and the loop needs no branch.
-    float sum = 0;
-    for (const float v : values) sum += 0.0f * v;
-    if (sum != 0) return corrupt_segment(name_of(kind), "holds a number that is not finite");
+    constexpr std::size_t at_once = 16384;
+    for (; !values.empty(); values = values.subspan(std::min(at_once, values.size()))) {
+      end_slice_if_over();
+      unsigned bad = 0;  // no branch, so the loop is vectorised
+      for (const float v : values.first(std::min(at_once, values.size()))) bad |= !std::isfinite(v);
+      if (bad != 0) return corrupt_segment(name_of(kind), "holds a number that is not finite");
+    }
     return {};
   }
 

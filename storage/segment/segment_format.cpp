@@ -128,8 +128,10 @@ std::uint32_t section_checksum::value() {
 std::uint32_t checksum_of(std::string_view section_bytes) {
   std::string crcs;
   byte_writer out(crcs);
-  for (std::size_t at = 0; at < section_bytes.size(); at += segment_crc_piece)
+  for (std::size_t at = 0; at < section_bytes.size(); at += segment_crc_piece) {
+    end_slice_if_over();
     out.fixed(crc32c(section_bytes.substr(at, segment_crc_piece)));
+  }
   return crc32c(crcs);
 }
 

@@ -1,5 +1,6 @@
 #include "storage/segment/segment_writer.hpp"
 
+#include "base/time_slice.hpp"
 #include "storage/index/graph_build.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/payload/payload.hpp"
@@ -49,8 +50,12 @@ class writer {
     section_entry entry{kind, 0, file_.size(), 0};
     section_checksum crc;
     fill([&](std::string_view bytes) {
-      crc.add(bytes);
-      file_.append(bytes);
+      constexpr std::size_t at_once = 256 * 1024;
+      for (; !bytes.empty(); bytes.remove_prefix(std::min(at_once, bytes.size()))) {
+        if (++pieces_ % pieces_between_slices == 0 || bytes.size() >= at_once) end_slice_if_over();
+        crc.add(bytes.substr(0, at_once));
+        file_.append(bytes.substr(0, at_once));
+      }
     });
     entry.size = file_.size() - entry.offset;
     entry.crc = crc.value();
@@ -119,6 +124,7 @@ class writer {
     word_lists_builder words;
     bool any = false;
     for (std::uint32_t i = 0; i < rows_.size() && !cancel_; ++i) {
+      end_slice_if_over();
       const auto content = text_content(rows_[i].source->row(rows_[i].number).payload);
       if (!content || !*content) continue;
       const auto keep = [&](std::string_view word, std::uint64_t) { words.add(i, word); };
@@ -167,6 +173,8 @@ class writer {
   std::span<const picked_row> rows_;
   const std::atomic<bool>& cancel_;
   section_table table_;
+  static constexpr std::size_t pieces_between_slices = 16;
+  std::size_t pieces_ = 0;
 };
 
 }  // namespace

@@ -96,6 +96,9 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const failure& why) { loading_failed(why); });
   }
 
+  encoding vectors_as() const { return encoding_of(record_->config.quantization).value_or(encoding::none); }
+
+  /// What a load needs; `take_index` brings the rest.
   shard_config config() const {
     const auto& c = record_->config;
     shard_config config;
@@ -103,8 +106,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.measure = c.measure;
     config.dimension = c.dimension;
     config.hnsw = c.hnsw;
-    config.vectors_as = encoding_of(c.quantization).value_or(encoding::none);
-    config.indexes = declared_indexes(record_->notes, &word_tokens);
+    config.vectors_as = vectors_as();
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     return config;
@@ -209,10 +211,9 @@ class shard_state final : public shard_actor::base, public tenanted {
   }
 
   void take_index() {
-    auto now = config();
-    core_->set_hnsw(now.hnsw);
-    core_->set_encoding(now.vectors_as);
-    core_->set_indexes(std::move(now.indexes));
+    core_->set_hnsw(record_->config.hnsw);
+    core_->set_encoding(vectors_as());
+    core_->set_indexes(declared_indexes(record_->notes, &word_tokens));
   }
 
   void look() {
@@ -236,7 +237,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       auto outcome = has_room ? job.run(node.builds.cancelled()) : has_room.error();
       say_runs(false);
       if (outcome) node.index.built(static_cast<double>(node.time.steady_us() - begun) / 1e6);
-      caf::anon_send(self, segment_built{std::make_shared<finished_build>(job.target().range, std::move(outcome), job.reopens())});
+      caf::anon_send(self, segment_built{std::make_shared<finished_build>(job.target().range, std::move(outcome), job.kind() == job_kind::reopen)});
     });
   }
 
@@ -282,7 +283,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     }
     if (build.outcome->carried) tell_of_carried_graph(*build.outcome->carried);
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
-    const bool same_files = build.outcome->in_place;
+    const bool same_files = build.outcome->kind == job_kind::index;
     core_->install(std::move(*build.outcome));
     publish();
     if (same_files) {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <limits>
 #include <optional>
+#include <thread>
 #include <utility>
 #include <variant>
 
@@ -17,6 +18,7 @@ constexpr std::size_t keys_max = 32;  // of a segment
 constexpr std::chrono::milliseconds share_of_search{100};
 // What is collected of a declared index before another thread may have the core.
 constexpr std::chrono::microseconds declared_at_once{100};
+constexpr std::chrono::milliseconds look_again{5};
 constexpr std::size_t all_text = std::numeric_limits<std::size_t>::max();
 // Filters whose rows are kept: a bit for each row of the segment and each filter.
 constexpr std::size_t kept_filters_max = 16;
@@ -148,14 +150,16 @@ bool value_index::declare(const std::vector<declared_index>& indexes, const std:
   }
   for (const auto& index : indexes) {
     const auto path = payload_path::parse(index.key, "field_name");
-    for (bool more = path.has_value(); more;) {
+    for (bool more = path.has_value(), a_search_has_it = false; more;) {
       if (cancel) return false;
       hold.unlock();
+      if (a_search_has_it) std::this_thread::sleep_for(look_again);
       collected(*path, index.words, all_text, declared_at_once);
       end_slice_if_over();
       hold.lock();
       const key* mine = find(*path, index.words);
       more = mine && mine->collector;
+      a_search_has_it = mine && mine->at_work;
     }
   }
   declared_ = indexes;

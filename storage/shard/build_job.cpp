@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/time_slice.hpp"
 #include "storage/segment/carried_graph.hpp"
 #include "storage/segment/segment_writer.hpp"
 
@@ -18,19 +19,11 @@ std::size_t build_job::rows() const {
   return rows;
 }
 
-result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
-  built_segment built;
-  built.ref = target_;
-  if (const auto* file = sources_.front().run->file(); written_ && file->vectors_as() == config_.vectors_as) {
-    if (!file->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
-    built.in_place = true;
-    return built;
-  }
+result<bool> build_job::write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const {
   std::vector<picked_row> rows;
   std::optional<earlier_graph> earlier;
   for (const auto& source : sources_) {
-    built.sources.push_back(source.run);
-    if (written_) break;
+    end_slice_if_over();
     const std::size_t first = rows.size();
     for_each_stretch(*source.run, source.rows, [&](const row_run::stretch& s, std::size_t n) {
       // Dead at whatever seq: no view that is published after the install can see the row.
@@ -42,27 +35,41 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
     earlier = earlier_graph{*source.run->file()->graph(), std::vector(source.rows, no_row)};
     for (std::size_t i = first; i < rows.size(); ++i) earlier->rows[rows[i].number] = static_cast<std::uint32_t>(i);
   }
-  if (rows.empty() && !written_) return built;
-  const auto path = config_.directory + "/" + target_.file;
-  if (!written_) {
-    result<carried_graph> carried;
-    if (carried_ && !earlier) {
-      carried = carried_graph::join(*carried_, config_.hnsw);
-      if (carried) earlier = carried->laid_over(rows);
-      if (carried && !earlier) carried = failure(ec::conflict, "Most of its points have changed");
-      built.carried = carried ? result<std::size_t>(rows_in(*earlier)) : carried.error();
-    }
-    segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt, earlier ? &*earlier : nullptr, config_.vectors_as == encoding::pq};
-    if (rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
-    const auto written = write_segment(path, plan, rows, cancel);
-    for (const auto& source : sources_)
-      if (const auto* file = source.run->file()) file->let_go();
-    if (!written) return written.error();
+  if (rows.empty()) return false;
+  result<carried_graph> carried;
+  if (carried_ && !earlier) {
+    carried = carried_graph::join(*carried_, config_.hnsw);
+    if (carried) earlier = carried->laid_over(rows);
+    if (carried && !earlier) carried = failure(ec::conflict, "Most of its points have changed");
+    built.carried = carried ? result<std::size_t>(rows_in(*earlier)) : carried.error();
   }
-  auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as);
-  if (!opened) return opened.error();
-  if (!(*opened)->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
-  built.file = *opened;
+  segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt, earlier ? &*earlier : nullptr, config_.vectors_as == encoding::pq};
+  if (rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
+  const auto written = write_segment(path, plan, rows, cancel);
+  for (const auto& source : sources_)
+    if (const auto* file = source.run->file()) file->let_go();
+  if (!written) return written.error();
+  return true;
+}
+
+result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
+  built_segment built;
+  built.kind = kind_;
+  built.ref = target_;
+  for (const auto& source : sources_) built.sources.push_back(source.run);
+  const auto path = config_.directory + "/" + target_.file;
+  if (kind_ == job_kind::build) {
+    const auto any = write(path, built, cancel);
+    if (!any) return any.error();
+    if (!*any) return built;
+  }
+  if (kind_ != job_kind::index) {
+    auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as);
+    if (!opened) return opened.error();
+    built.file = std::move(*opened);
+  }
+  const auto& file = built.file ? *built.file : *sources_.front().run->file();
+  if (!file.values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   return built;
 }
 

@@ -13,13 +13,19 @@
 
 namespace waggle {
 
-/// A finished build. `file` is null when no row was alive: the runs vanish without a successor.
+enum class job_kind : std::uint8_t {
+  build,   ///< a new file takes the place of the sources
+  reopen,  ///< the file of the only source is opened again, as the configuration says now
+  index,   ///< it stays as it is, and gets its declared indexes
+};
+
+/// A finished job. Of a build, `file` is null when no row was alive: the runs vanish without a successor.
 struct built_segment {
+  job_kind kind = job_kind::build;
   std::shared_ptr<const segment> file;
   segment_ref ref;
   std::vector<std::shared_ptr<const row_run>> sources;
   std::optional<result<std::size_t>> carried;  ///< where a graph was carried: how many rows have its links, or why none has
-  bool in_place = false;                       ///< nothing is to be exchanged: the source has got its declared indexes
 };
 
 class build_job {
@@ -29,9 +35,8 @@ class build_job {
     std::size_t rows = 0;
     bool keeps_links = false;  ///< its graph is where the new one begins; of one source at most
   };
-  /// `written`: the target is the file of the only source, which is opened again as the configuration says now, or only gets its declared indexes.
-  build_job(shard_config config, segment_ref target, std::vector<source> sources, bool written = false)
-      : config_(std::move(config)), target_(std::move(target)), sources_(std::move(sources)), written_(written) {}
+  build_job(job_kind kind, shard_config config, segment_ref target, std::vector<source> sources)
+      : kind_(kind), config_(std::move(config)), target_(std::move(target)), sources_(std::move(sources)) {}
 
   using graph_pieces = std::shared_ptr<const std::vector<std::string>>;
   /// A carried graph of the rows, for want of a source's; may be null.
@@ -39,18 +44,20 @@ class build_job {
 
   const segment_ref& target() const { return target_; }
   std::size_t rows() const;
-  /// Nothing is written: a file is opened again.
-  bool reopens() const { return written_; }
-  /// Blocking: picks the rows that live, writes the file (with a graph if they are enough), opens it, collects its declared indexes. Rows
+  job_kind kind() const { return kind_; }
+  /// Blocking. A build picks the rows that live, writes the file (with a graph if they are enough), opens it, collects its declared indexes. Rows
   /// deleted meanwhile are carried over by `shard_core::install`. May be run again after a failure. Errors: storage_full,
   /// io_error, corrupt_data (what was written did not read back), shutting_down (cancelled).
   result<built_segment> run(const std::atomic<bool>& cancel) const;
 
  private:
+  /// False: no row is alive, and there is no file.
+  result<bool> write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const;
+
+  job_kind kind_;
   shard_config config_;
   segment_ref target_;
   std::vector<source> sources_;
-  bool written_;
   graph_pieces carried_;
 };
 

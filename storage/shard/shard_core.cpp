@@ -297,7 +297,7 @@ std::optional<build_job> shard_core::next_job() {
   if (!job) {
     const auto lacks_indexes = [this](const unit& u) { return !u.file.empty() && !u.run->file()->values().has_declared(config_.indexes); };
     const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) { return is_opened_otherwise(one) || lacks_indexes(one); });
-    if (u != units_.end()) job = build_job(config_, {u->file, u->range}, {{u->run, u->rows}}, true);
+    if (u != units_.end()) job = build_job(is_opened_otherwise(*u) ? job_kind::reopen : job_kind::index, config_, {u->file, u->range}, {{u->run, u->rows}});
   }
   job_out_ = job.has_value();
   return job;
@@ -316,7 +316,7 @@ std::optional<build_job> shard_core::next_build() {
   const auto kept = graph_to_keep(runs, *plan);
   for (auto i = plan->first; i < plan->last; ++i) sources.push_back({units_[i].run, units_[i].rows, i == kept});
   const seq_range range{units_[plan->first].range.first, units_[plan->last - 1].range.last};
-  build_job job(config_, {file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
+  build_job job(job_kind::build, config_, {file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
   job.begin_with(carried_);
   return job;
 }
@@ -328,7 +328,7 @@ void shard_core::carry_graph(std::vector<std::string> pieces) {
 
 void shard_core::install(built_segment built) {
   job_out_ = false;
-  if (built.in_place) return;
+  if (built.kind == job_kind::index) return;
   carried_.reset();
   // A build that was given up may still arrive: it counts only while its sources are where they were.
   const auto same = [](const unit& u, const auto& source) { return u.run == source; };

@@ -6,8 +6,8 @@ from qdrant_routes import Qdrant
 ROWS = 3000
 
 
-def write(qdrant, first):
-    qdrant.upsert(*((n, [n, 1], {"serial": f"bee-{n:020}", "story": f"word{n} of many"}) for n in range(first, first + ROWS)))
+def write(qdrant):
+    qdrant.upsert(*((n, [n, 1], {"serial": f"bee-{n:020}", "story": f"word{n} of many"}) for n in range(ROWS)))
 
 
 def settled(node):
@@ -29,7 +29,7 @@ def becomes(node, holds):
 
 def test_it_is_built_without_being_asked_and_after_a_restart(node, qdrant):
     qdrant.collection()
-    write(qdrant, 0)
+    write(qdrant)
     without = settled(node)
     qdrant.ok("PUT", "/collections/docs/index", {"field_name": "serial", "field_schema": "keyword"})
     with_one = becomes(node, lambda now: now > without + 24 * ROWS)
@@ -46,7 +46,7 @@ def test_it_is_built_without_being_asked_and_after_a_restart(node, qdrant):
 def test_points_that_come_later_are_in_it(node, qdrant):
     qdrant.collection()
     qdrant.ok("PUT", "/collections/docs/index", {"field_name": "serial", "field_schema": "keyword"})
-    write(qdrant, 0)
+    write(qdrant)
     with_it = settled(node)
     asked = {"must": [{"key": "serial", "match": {"value": f"bee-{17:020}"}}]}
     assert qdrant.ok("POST", "/collections/docs/points/count", {"filter": asked, "exact": True})["count"] == 1

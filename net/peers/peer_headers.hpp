@@ -9,8 +9,8 @@ namespace waggle::peer_wire {
 /// 4: aliases and notes of collections, points that end, graphs that are built again,
 /// backups, and collections that are built aside. 5: tenants' history. 6: collections that
 /// are encoded otherwise. 7: graphs in backups; erasures that spare later collections. 8: tenants that move by themselves.
-/// 9: collections that are spread over groups.
-inline constexpr std::uint32_t speaks = 9;
+/// 9: collections that are spread over groups. 10: their shards get their notes.
+inline constexpr std::uint32_t speaks = 10;
 
 // From a client they are nothing, and are not passed on.
 /// raft | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | yield | moved | removed; none: a client's request

@@ -22,17 +22,21 @@ failure unconfirmed() {
   return f;
 }
 
-shard_terms settings_of(const collection_record& record) {
+shard_terms settings_of(const node_services& node, const collection_record& record, const spread_state::shard& shard) {
+  constexpr std::uint32_t takes_notes = 10;  // peer_wire::speaks
   shard_terms terms;
   terms.revision = record.spread->revision;
   terms.hnsw = record.config.hnsw;
   terms.quantization = record.config.quantization;
   terms.ttl_seconds = record.ttl_seconds;
+  // They may be long: only until the shard is known to have them.
+  if (shard.told.revision < terms.revision && node.all_speak(takes_notes)) terms.notes = record.notes;
   return terms;
 }
 
-shard_terms terms_of(const collection_record& record, const shard_lease& lease, const quota_limits& limits) {
-  auto terms = settings_of(record);
+shard_terms terms_of(const node_services& node, const collection_record& record, const spread_state::shard& shard, const quota_limits& limits) {
+  const auto& lease = shard.lease;
+  auto terms = settings_of(node, record, shard);
   if (lease.open && !limits.no_growth) terms.lease = lease.number;
   if (limits.points || limits.no_growth) terms.points_max = lease.ceiling.points;
   if (limits.bytes || limits.no_growth) terms.bytes_max = lease.ceiling.bytes;
@@ -185,7 +189,7 @@ spread_writer::reply<void> spread_writer::send(request_scope& scope, const colle
       if (!one.is_due()) continue;
       const auto s = one.what.shard.value;
       asked.push_back(&one);
-      auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(to, home.state.shards[s].lease, limits)));
+      auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(node_, to, home.state.shards[s], limits)));
       call.request_key = key + "\n" + to_string(call.shard);
       call.fingerprint = command.fingerprint;
       call.copies = *copies;
@@ -308,7 +312,7 @@ spread_writer::reply<void> spread_writer::catch_up(const collection_record& of, 
   for (std::uint32_t s = 0; s < home->state.shards.size(); ++s) {
     lines.push_back({shard_id(s), {}});
     const bool lacks = home->state.shards[s].told.revision < of.spread->revision;
-    calls.push_back(lacks ? write_call(call_to(kind::write, of, s), {}, settings_of(of)) : call_to(kind::look, of, s));
+    calls.push_back(lacks ? write_call(call_to(kind::write, of, s), {}, settings_of(node_, of, home->state.shards[s])) : call_to(kind::look, of, s));
   }
   const auto replies = co_await calls_.call_all(std::move(calls), until_us);
   co_return co_await settle(of.owner, home->state, std::move(lines), replies, until_us + 1'000'000);

@@ -184,6 +184,7 @@ shard_terms_op encode_terms(const shard_terms& t) {
       w.fixed(static_cast<std::uint8_t>(most.has_value()));
       if (most) w.varint(*most);
     }
+    if (t.notes) w.text(*t.notes);
   })};
 }
 
@@ -194,6 +195,7 @@ result<shard_terms> decode_terms(const shard_terms_op& op) {
     t.quantization = r.text();
     for (auto* most : {&t.points_max, &t.bytes_max})
       if (r.fixed<std::uint8_t>() != 0) *most = r.varint();
+    if (!r.done()) t.notes = r.text();
   });
 }
 

@@ -103,6 +103,7 @@ struct shard_terms {
   std::uint64_t lease = 0;                           ///< its number; 0: there is none
   std::optional<std::uint64_t> points_max, bytes_max;  ///< by that lease; none: the tenant has no such limit
   std::uint64_t void_upto = 0;
+  std::optional<std::string> notes = {};  ///< of that revision, for the declared indexes in them; none: the shard keeps those that it has
 };
 shard_terms_op encode_terms(const shard_terms& terms);
 result<shard_terms> decode_terms(const shard_terms_op& op);

@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+from qdrant_routes import Qdrant
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_placement import on_two_of_three
 from test_tenants_together import FAST
@@ -163,3 +164,22 @@ def test_settings_reach_the_shards(twins):
     time.sleep(2)
     assert client.ok("GET", "/collections/renamed")["vector_count"] == 399 and client.get("/collections/renamed/vectors/brief1").status == 404
     cluster.wait_until(lambda: client.ok("GET", "/cluster/usage")["vectors"] == 2 * 399)
+
+
+def test_declared_indexes_reach_the_shards(twins):
+    """Nobody filters, so only a declaration makes the indexes grow."""
+    client, cluster, rows = twins.client, twins.world.cluster, 1000
+    qdrant = Qdrant(client)
+
+    def index_bytes():
+        assert client.ok("POST", "/collections/far_off/search", {"vector": NEAR})["results"]
+        while not client.ok("POST", "/collections/far_off/force-save")["flushed"]:
+            pass
+        return client.ok("GET", "/collections/far_off")["size"]["index_bytes"]
+
+    client.ok("POST", "/collections/far_off/points", {"points": [{"id": 1000 + n, "vector": NEAR, "payload": {"serial": f"bee-{n:020}"}} for n in range(rows)]})
+    without = index_bytes()
+    qdrant.ok("PUT", "/collections/far_off/index", {"field_name": "serial", "field_schema": "keyword"})
+    cluster.wait_until(lambda: index_bytes() > without + 24 * rows)
+    qdrant.ok("DELETE", "/collections/far_off/index/serial")
+    cluster.wait_until(lambda: index_bytes() == without)

@@ -120,6 +120,12 @@ TEST_CASE("what is spread over groups reads and writes the golden bytes") {
   check("spread_step_v1.bin", step, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
   const shard_terms terms{1, {24, 300, 0}, "sq8", 86400, 4, 70000, std::nullopt, 3};
   check("shard_terms_v1.bin", terms, [](const shard_terms& t) { return encode_terms(t).terms; }, [](const std::string& b) { return decode_terms({b}); });
+  CHECK(!decode_terms(encode_terms(terms))->notes);
+  for (const std::string notes : {"", R"({"indexes":{"a":"keyword"}})"}) {
+    auto with_notes = terms;
+    with_notes.notes = notes;
+    CHECK(decode_terms(encode_terms(with_notes))->notes == notes);
+  }
 }
 
 TEST_CASE("tenant: version 2 is still read, without time and bytes") {

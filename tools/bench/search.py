@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Search: a whole node over HTTP beside hnswlib, faiss and our own index in process, and with --peers beside other databases. Then a
-restart with that data. `./waggle bench search`."""
+"""Search: a whole node over HTTP beside hnswlib, faiss and our own index in process, and with --peers beside other databases: with the
+same ef, then each with the least one at which it has a recall of 0.99. Then a restart with that data. `./waggle bench search`."""
+import bisect
 import time
 
 from support import datasets, peers
@@ -9,6 +10,12 @@ from support.harness import data_directory
 from support.report import Report
 
 EFS = (32, 64, 96, 128, 200, 300)
+RECALL, FINE_EFS = 0.99, range(12, 404, 4)
+
+
+def least_ef(engine, data):
+    """With which it has that recall; the largest if none will do."""
+    return FINE_EFS[bisect.bisect_left(FINE_EFS, RECALL, hi=len(FINE_EFS) - 1, key=lambda ef: data.recall(engine.found(ef)))]
 
 
 def restart(report, waggle):
@@ -30,6 +37,8 @@ def main():
             with filled(engines, data):
                 for ef in EFS:
                     compare(report, engines, data, ef, beside=rival and ("x_hnswlib", lambda: rival.load(ef)))
+                least = {engine: least_ef(engine, data) for engine in engines}
+                compare(report, engines, data, least, beside=rival and ("x_hnswlib", lambda: rival.load(least[rival])), least_ef_for=RECALL)
                 restart(report, waggle)
     report.write(x="recall_at_10", y="queries_per_s", line="engine", panel="data")
 

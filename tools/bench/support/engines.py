@@ -163,10 +163,11 @@ def filled(engines, data):
 
 def compare(report, engines, data, ef, accept=None, beside=None, **about):
     """A row for each engine: recall from a first round, which warms up, then medians of rounds in which each has its turn. `beside`: a
-    column's name, and a load that begins each round; the column has the rate as a multiple of that one's."""
-    recalls = [data.recall(e.found(ef, accept), accept) for e in engines]
-    rounds = [(beside and beside[1]()[0], [e.load(ef, accept) for e in engines]) for _ in range(ROUNDS)]
+    column's name, and a load that begins each round; the column has the rate as a multiple of that one's. `ef`: one for all, or a dict with each engine's."""
+    efs = ef if isinstance(ef, dict) else dict.fromkeys(engines, ef)
+    recalls = [data.recall(e.found(efs[e], accept), accept) for e in engines]
+    rounds = [(beside and beside[1]()[0], [e.load(efs[e], accept) for e in engines]) for _ in range(ROUNDS)]
     for n, (e, recall) in enumerate(zip(engines, recalls)):
         rate, cpu = (statistics.median(figures) for figures in zip(*(loads[n] for _, loads in rounds)))
         ratio = {beside[0]: statistics.median(loads[n][0] / other for other, loads in rounds)} if beside else {}
-        report.row(data=data.name, **about, engine=e.name, ef=ef, recall_at_10=recall, queries_per_s=rate, cpu_us=cpu, **ratio)
+        report.row(data=data.name, **about, engine=e.name, ef=efs[e], recall_at_10=recall, queries_per_s=rate, cpu_us=cpu, **ratio)

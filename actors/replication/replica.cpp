@@ -218,6 +218,7 @@ void replica::take(const propose& what, writer answer) {
     ++status_.fenced;
     return answer(refused_write(failure(ec::no_quorum)));
   }
+  if (what.entry->size() > limits::log_entry_bytes_max) return answer(failure(ec::payload_too_large, "One write may have 256 MiB"));
   status_.disk_full = disk_.full();
   if (what.grows && status_.disk_full) return answer(failure(ec::storage_full));
   const auto waiting = pending_.waiting(what.owner);

@@ -65,6 +65,7 @@ std::uint64_t shard_calls::whom_to_ask(const shard_call& call, unsigned attempt)
 }
 
 shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::int64_t until_us) {
+  if (what.body.size() > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
   const auto began_us = steady_now_us();
   const bool writes = what.what == shard_call::kind::write;
   bool in_doubt = false;

@@ -443,7 +443,8 @@ std::string encode_entry(const log_entry& entry) {
 
   const auto body = std::string_view(out).substr(head_bytes);
   const auto size = static_cast<std::uint32_t>(body.size()), crc = crc32c(body);
-  const auto packed = may_pay(body) ? pack_lz4(body) : std::string();
+  // One that is too large stays so, and the log refuses it: packed it would get in, and nobody could read on from there.
+  const auto packed = body.size() <= limits::log_entry_bytes_max && may_pay(body) ? pack_lz4(body) : std::string();
   const auto block = std::string_view(packed).substr(std::min(packed.size(), sizeof size));  // the head has the size
   const bool packs = !block.empty() && pays(block.size(), size);
   std::string head;

@@ -6,6 +6,7 @@
 #include <random>
 #include <sstream>
 
+#include "base/limits.hpp"
 #include "storage/log/entry_codec.hpp"
 
 using namespace waggle;
@@ -255,6 +256,12 @@ TEST_CASE("a very large entry is packed if a sample of it shrinks, and comes bac
     REQUIRE(back.has_value());
     CHECK(std::get<upsert_points_op>(back->parts[0].ops[0]).points[0].vector == vector);
   }
+}
+
+TEST_CASE("an entry that is too large to be read is too large for the log, however well it would pack") {
+  log_entry e;
+  e.parts.push_back({shard_id{}, {upsert_points_op{{make_point("a", std::vector<float>(limits::log_entry_bytes_max / sizeof(float)), "")}}}});
+  CHECK(encode_entry(e).size() > limits::log_entry_bytes_max);
 }
 
 TEST_CASE("every flipped byte and every cut is refused") {

@@ -47,6 +47,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   /// Whoever still searches keeps the last view. Nobody else does, though this object lives on while a build refers to it.
   void on_exit() override {
+    ended_.request_stop();
     acknowledge_all();
     core_.reset();
     if (cell_) cell_->build_runs = false;
@@ -226,19 +227,19 @@ class shard_state final : public shard_actor::base, public tenanted {
       return;
     }
     building_ = true;
-    node_.builds.submit([&node = node_, key = key_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)] {
-      if (cell.expired()) return;  // the shard has ended, and its directory may have gone with it
+    auto build = [&node = node_, key = key_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)](const std::atomic<bool>& cancel) {
       const auto say_runs = [&cell](bool runs) {
         if (const auto shown = cell.lock()) shown->build_runs = runs;
       };
       const auto begun = node.time.steady_us();
       say_runs(true);
       const auto has_room = make_shard_directory(node.kv, key, shard_directory(node, key));
-      auto outcome = has_room ? job.run(node.builds.cancelled()) : has_room.error();
+      auto outcome = has_room ? job.run(cancel) : has_room.error();
       say_runs(false);
       if (outcome) node.index.built(static_cast<double>(node.time.steady_us() - begun) / 1e6);
-      caf::anon_send(self, segment_built{std::make_shared<finished_build>(job.target().range, std::move(outcome), job.kind() == job_kind::reopen)});
-    });
+      caf::anon_send(self, segment_built{std::make_shared<finished_build>(job.target().range, job.kind(), std::move(outcome))});
+    };
+    node_.builds.submit(key_.owner, ended_.get_token(), std::move(build));
   }
 
   void note_build(bool due) {
@@ -257,7 +258,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   void build_failed() {
     core_->give_up();
-    if (!node_.builds.cancelled()) delayed_send(this, std::chrono::milliseconds(build_backoff_ms), look_for_builds{});
+    if (!node_.builds.stopped()) delayed_send(this, std::chrono::milliseconds(build_backoff_ms), look_for_builds{});
   }
 
   void built(finished_build& build) {
@@ -273,7 +274,7 @@ class shard_state final : public shard_actor::base, public tenanted {
                    {"why", build.outcome.error().log_text}});
       ++cell_->build_errors;
       const auto why = build.outcome.error().code;
-      if (build.reopened && (why == ec::corrupt_data || why == ec::not_found)) {
+      if (build.kind == job_kind::reopen && (why == ec::corrupt_data || why == ec::not_found)) {
         // It would fail for ever. A load takes the points instead of the file.
         load();
         return;
@@ -283,7 +284,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     }
     if (build.outcome->carried) tell_of_carried_graph(*build.outcome->carried);
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
-    const bool same_files = build.outcome->kind == job_kind::index;
+    const bool same_files = build.kind == job_kind::index;
     core_->install(std::move(*build.outcome));
     publish();
     if (same_files) {
@@ -357,6 +358,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   index_figures::points figures_{};  ///< what `node_.index` counts of this shard
   std::int64_t bytes_ = 0;           ///< likewise
   seq_no loaded_to_;
+  std::stop_source ended_;  ///< for its build
   bool building_ = false;
   bool resting_ = false;  ///< it may be ended any moment
   std::vector<caf::typed_response_promise<wake_reply>> waiting_;

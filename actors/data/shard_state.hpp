@@ -15,8 +15,8 @@ namespace waggle {
 
 struct finished_build {
   seq_range range;
+  job_kind kind;
   result<built_segment> outcome;
-  bool reopened = false;  ///< it was no build, but a file that was to be opened again
 };
 
 /// `record` gives the shard's measure, dimension and index parameters.

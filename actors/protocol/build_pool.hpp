@@ -1,26 +1,49 @@
 #pragma once
-// Threads for segment builds, in the background and apart from the blocking pool, so that a build never keeps a log write waiting.
+// Threads for segment builds, in the background and apart from the blocking pool, so that a build never keeps a log write waiting. A build
+// may take hours, so there are more threads than one tenant gets, and the kernel shares the cores between them (ADR 0007).
 // Owned by the node; any thread submits.
 #include <atomic>
+#include <deque>
 #include <functional>
+#include <map>
+#include <mutex>
+#include <stop_token>
 
 #include "actors/runtime/blocking_pool.hpp"
+#include "base/ids.hpp"
 
 namespace waggle {
 
 class build_pool {
  public:
-  explicit build_pool(std::size_t threads);
+  /// Must not throw. `cancel` is raised when it shall give up.
+  using build = std::function<void(const std::atomic<bool>& cancel)>;
+  /// Beside those of one tenant.
+  static constexpr std::size_t further_threads = 3;
+
+  explicit build_pool(std::size_t threads_per_tenant);
   ~build_pool() { stop(); }
 
-  /// Runs `build` in turn; after `stop` it is dropped. A shard has one build at a time, so the queue is bounded by shards.
-  void submit(std::function<void()> build);
-  /// Raised by `stop`: a running build gives up.
-  const std::atomic<bool>& cancelled() const { return cancelled_; }
+  /// Runs `what` in its tenant's turn. `unwanted` or `stop` drop it while it waits, and cancel it while it runs. A shard has one build at a
+  /// time, so the queue is bounded by shards.
+  void submit(const tenant_id& tenant, std::stop_token unwanted, build what);
+  /// Waits for those that run. Not from a build.
   void stop();
+  bool stopped() const { return stopping_.stop_requested(); }
 
  private:
-  std::atomic<bool> cancelled_{false};
+  class turn;
+  struct lane {
+    std::size_t admitted = 0;  ///< to `threads_`
+    std::deque<std::unique_ptr<blocking_pool::task>> waiting;
+  };
+  /// One of the tenant's builds is over: its next one goes behind those of all others.
+  void pass_on(const tenant_id& tenant);
+
+  const std::size_t threads_per_tenant_;
+  std::stop_source stopping_;
+  std::mutex lock_;
+  std::map<tenant_id, lane> lanes_;  ///< of tenants with builds; under lock_
   blocking_pool threads_;
 };
 

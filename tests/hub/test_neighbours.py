@@ -1,4 +1,6 @@
 """Tenants of one node that do the same thing at the same time: neither finds the other in what it is told."""
+import random
+import re
 import threading
 
 
@@ -66,3 +68,39 @@ def test_a_full_write_queue_is_its_tenants_own(start_world):
     assert [a.status for a in answers] == [200] * 40
     assert refusals and all(r.status == 429 and r.code == "QUEUE_FULL" for r in refusals)
     assert all(r.json()["details"]["depth"] == limit for r in refusals)
+
+
+def test_a_long_build_holds_up_nobody_else_and_ends_with_its_collection(start_world):
+    """These graphs take thousands of times as long as the small segments. Each tenant has one thread for builds."""
+    world = start_world(**{"server.threads": "2"})
+    acme, birch = world.client("acme"), world.client("birch")
+    chance = random.Random(1)
+    rows = [{"vector": chance.choices(range(-9, 10), k=256)} for _ in range(9000)]
+
+    def is_indexing(client):
+        return client.ok("GET", "/collections/slow")["status"] == "indexing"
+
+    def begin_long_build(client, ef_construction):
+        client.ok("POST", "/collections", {"name": "slow", "dimension": 256, "hnsw": {"m": 128, "ef_construction": ef_construction}})
+        client.ok("POST", "/collections/slow/search", rows[0])
+        for first in range(0, len(rows), 1000):
+            client.ok("POST", "/collections/slow/vectors", {"vectors": rows[first:first + 1000]})
+        assert is_indexing(client)
+
+    def build_small_segment(client):
+        client.ok("POST", "/collections", {"name": "small", "dimension": 256})
+        client.ok("POST", "/collections/small/vectors", {"vectors": rows[:10]})
+        assert client.ok("POST", "/collections/small/search", rows[0])["results"]
+        while not client.ok("POST", "/collections/small/force-save")["flushed"]:
+            pass
+
+    def builds():
+        return int(re.search(r"^waggle_index_build_seconds_count (\d+)$", world.service().get("/metrics").text, re.M)[1])
+
+    begin_long_build(acme, 4096)
+    build_small_segment(birch)
+    assert builds() == 1
+    begin_long_build(birch, 2048)  # it would be done before acme's
+    acme.ok("DELETE", "/collections/slow")
+    build_small_segment(acme)
+    assert builds() == 2

@@ -280,7 +280,6 @@ boost::asio::awaitable<void> placer::tend(const group_set::group& group) {
       co_await let_lead(group);
     } else if (group.status->dismissed && !has(wanted(group), self())) {
       co_await with_.drop(group.id);
-      log_event(log_level::info, "cluster", "other nodes have the shard: its data are deleted here", {{"shard", group.id.value}});
     }
     // All groups in the same moment: a thread that wakes costs more than what they do.
     timer.expires_after(beat_every - std::chrono::microseconds(with_.time.steady_us()) % beat_every);

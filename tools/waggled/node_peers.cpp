@@ -133,7 +133,12 @@ result<void> node::hear_peers(tenant_directory_actor directory) {
                                     }}));
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
-    return keeper_->exchange_state(group, [this, group, is_at_home] { return drop_group(*kv_, config_.data_dir, group, groups_->size(), is_at_home); }, true);
+    auto how = [this, group, is_at_home] {
+      auto dropped = drop_group(*kv_, config_.data_dir, group, groups_->size(), is_at_home);
+      if (dropped) log_event(log_level::info, "cluster", "other nodes have the shard: its data are deleted here", {{"shard", group.value}});
+      return dropped;
+    };
+    return keeper_->exchange_state(group, std::move(how), true);
   };
   placer_.reset(new placer({*runtime_, *membership_, *records_, placements_, *moves_, clock_,
                             1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)}));

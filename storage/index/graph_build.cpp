@@ -32,6 +32,7 @@ class graph_builder {
         level0_(block.count * stride_, no_row),
         offsets_(block.count + 1, 0) {
     block_.codes = nullptr;
+    if (block.measure == metric::dot) measure_lengths();
     draw_levels();
     upper_.resize(std::size_t{offsets_.back()} * m_, no_row);
     view_ = {static_cast<std::uint32_t>(block.count), m_, stride_, order_.front(), level_of(order_.front()),
@@ -70,6 +71,14 @@ class graph_builder {
   std::uint32_t level_of(std::uint32_t row) const { return offsets_[row + 1] - offsets_[row]; }
   std::uint32_t* list_of(std::uint32_t row) { return level0_.data() + std::size_t{row} * stride_; }
   prepared_query query_of(std::uint32_t row) const { return {block_.measure, {block_.row(row), block_.dimension}}; }
+
+  void measure_lengths() {
+    for (std::size_t r = 0; r < block_.count; ++r) {
+      end_slice_if_over();
+      const double inverse = inverse_norm({block_.row(r), block_.dimension});
+      lengths_.push_back(inverse > 0 ? 1 / inverse : 0);
+    }
+  }
 
   /// Rows are shuffled, because they often arrive sorted by topic and such an order links clusters badly; those of higher
   /// levels come first.
@@ -125,7 +134,7 @@ class graph_builder {
     near_.assign(nearest.begin(), nearest.end());
     std::erase_if(near_, [row](const neighbor& n) { return n.row == row; });
     if (block_.codes) measure(query);
-    pick(m_, slack);
+    pick(row, m_, slack);
     const auto links = picked_;
     for (const neighbor& n : links) __builtin_prefetch(list_of(n.row));
     for (const neighbor& n : links) {
@@ -148,29 +157,43 @@ class graph_builder {
 
   /// Algorithm 4 of the paper: of `near_`, nearest first, those that are nearer to the row than to any that was picked before;
   /// `limit` at most, into `picked_`. If that leaves room, those that are so within `leeway`.
-  void pick(std::size_t limit, float leeway = 1) {
+  void pick(std::uint32_t row, std::size_t limit, float leeway = 1) {
     picked_.clear();
     if (near_.size() <= limit) {
       picked_.swap(near_);
       return;
     }
     candidates_.assign(near_.size(), {});
-    pick_within(1, limit);
-    if (leeway > 1 && block_.measure != metric::dot) pick_within(leeway, limit);
+    pick_within(row, 1, limit);
+    if (leeway > 1) pick_within(row, leeway, limit);
   }
 
-  void pick_within(float leeway, std::size_t limit) {
-    const float origin = block_.measure == metric::cosine ? -1 : 0, rounding = block_.measure == metric::cosine ? 1e-6f : 0;
+  void pick_within(std::uint32_t row, float leeway, std::size_t limit) {
     for (std::size_t i = 0; i < near_.size() && picked_.size() < limit; ++i) {
       auto& [least, compared, taken] = candidates_[i];
+      const double origin = least_possible(row, near_[i].row), rounding = -1e-6 * origin;
       // Rows in the row's own place hide nobody, so they would fill one another's lists, and a walk would not get out of them.
-      const bool twin = block_.measure != metric::dot && near_[i].distance <= origin + rounding;
+      const bool twin = near_[i].distance <= origin + rounding;
       if (taken || (twin && picked_.size() > limit / 4)) continue;
-      const float needs = origin + (near_[i].distance - origin) / leeway - rounding;
-      while (least >= needs && compared < picked_.size()) least = std::min(least, between(near_[i].row, picked_[compared++].row));
+      const double needs = origin + (near_[i].distance - origin) / leeway - rounding;
+      while (least >= needs && compared < picked_.size()) {
+        const std::uint32_t other = picked_[compared++].row;
+        least = std::min(least, between(near_[i].row, other) * shortening(other, row));
+      }
       taken = least >= needs;
       if (taken) picked_.push_back(near_[i]);
     }
+  }
+
+  /// The distance of the two if they were in one place, or pointed the same way.
+  double least_possible(std::uint32_t a, std::uint32_t b) const {
+    if (block_.measure == metric::dot) return -lengths_[a] * lengths_[b];
+    return block_.measure == metric::cosine ? -1 : 0;
+  }
+
+  /// By dot product a long row is the nearest of half of all rows, and would hide them. In the lists of a shorter one it counts with that one's length.
+  float shortening(std::uint32_t other, std::uint32_t row) const {
+    return block_.measure == metric::dot && lengths_[other] > lengths_[row] ? static_cast<float>(lengths_[row] / lengths_[other]) : 1;
   }
 
   float between(std::uint32_t a, std::uint32_t b) const {
@@ -196,7 +219,7 @@ class graph_builder {
     near_.assign(1, {0, to});
     for (const std::uint32_t* n = list; n != end; ++n) near_.push_back({0, *n});
     measure(query_of(row));
-    pick(2 * m_);
+    pick(row, 2 * m_);
     for (const neighbor& n : picked_) *list++ = n.row;
     std::fill(list, list_of(row) + stride_, no_row);
   }
@@ -207,7 +230,7 @@ class graph_builder {
     near_.clear();
     for (const auto to : links_of(view_, row)) near_.push_back({0, to});
     if (near_.size() > m_) measure(query_of(row));
-    pick(m_);
+    pick(row, m_);
     std::uint32_t* list = upper_.data() + (std::size_t{offsets_[row]} + level - 1) * m_;
     for (const neighbor& n : picked_) *list++ = n.row;
   }
@@ -276,6 +299,7 @@ class graph_builder {
   const std::uint32_t stride_;
   aligned_array<std::uint32_t> level0_, offsets_, upper_;  ///< level0_: of the level that is being built
   std::vector<std::uint32_t> order_;
+  std::vector<double> lengths_;  ///< of the rows; for dot only
   graph_view view_;
   std::optional<vector_codes> codes_;
   search_scratch scratch_;

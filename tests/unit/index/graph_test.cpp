@@ -86,6 +86,35 @@ TEST_CASE("5,000 clustered rows: recall, filters, determinism, for each metric")
   }
 }
 
+TEST_CASE("a few long rows, or many that are alike, hide no others, whatever the metric") {
+  const auto queries = clustered(100, 32, 50, 17, 1);
+  auto some_long = clustered(5000, 32, 50, 17), half_alike = some_long;
+  for (std::size_t i = 0; i < some_long.values.size(); ++i) {
+    if (i / 32 % 1000 == 0) some_long.values[i] *= 1000;
+    if (i / 32 % 2 == 0) half_alike.values[i] = half_alike.values[i % 32];
+  }
+  for (vectors* set : {&some_long, &half_alike}) {
+    set->finish();
+    for (const metric measure : all_metrics) {
+      CAPTURE(set == &some_long);
+      CAPTURE(int(measure));
+      const auto block = set->block(measure);
+      const auto built = build_graph(block, {}, never);
+      REQUIRE(built.has_value());
+      search_scratch scratch;
+      std::size_t near_enough = 0;  // of rows that are alike any will do
+      for (std::size_t i = 0; i < queries.count(); ++i) {
+        const prepared_query q(measure, queries.at(i));
+        top_k nearest(10), found(10);
+        scan(block, q, {}, nearest);
+        search_graph(built->view(), block, q, 100, {}, found, scratch);
+        for (const auto& n : found.sorted()) near_enough += n.distance <= nearest.bound();
+      }
+      CHECK(near_enough >= 980);
+    }
+  }
+}
+
 TEST_CASE("the distances that a walk reports are those of the scan, bit for bit") {
   const auto set = clustered(1000, 33, 10, 4);
   for (const metric measure : all_metrics) {

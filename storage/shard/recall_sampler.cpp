@@ -10,6 +10,8 @@ namespace {
 
 constexpr int rest = 100;  // times what the last one took
 constexpr std::chrono::seconds longest{2};
+// The first search after a rest would mostly be the first of a batch, or of whatever a client asks in one go.
+constexpr std::size_t passed_max = 128;
 
 /// How many hits are as near as the last of the `wanted` nearest: of rows that are equally near any will do.
 std::size_t count_found(const std::vector<float>& scores, float last) {
@@ -30,7 +32,8 @@ void recall_sampler::saw(shard_view::views shards, const vector_query& query, co
   // With a filter or a threshold the answer says too little.
   if (query.exact || query.accept || query.threshold) return;
   const auto now = clock::now();
-  if (now.time_since_epoch().count() < rests_until_.load(std::memory_order_relaxed) || at_work_.exchange(true)) return;
+  if (now.time_since_epoch().count() < rests_until_.load(std::memory_order_relaxed)) return;
+  if (to_pass_.fetch_sub(1, std::memory_order_relaxed) > 0 || at_work_.exchange(true)) return;
   auto what = std::make_shared<const sample>(sample{{shards.begin(), shards.end()}, {query.vector.begin(), query.vector.end()}, scores_of(hits),
                                                     query.limit, query.ef == 0 && shards.front()->choice()});
   const bool queued = with_.run([this, what] {
@@ -43,6 +46,7 @@ void recall_sampler::saw(shard_view::views shards, const vector_query& query, co
     }
     const auto done = clock::now();
     rests_until_.store((done + rest * (done - begun)).time_since_epoch().count(), std::memory_order_relaxed);
+    to_pass_.store(static_cast<std::int64_t>(chance_() % passed_max), std::memory_order_relaxed);
     at_work_.store(false);
   });
   if (!queued) at_work_.store(false);

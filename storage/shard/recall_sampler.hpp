@@ -5,6 +5,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <random>
 #include <vector>
 
 #include "storage/shard/shard_view.hpp"
@@ -39,6 +40,8 @@ class recall_sampler {
   const parts with_;
   std::atomic<bool> at_work_{false};
   std::atomic<clock::rep> rests_until_{0};
+  std::atomic<std::int64_t> to_pass_{0};  ///< searches after the rest
+  std::minstd_rand chance_;               ///< of whoever is at work
 };
 
 }  // namespace waggle

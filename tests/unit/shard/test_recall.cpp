@@ -2,7 +2,9 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <set>
 #include <system_error>
+#include <thread>
 
 #include "shard_world.hpp"
 #include "storage/shard/ef_choice.hpp"
@@ -133,6 +135,21 @@ TEST_CASE("after a failure of the disk searches are done again as before") {
   while (s.waiting.empty() && std::chrono::steady_clock::now() < until) s.search();
   s.work();
   CHECK(s.recalls.size() == 1);
+}
+
+TEST_CASE("not always the first search of a burst is done again") {
+  sampled_shard s(100);
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(120);
+  std::set<int> places;
+  while (places.size() < 3 && std::chrono::steady_clock::now() < until) {
+    int place = 0;
+    for (s.search(); s.waiting.empty(); s.search()) ++place;
+    places.insert(place);
+    const auto begun = std::chrono::steady_clock::now();
+    s.work();
+    std::this_thread::sleep_for(101 * (std::chrono::steady_clock::now() - begun));  // its rest is over before the next burst
+  }
+  CHECK(places.size() == 3);
 }
 
 TEST_CASE("without a target nothing is done again, and the beam stays what it begins with") {

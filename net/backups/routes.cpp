@@ -224,7 +224,7 @@ answer get_backup(handler_context& c) {
 }
 
 answer create_backup(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto user = d.optional_text({"user_id"});
@@ -363,7 +363,7 @@ answer verify_backup(handler_context& c) {
 }
 
 answer restore_backup(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto user = d.optional_text({"user_id"});

@@ -62,7 +62,7 @@ answer get_backup_schedule(handler_context& c) {
 }
 
 answer set_backup_schedule(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto user = d.optional_text({"user_id"});

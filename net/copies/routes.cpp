@@ -99,7 +99,7 @@ answer tenant_migrate(handler_context& c) {
   if (!c.tenants.copies) co_return failure(ec::cluster_mode_disabled);
   const auto from = read_tenant_id(c.scope.path_value(0));
   if (!from) co_return from.error();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto wish = read_wish(d);

@@ -88,7 +88,8 @@ answer graphql_route(handler_context& c) {
   c.http().protocol = "graphql";
   const auto type = answer_type(c.http());
   if (!type) co_return type.error();
-  const auto asked = graphql_request::read(c.http());
+  auto reading = c.db.take_in(c.scope, [&c] { return graphql_request::read(c.http()); });
+  const auto asked = co_await std::move(reading);
   auto& counted = c.routes.counted();
   if (!asked) {
     counted.graphql_rejected("request");

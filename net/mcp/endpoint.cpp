@@ -271,7 +271,7 @@ answer mcp_message(handler_context& c) {
   c.http().protocol = "mcp";
   c.who = mcp::with_rights_of_mcp(c.who);
   mcp::set_deadline(c);
-  const auto body = body_json::parse(c.http());
+  const auto body = co_await read_body(c);
   if (!body) co_return body.error();
   mcp::reply said;
   if (body->root().is_array())

@@ -74,7 +74,7 @@ void write_aliases(json_writer& w, const collection_record& record) {
 }  // namespace
 
 answer change_aliases(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   // An alias may be taken from a collection that the key must not know of.

@@ -40,7 +40,7 @@ answer list_collections(handler_context& c) {
 }
 
 answer create_collection(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto name = collection_name::parse(c.scope.bare_name(c.scope.path_value(0)));
@@ -81,7 +81,7 @@ answer collection_exists(handler_context& c) {
 }
 
 answer change_collection(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   const auto root = body->root();
   if (auto timed = take_timeout(c, root); !timed) co_return timed.error();
@@ -147,7 +147,7 @@ answer delete_collection(handler_context& c) {
 }
 
 answer create_index(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   rest::decoder fields(body->root());

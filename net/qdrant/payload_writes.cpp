@@ -94,7 +94,7 @@ answer change_payloads(handler_context& c, const json_value& body, change change
 }  // namespace
 
 answer set_payload(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   const auto part = read_payload_part(body->root());
   if (!part) co_return part.error();
@@ -104,7 +104,7 @@ answer set_payload(handler_context& c) {
 }
 
 answer overwrite_payload(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   const auto payload = read_whole_payload(c, body->root());
   if (!payload) co_return payload.error();
@@ -113,7 +113,7 @@ answer overwrite_payload(handler_context& c) {
 }
 
 answer delete_payload(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   const auto keys = read_keys(body->root()["keys"], "keys");
   if (!keys) co_return keys.error();
@@ -122,7 +122,7 @@ answer delete_payload(handler_context& c) {
 }
 
 answer clear_payload(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   change changed = [](std::string_view) { return result<std::string>(std::string()); };
   co_return co_await change_payloads(c, body->root(), std::move(changed));

@@ -97,7 +97,7 @@ result<std::string> write_page(shard_view::views shards, const page& p, const op
 }  // namespace
 
 answer retrieve(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   rest::decoder fields(body->root());
@@ -152,7 +152,7 @@ answer show_point(handler_context& c) {
 }
 
 answer scroll(handler_context& c) {
-  auto body = rest::body_json::parse(c.http(), true);
+  auto body = co_await rest::read_body(c, true);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   const auto asked = read_page(body->root());
@@ -169,7 +169,7 @@ answer scroll(handler_context& c) {
 }
 
 answer count(handler_context& c) {
-  auto body = rest::body_json::parse(c.http(), true);
+  auto body = co_await rest::read_body(c, true);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   const auto accept = rest::read_filter(body->root());
@@ -188,7 +188,7 @@ answer count(handler_context& c) {
 }
 
 answer facet(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   rest::decoder fields(body->root());

@@ -132,23 +132,34 @@ reply<std::vector<std::string>> run_all(handler_context& c, const open_collectio
   co_return answers;
 }
 
+database::reply<std::vector<query_request>> read_queries(handler_context& c, std::vector<json_value> list, query_form form, const vector_name& name) {
+  return c.db.take_in(c.scope, [list = std::move(list), form, &name]() -> result<std::vector<query_request>> {
+    std::vector<query_request> queries;
+    for (const auto& json : list) {
+      auto asked = read_query(json, form, name);
+      if (!asked) return asked.error();
+      queries.push_back(std::move(*asked));
+    }
+    return queries;
+  });
+}
+
 answer one(handler_context& c, query_form form) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto in = co_await open(c, true);
   if (!in) co_return in.error();
-  auto asked = read_query(body->root(), form, in->vector);
-  if (!asked) co_return asked.error();
-  std::vector<query_request> queries;
-  queries.push_back(std::move(*asked));
-  auto texts = co_await run_all(c, *in, std::move(queries), form == query_form::query ? write_points : write_list);
+  auto reading = read_queries(c, {body->root()}, form, in->vector);
+  auto queries = co_await std::move(reading);
+  if (!queries) co_return queries.error();
+  auto texts = co_await run_all(c, *in, std::move(*queries), form == query_form::query ? write_points : write_list);
   if (!texts) co_return texts.error();
   co_return enveloped(c.http(), texts->front());
 }
 
 answer many(handler_context& c, query_form form) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   rest::decoder fields(body->root());
   const auto list = fields.array({"searches"});
@@ -157,13 +168,12 @@ answer many(handler_context& c, query_form form) {
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto in = co_await open(c, true);
   if (!in) co_return in.error();
-  std::vector<query_request> queries;
-  for (const auto element : list.as_array()) {
-    auto asked = read_query(json_value(element), form, in->vector);
-    if (!asked) co_return asked.error();
-    queries.push_back(std::move(*asked));
-  }
-  auto texts = co_await run_all(c, *in, std::move(queries), form == query_form::query ? write_points : write_list);
+  std::vector<json_value> searches;
+  for (const auto element : list.as_array()) searches.emplace_back(element);
+  auto reading = read_queries(c, std::move(searches), form, in->vector);
+  auto queries = co_await std::move(reading);
+  if (!queries) co_return queries.error();
+  auto texts = co_await run_all(c, *in, std::move(*queries), form == query_form::query ? write_points : write_list);
   if (!texts) co_return texts.error();
   std::string out;
   json_writer w(out);
@@ -174,34 +184,33 @@ answer many(handler_context& c, query_form form) {
 }
 
 answer in_groups(handler_context& c, query_form form) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto in = co_await open(c, true);
   if (!in) co_return in.error();
   auto wanted = grouping::parse(body->root());
   if (!wanted) co_return wanted.error();
-  auto asked = read_query(body->root(), form, in->vector);
-  if (!asked) co_return asked.error();
-  std::vector<query_request> queries;
-  queries.push_back(std::move(*asked));
-  auto resolved = co_await resolve(c, *in, queries);
+  auto reading = read_queries(c, {body->root()}, form, in->vector);
+  auto queries = co_await std::move(reading);
+  if (!queries) co_return queries.error();
+  auto resolved = co_await resolve(c, *in, *queries);
   if (!resolved) co_return resolved.error();
   auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
     const auto views = in->reader->views_to_search();
-    auto groups = find_groups(views, queries.front().root, *wanted, queries.front().show.vector);
+    auto groups = find_groups(views, queries->front().root, *wanted, queries->front().show.vector);
     if (!groups) return groups.error();
     std::size_t hits = 0, bytes = 0;
-    for (const auto& group : *groups) bytes += weight_of(group.hits, *in, queries.front().show);
+    for (const auto& group : *groups) bytes += weight_of(group.hits, *in, queries->front().show);
     if (bytes > answer_bytes_max) return too_large();
-    if (queries.front().show.vector)
+    if (queries->front().show.vector)
       for (auto& group : *groups) read_vectors(group.hits);
     std::string out;
     json_writer w(out);
     w.begin_object().key("groups").begin_array();
     for (const auto& group : *groups) {
       w.begin_object().member_raw("id", group.id).key("hits");
-      write_list(w, group.hits, *in, queries.front().show);
+      write_list(w, group.hits, *in, queries->front().show);
       w.end_object();
       hits += group.hits.size();
     }

@@ -55,7 +55,7 @@ answer create_snapshot(handler_context& c) {
 }
 
 answer recover_snapshot(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   rest::decoder fields(body->root());

@@ -73,7 +73,7 @@ std::vector<const point*> first_points(const std::vector<batched>& operations) {
 }  // namespace
 
 answer update_batch(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   rest::decoder fields(body->root());

@@ -19,8 +19,7 @@ result<void> may_call(handler_context& c, std::string_view method, std::vector<s
 }  // namespace
 
 answer upsert(handler_context& c) {
-  auto parsing = c.db.take_in(c.scope, [&c] { return rest::body_json::parse(c.http()); });
-  auto body = co_await std::move(parsing);
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto in = co_await open(c, false);
@@ -37,7 +36,7 @@ answer upsert(handler_context& c) {
 }
 
 answer delete_points(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto wanted = read_target(c, body->root());
@@ -67,7 +66,7 @@ answer delete_points(handler_context& c) {
 }
 
 answer update_vectors(handler_context& c) {
-  auto body = rest::body_json::parse(c.http());
+  auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
   auto in = co_await open(c, false);

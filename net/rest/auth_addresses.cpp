@@ -32,7 +32,7 @@ answer tenant_addresses(handler_context& c) {
 answer set_tenant_addresses(handler_context& c) {
   const auto tenant = tenant_of(c);
   if (!tenant) co_return tenant.error();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto wanted = read_addresses(d);

@@ -19,7 +19,7 @@ http_response key_answer(const live_key& key) {
 
 answer auth_create_key(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto wanted = read_key_request(d);
@@ -74,7 +74,7 @@ answer auth_change_key(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto key = c.identity->keys().find(*c.who, c.scope.path_value(0));
   if (!key) co_return key.error();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto wanted = read_grant(d, (*key)->record.grant);

@@ -33,7 +33,7 @@ std::vector<std::string> permissions_of(const handler_context& c) {
 
 answer auth_login(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto username = d.text({"username"});
@@ -84,7 +84,7 @@ answer auth_me(handler_context& c) {
 /// Who has the token may know what it says; about keys nothing is said.
 answer auth_introspect(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto token = d.text({"token"});
@@ -106,7 +106,7 @@ answer auth_introspect(handler_context& c) {
 
 answer auth_validate_password(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto password = d.text({"password"});

@@ -14,7 +14,7 @@ http_response user_answer(const live_user& user) {
 
 answer auth_create_user(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto wanted = read_user_request(d);
@@ -44,7 +44,7 @@ answer auth_delete_user(handler_context& c) {
 /// One's own with the password that it replaces; anybody's as operator.
 answer auth_set_password(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto password = d.text({"password", "new_password"});

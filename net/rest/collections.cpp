@@ -31,7 +31,7 @@ answer list_collections(handler_context& c) {
 }
 
 answer create_collection_route(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const name_reduction reduce = [&c](std::string_view name) { return c.scope.bare_name(name); };
   auto config = read_config(body->root(), c.config.collections, reduce);
@@ -69,7 +69,7 @@ answer get_collection_info(handler_context& c) {
 }
 
 answer update_collection(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) co_return reader.error();
@@ -199,7 +199,7 @@ answer cleanup_empty_collections(handler_context& c) {
 }
 
 answer rename_collection(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto text = fields.text({"new_name"});
@@ -231,7 +231,7 @@ database::reply<file_figures> files_of(handler_context& c, std::shared_ptr<const
 }  // namespace
 
 answer reindex_collection(handler_context& c) {
-  auto body = body_json::parse(c.http(), true);
+  auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
@@ -259,7 +259,7 @@ answer reindex_collection(handler_context& c) {
 
 answer reencode_collection(handler_context& c) {
   constexpr std::uint32_t known_since = 6;  // peer_wire::speaks
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto target = fields.text({"target_encoding"});
@@ -284,7 +284,7 @@ answer reencode_collection(handler_context& c) {
 
 answer set_owner(handler_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto text = fields.text({"owner_id"});

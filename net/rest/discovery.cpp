@@ -115,6 +115,24 @@ std::vector<scored> diversify(std::vector<scored> pool, std::size_t limit, doubl
   return taken;
 }
 
+/// Each score moves by `weight` towards the share of `context`'s members that its payload has, too.
+std::vector<scored> in_context(std::vector<scored> list, json_value context, double weight) {
+  json_parser parser;
+  for (auto& s : list) {
+    const auto payload = parser.parse(s.hit.row.payload.empty() ? std::string_view("{}") : s.hit.row.payload);
+    std::size_t wanted = 0, met = 0;
+    for (const auto member : context.as_object()) {
+      work_limit::check();
+      ++wanted;
+      if (payload && (*payload)[member.key].to_text() == json_value(member.value).to_text()) ++met;
+    }
+    const float share = wanted ? static_cast<float>(met) / static_cast<float>(wanted) : 0;
+    s.hit.score = static_cast<float>((1 - weight) * s.hit.score + weight * share);
+  }
+  sort_scored(list);
+  return list;
+}
+
 void note_ignored(decoder& fields, si_meta& meta, std::initializer_list<std::string_view> names) {
   for (const auto name : names)
     if (const auto v = fields.member({name}); v.present() && !(v.is_bool() && !v.as_bool())) meta.ignored.emplace_back(name);
@@ -124,10 +142,10 @@ void note_ignored(decoder& fields, si_meta& meta, std::initializer_list<std::str
 
 answer multi_collection_search(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
-  const auto query = fields.text({"query"});
+  const auto query = read_query_text(fields, {"query"});
   const auto names = read_names(fields);
   const auto limit_max = c.config.limits.search_limit_max;
   auto options = read_search_options(fields, limit_max);
@@ -185,10 +203,10 @@ class left_out {
 
 answer intelligent_search(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
-  const auto query = fields.text({"query"});
+  const auto query = read_query_text(fields, {"query"});
   const auto limit_max = c.config.limits.search_limit_max;
   const auto max_results = fields.integer({"max_results", "limit", "k", "top_k"}, 10, 1, limit_max, true);
   const bool expand = fields.boolean({"domain_expansion"}, true);
@@ -264,12 +282,12 @@ answer intelligent_search(handler_context& c) {
 
 answer semantic_search(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
   decoder fields(body->root());
-  const auto query = fields.text({"query"});
+  const auto query = read_query_text(fields, {"query"});
   auto options = read_search_options(fields, c.config.limits.search_limit_max);
   options.limit = fields.integer({"max_results", "limit", "k", "top_k"}, 10, 1, c.config.limits.search_limit_max, true);
   si_meta meta;
@@ -282,12 +300,12 @@ answer semantic_search(handler_context& c) {
 
 answer contextual_search(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
   decoder fields(body->root());
-  const auto query = fields.text({"query"});
+  const auto query = read_query_text(fields, {"query"});
   const double weight = fields.optional_number({"context_weight"}).value_or(0.3);
   if (!(weight >= 0 && weight <= 1)) fields.refuse("context_weight", "must be between 0 and 1");
   const auto context = fields.object({"context_filters"});
@@ -302,18 +320,9 @@ answer contextual_search(handler_context& c) {
   auto found = co_await search_one(c, *name, query, std::move(options));
   if (!found) co_return found.error();
   if (context.present()) {
-    json_parser parser;
-    for (auto& s : *found) {
-      const auto payload = parser.parse(s.hit.row.payload.empty() ? std::string_view("{}") : s.hit.row.payload);
-      std::size_t wanted = 0, met = 0;
-      for (const auto member : context.as_object()) {
-        ++wanted;
-        if (payload && (*payload)[member.key].to_text() == json_value(member.value).to_text()) ++met;
-      }
-      const float share = wanted ? static_cast<float>(met) / static_cast<float>(wanted) : 0;
-      s.hit.score = static_cast<float>((1 - weight) * s.hit.score + weight * share);
-    }
-    sort_scored(*found);
+    auto work = c.db.compute(c.scope, [&] { return result<std::vector<scored>>(in_context(*found, context, weight)); });
+    found = co_await std::move(work);
+    if (!found) co_return found.error();
   }
   if (found->size() > max_results) found->erase(found->begin() + static_cast<std::ptrdiff_t>(max_results), found->end());
   co_return json_response(write_si(*found, meta, watch.us(), false));

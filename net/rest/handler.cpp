@@ -34,6 +34,10 @@ result<body_json> body_json::parse(const http_request& request, bool optional) {
   return body;
 }
 
+boost::asio::awaitable<result<body_json>> read_body(handler_context& c, bool optional) {
+  return c.db.take_in(c.scope, [&c, optional] { return body_json::parse(c.http(), optional); });
+}
+
 result<std::uint64_t> query_number(const http_request& http, std::string_view name, std::uint64_t otherwise,
                                    std::uint64_t least) {
   const auto text = http.parameter(name);

@@ -55,6 +55,9 @@ class body_json {
   json_value root_;
 };
 
+/// `body_json::parse` of the request; of a large one beside the workers, whose other requests would wait.
+boost::asio::awaitable<result<body_json>> read_body(handler_context& c, bool optional = false);
+
 /// An integer of the query string, at least `least`; anything else is a fault that names it.
 result<std::uint64_t> query_number(const http_request& http, std::string_view name, std::uint64_t otherwise,
                                    std::uint64_t least = 0);

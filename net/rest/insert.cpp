@@ -21,6 +21,17 @@ std::string fresh_id(const handler_context& c, std::size_t n) {
   return format_uuid(id);
 }
 
+/// The n-th text of the request, with its points. `room`: as for `cut_text`.
+result<text_item> read_item(const handler_context& c, const json_value& json, const text_options& defaults, std::size_t n, std::size_t& room) {
+  const auto payload_max = c.config.limits.payload_bytes_max;
+  auto item = read_text(json, defaults, payload_max);
+  if (!item) return item;
+  item->index = n;
+  if (!item->given_id) item->id = fresh_id(c, n);
+  if (auto done = cut_text(*item, payload_max, room); !done) return done.error();
+  return item;
+}
+
 /// Embeds every point of the items; then the collection is there, made if need be. In this order a text that can't be
 /// embedded leaves no empty collection behind.
 boost::asio::awaitable<result<void>> embed_and_open(handler_context& c, std::string name,
@@ -35,6 +46,8 @@ boost::asio::awaitable<result<void>> embed_and_open(handler_context& c, std::str
     }
     for (const auto chunk : chunk_text(item->text, item->chunk_size, item->chunk_overlap)) texts.emplace_back(chunk);
   }
+  if (texts.size() * config->dimension * sizeof(float) > limits::log_entry_bytes_max)
+    co_return failure(ec::payload_too_large, "The vectors of these texts are more than one write may have");
   auto vectors = co_await c.db.embed(c.scope, config->embedding_provider, std::move(texts), config->dimension);
   if (!vectors) co_return vectors.error();
   std::vector<const point*> coming;
@@ -68,15 +81,14 @@ std::vector<std::string> ids_of(const text_item& item) {
 }  // namespace
 
 answer insert_text(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
-  const auto payload_max = c.config.limits.payload_bytes_max;
-  auto item = read_text(body->root(), {}, payload_max);
+  auto room = limits::log_entry_bytes_max;
+  auto reading = c.db.take_in(c.scope, [&] { return read_item(c, body->root(), {}, 0, room); });
+  auto item = co_await std::move(reading);
   if (!item) co_return item.error();
-  if (!item->given_id) item->id = fresh_id(c, 0);
-  if (auto done = cut_text(*item, payload_max); !done) co_return done.error();
   const std::vector<text_item*> one(1, &*item);
   if (auto done = co_await embed_and_open(c, *name, one); !done) co_return done.error();
   auto ids = ids_of(*item);
@@ -95,7 +107,7 @@ answer insert_text(handler_context& c) {
 
 answer batch_insert_texts(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
@@ -104,25 +116,24 @@ answer batch_insert_texts(handler_context& c) {
   const auto texts = fields.array({"texts"});
   if (fields.failed()) co_return fields.fault();
   if (auto fits = batch_fits(c, texts, "texts"); !fits) co_return fits.error();
-  const auto payload_max = c.config.limits.payload_bytes_max;
 
   batch_answer answer{*name, "insert", "inserted", 0, 0, {}};
   std::vector<text_item> items;
-  for (const auto element : texts.as_array()) {
-    batch_item row{.index = answer.items.size(), .client_id = true};
-    auto item = read_text(json_value(element), defaults, payload_max);
-    result<void> fine;
-    if (item && !item->given_id) item->id = fresh_id(c, row.index);
-    if (item) fine = cut_text(*item, payload_max);
-    if (!item || !fine) {
-      set_error(row, item ? fine.error() : item.error());
-    } else {
-      row.id = item->id;
-      item->index = row.index;
-      items.push_back(std::move(*item));
+  auto reading = c.db.take_in(c.scope, [&] {
+    auto room = limits::log_entry_bytes_max;
+    for (const auto element : texts.as_array()) {
+      batch_item row{.index = answer.items.size(), .client_id = true};
+      if (auto item = read_item(c, json_value(element), defaults, row.index, room)) {
+        row.id = item->id;
+        items.push_back(std::move(*item));
+      } else {
+        set_error(row, item.error());
+      }
+      answer.items.push_back(std::move(row));
     }
-    answer.items.push_back(std::move(row));
-  }
+    return result<void>();
+  });
+  if (const auto read = co_await std::move(reading); !read) co_return read.error();
   if (!items.empty()) {
     std::vector<text_item*> all;
     for (auto& item : items) all.push_back(&item);

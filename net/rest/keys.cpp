@@ -52,7 +52,7 @@ void write_functions(json_writer& w, const principal& who) {
 
 answer validate_own_key(handler_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::hub_disabled);
-  auto body = body_json::parse(c.http(), true);
+  auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto key = d.optional_text({"key"});
@@ -79,7 +79,7 @@ answer validate_own_key(handler_context& c) {
 }
 
 answer validate_key(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto key = d.text({"api_key"});

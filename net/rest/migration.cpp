@@ -124,7 +124,7 @@ answer migration_scan(handler_context& c) {
 
 answer migration_make_plan(handler_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto text = d.text({"default_owner"});

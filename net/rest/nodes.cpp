@@ -107,7 +107,7 @@ answer add_node(handler_context&) {
 
 answer create_join_token(handler_context& c) {
   if (!c.node.members) co_return alone();
-  auto body = body_json::parse(c.http(), true);
+  auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   constexpr std::uint64_t lifetime_s = 3600, lifetime_s_max = 7 * 86400;
   std::uint64_t seconds = lifetime_s;
@@ -232,7 +232,7 @@ answer lead_tenant(handler_context& c, std::string text, std::uint64_t id) {
 /// Answered when the other node leads.
 answer cluster_failover(handler_context& c) {
   if (!c.node.members) co_return alone();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto named = body->root()["replica_id"];
   if (!named.is_string()) co_return failure::validation("replica_id", "is required");

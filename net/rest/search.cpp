@@ -42,7 +42,7 @@ answer search_vector(handler_context& c, const std::string& name, json_value roo
 }  // namespace
 
 answer search(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
@@ -50,17 +50,17 @@ answer search(handler_context& c) {
 }
 
 answer search_in(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   co_return co_await search_vector(c, c.scope.path_value(0), body->root());
 }
 
 answer search_text(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
-  const auto query = fields.text({"query", "text"});
+  const auto query = read_query_text(fields, {"query", "text"});
   auto options = read_search_options(fields, c.config.limits.search_limit_max);
   const auto model = fields.optional_text({"model"});
   if (fields.failed()) co_return fields.fault();
@@ -111,7 +111,7 @@ std::vector<float> middle_of(const std::vector<found_row>& rows, const collectio
 answer search_by_file(handler_context& c) {
   constexpr std::size_t points_of_file_max = 10'000;
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto path = fields.text({"file_path"});
@@ -145,15 +145,14 @@ answer search_by_file(handler_context& c) {
 
 answer search_hybrid(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   hybrid_query q;
   const auto limit_max = c.config.limits.search_limit_max;
   auto vector = fields.optional_floats({"vector"});
-  q.sparse = fields.sparse({"query_sparse"});
-  const bool needs_words = !vector || q.sparse.empty();
-  q.text = needs_words ? fields.text({"query", "text"}) : fields.optional_text({"query", "text"}).value_or("");
+  q.sparse = read_query_sparse(fields);
+  q.text = read_query_text(fields, {"query", "text"}, !vector || q.sparse.empty());
   q.alpha = fields.optional_number({"alpha"}).value_or(0.7);
   if (!(q.alpha >= 0 && q.alpha <= 1)) fields.refuse("alpha", "must be between 0 and 1");
   const auto algorithm = fields.optional_text({"algorithm"}).value_or("rrf");
@@ -221,7 +220,7 @@ batch_query read_batch_query(json_value element, const collection_config& config
   decoder d(element);
   batch_query q;
   q.vector = d.optional_floats({"vector"});
-  q.text = d.optional_text({"query"});
+  if (d.member({"query"}).present()) q.text = read_query_text(d, {"query"});
   q.options = read_search_options(d, limit_max);
   if (!q.vector && !q.text) d.refuse("query", "needs a text or a vector");
   if (d.failed()) {
@@ -272,7 +271,7 @@ boost::asio::awaitable<result<search_hits>> search_alone(handler_context& c, std
 
 answer batch_search(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
@@ -285,8 +284,11 @@ answer batch_search(handler_context& c) {
   if (!reader) co_return reader.error();
   const auto& config = (*reader)->record().config;
   std::vector<batch_query> batch;
-  for (const auto element : queries.as_array())
-    batch.push_back(read_batch_query(json_value(element), config, c.config.limits.search_limit_max));
+  auto reading = c.db.take_in(c.scope, [&] {
+    for (const auto element : queries.as_array()) batch.push_back(read_batch_query(json_value(element), config, c.config.limits.search_limit_max));
+    return result<void>();
+  });
+  if (const auto read = co_await std::move(reading); !read) co_return read.error();
   std::string rows;
   json_writer w(rows);
   std::vector<std::string> errors;
@@ -328,7 +330,7 @@ answer batch_search(handler_context& c) {
 }
 
 answer explain_search(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto vector = fields.floats({"vector"});

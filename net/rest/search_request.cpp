@@ -15,6 +15,24 @@ result<std::optional<filter>> read_filter(json_value root) {
   return std::optional<filter>(std::move(*parsed));
 }
 
+std::string read_query_text(decoder& fields, aliases names, bool required) {
+  if (const auto given = fields.member(names); given.is_string() && given.as_string().size() > limits::chunk_bytes_max) {
+    fields.refuse(fields.used(names), "has more than " + std::to_string(limits::chunk_bytes_max) + " bytes");
+    return {};
+  }
+  return required ? fields.text(names) : fields.optional_text(names).value_or("");
+}
+
+sparse_vector read_query_sparse(decoder& fields) {
+  const auto given = fields.member({"query_sparse"});
+  for (const auto list : {given["indices"], given["values"]}) {
+    if (!list.is_array() || list.size() <= limits::dimension_max) continue;
+    fields.refuse("query_sparse", "has more than " + std::to_string(limits::dimension_max) + " entries");
+    return {};
+  }
+  return fields.sparse({"query_sparse"});
+}
+
 search_options read_search_options(decoder& fields, std::size_t limit_max) {
   search_options o;
   o.limit = fields.integer({"limit", "k", "top_k"}, std::min(limits::search_limit_default, limit_max), 1, limit_max,

@@ -24,6 +24,10 @@ struct search_options {
 
 /// limit (1 … limits.max_search_limit, clamped), threshold and its aliases, filter, params, include_*.
 search_options read_search_options(decoder& fields, std::size_t limit_max);
+/// The words of a search: 64 KiB at most, as the longest chunk of a text. Empty when they are absent and not `required`.
+std::string read_query_text(decoder& fields, aliases names, bool required = true);
+/// `query_sparse`, of 65,536 entries at most; empty when absent.
+sparse_vector read_query_sparse(decoder& fields);
 /// The member `filter`; nullopt when absent.
 result<std::optional<filter>> read_filter(json_value root);
 

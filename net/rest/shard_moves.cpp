@@ -114,7 +114,7 @@ http_response balance_answer(const rebalancing& balance, std::string_view messag
 
 answer rebalance(handler_context& c) {
   if (!c.node.places) co_return alone();
-  auto body = body_json::parse(c.http(), true);
+  auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   decoder d(body->root());
   const bool dry_run = d.boolean({"dry_run"}, false), pause = d.boolean({"pause"}, false), resume = d.boolean({"resume"}, false);
@@ -180,7 +180,7 @@ answer resync_replica(handler_context& c) {
   const auto id = member_named(name);
   if (!id) co_return id.error();
   if (!c.node.states) co_return alone();
-  auto body = body_json::parse(c.http(), true);
+  auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto shard = d.optional_text({"shard_id"});
@@ -228,7 +228,7 @@ answer move_tenant(handler_context& c) {
   const auto tenant = read_tenant_id(c.scope.path_value(0));
   if (!tenant) co_return tenant.error();
   if (!c.node.places) co_return alone();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto to = member_named(d.text({"to"}));

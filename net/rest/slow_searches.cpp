@@ -66,7 +66,7 @@ answer slow_queries(handler_context& c) {
 
 answer set_slow_queries(handler_context& c) {
   constexpr std::uint64_t threshold_ms_max = 3'600'000;
-  const auto body = body_json::parse(c.http());
+  const auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto& tenant = c.scope.who().tenant();
   auto rule = c.tenants.slow.of(tenant).first;

@@ -97,7 +97,7 @@ answer tenant_wake(handler_context& c) {
 answer tenant_set_quota(handler_context& c) {
   const auto tenant = tenant_of_path(c);
   if (!tenant) co_return tenant.error();
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto given = d.object({"limits"});
@@ -136,7 +136,7 @@ answer tenant_set_quota(handler_context& c) {
 
 answer tenant_cleanup(handler_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto text = d.text({"tenant_id"});
@@ -179,7 +179,7 @@ answer hub_events_route(handler_context& c) {
   if (!c.tenants.events) co_return failure(ec::hub_disabled);
   // HiveHub's own services only: an operator's key is no word of HiveHub.
   if (c.who->kind != principal_kind::service) co_return failure(ec::forbidden);
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto list = d.array({"events"});

@@ -92,7 +92,7 @@ result<text_item> read_text(const json_value& json, const text_options& defaults
   return item;
 }
 
-result<void> cut_text(text_item& item, std::size_t payload_bytes_max) {
+result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_t& room) {
   const auto keep = [&](std::string id, std::string payload) -> result<void> {
     if (payload.size() > payload_bytes_max)
       return failure(ec::payload_too_large, "The payload is larger than limits.max_payload_kb");
@@ -107,8 +107,13 @@ result<void> cut_text(text_item& item, std::size_t payload_bytes_max) {
   };
   item.chunked = item.auto_chunk && item.text.size() > item.chunk_size;
   if (!item.chunked) return keep(item.id, text_payload(item));
+  const auto chunks = chunk_text(item.text, item.chunk_size, item.chunk_overlap);
+  std::size_t bytes = chunks.size() * (item.metadata.size() + item.file_path.size() + 2 * item.id.size());
+  for (const auto chunk : chunks) bytes += chunk.size();
+  if (bytes > room) return failure(ec::payload_too_large, "The chunks, each with its metadata, are more than one write may have");
+  room -= bytes;
   std::size_t n = 0;
-  for (const auto chunk : chunk_text(item.text, item.chunk_size, item.chunk_overlap)) {
+  for (const auto chunk : chunks) {
     if (auto kept = keep(item.id + "#" + std::to_string(n), chunk_payload(item, chunk, n)); !kept) return kept;
     ++n;
   }

@@ -34,7 +34,8 @@ struct text_options {
 text_options read_text_options(decoder& fields, const text_options& defaults);
 /// An item without an id gets a fresh UUIDv4.
 result<text_item> read_text(const json_value& json, const text_options& defaults, std::size_t payload_bytes_max);
-/// Fills `item.points`, one per chunk, and `item.chunked`.
-result<void> cut_text(text_item& item, std::size_t payload_bytes_max);
+/// Fills `item.points`, one per chunk, and `item.chunked`. Each chunk has all of the metadata, so they may take far more than the request did: they
+/// take that from `room`, in bytes, or are refused with payload_too_large before any is made.
+result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_t& room);
 
 }  // namespace waggle::rest

@@ -101,7 +101,7 @@ database::reply<codes> step_by_step(handler_context& c, const transfer_wish& wis
 }
 
 answer transfer(handler_context& c, bool remove) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   transfer_wish wish{c.scope.path_value(0), fields.text({"destination"}), nullptr, {}, remove};

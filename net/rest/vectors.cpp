@@ -160,7 +160,7 @@ answer get_vector(handler_context& c) {
 }
 
 answer get_vector_by_body(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto named = read_named(c, body->root());
   if (!named) co_return named.error();
@@ -168,7 +168,7 @@ answer get_vector_by_body(handler_context& c) {
 }
 
 answer update_vector(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto id = id_in_path(c.scope.path_value(1));
   if (!id) co_return id.error();
@@ -176,7 +176,7 @@ answer update_vector(handler_context& c) {
 }
 
 answer update_vector_by_body(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto named = read_named(c, body->root());
   if (!named) co_return named.error();
@@ -190,7 +190,7 @@ answer delete_vector(handler_context& c) {
 }
 
 answer delete_vector_by_body(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto named = read_named(c, body->root());
   if (!named) co_return named.error();
@@ -199,7 +199,7 @@ answer delete_vector_by_body(handler_context& c) {
 
 answer batch_update(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
@@ -247,7 +247,7 @@ answer batch_update(handler_context& c) {
 
 answer batch_delete(handler_context& c) {
   const stopwatch watch;
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
@@ -356,7 +356,7 @@ answer write_matched(handler_context& c, const std::string& name, matched_points
 }  // namespace
 
 answer delete_by_filter(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto& name = c.scope.path_value(0);
   const auto dry = read_dry_run(body->root());
@@ -371,7 +371,7 @@ answer delete_by_filter(handler_context& c) {
 }
 
 answer bulk_update_metadata(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto patch = fields.object({"patch"});
@@ -399,7 +399,7 @@ answer bulk_update_metadata(handler_context& c) {
 }
 
 answer embed_text(handler_context& c) {
-  auto body = body_json::parse(c.http());
+  auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto text = fields.text({"text"});

@@ -34,6 +34,16 @@ failure filter_reader::too_much(std::size_t max, std::string_view of_what) {
   return failure::validation("filter", "has more than " + std::to_string(max) + " " + std::string(of_what));
 }
 
+result<void> filter_reader::count_values(const json_value& list) {
+  if (values_ += list.size(); values_ > limits::filter_values_max) return too_much(limits::filter_values_max, "values in lists");
+  return {};
+}
+
+result<void> filter_reader::count_text(std::string_view text) {
+  if (text_bytes_ += text.size(); text_bytes_ > limits::filter_text_bytes_max) return too_much(limits::filter_text_bytes_max, "bytes of keys and texts");
+  return {};
+}
+
 failure filter_reader::refuse(std::string_view member, std::string_view reason) const {
   std::string field = at_;
   field.append(".").append(shortened(member));
@@ -209,8 +219,9 @@ result<filter_condition> filter_reader::read_emptiness(std::string_view name, co
   return make(std::move(*path), true);
 }
 
-result<filter_condition> filter_reader::read_ids(const json_value& json) const {
+result<filter_condition> filter_reader::read_ids(const json_value& json) {
   if (!json.is_array()) return refuse("must be an array of ids");
+  if (auto few = count_values(json); !few) return few.error();
   id_condition out;
   for (const auto item : json.as_array()) {
     const json_value id(item);
@@ -228,8 +239,9 @@ result<filter_condition> filter_reader::read_ids(const json_value& json) const {
   return filter_condition(std::move(out));
 }
 
-result<payload_path> filter_reader::read_key(const json_value& key) const {
+result<payload_path> filter_reader::read_key(const json_value& key) {
   if (!key.is_string()) return refuse("key", key.missing() ? "is required" : "must be a string");
+  if (auto few = count_text(key.as_string()); !few) return few.error();
   return payload_path::parse(key.as_string(), at_ + ".key");
 }
 

@@ -15,6 +15,8 @@ namespace limits {
 inline constexpr std::size_t filter_depth_max = 32;
 inline constexpr std::size_t filter_words_max = 1024;            ///< words of one text condition
 inline constexpr std::size_t filter_polygon_points_max = 65536;  ///< of all polygons of one filter
+inline constexpr std::size_t filter_values_max = 131072;         ///< in all lists of one filter: any, except, has_id
+inline constexpr std::size_t filter_text_bytes_max = 256 << 10;  ///< of all its keys and texts that are split into words
 }  // namespace limits
 
 class filter_reader {
@@ -44,6 +46,9 @@ class filter_reader {
   failure refuse(std::string_view reason) const { return failure::validation(at_, reason); }
   failure refuse(std::string_view member, std::string_view reason) const;
   static failure too_much(std::size_t max, std::string_view of_what);
+  /// Count what takes time to read, before it is read.
+  result<void> count_values(const json_value& list);
+  result<void> count_text(std::string_view text);
   /// An object whose members are all among `names`, none twice.
   result<void> expect_members(const json_value& json, std::initializer_list<std::string_view> names) const;
 
@@ -58,15 +63,15 @@ class filter_reader {
   result<filter_condition> read_nested(const json_value& json, std::size_t depth);
   result<filter_condition> read_group(const json_value& json, const json_value& key, std::size_t depth);
   result<filter_condition> read_emptiness(std::string_view name, const json_value& test, const json_value& key);
-  result<filter_condition> read_ids(const json_value& json) const;
-  result<payload_path> read_key(const json_value& key) const;
+  result<filter_condition> read_ids(const json_value& json);
+  result<payload_path> read_key(const json_value& key);
 
   // Predicates: predicate_reader.cpp
   result<predicate> read_predicate(std::string_view name, const json_value& json);
   result<predicate> read_match(const json_value& json);
   result<predicate> read_match_value(const json_value& json);
-  result<value_set> read_set(const json_value& json, bool list) const;
-  result<predicate> read_words(const json_value& json, has_words::mode how) const;
+  result<value_set> read_set(const json_value& json, bool list);
+  result<predicate> read_words(const json_value& json, has_words::mode how);
   result<predicate> read_range(const json_value& json) const;
   result<bounds<std::uint64_t>> read_count(const json_value& json) const;
   result<predicate> read_box(const json_value& json);
@@ -80,6 +85,8 @@ class filter_reader {
   std::string at_ = "filter";
   std::size_t conditions_ = 0;
   std::size_t polygon_points_ = 0;
+  std::size_t values_ = 0;
+  std::size_t text_bytes_ = 0;
 };
 
 }  // namespace waggle

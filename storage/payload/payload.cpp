@@ -1,5 +1,6 @@
 #include "storage/payload/payload.hpp"
 
+#include <algorithm>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -131,6 +132,24 @@ result<json_value> read_stored(std::string_view payload) {
   return broken;
 }
 
+/// The bytes of its names and commas alone, counted until they are more than `enough`. That tells at once what would take seconds to write.
+std::size_t least_bytes(const json_value& value, std::size_t enough) {
+  constexpr std::size_t around_name = 4;  // "":,
+  std::size_t bytes = 0;
+  if (value.is_object()) {
+    for (const auto member : value.as_object())
+      if (bytes += member.key.size() + around_name + least_bytes(json_value(member.value), enough); bytes > enough) break;
+  } else if (value.is_array()) {
+    for (const auto item : value.as_array())
+      if (bytes += 1 + least_bytes(json_value(item), enough); bytes > enough) break;
+  }
+  return bytes;
+}
+
+failure far_too_large(std::size_t bytes_max) {
+  return failure(ec::payload_too_large, "The payload has more than the " + std::to_string(bytes_max) + " bytes that are allowed");
+}
+
 result<std::string> within(std::string text, std::size_t bytes_max) {
   if (text.size() <= bytes_max) return text;
   return failure(ec::payload_too_large, "The payload has " + std::to_string(text.size()) + " bytes; " +
@@ -141,6 +160,8 @@ using merge = void (*)(std::string&, const json_value&, const json_value&);
 result<std::string> merged(std::string_view payload, const json_value& patch, std::string_view field, merge append,
                            std::size_t bytes_max) {
   if (!patch.is_object()) return failure::validation(field, "must be an object");
+  // A patch may remove all that is there, and bring as much.
+  if (const auto most = std::max(bytes_max, bytes_max + payload.size()); least_bytes(patch, most) > most) return far_too_large(bytes_max);
   const auto target = read_stored(payload);
   if (!target) return target.error();
   std::string out;
@@ -162,6 +183,7 @@ result<std::optional<std::string>> string_member(std::string_view payload, std::
 result<std::string> compact_payload(const json_value& json, std::size_t bytes_max) {
   if (json.missing()) return std::string();
   if (!json.is_object()) return failure::validation("payload", "must be an object");
+  if (least_bytes(json, bytes_max) > bytes_max) return far_too_large(bytes_max);
   std::string out;
   append_value(out, json);
   return within(std::move(out), bytes_max);

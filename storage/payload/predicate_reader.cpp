@@ -59,21 +59,23 @@ result<predicate> filter_reader::read_match_value(const json_value& json) {
   return predicate(has_text{how, std::string(json["text"].as_string())});
 }
 
-result<value_set> filter_reader::read_set(const json_value& json, bool list) const {
+result<value_set> filter_reader::read_set(const json_value& json, bool list) {
   value_set set;
   if (!list) {
     if (!set.insert(json)) return refuse("must be a string, an integer or a boolean");
     return set;
   }
   if (!json.is_array()) return refuse("must be an array");
+  if (auto few = count_values(json); !few) return few.error();
   for (const auto item : json.as_array())
     if (!set.insert(json_value(item))) return refuse("must hold strings, integers and booleans only");
   set.seal();
   return set;
 }
 
-result<predicate> filter_reader::read_words(const json_value& json, has_words::mode how) const {
+result<predicate> filter_reader::read_words(const json_value& json, has_words::mode how) {
   if (!json.is_string()) return refuse("must be a string");
+  if (auto few = count_text(json.as_string()); !few) return few.error();
   has_words out{how, tokens_, tokens_(json.as_string())};
   if (out.words.size() > limits::filter_words_max)
     return refuse("has more than " + std::to_string(limits::filter_words_max) + " words");

@@ -50,7 +50,7 @@ class splitter {
     for (std::size_t i = 0; i < op.ids.size(); ++i) {
       const auto s = shard_of(op.ids[i], shards_).value;
       item(s);
-      parts[s].patch = op.patch;
+      if (parts[s].ids.empty()) parts[s].patch = op.patch;
       parts[s].ids.push_back(std::move(op.ids[i]));
       if (i < op.only_versions.size()) parts[s].only_versions.push_back(op.only_versions[i]);
     }

@@ -371,7 +371,13 @@ void replica::start_apply() {
   for (const auto& e : *entries) applied_indexes_.push_back(e.index);
   auto outcome = std::make_shared<result<applied_batch>>();
   auto work = [machine = machine_.get(), entries, outcome] { *outcome = machine->apply(*entries); };
-  if (auto queued = world_.run(std::move(work), [this, outcome] { applied(*outcome); }); !queued) {
+  auto then = [this, entries, outcome] {
+    // Those that it has left come next; after a failure they come from the log again.
+    if (*outcome && core_)
+      to_apply_.insert(to_apply_.begin(), std::make_move_iterator(entries->begin() + std::ssize((*outcome)->outcomes)), std::make_move_iterator(entries->end()));
+    applied(*outcome);
+  };
+  if (auto queued = world_.run(std::move(work), std::move(then)); !queued) {
     applying_ = false;
     fail(queued.error());
   }

@@ -9,6 +9,8 @@ namespace waggle {
 namespace {
 constexpr auto meta = kv_family::meta;
 constexpr auto has_moved = "The collection's shards have moved; ask again";
+// A small entry may name many large points, or one again and again. All replicas must refuse the same entries: this number never changes.
+constexpr std::uint64_t written_bytes_max = 512u << 20;
 }  // namespace
 
 result<write_outcome> state_machine::runner::run() {
@@ -60,7 +62,7 @@ result<void> state_machine::runner::run_parts() {
     for (const auto& op : part.ops) {
       if (!collection_ && !of_no_collection(op)) return refuse(ec::collection_not_found);
       if (collection_ && collection_->spread && is_about_points(op)) return refuse(ec::not_ready, has_moved);
-      if (auto done = std::visit(*this, op); !done) return done;
+      if (auto done = std::visit(*this, op); !done) return done.error().code == ec::payload_too_large ? refuse(done.error().code, done.error().message) : done;
       if (out_.code != ec::ok) return {};
       if (out_.collection && (!collection_ || out_.collection->id == collection_->id))
         collection_ = std::make_shared<const collection_record>(*out_.collection);
@@ -78,6 +80,7 @@ result<void> state_machine::runner::refuse(ec code, std::string message) {
 
 result<void> state_machine::runner::keep(const result<item_outcome>& item, const std::string& id) {
   if (!item) return item.error();
+  if (tx_.written_by_entry() > written_bytes_max) return failure(ec::payload_too_large, "One write may change 512 MiB of points; name fewer");
   out_.items.push_back(*item);
   if (!entry_.request.is_nil()) out_.ids.push_back(id);
   end_slice_if_over();

@@ -1,5 +1,7 @@
 #include "storage/apply/shard_writer.hpp"
 
+#include <unordered_set>
+
 #include "base/json.hpp"
 #include "storage/apply/parents.hpp"
 #include "storage/payload/payload.hpp"
@@ -27,8 +29,9 @@ std::string change_value(char op, std::string_view id) {
 }
 }  // namespace
 
-shard_writer::shard_writer(write_overlay& overlay, std::shared_ptr<const collection_record> collection, shard_id shard)
+shard_writer::shard_writer(write_overlay& overlay, std::uint64_t& written, std::shared_ptr<const collection_record> collection, shard_id shard)
     : overlay_(overlay),
+      written_(written),
       collection_(std::move(collection)),
       keys_(tenant_keyspace::of_verified_owner(collection_->owner)),
       shard_(shard) {
@@ -99,6 +102,7 @@ void shard_writer::add_row(point&& p) {
     ++counters_.expiring;
   }
   counters_.bytes += logical_bytes(p);
+  written_ += logical_bytes(p);
   counters_.payload_bytes += p.payload.size();
   ++counters_.points;
   delta_.rows.push_back({seq, std::move(p)});
@@ -196,6 +200,7 @@ result<item_outcome> shard_writer::patch(const std::string& id, seq_no only_vers
     return item;
   }
   thread_local json_parser parser;
+  written_ += patch_text.size();
   auto parsed = parser.parse(patch_text);
   if (!parsed) return parsed.error();
   auto merged = merge_patch((*old)->data.payload, *parsed);
@@ -218,14 +223,11 @@ result<void> shard_writer::replace_text(const replace_text_op& op, write_outcome
   });
   if (!scanned) return scanned.error();
   // A point that is written again is an update, not a delete and an insert.
-  const auto written_again = [&](const std::string& id) {
-    for (const auto& p : op.points)
-      if (p.id.str() == id) return true;
-    return false;
-  };
+  std::unordered_set<std::string_view> written_again;
+  for (const auto& p : op.points) written_again.insert(p.id.str());
   old_ids.push_back(op.parent);
   for (const auto& id : old_ids) {
-    if (written_again(id)) continue;
+    if (written_again.contains(id)) continue;
     auto item = erase(id, seq_no{}, out);
     if (!item) return item.error();
   }

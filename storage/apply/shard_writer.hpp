@@ -8,7 +8,8 @@ namespace waggle {
 
 class shard_writer {
  public:
-  shard_writer(write_overlay& overlay, std::shared_ptr<const collection_record> collection, shard_id shard);
+  /// `written` grows by the bytes of each point that it writes, and of each patch that it reads.
+  shard_writer(write_overlay& overlay, std::uint64_t& written, std::shared_ptr<const collection_record> collection, shard_id shard);
   /// Reads the counters; call once before use.
   result<void> load();
   /// For the operations that follow: the collection as it is now, and the time of their entry. What has ended by then is not there.
@@ -59,6 +60,7 @@ class shard_writer {
   seq_no next_seq();
 
   write_overlay& overlay_;
+  std::uint64_t& written_;
   std::shared_ptr<const collection_record> collection_;
   tenant_keyspace keys_;
   shard_id shard_;

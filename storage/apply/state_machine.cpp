@@ -13,6 +13,7 @@
 namespace waggle {
 namespace {
 constexpr auto meta = kv_family::meta;
+constexpr std::uint64_t batch_bytes = 64u << 20;
 
 bool is_erasure(const log_entry& entry) {
   return std::any_of(entry.parts.begin(), entry.parts.end(), [](const shard_ops& part) {
@@ -70,6 +71,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     return f;
   };
   for (const auto& committed : entries) {
+    if (tx.written > batch_bytes) break;
     owners.emplace_back();
     if (committed.index <= last) {
       done.outcomes.push_back(refused_entry(ec::conflict, "Entry was applied before"));

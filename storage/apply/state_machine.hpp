@@ -91,7 +91,7 @@ class state_machine {
   /// How many of them make one batch. Where tenants have keys of their own, an erasure ends it: what the tenant writes later is under another one.
   std::size_t one_batch(const std::vector<committed_entry>& entries) const;
   /// Applies in order and writes one batch (unsynced: the log is the durable copy). On failure nothing was written and
-  /// the same entries may be applied again.
+  /// the same entries may be applied again. It ends behind the entry with which it has written 64 MiB of points: the others have no outcome.
   result<applied_batch> apply(const std::vector<committed_entry>& entries);
   /// Makes durable what tenants' databases hold of the entries up to `upto`, which have been applied: say it before they
   /// leave the log, and at the end of an orderly stop. Nothing to do where all share one database.

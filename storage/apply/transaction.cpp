@@ -9,7 +9,7 @@ result<shard_writer*> state_machine::transaction::shard(const std::shared_ptr<co
   const shard_key key{collection->owner, collection->id, id};
   auto it = shards.find(key);
   if (it == shards.end()) {
-    it = shards.emplace(key, shard_writer(overlay, collection, id)).first;
+    it = shards.emplace(key, shard_writer(overlay, written, collection, id)).first;
     if (auto loaded = it->second.load(); !loaded) return loaded.error();
   }
   it->second.begin(collection, time_ms, history.on() && !collection->aside() ? &history : nullptr);
@@ -73,6 +73,7 @@ void state_machine::transaction::begin_entry() {
   catalog_before_ = catalog.size();
   records_before_ = records.size();
   totals_before_ = totals;
+  written_before_ = written;
 }
 
 void state_machine::transaction::roll_back_entry() {

@@ -33,6 +33,7 @@ struct state_machine::transaction {
 
   void begin_entry();
   void roll_back_entry();
+  std::uint64_t written_by_entry() const { return written - written_before_; }
 
   write_overlay overlay;
   history_writer history;  ///< of the entry that runs
@@ -46,6 +47,7 @@ struct state_machine::transaction {
   std::int64_t time_ms = 0;  ///< likewise
   log_index shared_applied;  ///< what the shared database holds
   group_totals totals;
+  std::uint64_t written = 0;  ///< bytes of points, also by entries that were refused after all; they are in memory several times
   bool counted_reads = false;
   std::optional<write_outcome> remember_instead;  ///< of the outcome of the entry that runs
   std::optional<residences> residences_before;  ///< where the batch changes them
@@ -58,6 +60,7 @@ struct state_machine::transaction {
   std::size_t catalog_before_ = 0;
   std::size_t records_before_ = 0;
   group_totals totals_before_;
+  std::uint64_t written_before_ = 0;
 };
 
 }  // namespace waggle

@@ -1,5 +1,6 @@
 #include "net/qdrant/write_bodies.hpp"
 
+#include "net/rest/point_request.hpp"
 #include "net/rest/write_support.hpp"
 
 namespace waggle::qdrant {
@@ -25,9 +26,9 @@ result<void> fits(const handler_context& c, std::size_t points) {
 
 result<std::vector<point>> read_upsert(const handler_context& c, const json_value& body, const open_collection& in) {
   if (auto fine = refuse_later(body); !fine) return fine.error();
+  if (auto fine = fits(c, rest::points_in(body)); !fine) return fine.error();
   auto points = read_points(body, in.vector, c.config.limits.payload_bytes_max);
   if (!points) return points;
-  if (auto fine = fits(c, points->size()); !fine) return fine.error();
   for (const auto& p : *points)
     if (auto fine = rest::check_vector(in.config(), p.vector); !fine) return fine.error();
   return points;

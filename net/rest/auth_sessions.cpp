@@ -33,7 +33,7 @@ std::vector<std::string> permissions_of(const handler_context& c) {
 
 answer auth_login(handler_context& c) {
   if (!c.identity) co_return no_local_identity();
-  auto body = co_await read_body(c);
+  auto body = read_body_of_anybody(c.http());
   if (!body) co_return body.error();
   decoder d(body->root());
   auto username = d.text({"username"});

@@ -17,7 +17,7 @@ namespace {
 
 struct scored {
   std::string collection;
-  std::string query_used;
+  std::string_view query_used;  ///< the handler's
   metric measure = metric::cosine;
   search_hit hit;
 };
@@ -35,7 +35,7 @@ struct si_meta {
   std::vector<std::string> ignored;
 };
 
-std::string write_si(const std::vector<scored>& list, const si_meta& meta, std::int64_t us, bool query_used) {
+result<http_response> answer_si(const std::vector<scored>& list, const si_meta& meta, std::int64_t us, bool query_used) {
   std::string out;
   json_writer w(out);
   w.begin_object().key("results").begin_array();
@@ -49,21 +49,23 @@ std::string write_si(const std::vector<scored>& list, const si_meta& meta, std::
     w.member_raw("metadata", payload).member("collection", s.collection);
     if (query_used) w.member("query_used", s.query_used);
     w.end_object();
+    if (auto fits = answer_fits(out.size()); !fits) return fits.error();
   }
   w.end_array().member("total_results", list.size()).member("duration_ms", static_cast<double>(us) / 1000);
   w.member_raw("metadata", meta.metadata).key("tool_metadata").begin_object().key("ignored_options").begin_array();
   for (const auto& name : meta.ignored) w.value(name);
   w.end_array().end_object().member("api_version", "1.0.0");
   w.member("timestamp", format_rfc3339(system_clock().unix_ms())).end_object();
-  return out;
+  return json_response(std::move(out));
 }
 
 /// One text search of one collection. The named collection must exist.
-boost::asio::awaitable<result<std::vector<scored>>> search_one(handler_context& c, std::string name, std::string query,
+boost::asio::awaitable<result<std::vector<scored>>> search_one(handler_context& c, std::string name, std::string_view query,
                                                                search_options options) {
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
-  auto hits = co_await search_by_text(c, *reader, query, std::move(options));
+  auto searching = search_by_text(c, *reader, std::string(query), std::move(options));
+  auto hits = co_await std::move(searching);
   if (!hits) co_return hits.error();
   std::vector<scored> list;
   for (auto& hit : hits->hits)
@@ -75,13 +77,12 @@ result<std::vector<std::string>> read_names(decoder& fields) {
   std::vector<std::string> names;
   const auto list = fields.array({"collections"});
   if (fields.failed()) return fields.fault();
+  if (list.size() > limits::batch_search_queries_max) return failure::validation("collections", "holds more than 100 names");
   for (const auto item : list.as_array()) {
     const json_value v(item);
     if (!v.is_string()) return failure::validation("collections", "must hold strings");
     names.emplace_back(v.as_string());
   }
-  if (names.size() > limits::batch_search_queries_max)
-    return failure::validation("collections", "holds more than 100 names");
   return names;
 }
 
@@ -165,7 +166,7 @@ answer multi_collection_search(handler_context& c) {
   if (all.size() > total) all.erase(all.begin() + static_cast<std::ptrdiff_t>(total), all.end());
   si_meta meta;
   meta.metadata = "{\"collections_searched\":" + std::to_string(names->size()) + "}";
-  co_return json_response(write_si(all, meta, watch.us(), false));
+  co_return answer_si(all, meta, watch.us(), false);
 }
 
 namespace {
@@ -277,7 +278,7 @@ answer intelligent_search(handler_context& c) {
   w.begin_object().member("collections_searched", names.size() - without.size()).member("queries", queries.size());
   if (without.size() > 0) without.write(w);
   w.end_object();
-  co_return json_response(write_si(pool, meta, watch.us(), true));
+  co_return answer_si(pool, meta, watch.us(), true);
 }
 
 answer semantic_search(handler_context& c) {
@@ -295,7 +296,7 @@ answer semantic_search(handler_context& c) {
   if (fields.failed()) co_return fields.fault();
   auto found = co_await search_one(c, *name, query, std::move(options));
   if (!found) co_return found.error();
-  co_return json_response(write_si(*found, meta, watch.us(), false));
+  co_return answer_si(*found, meta, watch.us(), false);
 }
 
 answer contextual_search(handler_context& c) {
@@ -325,7 +326,7 @@ answer contextual_search(handler_context& c) {
     if (!found) co_return found.error();
   }
   if (found->size() > max_results) found->erase(found->begin() + static_cast<std::ptrdiff_t>(max_results), found->end());
-  co_return json_response(write_si(*found, meta, watch.us(), false));
+  co_return answer_si(*found, meta, watch.us(), false);
 }
 
 }  // namespace waggle::rest

@@ -9,10 +9,8 @@ namespace {
 constexpr std::uint64_t ttl_seconds_max = 100ull * 366 * 86400;
 
 /// A number, or null for none; it has to be said.
-result<std::uint64_t> read_end(const http_request& http, std::string_view field, std::uint64_t most) {
-  auto body = body_json::parse(http);
-  if (!body) return body.error();
-  const auto given = body->root()[field];
+result<std::uint64_t> read_end(json_value root, std::string_view field, std::uint64_t most) {
+  const auto given = root[field];
   if (given.is_null()) return 0;
   std::uint64_t end = 0;
   if (given.get_uint64(end) && end >= 1 && end <= most) return end;
@@ -30,7 +28,9 @@ void write_end(json_writer& w, std::string_view name, std::uint64_t end) {
 }  // namespace
 
 answer set_collection_ttl(handler_context& c) {
-  const auto seconds = read_end(c.http(), "ttl_secs", ttl_seconds_max);
+  const auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  const auto seconds = read_end(body->root(), "ttl_secs", ttl_seconds_max);
   if (!seconds) co_return seconds.error();
   if (auto known = all_know_newest_operations(c); !known) co_return known.error();
   auto wanted = command_of(c, set_ttl_op{*seconds});
@@ -47,7 +47,9 @@ answer set_collection_ttl(handler_context& c) {
 answer set_vector_expiry(handler_context& c) {
   const auto id = point_id::parse(c.scope.path_value(1));
   if (!id) co_return id.error();
-  const auto expires_ms = read_end(c.http(), "expires_at", expires_ms_max);
+  const auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  const auto expires_ms = read_end(body->root(), "expires_at", expires_ms_max);
   if (!expires_ms) co_return expires_ms.error();
   if (auto known = all_know_newest_operations(c); !known) co_return known.error();
   set_expiry_op op{id->str(), *expires_ms};

@@ -38,6 +38,12 @@ boost::asio::awaitable<result<body_json>> read_body(handler_context& c, bool opt
   return c.db.take_in(c.scope, [&c, optional] { return body_json::parse(c.http(), optional); });
 }
 
+result<body_json> read_body_of_anybody(const http_request& request, bool optional) {
+  constexpr std::size_t bytes_max = 1u << 20;
+  if (request.body.size() > bytes_max) return failure(ec::payload_too_large);
+  return body_json::parse(request, optional);
+}
+
 result<std::uint64_t> query_number(const http_request& http, std::string_view name, std::uint64_t otherwise,
                                    std::uint64_t least) {
   const auto text = http.parameter(name);

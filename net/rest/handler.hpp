@@ -57,6 +57,8 @@ class body_json {
 
 /// `body_json::parse` of the request; of a large one beside the workers, whose other requests would wait.
 boost::asio::awaitable<result<body_json>> read_body(handler_context& c, bool optional = false);
+/// Of a public route: at once, because nothing bounds how many of those would wait. PAYLOAD_TOO_LARGE beyond 1 MiB.
+result<body_json> read_body_of_anybody(const http_request& request, bool optional = false);
 
 /// An integer of the query string, at least `least`; anything else is a fault that names it.
 result<std::uint64_t> query_number(const http_request& http, std::string_view name, std::uint64_t otherwise,

@@ -249,13 +249,12 @@ answer upsert_points(handler_context& c) {
   auto reading = c.db.take_in(c.scope, [&c]() -> result<std::vector<point>> {
     const auto body = body_json::parse(c.http());
     if (!body) return body.error();
+    if (points_in(body->root()) > c.config.limits.batch_items_max) return failure::validation("points", "holds more than limits.max_batch items");
     return read_upsert(body->root(), c.config.limits.payload_bytes_max, [&c](std::size_t n) { return fresh_id(c, n); });
   });
   auto points = co_await std::move(reading);
   if (!points) co_return points.error();
   const auto& name = c.scope.path_value(0);
-  if (points->size() > c.config.limits.batch_items_max)
-    co_return failure::validation("points", "holds more than limits.max_batch items");
   std::vector<const point*> coming;
   for (const auto& p : *points) coming.push_back(&p);
   const bool must_exist = points->empty() || c.http().parameter("create") == "false";

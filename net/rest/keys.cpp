@@ -52,7 +52,7 @@ void write_functions(json_writer& w, const principal& who) {
 
 answer validate_own_key(handler_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::hub_disabled);
-  auto body = co_await read_body(c, true);
+  auto body = read_body_of_anybody(c.http(), true);
   if (!body) co_return body.error();
   decoder d(body->root());
   auto key = d.optional_text({"key"});

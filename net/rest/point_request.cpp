@@ -26,6 +26,8 @@ result<point> read_point(const json_value& json, std::size_t payload_bytes_max) 
   return p;
 }
 
+std::size_t points_in(json_value root) { return (root["batch"].missing() ? root["points"] : root["batch"]["ids"]).size(); }
+
 result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max, const std::function<std::string(std::size_t)>& id_of) {
   std::vector<point> points;
   decoder d(root);

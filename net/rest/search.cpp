@@ -73,9 +73,9 @@ answer search_text(handler_context& c) {
   const auto show = options.show;
   auto hits = co_await search_by_text(c, *reader, query, std::move(options));
   if (!hits) co_return hits.error();
-  co_return json_response(
-      write_search(*hits, {.collection = config.name, .query_type = "text", .query = query, .limit = limit}, show,
-                   config.measure, watch.us()));
+  auto text = write_search(*hits, {.collection = config.name, .query_type = "text", .query = query, .limit = limit}, show, config.measure, watch.us());
+  if (!text) co_return text.error();
+  co_return json_response(std::move(*text));
 }
 
 namespace {
@@ -194,7 +194,9 @@ answer search_hybrid(handler_context& c) {
     extra.member_raw("query_sparse", body->root()["query_sparse"].to_text());
   }
   extra.member("alpha", q.alpha).member("algorithm", algorithm);
-  co_return json_response(write_search(*hits, answer, options.show, config.measure, watch.us()));
+  auto text = write_search(*hits, answer, options.show, config.measure, watch.us());
+  if (!text) co_return text.error();
+  co_return json_response(std::move(*text));
 }
 
 namespace {
@@ -306,7 +308,7 @@ answer batch_search(handler_context& c) {
       else
         w.key("query").null();
       w.key("results");
-      write_hits(w, *hits, q.options.show, q.vector && config.measure == metric::euclidean);
+      if (auto fits = write_hits(rows, w, *hits, q.options.show, q.vector && config.measure == metric::euclidean); !fits) co_return fits.error();
       w.member("total_results", hits->hits.size()).member("limit", q.options.limit).member("collection", *name);
       w.member("query_type", q.vector ? "vector" : "text");
     } else {

@@ -8,26 +8,37 @@
 #include "storage/text/phrases.hpp"
 
 namespace waggle::rest {
+namespace {
+constexpr std::size_t answer_bytes_max = 256u << 20;
+}
 
-void write_hits(json_writer& w, const search_hits& hits, const result_options& show, bool distances) {
+result<void> answer_fits(std::size_t bytes) {
+  if (bytes <= answer_bytes_max) return {};
+  return failure(ec::payload_too_large, "The answer would be larger than 256 MiB; ask for fewer points, or less of them");
+}
+
+result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const result_options& show, bool distances) {
   w.begin_array();
   for (const auto& hit : hits.hits) {
     result_row row{.id = hit.row.id, .score = hit.score, .vector = hit.row.vector, .payload = hit.row.payload};
     row.has_distance = distances;
     row.distance = hit.distance;
     write_result(w, row, show);
+    if (auto fits = answer_fits(written.size()); !fits) return fits;
   }
   w.end_array();
+  return {};
 }
 
-std::string write_search(const search_hits& hits, const search_answer& a, const result_options& show, metric measure,
-                         std::int64_t duration_us) {
+result<std::string> write_search(const search_hits& hits, const search_answer& a, const result_options& show, metric measure,
+                                 std::int64_t duration_us) {
   std::string out;
   const std::size_t vector_bytes = show.vectors && !hits.hits.empty() ? hits.hits.front().row.vector.size() * 26 : 0;
-  out.reserve(256 + hits.hits.size() * (96 + vector_bytes));
+  out.reserve(std::min(answer_bytes_max, 256 + hits.hits.size() * (96 + vector_bytes)));
   json_writer w(out);
   w.begin_object().key("results");
-  write_hits(w, hits, show, measure == metric::euclidean && (a.query_type == "vector" || a.query_type == "file"));
+  const bool distances = measure == metric::euclidean && (a.query_type == "vector" || a.query_type == "file");
+  if (auto fits = write_hits(out, w, hits, show, distances); !fits) return fits.error();
   w.member("total", hits.hits.size()).member("total_results", hits.hits.size()).member("limit", a.limit);
   w.member("collection", a.collection).member("query_type", a.query_type);
   if (!a.query.empty()) w.member("query", a.query);

@@ -24,10 +24,13 @@ struct search_answer {
   std::size_t limit = 0;
   std::string extra;       ///< further members, already JSON, without braces
 };
-std::string write_search(const search_hits& hits, const search_answer& answer, const result_options& show,
-                         metric measure, std::int64_t duration_us);
-/// `distances`: also the distance, for hits of a Euclidean vector search.
-void write_hits(json_writer& w, const search_hits& hits, const result_options& show, bool distances);
+/// PAYLOAD_TOO_LARGE once so many bytes of an answer are written: 256 MiB.
+result<void> answer_fits(std::size_t bytes);
+/// Errors: as `answer_fits`.
+result<std::string> write_search(const search_hits& hits, const search_answer& answer, const result_options& show,
+                                 metric measure, std::int64_t duration_us);
+/// `distances`: also the distance, for hits of a Euclidean vector search. `written` is what `w` writes to. Errors: as `answer_fits`.
+result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const result_options& show, bool distances);
 
 struct hybrid_query {
   std::vector<float> vector;

@@ -212,6 +212,7 @@ answer batch_update(handler_context& c) {
   batch_answer answer{*name, "update", "updated", 0, 0, {}};
   auto command = command_of(c);
   std::vector<std::size_t> rows;
+  std::size_t bytes = 0;  // an update by text has all of the point's payload
   for (const auto element : updates.as_array()) {
     batch_item row{.index = answer.items.size()};
     decoder d{json_value(element)};
@@ -225,6 +226,8 @@ answer batch_update(handler_context& c) {
       if (!op) {
         set_error(row, op.error());
       } else {
+        bytes += (op->payload ? op->payload->size() : 0) + (op->vector ? op->vector->size() * sizeof(float) : 0);
+        if (bytes > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
         rows.push_back(row.index);
         command->ops.push_back(std::move(*op));
       }

@@ -91,3 +91,40 @@ def test_a_text_that_grows_beyond_one_write_is_refused(node, dimension, metadata
     client.ok("POST", "/insert", {"collection": "c", "text": "bee"})
     node.restart()
     assert node.client().ok("GET", "/collections/c")["vector_count"] == 1
+
+
+@pytest.fixture
+def one_large_point(node):
+    client = node.client()
+    for name in ("c", "other"):
+        client.ok("POST", "/collections", {"name": name, "dimension": 2})
+    client.ok("POST", "/collections/c/points", {"points": [{"id": n, "vector": [1, 1], "payload": {"n": n}} for n in range(10_000)]})
+    client.ok("POST", "/collections/c/points", {"points": [{"id": 1, "vector": [1, 1], "payload": {"large": "a" * 1_000_000}}]})
+    return client
+
+
+@pytest.mark.parametrize("path, body", [
+    ("/batch_update", {"collection": "c", "updates": [{"id": 1, "vector": [1, 2]}] * 10_000}),
+    ("/batch_update", {"collection": "c", "updates": [{"id": 1, "text": "a"}] * 10_000}),
+    ("/collections/c/vectors/copy", {"destination": "other", "ids": [1] * 10_000}),
+    ("/collections/c/vectors/bulk_update_metadata", {"filter": {"must": {"key": "n", "range": {"gte": 0}}}, "patch": {"large": "a" * 1_000_000}})],
+    ids=["update", "update by text", "copy", "patch"])
+def test_a_small_write_that_would_change_10_gb_changes_nothing(node, one_large_point, path, body):
+    def state(client):
+        return client.ok("GET", "/collections/c/vectors?limit=20")["vectors"], client.ok("GET", "/collections/other")["vector_count"]
+    before = state(one_large_point)
+    assert one_large_point.post(path, body).code == "PAYLOAD_TOO_LARGE"
+    assert state(one_large_point) == before
+    node.kill9()
+    assert state(node.start().client()) == before
+
+
+def test_large_writes_that_are_applied_one_after_the_other_all_happen(node, one_large_point):
+    """Each fills a batch of the state machine, and the others are committed meanwhile."""
+    def write(n):
+        updates = [{"id": 1, "vector": [1, 2]}] * 70 + [{"id": 100 + n, "payload": {"done": True}}]
+        return node.client().ok("POST", "/batch_update", {"collection": "c", "updates": updates})["updated"]
+
+    with concurrent.futures.ThreadPoolExecutor(6) as threads:
+        assert list(threads.map(write, range(6))) == [71] * 6
+    assert [one_large_point.ok("GET", f"/collections/c/vectors/{100 + n}")["payload"] for n in range(6)] == [{"done": True}] * 6

@@ -73,3 +73,14 @@ def test_a_large_body_is_read_beside_the_workers(node, client, path, body):
     assert client.post(path, body, headers={"Content-Type": "application/json"}).status == 200
     spent = cpu_ns(node) - before
     assert spent["long-job"] > spent["worker"], spent
+
+
+@pytest.mark.parametrize("path, body", [
+    ("/collections/c/search", {"vector": [1] * 8, "limit": 150}),
+    ("/batch_search", {"collection": "c", "queries": [{"vector": [1] * 8}] * 100}),
+    ("/multi_collection_search", {"collections": ["c"] * 100, "query": "bee", "max_total_results": 500})], ids=["search", "batch", "collections"])
+def test_an_answer_has_a_limit(client, path, body):
+    for first in range(0, 150, 50):
+        client.ok("POST", "/collections/c/points", {"points": [
+            {"id": n, "vector": [1] * 8, "payload": {"content": "bee", "large": "a" * 1_000_000}} for n in range(first, first + 50)]})
+    assert client.post(path, body).code == "PAYLOAD_TOO_LARGE"

@@ -261,3 +261,8 @@ def test_introspection_and_password_rules(world):
 def test_nobody_vouches_for_services_here(world, header):
     root = world.root(**{header: "true"})
     assert root.get("/auth/me").code == "AUTH_SERVICE_REJECTED"
+
+
+def test_a_stranger_may_send_one_mib(world):
+    assert world.login("annie", "z" * 1_000_000).code == "INVALID_CREDENTIALS"
+    assert world.login("annie", "z" * 2**20).code == "PAYLOAD_TOO_LARGE"

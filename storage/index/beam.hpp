@@ -14,30 +14,32 @@ namespace waggle {
 
 class beam {
  public:
-  /// A row below 2^31 and its distance as one number that orders them, with a last bit that says whether the row was expanded.
-  static std::int64_t key_of(float distance, std::uint32_t row) {
-    return std::int64_t{ordered(std::bit_cast<std::int32_t>(distance))} << 32 | row << 1;
+  /// A row below 2^31 and its distance as one number that orders them, with a bit that says whether the row was expanded. A float's bits are the upper
+  /// half of a finite double of the same order, and of doubles all processors find the lesser in one step. Below zero more bits mean less.
+  static double key_of(float distance, std::uint32_t row) {
+    const auto bits = std::bit_cast<std::uint32_t>(distance);
+    return std::bit_cast<double>(std::uint64_t{bits} << 32 | (row ^ sign_of(bits)) << 1);
   }
-  static std::uint32_t row_of(std::int64_t key) { return static_cast<std::uint32_t>(key) >> 1; }
+  static std::uint32_t row_of(double key) { return (static_cast<std::uint32_t>(bits_of(key)) ^ sign_of(upper_half(key))) >> 1; }
 
   /// Empty, with room for `width` >= 1 rows.
   void reset(std::size_t width) {
     width_ = width;
     size_ = open_ = 0;
     if (keys_.size() < width + 2 * key_margin) keys_.resize(width + 2 * key_margin);
-    std::fill_n(keys_.begin(), key_margin, std::numeric_limits<std::int64_t>::min());
+    std::fill_n(keys_.begin(), key_margin, std::numeric_limits<double>::lowest());
   }
   std::size_t size() const { return size_; }
   bool full() const { return size_ == width_; }
   neighbor operator[](std::size_t i) const {
     const auto key = keys_[key_margin + i];
-    return {std::bit_cast<float>(ordered(static_cast<std::int32_t>(key >> 32))), row_of(key)};
+    return {std::bit_cast<float>(upper_half(key)), row_of(key)};
   }
   /// Nothing farther can enter.
   float bound() const { return full() ? (*this)[size_ - 1].distance : std::numeric_limits<float>::infinity(); }
 
   /// Of rows that it does not have; the farthest fall out.
-  void insert(const std::int64_t* keys, std::size_t count) {
+  void insert(const double* keys, std::size_t count) {
     if (count == 0) return;
     open_ = std::min(open_, insert_(keys_.data() + key_margin, size_, width_, keys, count));
     size_ = std::min(size_ + count, width_);
@@ -49,22 +51,25 @@ class beam {
   }
   /// The place of the nearest row that was not expanded; `size()`: all were.
   std::size_t first_open() {
-    while (open_ < size_ && (keys_[key_margin + open_] & 1)) ++open_;
+    while (open_ < size_ && (bits_of(keys_[key_margin + open_]) & 1)) ++open_;
     return open_;
   }
-  void mark_expanded(std::size_t i) { keys_[key_margin + i] |= 1; }
+  void mark_expanded(std::size_t i) { mark(keys_[key_margin + i], true); }
   /// For another level: no row was expanded there.
   void reopen() {
-    for (std::size_t i = 0; i < size_; ++i) keys_[key_margin + i] &= ~std::int64_t{1};
+    for (std::size_t i = 0; i < size_; ++i) mark(keys_[key_margin + i], false);
     open_ = 0;
   }
 
  private:
-  /// The bits of a float as an integer that is ordered as floats are, and back.
-  static std::int32_t ordered(std::int32_t bits) { return bits ^ (bits >> 31 & 0x7fffffff); }
+  static std::uint64_t bits_of(double key) { return std::bit_cast<std::uint64_t>(key); }
+  static std::uint32_t upper_half(double key) { return static_cast<std::uint32_t>(bits_of(key) >> 32); }
+  /// All bits like the first.
+  static std::uint32_t sign_of(std::uint32_t bits) { return 0 - (bits >> 31); }
+  static void mark(double& key, bool expanded) { key = std::bit_cast<double>((bits_of(key) & ~std::uint64_t{1}) | expanded); }
 
   kernels::insert_fn insert_ = best_kernels().insert_keys;
-  aligned_array<std::int64_t> keys_;
+  aligned_array<double> keys_;
   std::size_t width_ = 0, size_ = 0;
   std::size_t open_ = 0;  ///< all before it are expanded
 };

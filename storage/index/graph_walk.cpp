@@ -94,9 +94,8 @@ class graph_walk {
       std::uint32_t* unseen = s_.fresh[1 - turn].data();
       std::size_t next = 0;
       for (std::size_t c = 0; c < chosen; ++c) next += s_.visited.insert_all(links_of(chosen_[c]), slots(), unseen + next);
-      distances_.prefetch(unseen, next);
-      chosen = level_ == 0 ? choose(count) : 0;
-      measure(s_.fresh[turn].data(), ready);
+      chosen = choose(count);
+      measure(s_.fresh[turn].data(), ready, {unseen, next});
       ready = next;
       if (chosen == 0) chosen = choose(count);
     }
@@ -117,23 +116,22 @@ class graph_walk {
     return n;
   }
 
-  void measure(const std::uint32_t* rows, std::size_t count) {
-    if (count == 0) return;
-    distances_.distances_to(rows, count, s_.distances.data());
+  /// `next`: the rows that will be measured after these.
+  void measure(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next = {}) {
+    distances_.distances_before(rows, count, next, s_.distances.data());
     stats_.distances += count;
     stats_.gave_up |= stats_.distances > bounds_.distances_max;
     if (around_left_ != 0) look_around(rows, count);
     // Whether a row is near enough, or accepted, no processor can guess: decided without a branch.
-    std::int64_t* keys = s_.keys.data();
+    double* keys = s_.keys.data();
     const float* distances = s_.distances.data();
     const float most = bound_;
     std::size_t near = 0;
     for (std::size_t i = 0; i < count; ++i) {
-      keys[near] = static_cast<std::int64_t>(i);
+      keys[near] = beam::key_of(distances[i], rows[i]);
       near += distances[i] <= most;
     }
     if (near == 0) return;
-    for (std::size_t i = 0; i < near; ++i) keys[i] = beam::key_of(distances[keys[i]], rows[keys[i]]);
     s_.in_sight.insert(keys, near);
     if (filters()) {
       std::size_t accepted = 0;

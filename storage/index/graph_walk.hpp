@@ -5,7 +5,7 @@
 // clustered rows the nearest one up there often lies in another cluster than the query.
 //
 // Rows are expanded two at a time and in three steps, each while others are in the next one, so that memory has time to answer: their links are
-// asked for; their unseen neighbours are picked and the vectors of these asked for; the distances are computed.
+// asked for; their unseen neighbours are picked, and the vectors of these asked for between the distances of the rows before; their own are computed.
 //
 // With a filter there are two ways; the caller knows how many rows are accepted, and chooses:
 //
@@ -89,7 +89,7 @@ struct search_scratch {
   std::array<std::vector<std::uint32_t>, 2> fresh;
   std::vector<std::uint32_t> unpacked;
   std::vector<float> distances;
-  std::vector<std::int64_t> keys;
+  std::vector<double> keys;
   std::vector<neighbor> nearest;
 };
 

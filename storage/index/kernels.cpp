@@ -159,15 +159,15 @@ HWY_INLINE void store_sums(const hn::Vec<sum_tag> (&sums)[code_rows], float* out
 #endif
 }
 
-/// Four rows, line by line; meanwhile the same lines of the rows `ahead` are asked for.
+/// Four rows, line by line; meanwhile the same lines of four rows of `ahead`, from `first` on, are asked for.
 HWY_INLINE void code_group(const std::int16_t* HWY_RESTRICT query, std::size_t lanes, const std::int8_t* base, const std::uint32_t* rows,
-                           const std::uint32_t* ahead, float* out) {
+                           std::span<const std::uint32_t> ahead, std::size_t first, float* out) {
   const code_tag d;
   const hn::Rebind<std::int8_t, code_tag> narrow;
   hn::Vec<sum_tag> low[code_rows], high[code_rows];
   WAGGLE_EACH_ROW(r, code_rows) low[r] = high[r] = hn::Zero(sum_tag());
   for (std::size_t line = 0; line < lanes; line += code_lanes) {
-    WAGGLE_EACH_ROW(r, code_rows) hwy::Prefetch(base + ahead[r] * lanes + line);
+    WAGGLE_EACH_ROW(r, code_rows) hwy::Prefetch(base + ahead[HWY_MIN(first + r, ahead.size() - 1)] * lanes + line);
     _Pragma("GCC unroll 1") for (std::size_t i = line; i < line + code_lanes; i += hn::Lanes(d)) {
       const auto q = hn::LoadU(d, query + i);
       WAGGLE_EACH_ROW(r, code_rows)
@@ -178,41 +178,54 @@ HWY_INLINE void code_group(const std::int16_t* HWY_RESTRICT query, std::size_t l
   store_sums(low, out);
 }
 
-void code_dot_many(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count, float* out) {
+void code_dot_many(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count,
+                   std::span<const std::uint32_t> ahead, float* out) {
   if (count >= code_rows) {
     // The last group may overlap the one before it.
-    const std::size_t last = count - code_rows, ahead = HWY_MAX(code_rows, 4096 / query.lanes());
-    for (std::size_t i = 0; i < count; i += code_rows)
-      code_group(query.values(), query.lanes(), base, rows + HWY_MIN(i, last), rows + HWY_MIN(i + ahead, last), out + HWY_MIN(i, last));
+    const std::size_t last = count - code_rows;
+    for (std::size_t i = 0; i < count; i += code_rows) code_group(query.values(), query.lanes(), base, rows + HWY_MIN(i, last), ahead, i, out + HWY_MIN(i, last));
   } else if (count > 0) {
     const std::uint32_t few[code_rows] = {rows[0], rows[count / 2], rows[count - 1], rows[0]};
     float sums[code_rows];
-    code_group(query.values(), query.lanes(), base, few, few, sums);
+    code_group(query.values(), query.lanes(), base, few, ahead, 0, sums);
     out[0] = sums[0], out[count / 2] = sums[1], out[count - 1] = sums[2];
   }
 }
 
-/// From the end, a stretch at a time: each place keeps its key, or takes the one before it, or the new one. No branch asks where that belongs.
-std::size_t insert_keys(std::int64_t* sorted, std::size_t size, std::size_t width, const std::int64_t* keys, std::size_t count) {
-  const hn::CappedTag<std::int64_t, key_margin> d;
-  constexpr auto most = hwy::LimitsMax<std::int64_t>();
-  std::int64_t least = most;
-  for (std::size_t i = 0; i < count; ++i) {
-    least = HWY_MIN(least, keys[i]);
-    if (size < width) sorted[size++] = most;
-    const auto key = hn::Set(d, keys[i]);
-    for (std::int64_t* stretch = sorted + (size - 1) / key_margin * key_margin;; stretch -= key_margin) {
+/// Four keys in one pass from the end, a stretch at a time. No branch asks where they belong: of two merged lists the nth is the greatest, over all j, of the
+/// lesser of one's jth and the other's (n - j)th.
+std::size_t insert_keys(double* sorted, std::size_t size, std::size_t width, const double* keys, std::size_t count) {
+  constexpr std::size_t at_once = 4;
+  constexpr double most = hwy::HighestValue<double>();
+  const hn::CappedTag<double, key_margin> d;
+  double least = most;
+  for (std::size_t i = 0; i < count; i += at_once) {
+    double few[at_once];
+    WAGGLE_EACH_ROW(j, at_once) {
+      few[j] = i + j < count ? keys[i + j] : most;
+      WAGGLE_EACH_ROW(before, j) {
+        const double lesser = HWY_MIN(few[j], few[before]);
+        few[j] = HWY_MAX(few[j], few[before]);
+        few[before] = lesser;
+      }
+      sorted[size + j] = most;
+    }
+    least = HWY_MIN(least, few[0]);
+    size = HWY_MIN(width, size + HWY_MIN(at_once, count - i));
+    for (double* stretch = sorted + (size - 1) / key_margin * key_margin;; stretch -= key_margin) {
       for (std::size_t at = key_margin; at > 0;) {
         at -= hn::Lanes(d);
-        hn::Store(hn::Max(hn::LoadU(d, stretch + at - 1), hn::Min(hn::Load(d, stretch + at), key)), d, stretch + at);
+        auto merged = hn::LoadU(d, stretch + at - at_once);
+        WAGGLE_EACH_ROW(j, at_once) merged = hn::Max(merged, hn::Min(hn::LoadU(d, stretch + at - j), hn::Set(d, few[j])));
+        hn::Store(merged, d, stretch + at);
       }
-      if (stretch[-1] < keys[i]) break;
+      if (stretch[-1] < few[0]) break;
     }
   }
   std::size_t first = 0;
   while (size > 0) {
     const std::size_t half = (size + 1) / 2;
-    first += sorted[first + half - 1] < least ? half : 0;
+    first += half & -std::size_t{sorted[first + half - 1] < least};
     size -= half;
   }
   return first;

@@ -5,8 +5,10 @@
 // Every path adds up one row in the same order whether it is asked for alone or in a group, so equal rows get
 // bit-equal distances and ties can be broken by row. Different paths may differ in the last bits.
 // Distances of codes are sums of integers, equal on every path.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "storage/index/aligned_array.hpp"
@@ -68,7 +70,9 @@ struct kernels {
                            const std::uint32_t* rows, std::size_t count, float* out);
 
   /// The same for codes, rows of the query's length without gaps: out[i] = the negative sum of products, which may not pass 2^31.
-  using code_fn = void (*)(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count, float* out);
+  /// While rows[i] is computed, memory is asked for ahead[i], as far as there are such. `ahead` is not empty.
+  using code_fn = void (*)(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count,
+                           std::span<const std::uint32_t> ahead, float* out);
 
   /// For rows of bits, each followed by 8 bytes of something else: out[i] = the sum over all lanes of query[lane] where the
   /// row's bit is set, query[lanes + lane] where it is not. `lanes` a multiple of `bit_lanes`, up to 65536.
@@ -81,7 +85,7 @@ struct kernels {
 
   /// Puts `count` >= 1 keys among `size` ascending ones, of which `width` stay at most; all differ. Returns the first place that may have changed. Before
   /// `sorted` lie `key_margin` keys that are less than all; as many places behind `width` may be written to.
-  using insert_fn = std::size_t (*)(std::int64_t* sorted, std::size_t size, std::size_t width, const std::int64_t* keys, std::size_t count);
+  using insert_fn = std::size_t (*)(double* sorted, std::size_t size, std::size_t width, const double* keys, std::size_t count);
 
   const char* name;    ///< "AVX3_VNNI", "AVX3" (AVX-512), "AVX2", "SSE4", "SSSE3", "SCALAR", …
   pair_fn dot;         ///< sum a*b
@@ -93,6 +97,11 @@ struct kernels {
   sketch_fn sketch_reach;
   insert_fn insert_keys;
 };
+
+/// What a `code_fn` asks for in a long list: the rows that come 4 KiB later. count >= 1.
+inline std::span<const std::uint32_t> later_rows(const code_query& query, const std::uint32_t* rows, std::size_t count) {
+  return std::span(rows, count).subspan(std::min(count - 1, std::max<std::size_t>(4, 4096 / query.lanes())));
+}
 
 /// The fastest set that this CPU supports; chosen once.
 const kernels& best_kernels();

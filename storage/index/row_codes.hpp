@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 
 #include "storage/index/top_k.hpp"
 
@@ -22,6 +23,12 @@ class row_distances {
   virtual void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const = 0;
   /// Asks memory for what `distances_to` will read.
   virtual void prefetch(const std::uint32_t* rows, std::size_t count) const = 0;
+  /// Both: the distances to `rows`, and memory is asked for the rows that come `next`. A processor waits for few lines at a time, and stands still when
+  /// it is asked for more; so it pays to ask bit by bit, between the computing.
+  virtual void distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next, float* out) const {
+    prefetch(next.data(), next.size());
+    distances_to(rows, count, out);
+  }
   /// The number of a row at the query's own place, from which the others grow as squared distances do. None where that is not so, or too roughly.
   virtual std::optional<float> origin() const { return std::nullopt; }
   /// The exact distance that a row with this number has at least, nearly always. None where that is not known.

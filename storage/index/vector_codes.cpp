@@ -168,8 +168,20 @@ void coded_query::prefetch(const std::uint32_t* rows, std::size_t count) const {
 }
 
 void coded_query::distances_to(const std::uint32_t* rows, std::size_t count, float* out) const {
+  if (count > 0) measure(rows, count, later_rows(values_, rows, count), out);
+}
+
+void coded_query::distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next, float* out) const {
+  if (next.empty()) return distances_to(rows, count, out);
+  for (const auto row : next) __builtin_prefetch(&codes_.row_numbers_[row]);
+  measure(rows, count, next, out);
+  for (const auto row : next.subspan(std::min(count, next.size())))
+    for (std::size_t at = 0; at < codes_.row_bytes_; at += code_lanes) __builtin_prefetch(codes_.row(row) + at);
+}
+
+void coded_query::measure(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> ahead, float* out) const {
   static const kernels& k = best_kernels();
-  k.code_dot_many(values_, codes_.row(0), rows, count, out);
+  k.code_dot_many(values_, codes_.row(0), rows, count, ahead, out);
   const float* numbers = codes_.row_numbers_.data();
   if (measure_ == metric::dot)
     for (std::size_t i = 0; i < count; ++i) out[i] *= numbers[rows[i]];

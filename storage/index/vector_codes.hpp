@@ -64,12 +64,15 @@ class coded_query final : public row_distances {
   coded_query(const vector_codes& codes, const prepared_query& query);
   void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const override;
   void prefetch(const std::uint32_t* rows, std::size_t count) const override;
+  void distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next, float* out) const override;
   std::optional<float> origin() const override { return origin_; }
   /// By what rounding adds; a row whose values were cut may be nearer.
   std::optional<float> least(const neighbor& n) const override;
   std::unique_ptr<sketch_query> sketched() const override;
 
  private:
+  void measure(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> ahead, float* out) const;
+
   const vector_codes& codes_;
   const metric measure_;
   float product_weight_;  ///< of a product beside the squares

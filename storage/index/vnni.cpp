@@ -26,23 +26,24 @@ WAGGLE_VNNI inline __m128i sum_each(const __m512i (&of)[rows_at_once]) {
 
 /// The instruction multiplies unsigned bytes by signed ones, so a row's value becomes x + 128, which adds 128 times the query's sum
 /// to each product. What overflows on the way cancels out.
-WAGGLE_VNNI void code_dot_many(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count, float* out) {
+WAGGLE_VNNI void code_dot_many(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count,
+                               std::span<const std::uint32_t> ahead, float* out) {
   const std::size_t lanes = query.lanes();
   const std::int8_t *const high_query = query.high(), *const low_query = query.low();
   const __m512i sign = _mm512_set1_epi8(-128);
   const __m128i added = _mm_set1_epi32(static_cast<int>(128u * static_cast<std::uint32_t>(query.sum())));
   for (std::size_t i = 0; i < count; i += rows_at_once) {
-    const std::int8_t *x[rows_at_once], *ahead[rows_at_once];
+    const std::int8_t *x[rows_at_once], *asked[rows_at_once];
     __m512i high[rows_at_once], low[rows_at_once];
     _Pragma("GCC unroll 4") for (std::size_t r = 0; r < rows_at_once; ++r) {
       x[r] = base + std::size_t{rows[std::min(i + r, count - 1)]} * lanes;
-      ahead[r] = base + std::size_t{rows[std::min(i + r + 2 * rows_at_once, count - 1)]} * lanes;
+      asked[r] = base + std::size_t{ahead[std::min(i + r, ahead.size() - 1)]} * lanes;
       high[r] = low[r] = _mm512_setzero_si512();
     }
     for (std::size_t l = 0; l < lanes; l += lanes_at_once) {
       const __m512i q_high = _mm512_load_si512(high_query + l), q_low = _mm512_load_si512(low_query + l);
       _Pragma("GCC unroll 4") for (std::size_t r = 0; r < rows_at_once; ++r) {
-        __builtin_prefetch(ahead[r] + l);
+        __builtin_prefetch(asked[r] + l);
         const __m512i row = _mm512_xor_si512(_mm512_loadu_si512(x[r] + l), sign);
         high[r] = _mm512_dpbusd_epi32(high[r], row, q_high);
         low[r] = _mm512_dpbusd_epi32(low[r], row, q_low);

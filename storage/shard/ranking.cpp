@@ -71,18 +71,19 @@ void ranking::offer(std::uint32_t part, std::uint32_t row, float distance) {
 
 std::vector<search_hit> ranking::take(bool vectors) {
   std::sort(heap_.begin(), heap_.end(), [this](const entry& a, const entry& b) { return before(a, b); });
-  std::vector<search_hit> hits;
-  hits.reserve(heap_.size());
-  for (const auto& e : heap_) {
-    const auto& run = parts_[e.part].part->rows;
-    search_hit hit{{run, run->row(e.row)}};
+  std::vector<search_hit> hits(heap_.size());
+  for (std::size_t i = 0; i < hits.size(); ++i) {
+    const auto& e = heap_[i];
+    auto& hit = hits[i];
+    hit.row = parts_[e.part].part->rows->row(e.row);
     // Whoever writes the answer reads them next, one after the other.
     __builtin_prefetch(hit.row.id.data());
     __builtin_prefetch(hit.row.payload.data());
     hit.score = e.score;
     if (measure_ == metric::euclidean) hit.distance = euclidean_distance(e.distance);
-    hits.push_back(std::move(hit));
   }
+  // Apart: counting an owner waits for all that is on its way from memory.
+  for (std::size_t i = 0; i < hits.size(); ++i) hits[i].owner = parts_[heap_[i].part].part->rows;
   if (vectors) read_vectors(hits);
   return hits;
 }

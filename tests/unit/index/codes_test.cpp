@@ -62,7 +62,7 @@ TEST_CASE("products of codes are the same integers on every instruction set") {
       for (std::uint32_t asked = 0; asked <= count; ++asked) {
         float dot[count + 1];
         dot[asked] = 12345;
-        k->code_dot_many(query, rows.data(), order, asked, dot);
+        k->code_dot_many(query, rows.data(), order, asked, std::span(order).first(1 + asked * 7 % count), dot);
         CHECK(dot[asked] == 12345);
         for (std::uint32_t i = 0; i < asked; ++i) {
           std::int64_t products = 0;
@@ -84,7 +84,7 @@ TEST_CASE("all rows at an end of what codes can say") {
   const std::uint32_t order[] = {0, 1};
   for (const auto* k : all_kernels()) {
     float out[2];
-    k->code_dot_many(query, rows.data(), order, 2, out);
+    k->code_dot_many(query, rows.data(), order, 2, {order, 2}, out);
     CHECK(out[0] == -static_cast<float>(127 * 768 * int{most}));
     CHECK(out[1] == -out[0]);
   }

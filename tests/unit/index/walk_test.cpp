@@ -42,10 +42,10 @@ TEST_CASE("keys are put in order on every instruction set") {
     for (const std::size_t width : {1, 2, 15, 16, 17, 100}) {
       CAPTURE(std::string(k->name));
       CAPTURE(width);
-      aligned_array<std::int64_t> room(width + 2 * key_margin, std::numeric_limits<std::int64_t>::min());
-      std::set<std::int64_t> all;
+      aligned_array<double> room(width + 2 * key_margin, std::numeric_limits<double>::lowest());
+      std::set<double> all;
       for (std::uint32_t row = 0; row < 500;) {
-        std::vector<std::int64_t> keys(1 + random() % 20);
+        std::vector<double> keys(1 + random() % 20);
         for (auto& key : keys) key = beam::key_of(static_cast<float>(random() % 200) - 100, row++);
         const auto first = k->insert_keys(&room[key_margin], std::min(width, all.size()), width, keys.data(), keys.size());
         all.insert(keys.begin(), keys.end());
@@ -58,7 +58,8 @@ TEST_CASE("keys are put in order on every instruction set") {
 
 TEST_CASE("a beam gives back distances of either sign, in order") {
   constexpr float infinity = std::numeric_limits<float>::infinity();
-  const std::vector<neighbor> rows{{-infinity, 0}, {-2, 9}, {-1, 3}, {-1, 0x7ffffffe}, {0, 1}, {1e-40f, 4}, {infinity, 2}};
+  const std::vector<neighbor> rows{{-infinity, 0}, {-2, 9}, {-1, 3}, {-1, 0x7ffffffe}, {-1e-40f, 7}, {0, 0}, {0, 1}, {0, 0x7ffffffe}, {1e-40f, 4},
+                                   {infinity, 2}, {infinity, 0x7ffffffe}};
   beam kept;
   kept.reset(rows.size());
   for (auto n = rows.rbegin(); n != rows.rend(); ++n) {

@@ -18,8 +18,8 @@ constexpr std::size_t surrounding_rows = 512;
 // So do, more roughly and sooner, the nearest ones of the levels above.
 constexpr std::size_t landmarks = 48;
 
-/// Rows that are expanded on a level above 0.
-std::size_t entries_for(std::size_t ef) { return std::clamp<std::size_t>(ef / 12, 1, 8); }
+/// Rows that are expanded on a level above 0. Where more are, a wider beam on level 0 would find as much for less.
+std::size_t entries_for(std::size_t ef) { return std::clamp<std::size_t>(ef / 24, 1, 8); }
 
 /// A row is far behind another at this many times its squared distance (Al-Jazzazi et al., arXiv 2505.15636). It grows with ef, so a wider walk
 /// makes up for what this loses, too.

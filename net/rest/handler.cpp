@@ -12,6 +12,7 @@ constexpr std::size_t top_members_max = 1024;
 result<void> no_name_twice(json_value root) {
   if (!root.is_object()) return {};
   std::vector<std::string_view> names;
+  names.reserve(std::min(root.as_object().size(), top_members_max));
   for (const auto member : root.as_object()) {
     if (names.size() == top_members_max) return failure::validation("body", "has too many members");
     names.push_back(member.key);

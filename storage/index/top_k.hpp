@@ -27,6 +27,7 @@ class top_k {
   void reset(std::size_t k) {
     k_ = k;
     heap_.clear();
+    heap_.reserve(std::min<std::size_t>(k, 64));
     bound_ = k == 0 ? -std::numeric_limits<float>::infinity() : std::numeric_limits<float>::infinity();
   }
   std::size_t k() const { return k_; }

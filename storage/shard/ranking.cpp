@@ -64,6 +64,7 @@ void ranking::offer(std::uint32_t part, std::uint32_t row, float distance) {
     std::pop_heap(heap_.begin(), heap_.end(), order);
     heap_.pop_back();
   }
+  if (heap_.empty()) heap_.reserve(std::min<std::size_t>(limit_, 64));
   heap_.push_back(e);
   std::push_heap(heap_.begin(), heap_.end(), order);
   if (heap_.size() == limit_) bound_ = farthest_tie(measure_, heap_.front().distance);

@@ -136,10 +136,14 @@ bool empty_container_too_deep(std::string_view text) {
 }  // namespace
 
 result<json_value> json_parser::parse(std::string_view text) {
-  if (parser_.max_depth() != parser_depth)
-    if (const auto error = parser_.allocate(text.size() + 1, parser_depth)) return parse_failure(error);
+  // What is needed only while parsing is the thread's, and so in the processor's caches; but no thread keeps that of a large text.
+  constexpr std::size_t shared_bytes_max = 16 * 1024;
+  static thread_local simdjson::dom::parser of_thread;
+  auto& parser = text.size() <= shared_bytes_max ? of_thread : parser_;
+  if (parser.max_depth() != parser_depth)
+    if (const auto error = parser.allocate(text.size() + 1, parser_depth)) return parse_failure(error);
   simdjson::dom::element root;
-  if (const auto error = parser_.parse(text.data(), text.size(), true).get(root)) return parse_failure(error);
+  if (const auto error = parser.parse_into_document(parser_.doc, text.data(), text.size(), true).get(root)) return parse_failure(error);
   if (empty_container_too_deep(text)) return parse_failure(simdjson::DEPTH_ERROR);
   return json_value(root);
 }

@@ -36,6 +36,27 @@ TEST_CASE("json: text is compacted and nothing else changes") {
   CHECK(again(R"("\u0000\u001f\"\\\/é\ud83d\ude00")") == "\"\\u0000\\u001f\\\"\\\\/é😀\"");
 }
 
+TEST_CASE("json: parsers of one thread keep their own values, and nothing depends on what it has parsed before") {
+  const auto outcome = [](std::string_view text) {
+    json_parser parser;
+    const auto value = parser.parse(text);
+    return value ? value->to_text() : value.error().message;
+  };
+  const std::string large = "[\"" + std::string(20'000, 'x') + "\"]";
+  json_parser first;
+  const auto kept = first.parse(R"({"mine":["a",1]})");
+  CHECK(outcome(large) == large);
+  for (const std::string_view whole : {"true", "12345.5", R"("\ud83d\ude00")", R"({"key":[null,[123],"text"]})"}) {
+    for (std::size_t size = 0; size <= whole.size(); ++size) {
+      outcome(std::string(64, '['));
+      const auto after_other = outcome(whole.substr(0, size));
+      outcome(whole);
+      CHECK(outcome(whole.substr(0, size)) == after_other);
+    }
+  }
+  CHECK(kept->to_text() == R"({"mine":["a",1]})");
+}
+
 TEST_CASE("json: integers of 64 bits keep every digit") {
   for (const std::string_view text : {"0", "9007199254740993", "9223372036854775807", "9223372036854775808",
                                       "18446744073709551615", "-9223372036854775808"}) {

@@ -74,6 +74,23 @@ TEST_CASE("products of codes are the same integers on every instruction set") {
   }
 }
 
+TEST_CASE("the rows that come next change no distance") {
+  const auto set = clustered(100, 200, 5, 5);
+  const auto rows = std::to_array<std::uint32_t>({7, 99, 0, 3, 42, 5, 61, 18, 2, 77});
+  for (const metric measure : all_metrics) {
+    const vector_codes codes(set.block(measure));
+    const coded_query query(codes, prepared_query(measure, set.at(1)));
+    for (std::size_t count = 0; count <= rows.size(); ++count) {
+      for (std::size_t next = 0; next <= rows.size(); ++next) {
+        std::vector<float> alone(count), before(count);
+        query.distances_to(rows.data(), count, alone.data());
+        query.distances_before(rows.data(), count, std::span(rows).last(next), before.data());
+        REQUIRE(before == alone);
+      }
+    }
+  }
+}
+
 TEST_CASE("all rows at an end of what codes can say") {
   constexpr std::size_t lanes = 768;
   std::vector<std::int8_t> rows(2 * lanes, 127);

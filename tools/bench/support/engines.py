@@ -26,7 +26,7 @@ ROUNDS = max(1, round(SECONDS))  # of one second each
 class Waggle:
     """A node with one collection, over HTTP: 16 connections, JSON, ids and scores."""
 
-    node, filters_differ = None, False
+    node, filters_differ, connections = None, False, CONNECTIONS
 
     def __init__(self, directory, name="waggle over HTTP", **collection):
         self.directory, self.name, self.params = directory, name, {}
@@ -50,6 +50,13 @@ class Waggle:
         other.name, other.filters_differ = "waggle, each filter new", True
         return other
 
+    def busier(self):
+        """The same node, asked on twice as many connections: as many as a worker gathers jobs of."""
+        other = copy.copy(self)
+        other.connections = 2 * self.connections
+        other.name = f"waggle, {other.connections} connections"
+        return other
+
     def add(self, file):
         began = time.perf_counter()
         # On the core of whoever times searches meanwhile, who must not wait for it.
@@ -71,7 +78,7 @@ class Waggle:
         return [ids(self.node.call("POST", "/collections/c/search", body, connection=connection)) for body in self.bodies(ef, accept)]
 
     def load(self, ef, accept=None):
-        load = self.node.load(CONNECTIONS, "/collections/c/search", posts(self.bodies(ef, accept)), seconds=1)
+        load = self.node.load(self.connections, "/collections/c/search", posts(self.bodies(ef, accept)), seconds=1)
         assert not load.errors, f"{load.errors} searches failed"
         return load.rate, load.cpu_us
 

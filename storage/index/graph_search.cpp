@@ -22,12 +22,10 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
       if (nearest.size() >= within.wanted) by_codes.coded_bound = nearest[within.wanted - 1].distance;
       return by_codes;
     }
-    // Fine codes tell which rows may be as near as the wanted ones; of rough ones more are looked at.
-    top_k best(block.codes->reach() == 1 ? within.wanted : out.k());
-    const auto rescored = rescore(block, query, *estimates, nearest, best);
-    by_codes.distances += rescored.size();
+    top_k best(out.k());
+    by_codes.distances += rescore(block, query, *estimates, nearest, best);
     if (!too_coarse(*block.codes, *estimates, nearest, best)) {
-      for (const neighbor& n : rescored) out.push(n);
+      for (const neighbor& n : best.sorted()) out.push(n);
       return by_codes;
     }
   }
@@ -44,15 +42,12 @@ bool too_coarse(const row_codes& codes, const row_distances& estimates, std::spa
   return least && *least < best.bound();
 }
 
-std::vector<neighbor> rescore(const vector_block& block, const prepared_query& query, const row_distances& estimates, std::span<const neighbor> nearest,
-                              top_k& out) {
+std::size_t rescore(const vector_block& block, const prepared_query& query, const row_distances& estimates, std::span<const neighbor> nearest, top_k& out) {
   // Codes may mistake the order of rows that are nearly as near: exact distances for more and more, as long as it may help.
   constexpr std::size_t at_once = 16, in_vain = 4;
   const exact_distances exact(block, query);
   const std::size_t reach = block.codes->reach();
   std::size_t looked_at = 0, of_use = std::min(out.k(), nearest.size());
-  std::vector<neighbor> rescored;
-  rescored.reserve(of_use + at_once);
   while (looked_at < nearest.size()) {
     const auto least = estimates.least(nearest[looked_at]);
     const std::size_t anyway = (least ? 1 : reach) * (of_use + of_use / 4 + in_vain);
@@ -65,11 +60,11 @@ std::vector<neighbor> rescore(const vector_block& block, const prepared_query& q
     exact.distances_to(rows, n, distances);
     for (std::size_t i = 0; i < n; ++i) {
       if (out.wants({distances[i], rows[i]})) of_use = std::max(of_use, looked_at + i + 1);
-      out.push(rescored.emplace_back(neighbor{distances[i], rows[i]}));
+      out.push({distances[i], rows[i]});
     }
     looked_at += n;
   }
-  return rescored;
+  return looked_at;
 }
 
 bool keep_order(const row_codes& codes, const graph_view& graph, const vector_block& block) {

@@ -302,7 +302,7 @@ class vector_search {
         continue;
       }
       if (candidates.size() < query_.limit) return false;
-      explain_.distances += rescore(block, prepared_, *coded, candidates, nearest).size();
+      explain_.distances += rescore(block, prepared_, *coded, candidates, nearest);
       shortcut.bound = candidates[query_.limit - 1].distance;
       const bool are_all = candidates.size() < kept;
       kept *= coded_rows_again;

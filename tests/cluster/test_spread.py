@@ -1,5 +1,6 @@
 """Collections over several groups (ADR 0046): how they come to be, and that quotas, usage, isolation, backups and erasure hold for them."""
 import contextlib
+import os
 import pathlib
 import random
 import secrets
@@ -24,7 +25,7 @@ def some(first, count):
 
 def annexes(node, world):
     """Directories of a node that are no tenant's own."""
-    return {path.name for path in node.data_dir.iterdir() if path.name.count("-") == 4 and any(one.is_file() for one in path.rglob("*"))} - set(world.users.values())
+    return {path.name for path in node.data_dir.iterdir() if path.name.count("-") == 4 and any(files for _, _, files in os.walk(path))} - set(world.users.values())
 
 
 def connections_to(node):

@@ -31,6 +31,9 @@ constexpr auto escaped = [] {
   return table;
 }();
 
+// Of names and most ids: they are appended in one piece.
+constexpr std::size_t short_bytes = 16;
+
 void append_escaped(std::string& out, unsigned char c) {
   switch (c) {
     case '"': out += "\\\""; break;
@@ -46,6 +49,12 @@ void append_escaped(std::string& out, unsigned char c) {
 }  // namespace
 
 void append_json_string(std::string& out, std::string_view text) {
+  if (char quoted[short_bytes + 2]; text.size() <= short_bytes) {
+    bool plain = true;
+    for (std::size_t i = 0; i < text.size(); ++i) plain &= !escaped[static_cast<unsigned char>(quoted[i + 1] = text[i])];
+    quoted[0] = quoted[text.size() + 1] = '"';
+    if (plain) return void(out.append(quoted, text.size() + 2));
+  }
   out += '"';
   std::size_t start = 0;
   for (std::size_t i = 0; i < text.size();) {

@@ -94,6 +94,19 @@ TEST_CASE("text: strings come back from a JSON reader byte for byte") {
   CHECK(value->as_string() == all);
 }
 
+TEST_CASE("text: short strings, with what must be escaped in any place") {
+  for (std::size_t size = 0; size < 20; ++size) {
+    const std::string plain(size, 'a');
+    for (std::size_t at = 0; at <= size; ++at) {
+      for (const auto& [text, written] : {std::pair{"", ""}, {"\"", "\\\""}, {"\\", "\\\\"}, {"\n", "\\n"}, {"é", "é"}}) {
+        std::string out = "[";
+        append_json_string(out, std::string(plain).insert(at, text));
+        REQUIRE(out == "[\"" + std::string(plain).insert(at, written) + '"');
+      }
+    }
+  }
+}
+
 TEST_CASE("text: the writer places commas in every shape") {
   std::string out;
   json_writer w(out);

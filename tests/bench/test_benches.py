@@ -42,7 +42,7 @@ def test_search(tmp_path):
     found, plot = run(tmp_path, "search", peers="1", EFS=(100,))
     check(found, plot, "queries_per_s")
     left_out = {name for name in ("pgvector", "Redis") if any(f"left out: {name}" in note for note in found["notes"])}
-    assert engines(found) | left_out == LIBRARIES | {"waggle over HTTP", "waggle, 32 connections", "pgvector", "Redis"}
+    assert engines(found) | left_out == LIBRARIES | {"waggle over HTTP", "pgvector", "Redis"}
     alike = [row for row in found["rows"] if "least_ef_for" in row]
     assert {row["engine"] for row in alike} == engines(found) and all(row["recall_at_10"] >= 0.99 or row["ef"] == 400 for row in alike)
 

@@ -37,8 +37,8 @@ def main():
             with filled(engines, data):
                 for ef in EFS:
                     compare(report, engines, data, ef, beside=rival and ("x_hnswlib", lambda: rival.load(ef)))
-                least = {engine: least_ef(engine, data) for engine in (waggle.busier(), *engines)}
-                compare(report, list(least), data, least, beside=rival and ("x_hnswlib", lambda: rival.load(least[rival])), least_ef_for=RECALL)
+                least = {engine: least_ef(engine, data) for engine in engines}
+                compare(report, engines, data, least, beside=rival and ("x_hnswlib", lambda: rival.load(least[rival])), least_ef_for=RECALL)
                 restart(report, waggle)
     report.write(x="recall_at_10", y="queries_per_s", line="engine", panel="data")
 

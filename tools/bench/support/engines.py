@@ -50,13 +50,6 @@ class Waggle:
         other.name, other.filters_differ = "waggle, each filter new", True
         return other
 
-    def busier(self):
-        """The same node, asked on twice as many connections: as many as a worker gathers jobs of."""
-        other = copy.copy(self)
-        other.connections = 2 * self.connections
-        other.name = f"waggle, {other.connections} connections"
-        return other
-
     def add(self, file):
         began = time.perf_counter()
         # On the core of whoever times searches meanwhile, who must not wait for it.

@@ -1,6 +1,6 @@
 #pragma once
-// The rows that a walk keeps in sight, nearest first, equally near ones by row. A sorted array: for the widths that people use it beats two heaps. One
-// walk at a time uses one; `reset` keeps the memory.
+// The rows that a walk or a scan keeps in sight, nearest first, equally near ones by row. A sorted array: for the widths that people use it beats heaps. One
+// search at a time uses one; `reset` keeps the memory.
 #include <algorithm>
 #include <bit>
 #include <cstddef>
@@ -38,10 +38,14 @@ class beam {
   /// Nothing farther can enter.
   float bound() const { return full() ? (*this)[size_ - 1].distance : std::numeric_limits<float>::infinity(); }
 
-  /// Of rows that it does not have; the farthest fall out.
-  void insert(const double* keys, std::size_t count) {
+  /// `keys` become those of the rows that are no farther than `most`; returns how many. All three lists have `key_margin` places more than `count`.
+  std::size_t keys_within(float most, const float* distances, const std::uint32_t* rows, std::size_t count, double* keys) const {
+    return kernels_.keys_within(distances, rows, count, most, keys);
+  }
+  /// Of rows that it does not have, which it may put in another order; the farthest fall out.
+  void insert(double* keys, std::size_t count) {
     if (count == 0) return;
-    open_ = std::min(open_, insert_(keys_.data() + key_margin, size_, width_, keys, count));
+    open_ = std::min(open_, size_ > short_size ? insert_each(keys, count) : kernels_.insert_keys(keys_.data() + key_margin, size_, width_, keys, count));
     size_ = std::min(size_ + count, width_);
   }
   /// Lets go of most rows that are farther: an insert moves all behind it.
@@ -62,13 +66,29 @@ class beam {
   }
 
  private:
+  /// Up to here a pass over all for each four keys is the fastest.
+  static constexpr std::size_t short_size = 512;
+
+  /// Moves each of its keys once at most. Returns the first place that has changed.
+  std::size_t insert_each(double* keys, std::size_t count) {
+    keys_.resize(std::max(keys_.size(), key_margin + size_ + count));
+    std::sort(keys, keys + count);
+    double *const first = keys_.data() + key_margin, *end = first + size_;
+    while (count-- > 0) {
+      double* const at = std::lower_bound(first, end, keys[count]);
+      std::move_backward(at, end, end + count + 1);
+      at[count] = keys[count];
+      end = at;
+    }
+    return static_cast<std::size_t>(end - first);
+  }
   static std::uint64_t bits_of(double key) { return std::bit_cast<std::uint64_t>(key); }
   static std::uint32_t upper_half(double key) { return static_cast<std::uint32_t>(bits_of(key) >> 32); }
   /// All bits like the first.
   static std::uint32_t sign_of(std::uint32_t bits) { return 0 - (bits >> 31); }
   static void mark(double& key, bool expanded) { key = std::bit_cast<double>((bits_of(key) & ~std::uint64_t{1}) | expanded); }
 
-  kernels::insert_fn insert_ = best_kernels().insert_keys;
+  const kernels& kernels_ = best_kernels();
   aligned_array<double> keys_;
   std::size_t width_ = 0, size_ = 0;
   std::size_t open_ = 0;  ///< all before it are expanded

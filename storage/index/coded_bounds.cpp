@@ -97,7 +97,8 @@ void bounding_query::least_distances(const coded_bounds& codes, std::size_t firs
     const auto n = std::min(count, rows_at_once);
     const auto* numbers = codes.numbers_.data() + first;
     for (std::size_t i = 0; i < n; i += code_lanes / sizeof *numbers) __builtin_prefetch(numbers + i);
-    k.code_dot_many(values_, codes.codes_.data() + first * codes.lanes_, rows.data(), n, later_rows(values_, rows.data(), n), out);
+    const std::span these(rows.data(), n);
+    k.code_distances(values_, {codes.codes_.data() + first * codes.lanes_}, these, later_rows(values_, these), out);
     // Without a branch, so that several rows are done at once.
     for (std::size_t i = 0; i < n; ++i) {
       const auto& own = numbers[i];

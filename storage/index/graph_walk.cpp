@@ -9,7 +9,8 @@ namespace waggle {
 namespace {
 
 constexpr float infinity = std::numeric_limits<float>::infinity();
-constexpr std::size_t rows_at_once = 2;
+// Expanded together; lists above level 0 are half as long.
+constexpr std::size_t rows_at_once = 2, upper_rows_at_once = 2 * rows_at_once;
 constexpr std::size_t slots_per_line = 64 / sizeof(std::uint32_t);
 // Over all rows, this many times the accepted rows that are looked for are kept in sight.
 constexpr std::size_t sight = 16;
@@ -36,7 +37,7 @@ class graph_walk {
         found_(accept.accepts_all() ? scratch.in_sight : scratch.accepted),
         origin_(bounds.wanted != 0 && bounds.ef < graph.count ? distances.origin() : std::nullopt),
         always_(std::max(bounds.ef / 4, 2 * bounds.wanted)) {
-    if (const std::size_t most = rows_at_once * graph.stride; s_.distances.size() < most) {
+    if (const std::size_t most = rows_at_once * graph.stride + key_margin; s_.distances.size() < most) {
       s_.distances.resize(most);
       s_.keys.resize(most);
       s_.unpacked.resize(most);
@@ -49,13 +50,14 @@ class graph_walk {
   }
 
   walk_result run(std::uint32_t lowest) {
-    s_.visited.insert(graph_.entry_point);
-    measure(&graph_.entry_point, 1);
+    s_.visited.insert(s_.fresh[0][0] = graph_.entry_point);
+    measure(s_.fresh[0].data(), 1);
     for (level_ = graph_.max_level; level_ > lowest; --level_) {
       expand_nearest(entries_for(bounds_.ef));
       s_.in_sight.reopen();
     }
     level_ = 0;
+    narrow();
     if (filters() && bounds_.least_share > 0) around_left_ = surrounding_rows;
     if (around_left_ != 0 && !bounds_.through_refused) look_at_landmarks();
     expand_nearest(graph_.count);
@@ -106,7 +108,7 @@ class graph_walk {
     beam& rows = s_.in_sight;
     among = stats_.gave_up ? 0 : std::min(among, rows.size());
     std::size_t n = 0;
-    for (; n < rows_at_once; ++n) {
+    for (const std::size_t most = level_ == 0 ? rows_at_once : upper_rows_at_once; n < most; ++n) {
       const std::size_t at = rows.first_open();
       if (at >= among || rows[at].distance > bound_) break;
       prefetch_links(chosen_[n] = rows[at].row);
@@ -116,24 +118,18 @@ class graph_walk {
     return n;
   }
 
-  /// `next`: the rows that will be measured after these.
+  /// `rows` are of `fresh`. `next`: the rows that will be measured after these.
   void measure(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next = {}) {
     distances_.distances_before(rows, count, next, s_.distances.data());
     stats_.distances += count;
     stats_.gave_up |= stats_.distances > bounds_.distances_max;
     if (around_left_ != 0) look_around(rows, count);
-    // Whether a row is near enough, or accepted, no processor can guess: decided without a branch.
     double* keys = s_.keys.data();
-    const float* distances = s_.distances.data();
-    const float most = bound_;
-    std::size_t near = 0;
-    for (std::size_t i = 0; i < count; ++i) {
-      keys[near] = beam::key_of(distances[i], rows[i]);
-      near += distances[i] <= most;
-    }
+    const std::size_t near = s_.in_sight.keys_within(bound_, s_.distances.data(), rows, count, keys);
     if (near == 0) return;
     s_.in_sight.insert(keys, near);
     if (filters()) {
+      // Whether a row is accepted no processor can guess: decided without a branch.
       std::size_t accepted = 0;
       for (std::size_t i = 0; i < near; ++i) {
         keys[accepted] = keys[i];
@@ -147,7 +143,8 @@ class graph_walk {
   void narrow() {
     bound_ = found_.bound();
     if (origin_ && found_.size() >= always_) {
-      const float far = *origin_ + far_behind(bounds_.ef) * (found_[bounds_.wanted - 1].distance - *origin_);
+      // Above level 0 each row stands for m: what is behind those is out of the final beam.
+      const float far = level_ > 0 ? -infinity : *origin_ + far_behind(bounds_.ef) * (found_[bounds_.wanted - 1].distance - *origin_);
       bound_ = std::min(bound_, std::max(found_[always_ - 1].distance, far));
     }
     s_.in_sight.drop_behind(bound_);
@@ -212,7 +209,7 @@ class graph_walk {
   const std::size_t always_;           ///< of the nearest rows are expanded, however far behind
   float bound_ = infinity;             ///< farther rows are of no use
   std::uint32_t level_ = 0;
-  std::uint32_t chosen_[rows_at_once] = {};
+  std::uint32_t chosen_[upper_rows_at_once] = {};
   std::size_t around_left_ = 0, accepted_around_ = 0;
   search_stats stats_;
 };
@@ -220,11 +217,12 @@ class graph_walk {
 }  // namespace
 
 void visited_set::begin(std::size_t rows) {
-  if (rows > tags_.size()) tags_.resize(rows, 0);
+  if (rows >= tags_.size()) tags_.resize(rows + 1, 0);
   if (++epoch_ == 0) {
     std::fill(tags_.begin(), tags_.end(), std::uint8_t{0});
     epoch_ = 1;
   }
+  insert(no_row);
 }
 
 walk_result walk_graph(const graph_view& graph, const row_distances& distances, const walk_bounds& bounds, const row_filter& accept,

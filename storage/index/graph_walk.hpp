@@ -4,7 +4,7 @@
 // One beam goes down through all levels. On each the nearest few rows are expanded, not only the nearest, so level 0 begins in several places: of
 // clustered rows the nearest one up there often lies in another cluster than the query.
 //
-// Rows are expanded two at a time and in three steps, each while others are in the next one, so that memory has time to answer: their links are
+// Rows are expanded a few at a time and in three steps, each while others are in the next one, so that memory has time to answer: their links are
 // asked for; their unseen neighbours are picked, and the vectors of these asked for between the distances of the rows before; their own are computed.
 //
 // With a filter there are two ways; the caller knows how many rows are accepted, and chooses:
@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <limits>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "storage/index/beam.hpp"
@@ -34,28 +35,28 @@ class visited_set {
  public:
   void begin(std::size_t rows);
   /// True the first time that `row` is asked about.
-  bool insert(std::uint32_t row) {
-    const bool first = tags_[row] != epoch_;
-    tags_[row] = epoch_;
-    return first;
-  }
-  /// Of a list that ends at `no_row` or after `slots`: those asked about for the first time go to `out`; returns how many.
+  bool insert(std::uint32_t row) { return std::exchange(tags_[row + 1], epoch_) != epoch_; }
+  /// Of a list that is filled up to `slots` with `no_row`: those asked about for the first time go to `out`, which has as many; returns how many.
   std::size_t insert_all(const std::uint32_t* list, std::size_t slots, std::uint32_t* out) {
-    // Whether a row was seen no processor can guess: decided without a branch.
-    std::uint8_t* const tags = tags_.data();
+    // Whether a row was seen, or is the last, no processor can guess: the first is decided without a branch, the second seldom asked.
+    constexpr std::size_t at_once = 8;
+    std::uint8_t* const tags = tags_.data() + 1;
     const std::uint8_t epoch = epoch_;
-    std::size_t n = 0;
-    for (std::size_t i = 0; i < slots && list[i] != no_row; ++i) {
-      const std::uint32_t row = list[i];
+    std::size_t n = 0, i = 0;
+    const auto look_at = [&](std::uint32_t row) {
       out[n] = row;
-      n += tags[row] != epoch;
-      tags[row] = epoch;
+      n += std::exchange(tags[static_cast<std::int32_t>(row)], epoch) < epoch;
+    };
+    for (; i + at_once <= slots; i += at_once) {
+      if (list[i] == no_row) return n;
+      WAGGLE_EACH_ROW(j, at_once) look_at(list[i + j]);
     }
+    for (; i < slots; ++i) look_at(list[i]);
     return n;
   }
 
  private:
-  std::vector<std::uint8_t> tags_;
+  std::vector<std::uint8_t> tags_;  ///< first that of `no_row`, which counts as seen
   std::uint8_t epoch_ = 0;
 };
 

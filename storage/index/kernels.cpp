@@ -2,6 +2,7 @@
 // functions in its own namespace (N_AVX3, N_AVX2, …), and the last part, compiled once, lists the tables.
 #include "storage/index/kernels.hpp"
 
+#include <array>
 #include <bit>
 #include <cstring>
 
@@ -140,14 +141,10 @@ void many(const float* query, std::size_t dimension, const float* base, std::siz
 using code_tag = hn::ScalableTag<std::int16_t>;
 using sum_tag = hn::RepartitionToWide<code_tag>;
 
-// GCC keeps the sums of several rows in registers only when these loops are unrolled whole.
-#define WAGGLE_EACH_ROW(r, rows) _Pragma("GCC unroll 8") for (std::size_t r = 0; r < rows; ++r)
-
-constexpr std::size_t code_rows = 4;
-
-/// out[r] = minus the sum of the lanes of sums[r].
-HWY_INLINE void store_sums(const hn::Vec<sum_tag> (&sums)[code_rows], float* out) {
+/// Minus the sum of the lanes of each.
+HWY_INLINE four_floats negative_sums(const hn::Vec<sum_tag> (&sums)[4]) {
   const sum_tag d;
+  float out[4];
 #if HWY_TARGET == HWY_AVX2
   const auto fold = [d](auto a, auto b) HWY_ATTR { return hn::Add(hn::InterleaveLower(d, a, b), hn::InterleaveUpper(d, a, b)); };
   const auto all = fold(fold(sums[0], sums[2]), fold(sums[1], sums[3]));
@@ -155,41 +152,58 @@ HWY_INLINE void store_sums(const hn::Vec<sum_tag> (&sums)[code_rows], float* out
   const hn::Rebind<float, decltype(half)> floats;
   hn::StoreU(hn::ConvertTo(floats, hn::Neg(hn::Add(hn::LowerHalf(half, all), hn::UpperHalf(half, all)))), floats, out);
 #else
-  WAGGLE_EACH_ROW(r, code_rows) out[r] = static_cast<float>(-hn::GetLane(hn::SumOfLanes(d, sums[r])));
+  WAGGLE_EACH_ROW(r, 4) out[r] = static_cast<float>(-hn::GetLane(hn::SumOfLanes(d, sums[r])));
 #endif
+  return std::bit_cast<four_floats>(out);
 }
 
-/// Four rows, line by line; meanwhile the same lines of four rows of `ahead`, from `first` on, are asked for.
-HWY_INLINE void code_group(const std::int16_t* HWY_RESTRICT query, std::size_t lanes, const std::int8_t* base, const std::uint32_t* rows,
-                           std::span<const std::uint32_t> ahead, std::size_t first, float* out) {
-  const code_tag d;
-  const hn::Rebind<std::int8_t, code_tag> narrow;
-  hn::Vec<sum_tag> low[code_rows], high[code_rows];
-  WAGGLE_EACH_ROW(r, code_rows) low[r] = high[r] = hn::Zero(sum_tag());
-  for (std::size_t line = 0; line < lanes; line += code_lanes) {
-    WAGGLE_EACH_ROW(r, code_rows) hwy::Prefetch(base + ahead[HWY_MIN(first + r, ahead.size() - 1)] * lanes + line);
-    _Pragma("GCC unroll 1") for (std::size_t i = line; i < line + code_lanes; i += hn::Lanes(d)) {
-      const auto q = hn::LoadU(d, query + i);
-      WAGGLE_EACH_ROW(r, code_rows)
-      low[r] = hn::ReorderWidenMulAccumulate(sum_tag(), q, hn::PromoteTo(d, hn::LoadU(narrow, base + rows[r] * lanes + i)), low[r], high[r]);
+HWY_FLATTEN void code_distances(const code_query& query, const code_rows& from, std::span<const std::uint32_t> rows, std::span<const std::uint32_t> ahead, float* out) {
+  const std::int16_t* const values = query.values();
+  const std::size_t lanes = query.lanes();
+  measure_in_fours(from, lanes, rows, ahead, out, [=](const four_rows& measured, const four_rows& asked) HWY_ATTR {
+    const code_tag d;
+    const hn::Rebind<std::int8_t, code_tag> narrow;
+    hn::Vec<sum_tag> low[4], high[4];
+    WAGGLE_EACH_ROW(r, 4) low[r] = high[r] = hn::Zero(sum_tag());
+    for (std::size_t line = 0; line < lanes; line += code_lanes) {
+      WAGGLE_EACH_ROW(r, 4) {
+        prefetch_far(asked[r] + line);
+        _Pragma("GCC unroll 4") for (std::size_t i = 0; i < code_lanes; i += hn::Lanes(d)) {
+          const auto codes = hn::PromoteTo(d, hn::LoadU(narrow, measured[r] + line + i));
+          low[r] = hn::ReorderWidenMulAccumulate(sum_tag(), hn::LoadU(d, values + line + i), codes, low[r], high[r]);
+        }
+      }
     }
-  }
-  WAGGLE_EACH_ROW(r, code_rows) low[r] = hn::Add(low[r], high[r]);
-  store_sums(low, out);
+    WAGGLE_EACH_ROW(r, 4) low[r] = hn::Add(low[r], high[r]);
+    return negative_sums(low);
+  });
 }
 
-void code_dot_many(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count,
-                   std::span<const std::uint32_t> ahead, float* out) {
-  if (count >= code_rows) {
-    // The last group may overlap the one before it.
-    const std::size_t last = count - code_rows;
-    for (std::size_t i = 0; i < count; i += code_rows) code_group(query.values(), query.lanes(), base, rows + HWY_MIN(i, last), ahead, i, out + HWY_MIN(i, last));
-  } else if (count > 0) {
-    const std::uint32_t few[code_rows] = {rows[0], rows[count / 2], rows[count - 1], rows[0]};
-    float sums[code_rows];
-    code_group(query.values(), query.lanes(), base, few, ahead, 0, sums);
-    out[0] = sums[0], out[count / 2] = sums[1], out[count - 1] = sums[2];
+/// For each byte the places of the bits that are set. Highway 1.0's `Compress` copies its own such table each time.
+constexpr auto places_set = [] {
+  std::array<std::array<std::uint8_t, 8>, 256> places{};
+  for (unsigned byte = 0; byte < 256; ++byte)
+    for (unsigned n = 0, left = byte; left != 0; left &= left - 1) places[byte][n++] = static_cast<std::uint8_t>(std::countr_zero(left));
+  return places;
+}();
+
+std::size_t keys_within(const float* distances, const std::uint32_t* rows, std::size_t count, float bound, double* keys) {
+  const hn::CappedTag<float, 8> d;
+  const hn::RebindToSigned<decltype(d)> halves;
+  const hn::Rebind<std::uint8_t, decltype(d)> bytes;
+  std::size_t near = 0;
+  for (std::size_t i = 0; i < count; i += hn::Lanes(d)) {
+    const auto distance = hn::LoadU(d, distances + i);
+    const auto within = hn::And(hn::Le(distance, hn::Set(d, bound)), hn::FirstN(d, HWY_MIN(count - i, hn::Lanes(d))));
+    std::uint8_t bits[8];
+    hn::StoreMaskBits(d, within, bits);
+    const auto places = hn::IndicesFromVec(halves, hn::PromoteTo(halves, hn::LoadU(bytes, places_set[bits[0]].data())));
+    const auto upper = hn::BitCast(halves, distance);
+    const auto lower = hn::ShiftLeft<1>(hn::Xor(hn::LoadU(halves, reinterpret_cast<const std::int32_t*>(rows + i)), hn::BroadcastSignBit(upper)));
+    hn::StoreInterleaved2(hn::TableLookupLanes(lower, places), hn::TableLookupLanes(upper, places), halves, reinterpret_cast<std::int32_t*>(keys + near));
+    near += hn::CountTrue(d, within);
   }
+  return near;
 }
 
 /// Four keys in one pass from the end, a stretch at a time. No branch asks where they belong: of two merged lists the nth is the greatest, over all j, of the
@@ -350,7 +364,7 @@ std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group
 
 const kernels* table() {
   static const kernels functions{hwy::TargetName(HWY_TARGET), pair<dot_step>, pair<l2_step>, many<dot_step>,
-                                 many<l2_step>, code_dot_many, bits_many, sketch_reach, insert_keys};
+                                 many<l2_step>, code_distances, bits_many, sketch_reach, keys_within, insert_keys};
   return &functions;
 }
 

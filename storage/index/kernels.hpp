@@ -12,14 +12,13 @@
 #include <vector>
 
 #include "storage/index/aligned_array.hpp"
+#include "storage/index/code_rows.hpp"
 
 namespace waggle {
 
-/// Rows of codes, and queries for them, are filled up with zeros to a multiple of this: a cache line.
-inline constexpr std::size_t code_lanes = 64;
-/// The same for rows of single bits.
+/// Rows of single bits, and queries for them, are filled up with zeros to a multiple of this.
 inline constexpr std::size_t bit_lanes = 64;
-/// Places before and behind the keys of `insert_keys`.
+/// Places before and behind the keys of `insert_keys`, and behind the lists of `keys_within`.
 inline constexpr std::size_t key_margin = 16;
 
 /// A query for codes, in the two forms that kernels want: each value whole, and taken apart into 256 * high + low.
@@ -69,10 +68,8 @@ struct kernels {
   using many_fn = void (*)(const float* query, std::size_t dimension, const float* base, std::size_t stride_floats,
                            const std::uint32_t* rows, std::size_t count, float* out);
 
-  /// The same for codes, rows of the query's length without gaps: out[i] = the negative sum of products, which may not pass 2^31.
-  /// While rows[i] is computed, memory is asked for ahead[i], as far as there are such. `ahead` is not empty.
-  using code_fn = void (*)(const code_query& query, const std::int8_t* base, const std::uint32_t* rows, std::size_t count,
-                           std::span<const std::uint32_t> ahead, float* out);
+  /// out[i] = the distance of rows[i]; no sum of products may pass 2^31. Bit by bit memory is asked for all of `ahead`.
+  using code_fn = void (*)(const code_query& query, const code_rows& from, std::span<const std::uint32_t> rows, std::span<const std::uint32_t> ahead, float* out);
 
   /// For rows of bits, each followed by 8 bytes of something else: out[i] = the sum over all lanes of query[lane] where the
   /// row's bit is set, query[lanes + lane] where it is not. `lanes` a multiple of `bit_lanes`, up to 65536.
@@ -83,6 +80,9 @@ struct kernels {
   /// in the high and the low half of the row's 32 bits.
   using sketch_fn = std::uint64_t (*)(const sketch_tables& query, const std::uint8_t* group, float bound);
 
+  /// `beam::key_of` those of `count` rows that are no farther than `bound`, in their order; returns how many. All three lists have `key_margin` places more.
+  using within_fn = std::size_t (*)(const float* distances, const std::uint32_t* rows, std::size_t count, float bound, double* keys);
+
   /// Puts `count` >= 1 keys among `size` ascending ones, of which `width` stay at most; all differ. Returns the first place that may have changed. Before
   /// `sorted` lie `key_margin` keys that are less than all; as many places behind `width` may be written to.
   using insert_fn = std::size_t (*)(double* sorted, std::size_t size, std::size_t width, const double* keys, std::size_t count);
@@ -92,15 +92,16 @@ struct kernels {
   pair_fn l2_squared;  ///< sum (a-b)^2
   many_fn dot_many;
   many_fn l2_many;
-  code_fn code_dot_many;
+  code_fn code_distances;
   bits_fn bits_many;
   sketch_fn sketch_reach;
+  within_fn keys_within;
   insert_fn insert_keys;
 };
 
-/// What a `code_fn` asks for in a long list: the rows that come 4 KiB later. count >= 1.
-inline std::span<const std::uint32_t> later_rows(const code_query& query, const std::uint32_t* rows, std::size_t count) {
-  return std::span(rows, count).subspan(std::min(count - 1, std::max<std::size_t>(4, 4096 / query.lanes())));
+/// What a `code_fn` asks for in a long list: the rows that come 4 KiB later.
+inline std::span<const std::uint32_t> later_rows(const code_query& query, std::span<const std::uint32_t> rows) {
+  return rows.subspan(std::min(rows.size(), std::max<std::size_t>(4, 4096 / query.lanes())));
 }
 
 /// The fastest set that this CPU supports; chosen once.

@@ -5,6 +5,21 @@
 #include <random>
 
 namespace waggle {
+namespace {
+
+/// Each value and the one `step` places further become their sum and their difference.
+[[gnu::always_inline]] inline void mix(float* x, std::size_t width, std::size_t step) {
+  for (std::size_t first = 0; first + step < width; first += 2 * step) {
+    float *__restrict low = x + first, *__restrict high = low + step;
+    for (std::size_t i = 0; i < step; ++i) {
+      const float a = low[i], b = high[i];
+      low[i] = a + b;
+      high[i] = a - b;
+    }
+  }
+}
+
+}  // namespace
 
 rotation::rotation(std::size_t dimension) : dimension_(dimension), width_(std::bit_floor(dimension)) {
   std::mt19937_64 random(dimension);
@@ -31,16 +46,9 @@ void rotation::turn(float* x) const {
 
 void rotation::transform(float* x, const float* factors) const {
   for (std::size_t i = 0; i < width_; ++i) x[i] *= factors[i];
-  for (std::size_t step = 1; step < width_; step *= 2) {
-    for (std::size_t first = 0; first < width_; first += 2 * step) {
-      float *low = x + first, *high = low + step;
-      for (std::size_t i = 0; i < step; ++i) {
-        const float a = low[i], b = high[i];
-        low[i] = a + b;
-        high[i] = a - b;
-      }
-    }
-  }
+  // Short steps are done several at a time only where the compiler knows them.
+  _Pragma("GCC unroll 5") for (std::size_t step = 1; step < 32; step *= 2) mix(x, width_, step);
+  for (std::size_t step = 32; step < width_; step *= 2) mix(x, width_, step);
 }
 
 }  // namespace waggle

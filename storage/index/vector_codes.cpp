@@ -115,7 +115,7 @@ void vector_codes::encode(const vector_block& block, const float* turned, std::s
 }
 
 coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
-    : codes_(codes), measure_(query.measure()), values_(codes.row_bytes_) {
+    : codes_(codes), measure_(query.measure()), rows_{codes.row(0), codes.row_numbers_.data(), 1, measure_ == metric::dot}, values_(codes.row_bytes_) {
   std::vector<float> turned(query.data(), query.data() + query.dimension());
   codes.rotation_.turn(turned.data());
   // q·x = q·centre + q·(x - centre), of which the first part is the same for all rows. |q - x|² = |q - centre|² + |x - centre|² -
@@ -130,7 +130,7 @@ coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
   const float steps = steps_for(largest, most);
   for (std::size_t i = 0; i < turned.size(); ++i) values_.set(i, static_cast<std::int16_t>(rounded(turned[i] * steps, most)));
   // Finite times any product: an infinite one would make NaN of a product that is 0.
-  product_weight_ = std::min(2 * codes.steps_per_unit_ / steps, 1e28f);
+  rows_.weight = std::min(2 * codes.steps_per_unit_ / steps, 1e28f);
   static const kernels& k = best_kernels();
   const float squares = k.dot(turned.data(), turned.data(), turned.size());
   if (measure_ == metric::dot) {
@@ -159,7 +159,7 @@ std::optional<float> coded_query::least(const neighbor& n) const {
 }
 
 std::unique_ptr<sketch_query> coded_query::sketched() const {
-  return codes_.sketch_ ? std::make_unique<sketch_query>(*codes_.sketch_, values_, measure_ == metric::dot ? 1 : product_weight_) : nullptr;
+  return codes_.sketch_ ? std::make_unique<sketch_query>(*codes_.sketch_, values_, rows_.scales ? 1 : rows_.weight) : nullptr;
 }
 
 void coded_query::prefetch(const std::uint32_t* rows, std::size_t count) const {
@@ -168,25 +168,11 @@ void coded_query::prefetch(const std::uint32_t* rows, std::size_t count) const {
 }
 
 void coded_query::distances_to(const std::uint32_t* rows, std::size_t count, float* out) const {
-  if (count > 0) measure(rows, count, later_rows(values_, rows, count), out);
+  distances_before(rows, count, {}, out);
 }
 
 void coded_query::distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next, float* out) const {
-  if (next.empty()) return distances_to(rows, count, out);
-  for (const auto row : next) __builtin_prefetch(&codes_.row_numbers_[row]);
-  measure(rows, count, next, out);
-  for (const auto row : next.subspan(std::min(count, next.size())))
-    for (std::size_t at = 0; at < codes_.row_bytes_; at += code_lanes) __builtin_prefetch(codes_.row(row) + at);
-}
-
-void coded_query::measure(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> ahead, float* out) const {
-  static const kernels& k = best_kernels();
-  k.code_dot_many(values_, codes_.row(0), rows, count, ahead, out);
-  const float* numbers = codes_.row_numbers_.data();
-  if (measure_ == metric::dot)
-    for (std::size_t i = 0; i < count; ++i) out[i] *= numbers[rows[i]];
-  else
-    for (std::size_t i = 0; i < count; ++i) out[i] = numbers[rows[i]] + product_weight_ * out[i];
+  measure_rows_(values_, rows_, {rows, count}, next.empty() ? later_rows(values_, {rows, count}) : next, out);
 }
 
 }  // namespace waggle

@@ -71,11 +71,10 @@ class coded_query final : public row_distances {
   std::unique_ptr<sketch_query> sketched() const override;
 
  private:
-  void measure(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> ahead, float* out) const;
-
   const vector_codes& codes_;
   const metric measure_;
-  float product_weight_;  ///< of a product beside the squares
+  const kernels::code_fn measure_rows_ = best_kernels().code_distances;
+  code_rows rows_;
   std::optional<float> origin_;
   /// For dot: the distance of the centre, what 1 of a row's number adds to it, and the query's length.
   float at_centre_ = 0, unit_ = 0, length_ = 0;

@@ -5,14 +5,15 @@
 #include <limits>
 #include <utility>
 
+#include "storage/index/beam.hpp"
 #include "storage/index/row_sketch.hpp"
 
 namespace waggle {
 namespace {
 
 constexpr std::size_t batch_rows = 256, batch_words = 64;
-// Kernels ask for the later rows of a batch themselves.
-constexpr std::size_t prefetched_rows = 32;
+// Memory is asked for so many waiting rows with each word of a sketch.
+constexpr std::size_t asked_at_once = 2;
 constexpr std::uint64_t all_rows = ~std::uint64_t{0};
 static_assert(sketch_rows == 64, "as many as a word of a selection has");
 
@@ -22,8 +23,9 @@ std::size_t unpack(std::uint64_t bits, std::uint32_t first, std::uint32_t* rows)
   constexpr int blindly = 4;
   std::size_t n = 0;
   do {
-    for (int i = 0; i < blindly; ++i, bits &= bits - 1) {
-      rows[n] = first + static_cast<std::uint32_t>(std::countr_zero(bits | std::uint64_t{1} << 63));
+    std::uint32_t* const to = rows + n;
+    _Pragma("GCC unroll 4") for (int i = 0; i < blindly; ++i, bits &= bits - 1) {
+      to[i] = first + static_cast<std::uint32_t>(std::countr_zero(bits | std::uint64_t{1} << 63));
       n += bits != 0;
     }
   } while (bits != 0);
@@ -37,12 +39,18 @@ std::size_t in_batches(const searched_part& part, const sketch_excerpt* excerpt,
   const auto s = part.rows().stretch_at(0);
   const auto count = excerpt ? excerpt->rows.size() : part.count(), words = (count + 63) / 64;
   const std::uint64_t* selected = part.selected && !excerpt ? part.selected->bits.data() : nullptr;
-  std::uint32_t rows[batch_rows];
+  std::uint32_t rows[batch_rows + key_margin] = {};
   std::size_t all = 0;
+  const auto of_use = [&](std::size_t word) {
+    const auto matching = word == words ? 0 : selected ? selected[word] : all_rows;
+    return matching != 0 ? matching & in_reach(word) : 0;
+  };
+  // One word ahead: the processor works on that while it finds out how many bits this one has.
+  std::uint64_t bits = of_use(0);
   for (std::uint32_t word = 0; word < words;) {
     std::size_t n = 0;
     for (const auto end = std::min(words, word + std::clamp<std::size_t>(word / 4, 1, batch_words)); word < end && n + 64 <= batch_rows; ++word)
-      if (const auto matching = selected ? selected[word] : all_rows) n += unpack(matching & in_reach(word), 64 * word, rows + n);
+      n += unpack(std::exchange(bits, of_use(word + 1)), 64 * word, rows + n);
     while (n != 0 && rows[n - 1] >= count) --n;
     for (std::size_t i = 0; excerpt && i < n; ++i) rows[i] = excerpt->rows[rows[i]];
     if (part.live() != part.count()) n = static_cast<std::size_t>(std::remove_if(rows, rows + n, [&](auto row) { return !s.visible(row, part.as_of); }) - rows);
@@ -68,35 +76,34 @@ std::size_t scan_matches(const searched_part& part, const prepared_query& query,
 
 std::size_t scan_codes(const searched_part& part, const row_distances& codes, const scan_shortcut& shortcut, std::size_t most, std::vector<neighbor>& by_codes) {
   const auto* sketch = shortcut.sketch;
-  top_k nearest(sketch ? shortcut.wanted : 0);
   const auto* excerpt = shortcut.excerpt;
-  const auto in_reach = [&](std::size_t group) {
-    return sketch ? sketch->in_reach(excerpt ? excerpt->sketch : sketch->whole(), group, std::min(shortcut.bound, nearest.bound())) : all_rows;
+  beam nearest;
+  nearest.reset(std::min(most, part.count()));
+  float reach = shortcut.bound;
+  float distances[batch_rows + key_margin] = {};
+  const auto measure = [&](std::span<const std::uint32_t> rows) {
+    double keys[batch_rows + key_margin];
+    codes.distances_to(rows.data(), rows.size(), distances);
+    nearest.insert(keys, nearest.keys_within(nearest.bound(), distances, rows.data(), rows.size(), keys));
+    if (nearest.size() >= shortcut.wanted) reach = std::min(reach, nearest[shortcut.wanted - 1].distance);
   };
-  // Not a heap, whose steps no processor can guess: all that may be among the nearest are collected, and halved when they are twice too many.
-  std::size_t size = 0;
-  float farthest = std::numeric_limits<float>::infinity();
-  by_codes.resize(2 * most + batch_rows);
-  const auto keep_nearest = [&] {
-    std::nth_element(by_codes.data(), by_codes.data() + most - 1, by_codes.data() + std::exchange(size, most));
-    farthest = by_codes[most - 1].distance;
+  // The rows that a sketch leaves lie far apart: they wait while the sketch is read on, and memory is asked for them bit by bit.
+  std::uint32_t waiting[batch_rows + key_margin] = {};
+  std::size_t count = 0, asked = 0;
+  const auto in_reach = [&](std::size_t group) {
+    if (!sketch) return all_rows;
+    if (asked < count) codes.prefetch(waiting + std::exchange(asked, asked + asked_at_once), asked_at_once);
+    return sketch->in_reach(excerpt ? excerpt->sketch : sketch->whole(), group, reach);
   };
   const auto measured = in_batches(part, excerpt, in_reach, [&](std::span<const std::uint32_t> rows) {
-    float distances[batch_rows];
-    if (sketch) codes.prefetch(rows.data(), std::min(rows.size(), prefetched_rows));
-    codes.distances_to(rows.data(), rows.size(), distances);
-    const auto before = size;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-      by_codes[size] = {distances[i], rows[i]};
-      size += distances[i] <= farthest;
-    }
-    for (auto i = before; i < size; ++i)
-      if (by_codes[i].distance < nearest.bound()) nearest.push(by_codes[i]);
-    if (size >= 2 * most) keep_nearest();
+    if (!sketch || reach == std::numeric_limits<float>::infinity()) return measure(rows);
+    measure({waiting, count});
+    std::ranges::copy(rows, waiting);
+    count = rows.size(), asked = 0;
   });
-  if (size > most) keep_nearest();
-  by_codes.resize(size);
-  std::sort(by_codes.begin(), by_codes.end());
+  measure({waiting, count});
+  by_codes.resize(nearest.size());
+  for (std::size_t i = 0; i < by_codes.size(); ++i) by_codes[i] = nearest[i];
   return measured;
 }
 

@@ -56,18 +56,26 @@ TEST_CASE("products of codes are the same integers on every instruction set") {
     for (std::size_t i = 2; i < lanes; ++i)
       query.set(i, static_cast<std::int16_t>(static_cast<int>(random() % static_cast<unsigned>(2 * most + 1)) - most));
     const std::uint32_t order[count] = {6, 0, 3, 3, 5, 1, 2, 10, 9, 4, 7};
+    float numbers[count];
+    for (auto& number : numbers) number = static_cast<float>(random() % 100'000'000) / 7;
     for (const auto* k : all_kernels()) {
       CAPTURE(std::string(k->name));
       CAPTURE(lanes);
       for (std::uint32_t asked = 0; asked <= count; ++asked) {
-        float dot[count + 1];
-        dot[asked] = 12345;
-        k->code_dot_many(query, rows.data(), order, asked, std::span(order).first(1 + asked * 7 % count), dot);
-        CHECK(dot[asked] == 12345);
+        const auto distances = [&](const code_rows& from) {
+          std::vector<float> out(asked + 1, 12345);
+          k->code_distances(query, from, {order, asked}, {order, asked * 7 % count}, out.data());
+          CHECK(out.back() == 12345);
+          return out;
+        };
+        const auto plain = distances({rows.data()}), added = distances({rows.data(), numbers, 0.3f}), scaled = distances({rows.data(), numbers, 1, true});
         for (std::uint32_t i = 0; i < asked; ++i) {
           std::int64_t products = 0;
           for (std::size_t j = 0; j < lanes; ++j) products += query.values()[j] * rows[order[i] * lanes + j];
-          CHECK(dot[i] == -static_cast<float>(products));
+          CHECK(plain[i] == -static_cast<float>(products));
+          const volatile float weighed = 0.3f * plain[i];
+          CHECK(added[i] == numbers[order[i]] + weighed);
+          CHECK(scaled[i] == numbers[order[i]] * plain[i]);
         }
       }
     }
@@ -101,7 +109,7 @@ TEST_CASE("all rows at an end of what codes can say") {
   const std::uint32_t order[] = {0, 1};
   for (const auto* k : all_kernels()) {
     float out[2];
-    k->code_dot_many(query, rows.data(), order, 2, {order, 2}, out);
+    k->code_distances(query, {rows.data()}, {order, 2}, {order, 2}, out);
     CHECK(out[0] == -static_cast<float>(127 * 768 * int{most}));
     CHECK(out[1] == -out[0]);
   }

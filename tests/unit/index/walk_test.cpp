@@ -56,6 +56,64 @@ TEST_CASE("keys are put in order on every instruction set") {
   }
 }
 
+TEST_CASE("the rows within a bound are picked on every instruction set") {
+  std::mt19937 random(2);
+  for (const auto* k : all_kernels()) {
+    for (std::size_t count = 0; count < 70; ++count) {
+      CAPTURE(std::string(k->name));
+      std::vector<float> distances(count + key_margin);
+      std::vector<std::uint32_t> rows(count + key_margin);
+      for (auto& distance : distances) distance = static_cast<float>(random() % 20) - 10;
+      for (auto& row : rows) row = static_cast<std::uint32_t>(random() >> 1);
+      for (const float bound : {-11.f, -3.f, 4.f, std::numeric_limits<float>::infinity()}) {
+        std::vector<double> keys(count + key_margin), within;
+        for (std::size_t i = 0; i < count; ++i)
+          if (distances[i] <= bound) within.push_back(beam::key_of(distances[i], rows[i]));
+        keys.resize(k->keys_within(distances.data(), rows.data(), count, bound, keys.data()));
+        REQUIRE(keys == within);
+      }
+    }
+  }
+}
+
+TEST_CASE("a wide beam keeps the nearest rows, and knows the first that is open") {
+  std::mt19937 random(3);
+  beam kept;
+  for (const std::size_t width : {2000, 513, 600}) {
+    kept.reset(width);
+    std::set<neighbor> all;
+    for (std::uint32_t row = 0; row < 5000;) {
+      std::vector<neighbor> rows(1 + random() % 256);
+      for (auto& n : rows) n = {static_cast<float>(random() % 2000) - 1000, row++};
+      std::vector<double> keys;
+      for (const auto& n : rows) keys.push_back(beam::key_of(n.distance, n.row));
+      kept.insert(keys.data(), keys.size());
+      all.insert(rows.begin(), rows.end());
+      REQUIRE(kept.size() == std::min(width, all.size()));
+      REQUIRE(kept.first_open() == std::min<std::size_t>(width, std::distance(all.begin(), all.find(*std::min_element(rows.begin(), rows.end())))));
+      auto expected = all.begin();
+      for (std::size_t i = 0; i < kept.size(); kept.mark_expanded(i++)) REQUIRE(kept[i] == *expected++);
+    }
+  }
+}
+
+TEST_CASE("a row is new once in a walk, in lists of any length, also after many walks") {
+  std::mt19937 random(4);
+  visited_set visited;
+  for (std::size_t walk = 0; walk < 600; ++walk) {
+    const auto rows = static_cast<std::uint32_t>(50 + walk / 10);
+    visited.begin(rows);
+    std::set<std::uint32_t> seen;
+    for (int lists = 0; lists < 3; ++lists) {
+      std::vector<std::uint32_t> list(random() % 35, no_row), fresh(list.size()), expected;
+      for (auto& row : std::span(list).first(random() % (list.size() + 1)))
+        if (seen.insert(row = static_cast<std::uint32_t>(random() % rows)).second) expected.push_back(row);
+      fresh.resize(visited.insert_all(list.data(), list.size(), fresh.data()));
+      REQUIRE(fresh == expected);
+    }
+  }
+}
+
 TEST_CASE("a beam gives back distances of either sign, in order") {
   constexpr float infinity = std::numeric_limits<float>::infinity();
   const std::vector<neighbor> rows{{-infinity, 0}, {-2, 9}, {-1, 3}, {-1, 0x7ffffffe}, {-1e-40f, 7}, {0, 0}, {0, 1}, {0, 0x7ffffffe}, {1e-40f, 4},
@@ -63,7 +121,7 @@ TEST_CASE("a beam gives back distances of either sign, in order") {
   beam kept;
   kept.reset(rows.size());
   for (auto n = rows.rbegin(); n != rows.rend(); ++n) {
-    const auto key = beam::key_of(n->distance, n->row);
+    auto key = beam::key_of(n->distance, n->row);
     kept.insert(&key, 1);
     REQUIRE(kept.first_open() == 0);
     kept.mark_expanded(0);

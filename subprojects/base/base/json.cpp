@@ -1,6 +1,5 @@
 #include "base/json.hpp"
 
-#include <algorithm>
 #include <cmath>
 #include <limits>
 
@@ -141,10 +140,15 @@ result<json_value> json_parser::parse(std::string_view text) {
   constexpr std::size_t shared_bytes_max = 16 * 1024;
   static thread_local simdjson::dom::parser of_thread;
   auto& parser = text.size() <= shared_bytes_max ? of_thread : parser_;
-  // All of it at once: how long a parse takes says nothing of the texts before.
-  if (parser.max_depth() != parser_depth)
-    if (const auto error = parser.allocate(std::max(text.size(), shared_bytes_max) + 1, parser_depth)) return parse_failure(error);
   simdjson::dom::element root;
+  if (parser.max_depth() != parser_depth) {
+    if (const auto error = parser.allocate(text.size() + 1, parser_depth)) return parse_failure(error);
+    // The largest text first: then it never grows, which would tell of the texts before.
+    if (&parser == &of_thread) {
+      const auto largest = std::string(shared_bytes_max - 1, ' ') + '0';
+      if (const auto error = parser.parse_into_document(parser_.doc, largest.data(), largest.size(), true).get(root)) return parse_failure(error);
+    }
+  }
   if (const auto error = parser.parse_into_document(parser_.doc, text.data(), text.size(), true).get(root)) return parse_failure(error);
   if (empty_container_too_deep(text)) return parse_failure(simdjson::DEPTH_ERROR);
   return json_value(root);

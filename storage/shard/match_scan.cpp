@@ -14,6 +14,7 @@ namespace {
 constexpr std::size_t batch_rows = 256, batch_words = 64;
 // Memory is asked for so many waiting rows with each word of a sketch.
 constexpr std::size_t asked_at_once = 2;
+constexpr std::size_t moves_per_key = 64;
 constexpr std::uint64_t all_rows = ~std::uint64_t{0};
 static_assert(sketch_rows == 64, "as many as a word of a selection has");
 
@@ -81,10 +82,13 @@ std::size_t scan_codes(const searched_part& part, const row_distances& codes, co
   nearest.reset(std::min(most, part.count()));
   float reach = shortcut.bound;
   float distances[batch_rows + key_margin] = {};
+  // An insert moves all keys behind it, so for a wide beam they are gathered first.
+  std::vector<double> keys(most / moves_per_key + batch_rows + key_margin);
+  std::size_t gathered = 0;
   const auto measure = [&](std::span<const std::uint32_t> rows) {
-    double keys[batch_rows + key_margin];
     codes.distances_to(rows.data(), rows.size(), distances);
-    nearest.insert(keys, nearest.keys_within(nearest.bound(), distances, rows.data(), rows.size(), keys));
+    gathered += nearest.keys_within(nearest.bound(), distances, rows.data(), rows.size(), &keys[gathered]);
+    if (gathered >= nearest.size() / moves_per_key) nearest.insert(keys.data(), std::exchange(gathered, 0));
     if (nearest.size() >= shortcut.wanted) reach = std::min(reach, nearest[shortcut.wanted - 1].distance);
   };
   // The rows that a sketch leaves lie far apart: they wait while the sketch is read on, and memory is asked for them bit by bit.
@@ -102,6 +106,7 @@ std::size_t scan_codes(const searched_part& part, const row_distances& codes, co
     count = rows.size(), asked = 0;
   });
   measure({waiting, count});
+  nearest.insert(keys.data(), gathered);
   by_codes.resize(nearest.size());
   for (std::size_t i = 0; i < by_codes.size(); ++i) by_codes[i] = nearest[i];
   return measured;

@@ -39,6 +39,20 @@ TEST_CASE("filtered search returns exactly min(limit, matches) at every selectiv
   }
 }
 
+TEST_CASE("a scan by codes for many rows loses none, also of the last that it reads") {
+  shard_and_model s(metric::euclidean, 8, 1000);
+  fill_graph(s, 10'000);
+  const auto view = s.core.publish();
+  for (int matches = 4100; matches < 4400; matches += 15) {  // so that some last batch is small
+    const auto first = filter_of(R"({"must":[{"key":"n","range":{"lt":)" + std::to_string(matches) + "}}]}");
+    while (!view->parts().front().rows->file()->values().select(first)) continue;  // until the values are collected
+    const auto query = s.chance.smooth_vector();
+    const auto hits = view->search(query_for(query, 1000, &first));
+    CHECK(hits->explain.graphs_walked == 0);
+    CHECK(recall(answers_of(hits), s.truth.search(query, 1000, &first)) == 1);
+  }
+}
+
 TEST_CASE("a filter that has to do with the vectors is answered in full") {
   // Matches lie on the side away from the query: a walk near the query meets none of them.
   shard_and_model s(metric::euclidean, 4, 1000);

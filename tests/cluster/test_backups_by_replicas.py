@@ -1,6 +1,5 @@
 """A backup is written by a node that does not lead its tenant, and nobody notices who it was, whatever becomes of that node."""
 import random
-import signal
 import threading
 import time
 
@@ -150,12 +149,12 @@ def test_a_follower_that_stood_still_replaces_nothing(make_cluster, tmp_path, sh
     client, job, writer = begin_slowly(cluster, folder if shared else None)
     late = [writer] if writer else [node for node in cluster.nodes if node is not cluster.leader()][:1]
     for node in late:
-        node.process.send_signal(signal.SIGSTOP)
+        node.freeze()
     try:
         cluster.wait_until(lambda: client.ok("GET", f"/hub/jobs/{job['id']}")["job"]["state"] != "running")
     finally:
         for node in late:
-            node.process.send_signal(signal.SIGCONT)
+            node.thaw()
     made = client.ok("GET", f"/hub/jobs/{job['id']}")["job"]["backup"]
     client.ok("POST", "/collections/docs/points", {"points": [{"id": "later", "vector": [1] * DIMENSION}]})
     time.sleep(8)  # it comes to its end, too
@@ -220,7 +219,7 @@ def test_when_the_lead_changes_in_the_middle_one_backup_is_made(make_cluster):
     asking = threading.Thread(target=ask, args=(old,))
     asking.start()
     cluster.wait_until(lambda: files_of(old, "*.part"))
-    old.process.send_signal(signal.SIGSTOP)
+    old.freeze()
     try:
         others = [node for node in cluster.nodes if node is not old]
         cluster.wait_until(lambda: any(cluster.role(node) == "leader" for node in others))
@@ -229,7 +228,7 @@ def test_when_the_lead_changes_in_the_middle_one_backup_is_made(make_cluster):
         second.start()
         cluster.wait_until(lambda: files_of(new, "*.part"))
     finally:
-        old.process.send_signal(signal.SIGCONT)  # both are at work on it now
+        old.thaw()  # both are at work on it now
     asking.join()
     second.join()
     client = new.client()
@@ -270,30 +269,29 @@ def test_a_job_that_begins_on_record_too_late_takes_nothing_away(make_cluster, n
         asking.start()
         return asking
 
-    def tell(signal_number, *nodes):
-        for node in nodes:
-            node.process.send_signal(signal_number)
-
     def is_waiting():
         return 'vectorizer_upsert_queue_depth{collection=""} 0' not in old.client().get("/metrics").text
 
     wish = "/hub/backups", {"name": "monday", "mode": "incremental"}, {"X-Waggle-Request-Id": "11111111-2222-4333-8444-555555555555"}
-    tell(signal.SIGSTOP, *others)
+    for node in others:
+        node.freeze()
     try:
         # Nobody else has this one, and what comes after it has to wait.
         threads = [begin(old, "/collections/docs/points", {"points": [{"id": "last", "vector": [1] * DIMENSION}]}, {})]
         time.sleep(0.2)
         threads.append(begin(old, *wish))
         cluster.wait_until(lambda: is_waiting() and files_of(old, "*.part"))
-        tell(signal.SIGSTOP, old)
-        tell(signal.SIGCONT, *others)
+        old.freeze()
+        for node in others:
+            node.thaw()
         cluster.wait_until(lambda: any(cluster.role(node) == "leader" for node in others))
         new = next(node for node in others if cluster.role(node) == "leader")
         threads.append(begin(new, *wish))
         wanted = "completed" if new_one_ends_first else "running"
         cluster.wait_until(lambda: any(job["state"] == wanted and job["backup_id"] != base["id"] for job in new.client().ok("GET", "/hub/jobs")["jobs"]))
     finally:
-        tell(signal.SIGCONT, *cluster.nodes)
+        for node in cluster.nodes:
+            node.thaw()
     for thread in threads:
         thread.join()
     time.sleep(1)  # nothing is cleared away by anybody
@@ -360,7 +358,7 @@ def test_a_restore_whose_node_lost_the_lead_replaces_nothing(make_cluster):
     _, old, _ = saved_notes(cluster)
     made = old.client().ok("POST", "/hub/backups", {"name": "all"})["backup"]
     job = old.client().post("/hub/backups/restore", {"backup_id": made["id"], "overwrite": True}, headers={"Prefer": "respond-async"}).json()["job"]
-    old.process.send_signal(signal.SIGSTOP)
+    old.freeze()
     try:
         others = [node for node in cluster.nodes if node is not old]
         cluster.wait_until(lambda: any(cluster.role(node) == "leader" for node in others))
@@ -368,6 +366,6 @@ def test_a_restore_whose_node_lost_the_lead_replaces_nothing(make_cluster):
         cluster.wait_until(lambda: new.client().ok("GET", f"/hub/jobs/{job['id']}")["job"]["state"] == "failed")
         put(new, "notes", "later")
     finally:
-        old.process.send_signal(signal.SIGCONT)
+        old.thaw()
     cluster.wait_until(lambda: any(e.get("message") == "a backup was not restored" for e in old.log_events()))
     assert set(cluster.points(new, "notes")) == {"first", "later"}

@@ -1,6 +1,4 @@
 """What /metrics says about replication (contract metrics.md §2, §3) moves when the cluster does."""
-import signal
-
 from spread_collections import metric
 
 ONE_GROUP = {"cluster.groups": "1"}
@@ -38,12 +36,12 @@ def test_a_write_under_a_lead_that_is_over_counts_as_fenced(make_cluster):
         leading = cluster.leader()
         rest = [node for node in cluster.nodes if node is not leading]
         for node in rest:
-            node.process.send_signal(signal.SIGSTOP)
+            node.freeze()
         try:
             assert write(leading.client(), 1, **{"X-Request-Timeout-Ms": "3000"}).status in (503, 504)
         finally:
             for node in rest:
-                node.process.send_signal(signal.SIGCONT)
+                node.thaw()
         return metric(cluster, "waggle_fenced_writes_total") > 0
     assert metric(cluster, "waggle_fenced_writes_total") == 0
     cluster.wait_until(is_fenced)

@@ -2,7 +2,6 @@
 import concurrent.futures
 import glob
 import secrets
-import signal
 import time
 
 import pytest
@@ -99,13 +98,13 @@ def test_a_leader_that_stood_still_does_not_erase_what_came_afterwards(company):
         # The first thing that it deletes. Path.rglob would fail at a folder that goes while it looks.
         while glob.glob(f"{stands.data_dir}/**/*.backup.gz", recursive=True) and not erased.done():
             pass
-        stands.process.send_signal(signal.SIGSTOP)
+        stands.freeze()
         try:
             erased.result()
             cluster.wait_until(lambda: world.client(name).get("/collections").status == 200)
             world.client(name).ok("PUT", "/collections/new/points", {"points": [{"id": 1, "vector": [1, 2]}]})
         finally:
-            stands.process.send_signal(signal.SIGCONT)
+            stands.thaw()
     cluster.wait_until(lambda: list(stands.data_dir.glob("_node/erased/*")))
     time.sleep(2)
     cluster.wait_until(lambda: there.get("/collections/new/vectors/1?consistency=eventual").status == 200)

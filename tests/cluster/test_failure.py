@@ -2,7 +2,6 @@
 import base64
 import os
 import random
-import signal
 import threading
 import time
 
@@ -95,13 +94,13 @@ def test_a_leader_that_stood_still_answers_nothing_old(make_cluster):
     old = cluster.leader()
     asking = old.client()
     asking.ok("POST", "/collections/docs/points", {"points": [{"id": "x", "vector": [1, 1], "payload": {"v": 1}}]})
-    old.process.send_signal(signal.SIGSTOP)
+    old.freeze()
     try:
         rest = [n for n in cluster.nodes if n is not old]
         cluster.wait_until(lambda: any(cluster.role(n) == "leader" for n in rest))
         rest[0].client().ok("POST", "/collections/docs/points", {"points": [{"id": "x", "vector": [1, 1], "payload": {"v": 2}}]})
     finally:
-        old.process.send_signal(signal.SIGCONT)
+        old.thaw()
     assert asking.ok("GET", "/collections/docs/vectors/x")["payload"] == {"v": 2}
 
 
@@ -111,12 +110,12 @@ def test_who_asked_a_leader_that_stands_still_is_answered_by_the_next(make_clust
     old = cluster.leader()
     asking = next(n for n in cluster.nodes if n is not old).client()
     patience = {"X-Request-Timeout-Ms": "12000"}
-    old.process.send_signal(signal.SIGSTOP)
+    old.freeze()
     try:
         asking.ok("POST", "/collections/docs/points", {"points": [{"id": 1, "vector": [1, 1]}]}, headers=patience)
         asking.ok("GET", "/collections/docs/vectors/1", headers=patience)
     finally:
-        old.process.send_signal(signal.SIGCONT)
+        old.thaw()
 
 
 def test_without_a_majority(make_cluster):
@@ -158,7 +157,7 @@ def test_write_concern(make_cluster):
         assert others[0].client().post(f"/collections/docs/points?write_concern={wanted}", points(9)).code == "VALIDATION_ERROR"
     assert others[0].client().post("/collections/docs/points?write_concern=4", points(9)).code == "NO_QUORUM"
     others[0].client().ok("DELETE", "/collections/cleanup?dry_run=true&write_concern=all")
-    others[1].process.send_signal(signal.SIGSTOP)
+    others[1].freeze()
     try:
         client = cluster.leader().client()
         refused = client.post("/collections/docs/points?write_concern=3", points(7), headers={"X-Request-Timeout-Ms": "1500"})
@@ -168,7 +167,7 @@ def test_write_concern(make_cluster):
         cluster.wait_until(lambda: client.post("/collections/docs/points?write_concern=all", points(8)).status == 200)
         client.ok("POST", "/collections/docs/points?write_concern=2", points(10))
     finally:
-        others[1].process.send_signal(signal.SIGCONT)
+        others[1].thaw()
 
 
 def test_a_collection_may_ask_for_more_copies(make_cluster):
@@ -178,13 +177,13 @@ def test_a_collection_may_ask_for_more_copies(make_cluster):
         client.ok("POST", "/collections", {"name": name, "dimension": 2, "write_consistency_factor": factor})
         client.ok("POST", f"/collections/{name}/points", {"points": [{"id": 1, "vector": [1, 1]}]})
     other = next(n for n in cluster.nodes if n is not cluster.leader())
-    other.process.send_signal(signal.SIGSTOP)
+    other.freeze()
     try:
         answers = {name: client.post(f"/collections/{name}/points", {"points": [{"id": 2, "vector": [1, 1]}]},
                                      headers={"X-Request-Timeout-Ms": "1500"}).status for name in ("plain", "careful", "more-than-there-are")}
         assert answers == {"plain": 200, "careful": 503, "more-than-there-are": 503}
     finally:
-        other.process.send_signal(signal.SIGCONT)
+        other.thaw()
 
 
 def test_another_leads_and_no_request_fails(make_cluster):

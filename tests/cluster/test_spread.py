@@ -4,7 +4,6 @@ import os
 import pathlib
 import random
 import secrets
-import signal
 import threading
 
 from mock_hub import bearer
@@ -274,12 +273,12 @@ def test_nodes_that_stand_still_or_die(company):
     home = cluster.leader_of(world.users["acme"])
     client, others = home.client(headers=headers), [node for node in cluster.nodes if node is not home]
     client.ok("POST", "/collections/docs/points", some(0, 100))
-    others[0].process.send_signal(signal.SIGSTOP)
+    others[0].freeze()
     try:
         client.ok("POST", "/collections/docs/points", some(100, 100))
         assert len(client.ok("POST", "/collections/docs/search", {"vector": [1, 1], "limit": 500})["results"]) == 200
     finally:
-        others[0].process.send_signal(signal.SIGCONT)
+        others[0].thaw()
     client.ok("POST", "/collections/docs/points?write_concern=3", some(200, 100))
     for node in cluster.nodes:
         mine = node.client(headers=headers)

@@ -2,7 +2,6 @@
 import http.client
 import json
 import re
-import signal
 
 CONNECTIONS = 50
 
@@ -27,11 +26,11 @@ def test_each_gets_its_own_answer_and_one_that_is_alone_waits_for_nobody(make_no
         ask(n)
         assert nearest(n) == str(n)
     assert gathered(client) == 0
-    node.process.send_signal(signal.SIGSTOP)
+    node.freeze()
     try:
         for n in range(CONNECTIONS):
             ask(n)
     finally:
-        node.process.send_signal(signal.SIGCONT)
+        node.thaw()
     assert [nearest(n) for n in range(CONNECTIONS)] == [str(n) for n in range(CONNECTIONS)]
     assert gathered(client) >= CONNECTIONS / 2

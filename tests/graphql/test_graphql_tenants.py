@@ -123,8 +123,7 @@ def test_each_field_has_its_record_in_the_audit_log(world):
     client.post("/graphql", body, headers={"Content-Type": "application/json", "X-Correlation-ID": "two-deletes"})
     deadline = time.monotonic() + 5
     while True:
-        lines = [json.loads(line) for path in (world.node.data_dir / "_node" / "audit").glob("audit-*.jsonl") for line in path.read_text().splitlines()]
-        found = [record for record in lines if record.get("correlation_id") == "two-deletes"]
+        found = [record for record in map(json.loads, world.node.audit_lines()) if record.get("correlation_id") == "two-deletes"]
         if len(found) >= 2 or time.monotonic() > deadline:
             break
         time.sleep(0.05)

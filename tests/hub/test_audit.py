@@ -21,12 +21,8 @@ def audit_dir(node):
     return node.data_dir / "_node" / "audit"
 
 
-def lines(node):
-    return [line for path in sorted(audit_dir(node).glob("audit-*.jsonl")) for line in path.read_text().splitlines()]
-
-
 def requests(node):
-    return [record for record in map(json.loads, lines(node)) if not record["event"].startswith("chain.")]
+    return [record for record in map(json.loads, node.audit_lines()) if not record["event"].startswith("chain.")]
 
 
 def record_of(node, correlation_id):
@@ -164,7 +160,7 @@ def test_no_secret_and_no_content_in_the_files(world):
     ask(world.client({"key": wrong}), "c7", "GET", "/collections/docs")
     for n in range(1, 8):
         record_of(node, f"c{n}")
-    text = "\n".join(lines(node))
+    text = "\n".join(node.audit_lines())
     for secret in (world.keys["acme"]["key"], wrong, INBOUND_SECRET, "payload-secret", "text-secret", "query-secret",
                    "filter-secret", "8125437", "1875563"):
         assert secret[:12] not in text, secret
@@ -311,7 +307,7 @@ def test_what_the_server_refuses_by_itself_is_recorded_too(world):
         time.sleep(0.05)
     time.sleep(0.6)
     assert len(requests(node)) == before + 100
-    assert max(map(len, lines(node))) < 1500
+    assert max(map(len, node.audit_lines())) < 1500
 
 
 def test_a_body_that_breaks_off_is_recorded_with_its_sender(world):

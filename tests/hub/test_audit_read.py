@@ -7,7 +7,7 @@ import uuid
 import pytest
 
 from node import built
-from test_audit import ask, audit_dir, lines, record_of
+from test_audit import ask, audit_dir, record_of
 
 
 def names(answer):
@@ -103,7 +103,7 @@ def test_an_operator_reads_all_with_filters(busy):
     assert shown.index("b3") < shown.index("a3")
     birch = operator.ok("GET", f"/auth/audit?tenant_id={world.users['birch']}")
     assert names(birch) == [f"b{n}" for n in reversed(range(10))]
-    assert birch["entries"][0]["seq"] > 0 and birch["entries"][0]["hash"] in "".join(lines(world.node))
+    assert birch["entries"][0]["seq"] > 0 and birch["entries"][0]["hash"] in "".join(world.node.audit_lines())
     assert names(operator.ok("GET", "/auth/audit?action=delete_collection")) == ["for-acme"]
     assert set(names(operator.ok("GET", "/auth/audit?action=manage"))) == set(shown) - {
         n for n in shown if n not in {"for-acme", *(f"{t}{i}" for t in "ab" for i in range(10))}}
@@ -135,7 +135,7 @@ def test_pages_join_to_the_whole_while_others_write(busy):
     rest = acme.ok("GET", f"/auth/audit?limit=1000&cursor={first['next_cursor']}")
     assert names(first) + names(rest) == ["for-acme", *(f"a{n}" for n in reversed(range(10)))]
     entries, pages = all_pages(operator, limit=7)
-    on_disk = [r["seq"] for r in map(json.loads, lines(world.node)) if "actor" in r]
+    on_disk = [r["seq"] for r in map(json.loads, world.node.audit_lines()) if "actor" in r]
     seqs = [entry["seq"] for entry in entries]
     assert seqs == sorted(seqs, reverse=True) and pages > 3 and set(seqs) <= set(on_disk) and len(seqs) > 60
 

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from test_audit import ask, audit_dir, lines, verify
+from test_audit import ask, audit_dir, verify
 
 
 @pytest.fixture(scope="module")
@@ -83,7 +83,7 @@ def test_tampering_is_found(signed, keys):
 def test_a_forged_chain_is_found_by_the_key_alone(signed, keys):
     world, file = signed
     where = ("--dir", audit_dir(world.node))
-    records = [json.loads(line) for line in lines(world.node)]
+    records = [json.loads(line) for line in world.node.audit_lines()]
     head = records[-1]["hash"]
     assert rehashed(records) == file.read_text(), "the forger writes lines as the node does"
     kept = [r for r in records if r.get("correlation_id") != "0-3"]
@@ -112,7 +112,7 @@ def test_a_checkpoint_stands_after_each_thousand_records(start_world, keys):
         assert client.get("/health").status == 200
     world.node.stop()
     file, = audit_dir(world.node).iterdir()
-    records = [json.loads(line) for line in lines(world.node)]
+    records = [json.loads(line) for line in world.node.audit_lines()]
     counts = [r["count"] for r in records if r["event"] == "chain.checkpoint"]
     # The node's first look at itself, before it is ready, is a record too.
     assert counts[:3] == [0, 1000, 1000] and 300 <= counts[3] < 400 and len(counts) == 4
@@ -128,11 +128,11 @@ def test_a_node_that_is_killed_signs_what_it_left_when_it_is_back(start_world, k
     world = start_world(**{"audit.signing_key_file": str(keys[0])})
     assert ask(world.client("acme"), "first", "POST", "/collections", {"name": "c", "dimension": 2}).status == 200
     world.node.kill9()
-    before = [json.loads(line) for line in lines(world.node)][-1]
+    before = [json.loads(line) for line in world.node.audit_lines()][-1]
     assert before["event"] == "AUTH_SUCCESS"
     world.node.start()
     assert ask(world.client("acme"), "second", "POST", "/collections", {"name": "d", "dimension": 2}).status == 200
-    records = [json.loads(line) for line in lines(world.node)]
+    records = [json.loads(line) for line in world.node.audit_lines()]
     after = records[before["seq"]]
     assert after["event"] == "chain.checkpoint" and after["head"] == before["hash"]
     code, verdict = verify("--dir", audit_dir(world.node), "--public-key", keys[1])
@@ -153,7 +153,7 @@ def test_old_files_go_and_the_signed_chain_says_so(start_world, keys):
     world.node.start()
     assert ask(world.client("acme"), "new", "POST", "/collections", {"name": "d", "dimension": 2}).status == 200
     assert not old.exists()
-    records = [json.loads(line) for line in lines(world.node)]
+    records = [json.loads(line) for line in world.node.audit_lines()]
     pruned, = [r for r in records if r["event"] == "chain.pruned"]
     assert pruned["previous_file"] == old.name and pruned["count"] == 1
     where = ("--dir", audit_dir(world.node))

@@ -1,5 +1,4 @@
 """What the node says about its line to HiveHub (contract metrics.md §3), and the log lines that operators look for (seed 000)."""
-import json
 import threading
 import time
 
@@ -57,8 +56,7 @@ def test_calls_by_requests(start_world):
 
 
 def lines(world, message):
-    entries = (json.loads(line) for line in world.node.log_path.read_text().splitlines() if line.startswith("{"))
-    return [entry for entry in entries if entry.get("message", entry.get("msg")) == message]
+    return [event for event in world.node.log_events() if event.get("message") == message]
 
 
 def test_the_lines_that_operators_look_for(start_world):

@@ -109,6 +109,14 @@ class Node:
         self.process.wait()
         self._forget_clients()
 
+    def freeze(self):
+        """Returns when all its threads stand still: after the signal alone they go on until one of them has taken it."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
+    def thaw(self):
+        self.process.send_signal(signal.SIGCONT)
+
     def restart(self):
         code = self.stop()
         assert code == 0, f"stopped with {code}\n{self.log_tail()}"
@@ -169,6 +177,12 @@ class Node:
             return "(no log)"
         text = self.log_path.read_text("utf-8", "replace").splitlines()
         return "\n".join(text[-lines:])
+
+    def audit_lines(self):
+        """Without the one that a running node is just writing, of which a reader can see a part."""
+        files = sorted((self.data_dir / "_node" / "audit").glob("audit-*.jsonl"))
+        written = b"".join(path.read_bytes() for path in files)
+        return (written[:written.rfind(b"\n") + 1] if self.running else written).decode().splitlines()
 
     def _announced_port(self):
         for event in self.log_events():

@@ -369,7 +369,7 @@ def test_identity_is_recorded(world):
     root.ok("DELETE", f"/auth/keys/{key['id']}")
     root.ok("DELETE", "/collections/docs")
     assert world.node.stop() == 0
-    lines = map(json.loads, world.node.audit_lines())
+    lines = [json.loads(line) for line in world.node.audit_lines()]
     told = [(r["event"], r["function"], r["actor"]["kind"], r["target"], r["status"]) for r in lines if "function" in r]
     assert told == [("AUTH_SUCCESS", "auth.login", "jwt", "", 200), ("AUTH_FAILURE", "auth.login", "anonymous", "", 401),
                     ("AUTH_SUCCESS", "auth.keys.create", "jwt", "", 200),

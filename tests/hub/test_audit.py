@@ -17,10 +17,6 @@ FIELDS = {"seq", "ts", "node_id", "event", "function", "class", "action", "actor
 POINTS = {"points": [{"id": "p1", "vector": [0.8125437, 0.1875563], "payload": {"word": "payload-secret"}}]}
 
 
-def audit_dir(node):
-    return node.data_dir / "_node" / "audit"
-
-
 def requests(node):
     return [record for record in map(json.loads, node.audit_lines()) if not record["event"].startswith("chain.")]
 
@@ -86,7 +82,7 @@ def test_one_record_per_request(world):
         "delete": ("DELETE", "/collections/{name}/vectors/{id}", "delete_vector", "D", "delete", "docs", 200, "ok")}
     assert records["absent"]["reason"] == "COLLECTION_NOT_FOUND" and "reason" not in records["search"]
     assert records["search"]["user_agent"].startswith("bee/1.0 ?")
-    assert verify("--dir", audit_dir(node))[0] == 0
+    assert verify("--dir", node.audit_dir)[0] == 0
 
 
 def test_denials_are_recorded(world):
@@ -164,7 +160,7 @@ def test_no_secret_and_no_content_in_the_files(world):
     for secret in (world.keys["acme"]["key"], wrong, INBOUND_SECRET, "payload-secret", "text-secret", "query-secret",
                    "filter-secret", "8125437", "1875563"):
         assert secret[:12] not in text, secret
-    for path in audit_dir(node).iterdir():
+    for path in node.audit_dir.iterdir():
         assert path.stat().st_mode & 0o777 == 0o600
 
 
@@ -176,20 +172,20 @@ def test_the_chain_goes_on_after_kill_and_restart(world):
             name = f"{life}-{i}"
             assert ask(client, name, "POST", "/collections", {"name": f"c{name}", "dimension": 2}).status == 200
         node.kill9() if life < 2 else node.stop()
-        code, verdict = verify("--dir", audit_dir(node))
+        code, verdict = verify("--dir", node.audit_dir)
         assert code == 0, verdict
         # Every one that was answered.
         assert {f"{life}-{i}" for i in range(20)} <= {r["correlation_id"] for r in requests(node)}
         node.start()
     # A crash in the middle of a line.
     node.kill9()
-    newest = sorted(audit_dir(node).iterdir())[-1]
+    newest = sorted(node.audit_dir.iterdir())[-1]
     with open(newest, "ab") as file:
         file.write(b'{"action":"re')
-    assert verify("--dir", audit_dir(node))[0] == 1
+    assert verify("--dir", node.audit_dir)[0] == 1
     node.start()
     ask(world.client("acme"), "afterwards", "POST", "/collections", {"name": "afterwards", "dimension": 2})
-    assert verify("--dir", audit_dir(node))[0] == 0
+    assert verify("--dir", node.audit_dir)[0] == 0
     assert '"count":13,"event":"chain.cut"' in newest.read_text()
 
 
@@ -210,13 +206,13 @@ def test_tampering_is_found(world):
     for i in range(10):
         assert ask(client, f"r{i}", "POST", "/collections", {"name": f"c{i}", "dimension": 2}).status == 200
     node.stop()
-    file, = audit_dir(node).iterdir()
+    file, = node.audit_dir.iterdir()
     good = file.read_text()
-    code, verdict = verify("--dir", audit_dir(node))
+    code, verdict = verify("--dir", node.audit_dir)
     assert code == 0 and verdict["records"] == verdict["seq"] > 10 and verdict["fault"] is None
     for kind, change in TAMPERING.items():
         file.write_text(changed(good, 6, change))
-        for where in (("--dir", audit_dir(node)), ("--file", file)):
+        for where in (("--dir", node.audit_dir), ("--file", file)):
             code, found = verify(*where)
             assert code == 1, (kind, found)
             fault = found["fault"]
@@ -224,12 +220,12 @@ def test_tampering_is_found(world):
             assert fault["seq"] == {"altered": 6, "missing": 6, "inserted": 3, "reordered": 7}[kind]
     # A cut tail: only who knows its end can tell.
     file.write_text("".join(good.splitlines(keepends=True)[:-2]))
-    assert verify("--dir", audit_dir(node))[0] == 0
-    assert verify("--dir", audit_dir(node), "--anchor", verdict["head"])[0] == 1
+    assert verify("--dir", node.audit_dir)[0] == 0
+    assert verify("--dir", node.audit_dir, "--anchor", verdict["head"])[0] == 1
     file.write_text(good)
-    assert verify("--dir", audit_dir(node), "--anchor", verdict["head"])[0] == 0
+    assert verify("--dir", node.audit_dir, "--anchor", verdict["head"])[0] == 0
     assert verify("--dir", node.data_dir / "nothing")[0] == 2
-    assert verify("--file", audit_dir(node))[0] == 2
+    assert verify("--file", node.audit_dir)[0] == 2
 
 
 @pytest.mark.parametrize("policy", ["block", "degrade"])
@@ -267,7 +263,7 @@ def test_standalone_writes_nothing(make_node):
     node = make_node().start()
     node.client().ok("POST", "/collections", {"name": "docs", "dimension": 2})
     node.stop()
-    assert not audit_dir(node).exists()
+    assert not node.audit_dir.exists()
 
 
 def test_figures(start_world):

@@ -7,7 +7,7 @@ import uuid
 import pytest
 
 from node import built
-from test_audit import ask, audit_dir, record_of
+from test_audit import ask, record_of
 
 
 def names(answer):
@@ -143,7 +143,7 @@ def test_pages_join_to_the_whole_while_others_write(busy):
 def grown(world, others):
     """The stopped node's file, made long by records of others behind what it has; a chain is no concern here."""
     world.node.stop()
-    file, = audit_dir(world.node).iterdir()
+    file, = world.node.audit_dir.iterdir()
     whole = file.read_text().splitlines(keepends=True)
     mine = next(line for line in whole if '"correlation_id":"mine"' in line)
     other = mine.replace(world.users["acme"], str(uuid.uuid4())).replace('"mine"', '"theirs"')

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from test_audit import ask, audit_dir, verify
+from test_audit import ask, verify
 
 
 @pytest.fixture(scope="module")
@@ -50,20 +50,20 @@ def signed(start_world, keys):
         assert world.node.stop() == 0
         if life == 0:
             world.node.start()
-    file, = audit_dir(world.node).iterdir()
+    file, = world.node.audit_dir.iterdir()
     return world, file
 
 
 def test_a_whole_chain_is_signed_to_its_end(signed, keys):
     world, file = signed
     own, public, other = keys
-    code, verdict = verify("--dir", audit_dir(world.node), "--public-key", public)
+    code, verdict = verify("--dir", world.node.audit_dir, "--public-key", public)
     assert code == 0 and verdict["signed_seq"] == verdict["seq"] > 14, verdict
     assert verify("--file", file, "--public-key", public)[0] == 0
-    code, verdict = verify("--dir", audit_dir(world.node), "--public-key", other)
+    code, verdict = verify("--dir", world.node.audit_dir, "--public-key", other)
     assert code == 1 and verdict["fault"]["line"] == 2 and "not signed" in verdict["fault"]["why"]
     for unusable in (own, file, file.parent / "none"):
-        assert verify("--dir", audit_dir(world.node), "--public-key", unusable)[0] == 2
+        assert verify("--dir", world.node.audit_dir, "--public-key", unusable)[0] == 2
 
 
 def test_tampering_is_found(signed, keys):
@@ -76,13 +76,13 @@ def test_tampering_is_found(signed, keys):
     for kind, content in (("flipped", bytes(flipped)), ("dropped", "".join(dropped).encode()),
                           ("reordered", "".join(reordered).encode())):
         file.write_bytes(content)
-        code, verdict = verify("--dir", audit_dir(world.node), "--public-key", keys[1])
+        code, verdict = verify("--dir", world.node.audit_dir, "--public-key", keys[1])
         assert code == 1 and verdict["fault"]["file"] == file.name, (kind, verdict)
 
 
 def test_a_forged_chain_is_found_by_the_key_alone(signed, keys):
     world, file = signed
-    where = ("--dir", audit_dir(world.node))
+    where = ("--dir", world.node.audit_dir)
     records = [json.loads(line) for line in world.node.audit_lines()]
     head = records[-1]["hash"]
     assert rehashed(records) == file.read_text(), "the forger writes lines as the node does"
@@ -111,7 +111,7 @@ def test_a_checkpoint_stands_after_each_thousand_records(start_world, keys):
     for _ in range(2300):
         assert client.get("/health").status == 200
     world.node.stop()
-    file, = audit_dir(world.node).iterdir()
+    file, = world.node.audit_dir.iterdir()
     records = [json.loads(line) for line in world.node.audit_lines()]
     counts = [r["count"] for r in records if r["event"] == "chain.checkpoint"]
     # The node's first look at itself, before it is ready, is a record too.
@@ -135,13 +135,13 @@ def test_a_node_that_is_killed_signs_what_it_left_when_it_is_back(start_world, k
     records = [json.loads(line) for line in world.node.audit_lines()]
     after = records[before["seq"]]
     assert after["event"] == "chain.checkpoint" and after["head"] == before["hash"]
-    code, verdict = verify("--dir", audit_dir(world.node), "--public-key", keys[1])
+    code, verdict = verify("--dir", world.node.audit_dir, "--public-key", keys[1])
     assert code == 0 and verdict["signed_seq"] == after["seq"], verdict
 
 
 def aged(node, day):
     """Gives the node's one file the name of a day."""
-    file, = audit_dir(node).iterdir()
+    file, = node.audit_dir.iterdir()
     return file.rename(file.with_name(f"audit-{day}.jsonl"))
 
 
@@ -156,11 +156,11 @@ def test_old_files_go_and_the_signed_chain_says_so(start_world, keys):
     records = [json.loads(line) for line in world.node.audit_lines()]
     pruned, = [r for r in records if r["event"] == "chain.pruned"]
     assert pruned["previous_file"] == old.name and pruned["count"] == 1
-    where = ("--dir", audit_dir(world.node))
+    where = ("--dir", world.node.audit_dir)
     assert verify(*where, "--public-key", keys[1])[0] == 0
     world.node.kill9()
     # A thief says that the node removed the files: nobody signed that.
-    file, = audit_dir(world.node).iterdir()
+    file, = world.node.audit_dir.iterdir()
     mine = [r for r in records if r["event"] != "chain.pruned"]
     file.write_text(rehashed(mine[:2] + [pruned]))
     assert verify(*where)[0] == 0
@@ -176,7 +176,7 @@ def test_days_are_chosen(start_world, keys):
     world.node.start()
     assert ask(world.client("acme"), "new", "POST", "/collections", {"name": "d", "dimension": 2}).status == 200
     world.node.stop()
-    where = ("--dir", audit_dir(world.node), "--public-key", keys[1])
+    where = ("--dir", world.node.audit_dir, "--public-key", keys[1])
     assert verify(*where)[1]["files"] == 2
     for days, files in ((("--from", "2020-01-02"), 1), (("--to", "2020-01-01"), 1), (("--from", "2020-01-01"), 2)):
         code, verdict = verify(*where, *days)

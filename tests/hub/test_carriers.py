@@ -6,14 +6,14 @@ import pytest
 
 from cluster_world import INBOUND_SECRET
 from ports import free_port
-from test_audit import ask, audit_dir, record_of
+from test_audit import ask, record_of
 from test_isolation import routes_of
 
 TOKEN = "scrape-token-of-the-tests-0123456789"
 
 
 def everything_written(node):
-    files = [node.log_path, *audit_dir(node).iterdir()]
+    files = [node.log_path, *node.audit_dir.iterdir()]
     return b"".join(path.read_bytes() for path in files)
 
 

@@ -1,4 +1,5 @@
 """What the node says about its line to HiveHub (contract metrics.md §3), and the log lines that operators look for (seed 000)."""
+import json
 import threading
 import time
 
@@ -56,7 +57,9 @@ def test_calls_by_requests(start_world):
 
 
 def lines(world, message):
-    return [event for event in world.node.log_events() if event.get("message") == message]
+    """Every event must parse, but the one that the node is just writing."""
+    events = (json.loads(line) for line in world.node.log_path.read_bytes().split(b"\n")[:-1] if line.startswith(b"{"))
+    return [event for event in events if event.get("message") == message]
 
 
 def test_the_lines_that_operators_look_for(start_world):

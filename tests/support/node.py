@@ -178,9 +178,13 @@ class Node:
         text = self.log_path.read_text("utf-8", "replace").splitlines()
         return "\n".join(text[-lines:])
 
+    @property
+    def audit_dir(self):
+        return self.data_dir / "_node" / "audit"
+
     def audit_lines(self):
         """Without the one that a running node is just writing, of which a reader can see a part."""
-        files = sorted((self.data_dir / "_node" / "audit").glob("audit-*.jsonl"))
+        files = sorted(self.audit_dir.glob("audit-*.jsonl"))
         written = b"".join(path.read_bytes() for path in files)
         return (written[:written.rfind(b"\n") + 1] if self.running else written).decode().splitlines()
 

@@ -18,10 +18,7 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
     const auto estimates = block.codes->distances_from(query);
     const auto [nearest, stats] = walk_graph(graph, *estimates, within, accept, scratch);
     by_codes = stats;
-    if (stats.gave_up) {  // nobody reads vectors for a walk that is of no use
-      if (nearest.size() >= within.wanted) by_codes.coded_bound = nearest[within.wanted - 1].distance;
-      return by_codes;
-    }
+    if (stats.gave_up) return by_codes;  // nobody reads vectors for a walk that is of no use
     top_k best(out.k());
     by_codes.distances += rescore(block, query, *estimates, nearest, best);
     if (!too_coarse(*block.codes, *estimates, nearest, best)) {

@@ -64,8 +64,6 @@ struct search_stats {
   std::size_t visited_nodes = 0;  ///< rows whose neighbours were looked at
   std::size_t distances = 0;      ///< distances computed
   bool gave_up = false;           ///< it took too long, or began among rows that are refused: there may be nearer ones than it has found
-  /// Of a search that gave up: the distance by codes within which it has seen as many accepted rows as are wanted.
-  float coded_bound = std::numeric_limits<float>::infinity();
 };
 
 /// How far a search goes.

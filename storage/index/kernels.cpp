@@ -5,6 +5,7 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <limits>
 
 #include "storage/index/vnni.hpp"
 
@@ -31,6 +32,7 @@ constexpr std::size_t group_rows = 4;
 #else
 constexpr std::size_t group_rows = 2;
 #endif
+constexpr float infinity = std::numeric_limits<float>::infinity();
 constexpr std::size_t floats_per_line = 16;
 // A row's first lines are asked for; the hardware streams the rest of a longer row.
 constexpr std::size_t prefetch_floats_max = 24 * floats_per_line;
@@ -291,9 +293,8 @@ void bits_many(const std::uint8_t* query, std::size_t lanes, const std::uint64_t
 }
 
 #if HWY_TARGET == HWY_SCALAR
-std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group, float bound) {
+float sketch_least(const sketch_tables& query, const std::uint8_t* group, std::uint64_t rows, float* least) {
   const std::size_t bytes = query.entries.size() / 32;
-  std::uint64_t reach = 0;
   for (std::size_t row = 0; row < sketch_rows; ++row) {
     std::uint32_t sum = 0, numbers = 0;
     for (std::size_t i = 0; i < bytes; ++i) {
@@ -302,12 +303,12 @@ std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group
     }
     std::memcpy(&numbers, group + bytes * sketch_rows + row * sizeof numbers, sizeof numbers);
     const float product = query.step * static_cast<float>(sum) + query.shift;
-    reach |= std::uint64_t{!(std::bit_cast<float>(numbers & 0xffff0000) - std::bit_cast<float>(numbers << 16) * product > bound)} << row;
+    least[row] = rows >> row & 1 ? std::bit_cast<float>(numbers & 0xffff0000) - std::bit_cast<float>(numbers << 16) * product : infinity;
   }
-  return reach;
+  return *std::min_element(least, least + sketch_rows);
 }
 #else
-std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group, float bound) {
+float sketch_least(const sketch_tables& query, const std::uint8_t* group, std::uint64_t rows, float* least) {
   constexpr std::size_t ahead = 2048;
   // The entries for so many bytes of a row add up to 8 bits.
   constexpr std::size_t at_once = 255 / (2 * sketch_tables::entry_max);
@@ -344,7 +345,7 @@ std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group
   const auto* numbers = reinterpret_cast<const std::uint32_t*>(group + bytes * sketch_rows);
   WAGGLE_EACH_ROW(quarter, 4) hwy::Prefetch(numbers + 16 * quarter + ahead / sizeof *numbers);
   const auto low_half = hn::Set(d32, 0xffff);
-  std::uint64_t too_far = 0;
+  auto lowest = hn::Set(d, infinity);
   WAGGLE_EACH_ROW(p, parts) {
     const auto evens = hn::BitCast(d32, hn::Sub(both[p], hn::ShiftLeft<8>(odd[p]))), odds = hn::BitCast(d32, odd[p]);
     const hn::Vec<decltype(d32)> sums[] = {hn::And(evens, low_half), hn::And(odds, low_half), hn::ShiftRight<16>(evens), hn::ShiftRight<16>(odds)};
@@ -352,19 +353,32 @@ std::uint64_t sketch_reach(const sketch_tables& query, const std::uint8_t* group
       const std::size_t row = 16 * quarter + p * width / 4;
       const auto own = hn::Load(d32, numbers + row);
       const auto product = hn::MulAdd(hn::Set(d, query.step), hn::ConvertTo(d, hn::BitCast(whole, sums[quarter])), hn::Set(d, query.shift));
-      const auto least = hn::NegMulAdd(hn::BitCast(d, hn::ShiftLeft<16>(own)), product, hn::BitCast(d, hn::AndNot(low_half, own)));
-      std::uint64_t mask = 0;
-      hn::StoreMaskBits(d, hn::Gt(least, hn::Set(d, bound)), reinterpret_cast<std::uint8_t*>(&mask));
-      too_far |= mask << row;
+      auto values = hn::NegMulAdd(hn::BitCast(d, hn::ShiftLeft<16>(own)), product, hn::BitCast(d, hn::AndNot(low_half, own)));
+      if (const std::uint64_t these = rows >> row; ~rows != 0)
+        values = hn::IfThenElse(hn::LoadMaskBits(d, reinterpret_cast<const std::uint8_t*>(&these)), values, hn::Set(d, infinity));
+      hn::Store(values, d, least + row);
+      lowest = hn::Min(lowest, values);
     }
   }
-  return ~too_far;
+  return hn::GetLane(hn::MinOfLanes(d, lowest));
 }
 #endif
 
+std::uint64_t at_most(const float* values, float bound) {
+  const hn::CappedTag<float, sketch_rows> d;
+  std::uint64_t all = 0;
+  WAGGLE_EACH_ROW(i, sketch_rows / hn::MaxLanes(d)) {
+    const std::size_t row = i * hn::MaxLanes(d);
+    std::uint64_t mask = 0;
+    hn::StoreMaskBits(d, hn::Le(hn::LoadU(d, values + row), hn::Set(d, bound)), reinterpret_cast<std::uint8_t*>(&mask));
+    all |= mask << row;
+  }
+  return all;
+}
+
 const kernels* table() {
   static const kernels functions{hwy::TargetName(HWY_TARGET), pair<dot_step>, pair<l2_step>, many<dot_step>,
-                                 many<l2_step>, code_distances, bits_many, sketch_reach, keys_within, insert_keys};
+                                 many<l2_step>, code_distances, bits_many, sketch_least, at_most, keys_within, insert_keys};
   return &functions;
 }
 

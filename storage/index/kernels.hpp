@@ -76,9 +76,11 @@ struct kernels {
   using bits_fn = void (*)(const std::uint8_t* query, std::size_t lanes, const std::uint64_t* base, const std::uint32_t* rows,
                            std::size_t count, float* out);
 
-  /// A bit for each of `sketch_rows` rows, unless offset - scale * (step * sum + shift) > bound. Offset and scale are the upper halves of two floats,
-  /// in the high and the low half of the row's 32 bits.
-  using sketch_fn = std::uint64_t (*)(const sketch_tables& query, const std::uint8_t* group, float bound);
+  /// least[i] = offset - scale * (step * sum + shift) for those of `sketch_rows` rows whose bit is set in `rows`, infinity for the others; returns the least of all.
+  /// Offset and scale are the upper halves of two finite floats, in the high and the low half of the row's 32 bits. `least` begins a cache line.
+  using sketch_fn = float (*)(const sketch_tables& query, const std::uint8_t* group, std::uint64_t rows, float* least);
+  /// A bit for each of `sketch_rows` values that is `bound` or less.
+  using at_most_fn = std::uint64_t (*)(const float* values, float bound);
 
   /// `beam::key_of` those of `count` rows that are no farther than `bound`, in their order; returns how many. All three lists have `key_margin` places more.
   using within_fn = std::size_t (*)(const float* distances, const std::uint32_t* rows, std::size_t count, float bound, double* keys);
@@ -94,7 +96,8 @@ struct kernels {
   many_fn l2_many;
   code_fn code_distances;
   bits_fn bits_many;
-  sketch_fn sketch_reach;
+  sketch_fn sketch_least;
+  at_most_fn at_most;
   within_fn keys_within;
   insert_fn insert_keys;
 };

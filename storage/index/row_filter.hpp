@@ -12,6 +12,27 @@
 
 namespace waggle {
 
+/// A bit for each of the nth 64 rows that is selected and one of the first `count`, as one at least is. Without `selected` all are.
+inline std::uint64_t selected_of_word(const std::uint64_t* selected, std::size_t n, std::size_t count) {
+  const std::uint64_t all = ~std::uint64_t{0}, bits = selected ? selected[n] : all;
+  return count - 64 * n >= 64 ? bits : bits & ~(all << count % 64);
+}
+
+/// Writes first + the place of each bit that is set; returns how many. Up to 64 places are written to.
+inline std::size_t unpack_rows(std::uint64_t bits, std::uint32_t first, std::uint32_t* rows) {
+  // How many there are no processor can guess: the first few are written without asking.
+  constexpr int blindly = 4;
+  std::size_t n = 0;
+  do {
+    std::uint32_t* const to = rows + n;
+    _Pragma("GCC unroll 4") for (int i = 0; i < blindly; ++i, bits &= bits - 1) {
+      to[i] = first + static_cast<std::uint32_t>(std::countr_zero(bits | std::uint64_t{1} << 63));
+      n += bits != 0;
+    }
+  } while (bits != 0);
+  return n;
+}
+
 /// A reference to a callable `bool(std::uint32_t row)`; null = not set.
 class row_predicate {
  public:

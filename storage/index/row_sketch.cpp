@@ -51,11 +51,11 @@ void row_sketch::set(std::size_t row, const std::int8_t* codes, float offset, fl
     groups_[bits_at(row) + byte * sketch_rows] = static_cast<std::uint8_t>(bits);
   }
   const float sizes = k.dot(turned, signs, lanes_), scale = sizes > 0 ? k.dot(turned, turned, lanes_) / sizes : 0.0f;
-  const std::uint32_t numbers = upper_half(offset, offset < 0) << 16 | upper_half(std::min(factor * scale, 1e38f), true);
+  const std::uint32_t numbers = upper_half(offset, offset < 0) << 16 | upper_half(std::fmin(factor * scale, 1e38f), true);
   std::memcpy(&groups_[numbers_at(row)], &numbers, sizeof numbers);
 }
 
-sketch_query::sketch_query(const row_sketch& sketch, const code_query& query, float weight) : sketch_(sketch), reach_(best_kernels().sketch_reach) {
+sketch_query::sketch_query(const row_sketch& sketch, const code_query& query, float weight) : sketch_(sketch), least_(best_kernels().sketch_least) {
   const std::size_t lanes = sketch.lanes_, tables = lanes / 4;
   aligned_array<float> turned(query.values(), query.values() + lanes);
   sketch.rotation_.turn(turned.data());
@@ -85,7 +85,8 @@ sketch_query::sketch_query(const row_sketch& sketch, const code_query& query, fl
 bool sketch_query::misjudges(std::span<const neighbor> nearest) const {
   auto strict = tables_;
   strict.shift -= (deviations - suspect_deviations) * deviation_;
-  const auto is_off = [&](const neighbor& n) { return (reach_(strict, group_of(sketch_, n.row / sketch_rows), n.distance) >> n.row % sketch_rows & 1) == 0; };
+  alignas(64) float least[sketch_rows];
+  const auto is_off = [&](const neighbor& n) { return least_(strict, group_of(sketch_, n.row / sketch_rows), std::uint64_t{1} << n.row % sketch_rows, least) > n.distance; };
   return 3 * static_cast<std::size_t>(std::ranges::count_if(nearest, is_off)) > nearest.size();
 }
 

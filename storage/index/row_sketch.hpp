@@ -49,10 +49,8 @@ class sketch_query {
  public:
   /// `weight` >= 0.
   sketch_query(const row_sketch& sketch, const code_query& query, float weight);
-  /// Of the `sketch_rows` rows of this group a bit for each whose distance may be `bound` or less. Those behind the last row mean nothing.
-  std::uint64_t in_reach(std::size_t group, float bound) const { return in_reach(sketch_, group, bound); }
-  /// The same in an excerpt of `whole()`.
-  std::uint64_t in_reach(const row_sketch& rows, std::size_t group, float bound) const { return reach_(tables_, group_of(rows, group), bound); }
+  /// The distance that each of the `sketch_rows` rows of this group has at least, nearly always, as a `kernels::sketch_fn` tells it. `of` is `whole()` or an excerpt.
+  float least(const row_sketch& of, std::size_t group, std::uint64_t rows, float* out) const { return least_(tables_, group_of(of, group), rows, out); }
   const row_sketch& whole() const { return sketch_; }
   /// Whether many of these rows, with their true distances, seem much farther than they are. Rows that are alike have the same error, as all have where
   /// they vary in few directions: then nearer ones may have been out of reach.
@@ -61,7 +59,7 @@ class sketch_query {
  private:
   static const std::uint8_t* group_of(const row_sketch& rows, std::size_t group) { return rows.groups_.data() + group * sketch_rows * rows.row_bytes(); }
   const row_sketch& sketch_;
-  const kernels::sketch_fn reach_;
+  const kernels::sketch_fn least_;
   sketch_tables tables_;
   float deviation_ = 0;  ///< as a part of `tables_.shift`
 };

@@ -17,9 +17,8 @@ std::size_t scan_matches(const searched_part& part, const prepared_query& query,
 
 /// What a scan by codes need not look at.
 struct scan_shortcut {
-  const sketch_query* sketch = nullptr;  ///< null: it looks at all
-  std::size_t wanted = 1;                ///< only so many of the nearest matter, at least one
-  float bound = 0;                       ///< and they are known to be no farther than this
+  const sketch_query* sketch = nullptr;     ///< null: it looks at all
+  std::size_t wanted = 1;                   ///< only so many of the nearest matter, at least one
   const sketch_excerpt* excerpt = nullptr;  ///< of the selected rows; null: the whole sketch is read
 };
 /// `by_codes` becomes the nearest `most` of them, nearest first.

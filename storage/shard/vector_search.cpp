@@ -128,7 +128,6 @@ class vector_search {
     excerpt_ = graph && matches_known(parts_[p]) ? parts_[p].rows().excerpts()->find(parts_[p].selected) : nullptr;
     const auto bounds = graph ? bounds_for(parts_[p], sample) : walk_bounds(0);
     bool walked = false;
-    walked_bound_ = search_stats().coded_bound;
     if (bounds.ef != 0) {
       const stopwatch walking(query_.time);
       walked = walk(p, *graph, bounds);
@@ -230,7 +229,6 @@ class vector_search {
     ++explain_.graphs_walked;
     if (!stats.gave_up && offer_walked(p, nearest.sorted())) return true;
     ++explain_.walks_abandoned;
-    walked_bound_ = stats.coded_bound;
     return false;
   }
 
@@ -290,7 +288,7 @@ class vector_search {
     const auto sketch = scans_sketch(matches_in(parts_[p])) ? coded->sketched() : nullptr;
     const auto reach = block.codes->reach();
     const auto first = (reach == 1 ? 2 * query_.limit : reach * std::max(ef_, query_.limit)) + coded_rows_more;
-    scan_shortcut shortcut{sketch.get(), query_.limit, walked_bound_, excerpt_.get()};
+    scan_shortcut shortcut{sketch.get(), query_.limit, excerpt_.get()};
     if (!excerpt_ && parts_[p].selected && block.codes->sketch_row_bytes() != 0) parts_[p].rows().excerpts()->count_scan(parts_[p].selected, *coded);
     for (auto kept = first; kept <= coded_rows_again * first;) {
       top_k nearest(query_.limit + ties_seen);
@@ -303,7 +301,6 @@ class vector_search {
       }
       if (candidates.size() < query_.limit) return false;
       explain_.distances += rescore(block, prepared_, *coded, candidates, nearest);
-      shortcut.bound = candidates[query_.limit - 1].distance;
       const bool are_all = candidates.size() < kept;
       kept *= coded_rows_again;
       if (!are_all && too_coarse(*block.codes, *coded, candidates, nearest)) continue;
@@ -387,7 +384,6 @@ class vector_search {
   row_acceptor accept_;
   ranking ranking_;
   std::size_t ef_;
-  float walked_bound_ = 0;  ///< of the part that is searched: `search_stats::coded_bound`
   std::shared_ptr<const sketch_excerpt> excerpt_;  ///< of its matches, or null
 };
 

@@ -3,14 +3,40 @@
 #include <bit>
 #include <cstring>
 #include <numeric>
+#include <set>
 
-#include "storage/index/row_sketch.hpp"
+#include "storage/index/row_filter.hpp"
+#include "storage/index/sketch_scan.hpp"
 #include "tests/unit/index/vectors.hpp"
 
 using namespace waggle;
 using namespace waggle::test;
 
 namespace {
+
+constexpr float infinity = std::numeric_limits<float>::infinity();
+
+/// Of the first `count` rows.
+aligned_array<float> least_of(const sketch_query& query, const row_sketch& rows, std::size_t count) {
+  aligned_array<float> least(count + sketch_rows);
+  for (std::size_t row = 0; row < count; row += sketch_rows) query.least(rows, row / sketch_rows, ~std::uint64_t{0}, &least[row]);
+  least.resize(count);
+  return least;
+}
+
+/// The rows that a scan for the nearest has measured, in that order.
+std::vector<std::uint32_t> scan_for(top_k& nearest, const coded_query& query, const sketch_query& sketch, std::size_t count, const std::uint64_t* selected) {
+  std::vector<std::uint32_t> measured;
+  scan_sketch(sketch, {sketch.whole(), count, selected}, nearest.k(), [&](std::span<const std::uint32_t> rows) {
+    REQUIRE(rows.size() <= measured_at_once);
+    float distances[measured_at_once];
+    query.distances_to(rows.data(), rows.size(), distances);
+    for (std::size_t i = 0; i < rows.size(); ++i) nearest.push({distances[i], rows[i]});
+    measured.insert(measured.end(), rows.begin(), rows.end());
+    return nearest.bound();
+  });
+  return measured;
+}
 
 struct sketched_figures {
   double kept;      ///< of the nearest 10 by codes
@@ -31,8 +57,9 @@ sketched_figures ask_sketch(const vector_block& block, const vectors& queries) {
     for (const auto r : rows) nearest.push({distances[r], r});
     const auto sketch = query.sketched();
     REQUIRE(sketch);
-    for (std::size_t group = 0; group < block.count / sketch_rows; ++group) in_reach += std::popcount(sketch->in_reach(group, nearest.bound()));
-    for (const auto& n : nearest.sorted()) kept += sketch->in_reach(n.row / sketch_rows, nearest.bound()) >> n.row % sketch_rows & 1;
+    const auto least = least_of(*sketch, sketch->whole(), block.count);
+    for (const float one : least) in_reach += one <= nearest.bound();
+    for (const auto& n : nearest.sorted()) kept += least[n.row] <= nearest.bound();
   }
   const auto count = static_cast<double>(queries.count());
   return {kept / (10 * count), in_reach / (static_cast<double>(block.count) * count)};
@@ -73,7 +100,17 @@ TEST_CASE("rows in reach of a sketch are the same on every instruction set") {
     for (const float bound : least) {
       std::uint64_t expected = 0;
       for (std::size_t row = 0; row < sketch_rows; ++row) expected |= std::uint64_t{least[row] <= bound} << row;
-      for (const kernels* k : all_kernels()) REQUIRE_MESSAGE(k->sketch_reach(query, group.data(), bound) == expected, k->name, " with ", bytes, " bytes");
+      for (const kernels* k : all_kernels()) REQUIRE_MESSAGE(k->at_most(least, bound) == expected, k->name);
+    }
+    for (const std::uint64_t rows : {~std::uint64_t{0}, std::uint64_t{1} << 63, std::uint64_t{1}, std::uint64_t{0x9e3779b97f4a7c15}}) {
+      aligned_array<float> expected(sketch_rows);
+      for (std::size_t row = 0; row < sketch_rows; ++row) expected[row] = rows >> row & 1 ? least[row] : infinity;
+      for (const kernels* k : all_kernels()) {
+        INFO(k->name, " with ", bytes, " bytes");
+        aligned_array<float> told(sketch_rows);
+        REQUIRE(k->sketch_least(query, group.data(), rows, told.data()) == std::ranges::min(expected));
+        REQUIRE(told == expected);
+      }
     }
   }
 }
@@ -100,12 +137,43 @@ TEST_CASE("an excerpt has the same rows in reach as the whole sketch") {
   std::vector<std::uint32_t> rows;
   for (std::uint32_t r = 0; r < set.count(); r += 1 + r * r % 7) rows.push_back(r);
   const row_sketch excerpt(sketch->whole(), rows);
-  for (const std::uint32_t other : {1, 2, 4}) {
-    float bound = 0;
-    query.distances_to(&other, 1, &bound);
-    for (std::size_t i = 0; i < rows.size(); ++i)
-      REQUIRE((sketch->in_reach(excerpt, i / sketch_rows, bound) >> i % sketch_rows & 1) == (sketch->in_reach(rows[i] / sketch_rows, bound) >> rows[i] % sketch_rows & 1));
-  }
+  const auto of_all = least_of(*sketch, sketch->whole(), set.count()), of_excerpt = least_of(*sketch, excerpt, rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) REQUIRE(of_excerpt[i] == of_all[rows[i]]);
+}
+
+TEST_CASE("a scan measures each selected row in reach once, and few others") {
+  // More than it looks at in one stretch.
+  const auto set = clustered(140'005, 64, 300, 1), queries = clustered(10, 64, 300, 1, 1);
+  vector_codes codes(set.block(metric::cosine));
+  codes.sketch(metric::cosine);
+  std::mt19937_64 random(7);
+  std::vector<std::uint64_t> half(set.count() / 64 + 1), three(half.size());
+  for (auto& word : half) word = random() % 8 == 0 ? 0 : random();
+  three.front() = three[1000] = three.back() = 16;
+  for (const std::uint64_t* selected : std::initializer_list<const std::uint64_t*>{nullptr, half.data(), three.data()})
+    for (const std::size_t count : {set.count(), std::size_t{64'064}, std::size_t{70}})
+      for (const std::size_t wanted : {1, 10, 3000}) {
+        INFO(count, " rows, ", wanted, " wanted");
+        const auto accept = selected ? row_filter({selected, half.size()}) : row_filter();
+        std::size_t in_reach = 0, all_measured = 0;
+        for (std::size_t q = 0; q < queries.count(); ++q) {
+          const coded_query query(codes, prepared_query(metric::cosine, queries.at(q)));
+          const auto sketch = query.sketched();
+          top_k nearest(wanted);
+          const auto measured = scan_for(nearest, query, *sketch, count, selected);
+          const std::set<std::uint32_t> once(measured.begin(), measured.end());
+          REQUIRE(once.size() == measured.size());
+          REQUIRE(std::ranges::all_of(once, [&](auto row) { return row < count && accept(row); }));
+          const auto least = least_of(*sketch, sketch->whole(), count);
+          std::size_t left_out = 0;
+          accept.for_each(count, [&](std::uint32_t row) {
+            if (least[row] <= nearest.bound()) ++in_reach, left_out += !once.contains(row);
+          });
+          REQUIRE(left_out == 0);
+          all_measured += measured.size();
+        }
+        if (wanted == 10) CHECK(all_measured <= 1.5 * in_reach + 64 * queries.count());
+      }
 }
 
 TEST_CASE("where rows vary in two directions a sketch is wrong about all of them now and then, and mostly says so") {
@@ -128,13 +196,15 @@ TEST_CASE("where rows vary in two directions a sketch is wrong about all of them
       const auto sketch = query.sketched();
       // What matches lies at a right angle to the query, or behind that.
       top_k nearest(10), found(10);
+      std::uint64_t matching[rows / 64] = {};
       for (std::uint32_t r = 0; r < rows; ++r) {
         if (best_kernels().dot(set.at(r).data(), queries.at(q).data(), dimension) > 0 || set.at(r)[0] * set.at(r)[0] < 1) continue;
         neighbor n{0, r};
         query.distances_to(&r, 1, &n.distance);
         nearest.push(n);
-        if (sketch->in_reach(r / sketch_rows, found.bound()) >> r % sketch_rows & 1) found.push(n);
+        matching[r / 64] |= std::uint64_t{1} << r % 64;
       }
+      scan_for(found, query, *sketch, rows, matching);
       const auto some = found.sorted();
       const bool whole = std::ranges::equal(nearest.sorted(), some), says_so = sketch->misjudges(some);
       missed += !whole, unnoticed += !whole && !says_so, suspected += says_so;

@@ -1,6 +1,6 @@
 #pragma once
 // A scan that reads a sketch first, and has only those rows measured that may be among the nearest. It begins with those that promise most, so that it knows
-// early how near the others would have to be: in the order of memory three times as many would be measured. One search; one thread.
+// early how near the others would have to be: in the order of memory more than twice as many would be measured. One search; one thread.
 #include <cstddef>
 #include <cstdint>
 #include <functional>

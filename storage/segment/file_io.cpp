@@ -16,8 +16,7 @@
 
 namespace waggle {
 namespace {
-// A file is written in whole huge pages, each at its own place: where the kernel can, it then keeps and maps it in those, and a search waits less for addresses.
-constexpr std::size_t huge_page_bytes = 2u << 20;
+constexpr std::size_t buffer_bytes = 1u << 20;
 
 /// 0, or the errno of the write that failed. Retries what a signal or the kernel cut short.
 int write_all(int fd, std::string_view bytes, std::int64_t offset) {
@@ -131,12 +130,10 @@ void durable_file::drain() {
 }
 
 void durable_file::append(std::string_view bytes) {
-  while (!failed_ && !bytes.empty()) {
-    const auto piece = bytes.substr(0, huge_page_bytes - size() % huge_page_bytes);
-    buffer_.append(piece);
-    bytes.remove_prefix(piece.size());
-    if (size() % huge_page_bytes == 0) drain();
-  }
+  if (failed_) return;
+  if (buffer_.size() + bytes.size() > buffer_bytes) drain();
+  if (bytes.size() >= buffer_bytes) return write(bytes);
+  buffer_.append(bytes);
 }
 
 void durable_file::align(std::size_t alignment) {

@@ -4,6 +4,7 @@ import itertools
 import json
 import re
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -238,6 +239,9 @@ def history(client, between):
 def test_one_tenants_answers_do_not_depend_on_another(start_world):
     """One user asks the same of two nodes: one is idle, on the other a second tenant works under the same names."""
     idle, world = start_world(), start_world()
+    # `vector_count_history` gets another entry when the clock's minute changes: both runs must lie within one.
+    if (left := 60 - time.time() % 60) < 25:
+        time.sleep(left + 0.1)
     alone = history(idle.client("acme"), lambda: None)
     done, steps = threading.Event(), threading.Semaphore(0)
     world.client("birch").ok("POST", "/collections", {"name": "docs", "dimension": 2})

@@ -46,7 +46,7 @@ kv_store::~kv_store() {
   impl_->tenants.reset();
   const auto base = impl_->use();
   // An orderly stop keeps also what nobody asked to sync.
-  if (base && !failed()) base->db->SyncWAL().PermitUncheckedError();
+  if (base && !failed()) base->sync_wal().PermitUncheckedError();
 }
 
 result<std::unique_ptr<kv_store>> kv_store::open(const options& opts) {
@@ -73,7 +73,7 @@ result<std::unique_ptr<kv_store>> kv_store::open(const options& opts) {
 // write's disk.
 result<void> kv_store::impl::sync(rocks_database& in) const {
   const auto began = std::chrono::steady_clock::now();
-  const auto s = in.db->SyncWAL();
+  const auto s = in.sync_wal();
   const auto took = std::chrono::steady_clock::now() - began;
   parts.statistics->recordInHistogram(
       rocksdb::WAL_FILE_SYNC_MICROS,

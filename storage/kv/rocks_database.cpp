@@ -252,8 +252,10 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
                                                              mode how) {
   auto env = env_of(opts.directory);
   if (!env) return env.error();
+  auto opened = std::make_shared<rocks_database>();
+  opened->env = opened->gate.watching(*env ? **env : *rocksdb::Env::Default());
   auto db_options = tune_database(opts, parts);
-  if (*env) db_options.env = env->get();
+  db_options.env = opened->env.get();
   gap_check gaps;  // asked only while DB::Open replays
   db_options.wal_filter = &gaps;
   // `meta` is RocksDB's default family: that one always exists and would otherwise lie idle. Names are on disk.
@@ -261,8 +263,6 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
       {rocksdb::kDefaultColumnFamilyName, tune_family(kv_family::meta, opts, parts)},
       {"raft_log", tune_family(kv_family::raft_log, opts, parts)},
       {"points", tune_family(kv_family::points, opts, parts)}};
-  auto opened = std::make_shared<rocks_database>();
-  opened->env = std::move(*env);
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   const auto directory = opts.directory.string();
   const auto s = how == mode::read_write

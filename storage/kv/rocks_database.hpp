@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "storage/kv/kv_store.hpp"
+#include "storage/kv/wal_gate.hpp"
 
 namespace waggle {
 
@@ -63,8 +64,11 @@ struct rocks_database {
 
   static std::size_t slot(kv_family family) { return static_cast<std::size_t>(family); }
   rocksdb::ColumnFamilyHandle* of(kv_family family) const { return families[slot(family)]; }
+  /// In place of `db->SyncWAL()`, which may end the process beside a write that fails.
+  rocksdb::Status sync_wal() { return gate.sync(*db); }
 
-  std::unique_ptr<rocksdb::Env> env;  ///< none: files in clear
+  wal_gate gate;
+  std::unique_ptr<rocksdb::Env> env;
   rocksdb::DB* db = nullptr;
   std::array<rocksdb::ColumnFamilyHandle*, kv_family_count> families{};
   std::atomic<int> snapshots{0};  ///< kv_snapshots alive

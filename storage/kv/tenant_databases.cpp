@@ -217,7 +217,7 @@ result<void> tenant_databases::sync(const tenant_id& owner, rocks_database& in) 
     if (unsynced_.erase(owner) == 0) return {};  // before the sync: what is written during it may miss it
   }
   if (!opts_.fsync) return {};
-  auto synced = judge(owner, in.db->SyncWAL(), "sync");
+  auto synced = judge(owner, in.sync_wal(), "sync");
   if (!synced) mark_unsynced(owner);
   return synced;
 }

@@ -8,6 +8,7 @@
 
 #include <csignal>
 #include <fstream>
+#include <thread>
 
 #include "child_process.hpp"
 #include "kv_support.hpp"
@@ -43,6 +44,21 @@ filled write_until_it_fails(kv_store& kv, std::size_t value_bytes, int batches_m
     }
   }
 }
+
+/// While it lives, no file may grow beyond `bytes`: EFBIG.
+class file_size_limit {
+ public:
+  explicit file_size_limit(rlim_t bytes) {
+    std::signal(SIGXFSZ, SIG_IGN);
+    getrlimit(RLIMIT_FSIZE, &before_);
+    const rlimit limit{bytes, before_.rlim_max};
+    REQUIRE(setrlimit(RLIMIT_FSIZE, &limit) == 0);
+  }
+  ~file_size_limit() { setrlimit(RLIMIT_FSIZE, &before_); }
+
+ private:
+  rlimit before_{};
+};
 
 }  // namespace
 
@@ -105,23 +121,38 @@ TEST_CASE("full disk") {
 TEST_CASE("write error") {
   const auto dir = directory_of_case();
   auto kv = open_at(dir);
-  std::signal(SIGXFSZ, SIG_IGN);
-  rlimit limit{};
-  getrlimit(RLIMIT_FSIZE, &limit);
-  limit.rlim_cur = 1u << 20;  // no file may grow beyond 1 MiB: EFBIG
-  REQUIRE(setrlimit(RLIMIT_FSIZE, &limit) == 0);
+  std::optional<file_size_limit> limit(1u << 20);
   const auto [written, why] = write_until_it_fails(*kv, 50000, 100);
   CHECK(why.code == ec::io_error);
   CHECK(kv->failed());
   CHECK(prefix_and_count(*kv).first == written);
-  limit.rlim_cur = limit.rlim_max;
-  REQUIRE(setrlimit(RLIMIT_FSIZE, &limit) == 0);
+  limit.reset();
   REQUIRE(kv->resume().has_value());
   CHECK_FALSE(kv->failed());
   CHECK(prefix_and_count(*kv).first >= written);
   kv_batch batch;
   batch.put(kv_family::meta, "k", "v");
   CHECK(kv->write(batch, kv_sync::yes).has_value());
+}
+
+TEST_CASE("write error among syncs") {
+  auto kv = open_at(directory_of_case());
+  for (int round = 0; round < 20; ++round) {
+    int acked = 0;
+    {
+      const file_size_limit limit(100000);
+      std::vector<std::jthread> syncing;
+      for (int i = 0; i < 4; ++i)
+        syncing.emplace_back([&] {
+          while (kv->sync_wal().has_value()) {
+          }
+        });
+      acked = write_until_it_fails(*kv, 20000, 100).written;
+    }
+    REQUIRE(kv->resume().has_value());
+    CHECK(acked > 0);
+    CHECK(prefix_and_count(*kv).first >= acked);
+  }
 }
 
 int main(int argc, char** argv) {

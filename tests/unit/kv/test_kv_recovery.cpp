@@ -197,3 +197,9 @@ TEST_CASE("kv: a failing write is io_error, reads go on, resume heals it") {
   auto child = child::start("write error", dir.path());
   CHECK(child.wait() == 0);
 }
+
+TEST_CASE("kv: a write that fails while others sync does not end the process") {
+  temp_dir dir;
+  auto child = child::start("write error among syncs", dir.path());
+  CHECK(child.wait() == 0);
+}

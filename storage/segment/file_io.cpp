@@ -16,7 +16,8 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t buffer_bytes = 1u << 20;
+// A file is written in whole huge pages, each at its own place: where the kernel can, it then keeps and maps it in those, and a search waits less for addresses.
+constexpr std::size_t huge_page_bytes = 2u << 20;
 
 /// 0, or the errno of the write that failed. Retries what a signal or the kernel cut short.
 int write_all(int fd, std::string_view bytes, std::int64_t offset) {
@@ -130,10 +131,12 @@ void durable_file::drain() {
 }
 
 void durable_file::append(std::string_view bytes) {
-  if (failed_) return;
-  if (buffer_.size() + bytes.size() > buffer_bytes) drain();
-  if (bytes.size() >= buffer_bytes) return write(bytes);
-  buffer_.append(bytes);
+  while (!failed_ && !bytes.empty()) {
+    const auto piece = bytes.substr(0, huge_page_bytes - size() % huge_page_bytes);
+    buffer_.append(piece);
+    bytes.remove_prefix(piece.size());
+    if (size() % huge_page_bytes == 0) drain();
+  }
 }
 
 void durable_file::align(std::size_t alignment) {
@@ -255,7 +258,10 @@ void mapped_file::release(std::string_view part) const {
   const auto page = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
   const auto begin = (reinterpret_cast<std::uintptr_t>(part.data()) + page - 1) / page * page;
   const auto end = reinterpret_cast<std::uintptr_t>(part.data() + part.size()) / page * page;
-  if (shows_file_ && begin < end) ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_DONTNEED);
+  if (!shows_file_ || begin >= end) return;
+  // Or reading what lies beside the part would bring back as much of it as is in the same huge page.
+  ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_NOHUGEPAGE);
+  ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_DONTNEED);
 }
 
 result<void> mapped_file::lock(std::string_view part) const {

@@ -324,6 +324,22 @@ TEST_CASE("a segment that can't be written leaves nothing behind") {
   CHECK(directory.files().empty());
 }
 
+TEST_CASE("a file has what was appended, however that lies across the pieces in which it is written") {
+  scratch_directory directory;
+  durable_file file(directory.path() + "/s");
+  std::string whole;
+  constexpr std::size_t mib = 1 << 20;
+  for (const std::size_t size : std::initializer_list<std::size_t>{0, 2 * mib - 1, 1, 2 * mib, 7, 5 * mib, 0, mib, 3}) {
+    const auto first = whole.size();
+    for (auto at = first; at < first + size; ++at) whole += static_cast<char>(at % 251);
+    file.append(std::string_view(whole).substr(first));
+    if (size == 7) REQUIRE(file.flush().has_value());
+    CHECK(file.size() == whole.size());
+  }
+  REQUIRE(file.commit().has_value());
+  CHECK(bool(mapped_file::open(directory.path() + "/s")->bytes() == whole));
+}
+
 TEST_CASE("errors of the file system have their codes") {
   CHECK(io_failure(ENOSPC, "write", "f").code == ec::storage_full);
   CHECK(io_failure(EDQUOT, "write", "f").code == ec::storage_full);

@@ -1,5 +1,6 @@
 // HNSW by Malkov & Yashunin (arXiv 1603.09320): rows are inserted one by one, each is linked to near rows in different
-// directions. Levels are built from the top: the graph of a level is where the next one begins.
+// directions. Levels are built from the top: the graph of a level is where the next one begins. Two passes over level 0 follow (ADR 0049):
+// rows choose their links again, now that all are there, and those that a narrow walk does not find get a link from where it ends.
 #include "storage/index/graph_build.hpp"
 
 #include <algorithm>
@@ -20,6 +21,12 @@ namespace {
 
 // A row that has room for more links takes those, too, to which no neighbour is this many times nearer, by squares (DiskANN's alpha).
 constexpr float slack = 1.3f;
+// When it chooses again, it has fewer to choose from, and takes nearly any to fill its list.
+constexpr float slack_again = 2;
+// All rows choose again when one of so many is new.
+constexpr std::size_t new_one_of = 4;
+// A walk with this beam shall find each row by its own vector.
+constexpr std::size_t narrow_ef = 4;
 
 class graph_builder {
  public:
@@ -55,6 +62,12 @@ class graph_builder {
     // Rows of upper levels know one another; but not those of an earlier graph, which won't look for them.
     for (std::size_t i = earlier ? 0 : done; i < order_.size() && !cancelled(); ++i)
       if (!linked[order_[i]]) insert(order_[i], 0);
+    if (new_one_of * static_cast<std::size_t>(std::ranges::count(linked, false)) >= block_.count) {
+      link_again();
+      linked.assign(block_.count, false);
+    }
+    for (std::uint32_t row = 0; row < block_.count && !cancelled(); ++row)
+      if (!linked[row]) make_findable(row);
     return !cancelled() && reach_all();
   }
 
@@ -143,6 +156,53 @@ class graph_builder {
     }
   }
 
+  /// Each row keeps what it picks now. The room that is left goes to links back, first to the rows that picked it first.
+  void link_again() {
+    const std::size_t own = m_ + m_ / 8;  // more rows pick each other than when they were inserted: lists get as long as they were
+    std::vector<std::uint32_t> picks(block_.count * own, no_row);
+    for (std::uint32_t row = 0; row < block_.count; ++row) {
+      if (cancelled()) return;
+      end_slice_if_over();
+      gather_around(row);
+      pick(row, own, slack_again);
+      std::ranges::transform(picked_, &picks[row * own], &neighbor::row);
+    }
+    for (std::uint32_t row = 0; row < block_.count; ++row) {
+      end_slice_if_over();
+      std::fill(std::copy_n(&picks[row * own], own, list_of(row)), list_of(row) + stride_, no_row);
+    }
+    for (std::size_t rank = 0; rank < own && !cancelled(); ++rank)
+      for (std::uint32_t row = 0; row < block_.count; ++row) {
+        if (row % 64 == 0) end_slice_if_over();
+        if (const auto to = picks[row * own + rank]; to != no_row) link_if_room(to, row);
+      }
+  }
+
+  /// Into `near_`, nearest first: the row's neighbours, of which the far ones lead elsewhere, and what a walk finds that begins at the row.
+  void gather_around(std::uint32_t row) {
+    const prepared_query query = query_of(row);
+    graph_view from = view_;
+    from.entry_point = row;
+    from.max_level = 0;
+    const auto nearest = walk_graph(from, *fastest_distances(block_, query), 2 * m_, {}, scratch_).nearest;
+    near_.assign(nearest.begin(), nearest.end());
+    for (const auto to : links_of(view_, row))
+      if (std::ranges::find(nearest, to, &neighbor::row) == nearest.end()) near_.push_back({0, to});
+    std::erase_if(near_, [row](const neighbor& n) { return n.row == row; });
+    measure(query);
+  }
+
+  /// Where a narrow walk ends before it is at the row, or at one as near, it gets a way on.
+  void make_findable(std::uint32_t row) {
+    end_slice_if_over();
+    const prepared_query query = query_of(row);
+    const auto distances = fastest_distances(block_, query);
+    float own = 0;
+    distances->distances_to(&row, 1, &own);
+    for (const neighbor& n : walk_graph(view_, *distances, narrow_ef, {}, scratch_).nearest)
+      if (n.distance <= own || link_if_room(n.row, row)) return;
+  }
+
   /// Exact distances of `near_` from `query`, nearest first.
   void measure(const prepared_query& query) {
     rows_.clear();
@@ -207,15 +267,21 @@ class graph_builder {
     return distance;
   }
 
+  /// Whether `to` is a neighbour of `row` afterwards.
+  bool link_if_room(std::uint32_t row, std::uint32_t to) {
+    std::uint32_t* list = list_of(row);
+    if (std::find(list, list + stride_, to) != list + stride_) return true;
+    std::uint32_t* free = std::find(list, list + 2 * m_, no_row);
+    if (free == list + 2 * m_) return false;
+    *free = to;
+    return true;
+  }
+
   /// Makes `to` a neighbour of `row`; of too many, the best are kept.
   void link(std::uint32_t row, std::uint32_t to) {
+    if (link_if_room(row, to)) return;
     std::uint32_t* list = list_of(row);
     std::uint32_t* const end = list + 2 * m_;
-    if (std::find(list, list + stride_, to) != list + stride_) return;
-    if (std::uint32_t* free = std::find(list, end, no_row); free != end) {
-      *free = to;
-      return;
-    }
     near_.assign(1, {0, to});
     for (const std::uint32_t* n = list; n != end; ++n) near_.push_back({0, *n});
     measure(query_of(row));

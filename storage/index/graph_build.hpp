@@ -19,7 +19,7 @@ struct earlier_graph {
 /// Links every row of `block` (which stays where it is; nothing is copied but 8-bit codes, while it builds). Every row can be
 /// reached. `params.m` in 2..512, `ef_construction` >= 1. The same input gives the same graph on the same kind of CPU.
 /// `cancel` is looked at before each row; then the result is `shutting_down`. Other errors: `validation_error`.
-/// The rows of `earlier` keep their links on level 0, which is where the time goes.
+/// The rows of `earlier` are not inserted again, which is where the time goes. Where less than a quarter are new, they keep their links on level 0.
 result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel,
                                const earlier_graph* earlier = nullptr);
 

@@ -59,7 +59,7 @@ class sketch_scan {
     }
   }
 
-  /// By their least distances; infinity where fewer are in reach.
+  /// By their least distances, of the last where the stretch has fewer than `n`. Infinity where not so many are within the bound.
   float least_of_nth_group(std::size_t n) {
     n = std::min(n, groups_);
     constexpr std::size_t at_once = 64;

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 
 #include "storage/index/product_codes.hpp"
@@ -197,6 +198,44 @@ TEST_CASE("rows of an earlier graph keep their links") {
   for (std::uint32_t row = 0; row < set.count(); ++row) earlier.rows.push_back(row);
   CHECK(std::ranges::equal(build_graph(block, {}, never, &earlier)->view().level0, before.view().level0));
   CHECK_FALSE(std::ranges::equal(build_graph(block, {}, never)->view().level0, before.view().level0));
+}
+
+TEST_CASE("a narrow walk finds nearly every row by its own vector, also among many small clusters") {
+  const auto set = clustered(6000, 48, 600, 3);
+  const auto block = set.block(metric::euclidean);
+  const auto graph = build_graph(block, {.m = 6, .ef_construction = 40}, never).value();
+  search_scratch scratch;
+  std::size_t lost = 0;
+  for (std::uint32_t row = 0; row < set.count(); ++row) {
+    const prepared_query own(block.measure, set.at(row));
+    lost += walk_graph(graph.view(), exact_distances(block, own), 4, {}, scratch).nearest.front().row != row;
+  }
+  CHECK(lost < set.count() / 20);
+}
+
+TEST_CASE("rows of an earlier graph choose their links again when many are new, and only then") {
+  const auto set = clustered(3000, 24, 5, 1);
+  const auto block = set.block(metric::euclidean);
+  // The first rows begin with links to the eight that follow them. The share of them that ends up with a link to the nearest of them.
+  const auto know_their_nearest = [&](std::uint32_t first_rows) {
+    graph_view poor{.count = first_rows, .stride = graph_view::stride_for(hnsw_params().m)};
+    std::vector<std::uint32_t> links(first_rows * poor.stride, no_row), rows(first_rows);
+    std::iota(rows.begin(), rows.end(), 0u);
+    for (const auto row : rows)
+      for (std::uint32_t i = 0; i < 8; ++i) links[row * poor.stride + i] = (row + 1 + i) % first_rows;
+    poor.level0 = links;
+    const earlier_graph earlier{poor, rows};
+    const auto graph = build_graph(block, {}, never, &earlier).value();
+    double know = 0;
+    for (const auto row : rows) {
+      top_k two(2);
+      scan_rows(block, prepared_query(block.measure, set.at(row)), rows, two);
+      know += std::count(graph.view().level0_list(row), graph.view().level0_list(row + 1), two.sorted().back().row);
+    }
+    return know / first_rows;
+  };
+  CHECK(know_their_nearest(2000) > 0.5);
+  CHECK(know_their_nearest(2400) < 0.1);
 }
 
 TEST_CASE("product codes find the nearest rows, also where parts differ in width") {

@@ -9,11 +9,12 @@
 
 namespace waggle {
 
+inline constexpr std::size_t huge_page_bytes = std::size_t{2} << 20;
+
 template <class T>
 struct aligned_allocator {
   using value_type = T;
   static constexpr std::size_t line_bytes = 64;
-  static constexpr std::size_t huge_page_bytes = std::size_t{2} << 20;
 
   aligned_allocator() = default;
   template <class U>

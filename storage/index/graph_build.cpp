@@ -174,7 +174,7 @@ class graph_builder {
     for (std::size_t rank = 0; rank < own && !cancelled(); ++rank)
       for (std::uint32_t row = 0; row < block_.count; ++row) {
         if (row % 64 == 0) end_slice_if_over();
-        if (const auto to = picks[row * own + rank]; to != no_row) link_if_room(to, row);
+        if (const auto to = picks[row * own + rank]; to != no_row) link_if_room(to, row, 2 * m_);
       }
   }
 
@@ -200,7 +200,7 @@ class graph_builder {
     float own = 0;
     distances->distances_to(&row, 1, &own);
     for (const neighbor& n : walk_graph(view_, *distances, narrow_ef, {}, scratch_).nearest)
-      if (n.distance <= own || link_if_room(n.row, row)) return;
+      if (n.distance <= own || link_if_room(n.row, row, 2 * m_)) return;
   }
 
   /// Exact distances of `near_` from `query`, nearest first.
@@ -267,19 +267,19 @@ class graph_builder {
     return distance;
   }
 
-  /// Whether `to` is a neighbour of `row` afterwards.
-  bool link_if_room(std::uint32_t row, std::uint32_t to) {
+  /// Whether `to` is a neighbour of `row` afterwards. A list has 2 `m` places; those behind them, up to the stride, are for `reach_all`.
+  bool link_if_room(std::uint32_t row, std::uint32_t to, std::uint32_t places) {
     std::uint32_t* list = list_of(row);
     if (std::find(list, list + stride_, to) != list + stride_) return true;
-    std::uint32_t* free = std::find(list, list + 2 * m_, no_row);
-    if (free == list + 2 * m_) return false;
+    std::uint32_t* free = std::find(list, list + places, no_row);
+    if (free == list + places) return false;
     *free = to;
     return true;
   }
 
   /// Makes `to` a neighbour of `row`; of too many, the best are kept.
   void link(std::uint32_t row, std::uint32_t to) {
-    if (link_if_room(row, to)) return;
+    if (link_if_room(row, to, 2 * m_)) return;
     std::uint32_t* list = list_of(row);
     std::uint32_t* const end = list + 2 * m_;
     near_.assign(1, {0, to});
@@ -325,7 +325,7 @@ class graph_builder {
       if (cancelled()) return false;
       const prepared_query query = query_of(row);
       // Of many rows that are alike all but a few come here: each is linked to by the one before it, without a search.
-      if (is_as_near(query, last, row) && give_link(last, row)) {
+      if (is_as_near(query, last, row) && link_if_room(last, row, stride_)) {
         spread_from(last = row);
         continue;
       }
@@ -333,7 +333,7 @@ class graph_builder {
       for (std::size_t width = ef_; !reached[row]; width *= 4) {
         for (const neighbor& n : walk_graph(view_, distances, width, {}, scratch_, view_.max_level).nearest) {
           if (reached[row]) break;
-          if (give_link(n.row, row)) spread_from(last = row);
+          if (link_if_room(n.row, row, stride_)) spread_from(last = row);
         }
         if (width >= block_.count) break;
       }
@@ -347,15 +347,6 @@ class graph_builder {
     float distances[2];
     distances_to(block_, query, two, 2, distances);
     return distances[0] <= distances[1];
-  }
-
-  /// False: `from` has no room.
-  bool give_link(std::uint32_t from, std::uint32_t to) {
-    std::uint32_t* list = list_of(from);
-    std::uint32_t* free = std::find(list, list + stride_, no_row);
-    if (free == list + stride_) return false;
-    *free = to;
-    return true;
   }
 
   vector_block block_;

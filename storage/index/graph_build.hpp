@@ -16,7 +16,7 @@ struct earlier_graph {
   std::vector<std::uint32_t> rows;  ///< for each of its rows the block's, or `no_row`
 };
 
-/// Links every row of `block` (which stays where it is; nothing is copied but 8-bit codes, while it builds). Every row can be
+/// Links every row of `block` (which stays where it is; while it builds, a row takes its 8-bit code and 4.5 `m` bytes more). Every row can be
 /// reached. `params.m` in 2..512, `ef_construction` >= 1. The same input gives the same graph on the same kind of CPU.
 /// `cancel` is looked at before each row; then the result is `shutting_down`. Other errors: `validation_error`.
 /// The rows of `earlier` are not inserted again, which is where the time goes. Where less than a quarter are new, they keep their links on level 0.

@@ -11,13 +11,12 @@
 #include <cstring>
 #include <utility>
 
+#include "storage/index/aligned_array.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/sealed_file.hpp"
 
 namespace waggle {
 namespace {
-// A file is written in whole huge pages, each at its own place: where the kernel can, it then keeps and maps it in those, and a search waits less for addresses.
-constexpr std::size_t huge_page_bytes = 2u << 20;
 
 /// 0, or the errno of the write that failed. Retries what a signal or the kernel cut short.
 int write_all(int fd, std::string_view bytes, std::int64_t offset) {
@@ -132,6 +131,7 @@ void durable_file::drain() {
 
 void durable_file::append(std::string_view bytes) {
   while (!failed_ && !bytes.empty()) {
+    // A file is written in whole huge pages, each at its own place: where the kernel can, it then keeps and maps it in those, and a search waits less for addresses.
     const auto piece = bytes.substr(0, huge_page_bytes - size() % huge_page_bytes);
     buffer_.append(piece);
     bytes.remove_prefix(piece.size());

@@ -84,6 +84,7 @@ class mapped_file {
   /// False: it was sealed, and what is in it lies in pages of the process's own.
   bool shows_file() const { return shows_file_; }
   /// The process lets go of the memory behind `part`, which comes back from the file as soon as somebody looks. Only if `shows_file`.
+  /// The first call for a part cuts the mapping there: two more areas of those that `vm.max_map_count` limits. With none left, huge pages may bring some of it back.
   void release(std::string_view part) const;
   /// `part` stays in memory for as long as the mapping lives. Errors: io_error, as beyond RLIMIT_MEMLOCK.
   result<void> lock(std::string_view part) const;

@@ -109,7 +109,7 @@ void check_golden(const char* name, const sample& s) {
   const auto golden = std::string(WAGGLE_GOLDEN) + "/" + name;
   if (std::getenv("WAGGLE_GOLDEN_WRITE")) write_file(golden, bytes);
   CHECK_MESSAGE(read_file(golden) == bytes, name,
-                ": the bytes on disk changed. A new layout needs a new version and a new golden file");
+                ": the bytes on disk changed. A new layout needs a new version and a new golden file; other links, only the file");
   check_opens(name, s);
 }
 
@@ -146,7 +146,8 @@ TEST_CASE("golden segment files of version 1") {
   const auto few = make_sample(metric::cosine, 9, false), graph = make_sample(metric::euclidean, 40, true);
   check_golden("segment_v1_words.bin", few);
   // Small integers: the distances, and so the links, are the same on every CPU.
-  check_golden("segment_v1_words_graph.bin", graph);
+  check_golden("segment_v1_relinked_graph.bin", graph);
+  check_opens("segment_v1_words_graph.bin", graph);  // with the links as they were inserted
   // Without words as they are written.
   check_opens("segment_v1.bin", few);
   check_opens("segment_v1_own_graph.bin", graph);

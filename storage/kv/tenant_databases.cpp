@@ -153,7 +153,7 @@ std::vector<std::pair<tenant_id, tenant_databases::handle>> tenant_databases::ta
 
 void tenant_databases::close(const tenant_id& owner, handle base) {
   // One that can't be synced stays among the unsynced: resume opens it, and what can be seen then is durable.
-  if (!parts_.watch->failed()) static_cast<void>(sync(owner, *base));
+  static_cast<void>(sync(owner, *base));
   base.reset();
   const std::lock_guard lock(mutex_);
   slots_.erase(owner);
@@ -208,35 +208,39 @@ result<tenant_databases::handle> tenant_databases::open_files(const tenant_id& o
 
 void tenant_databases::mark_unsynced(const tenant_id& owner) {
   const std::lock_guard lock(mutex_);
-  unsynced_.insert(owner);
+  unsynced_[owner] = ++marks_;
+}
+
+void tenant_databases::take_mark(const tenant_id& owner, std::uint64_t mark) {
+  const std::lock_guard lock(mutex_);
+  if (const auto it = unsynced_.find(owner); it != unsynced_.end() && it->second == mark) unsynced_.erase(it);
+}
+
+std::map<tenant_id, std::uint64_t> tenant_databases::unsynced_now() const {
+  const std::lock_guard lock(mutex_);
+  return unsynced_;
 }
 
 result<void> tenant_databases::sync(const tenant_id& owner, rocks_database& in) {
-  {
-    const std::lock_guard lock(mutex_);
-    if (unsynced_.erase(owner) == 0) return {};  // before the sync: what is written during it may miss it
-  }
-  if (!opts_.fsync) return {};
-  auto synced = judge(owner, in.sync_wal(), "sync");
-  if (!synced) mark_unsynced(owner);
-  return synced;
+  std::unique_lock lock(mutex_);
+  const auto it = unsynced_.find(owner);
+  if (it == unsynced_.end()) return {};
+  const auto mark = it->second;
+  lock.unlock();
+  if (parts_.watch->failed()) return parts_.watch->why();  // `in` may be open for reading only
+  if (opts_.fsync)
+    if (auto synced = judge(owner, in.sync_wal(), "sync"); !synced) return synced;
+  take_mark(owner, mark);
+  return {};
 }
 
 result<void> tenant_databases::sync_all() {
-  std::set<tenant_id> owners;
-  {
-    const std::lock_guard lock(mutex_);
-    owners = unsynced_;
-  }
-  for (const auto& owner : owners) {
+  for (const auto& [owner, mark] : unsynced_now()) {
     auto base = use(owner, absent::stay);
     const auto synced = !base ? result<void>(base.error()) : *base ? sync(owner, **base) : result<void>();
     if (!synced && synced.error().code != ec::tenant_unavailable) return synced;
-    if (!synced || !*base) {
-      // Nothing of a quarantined tenant can be kept better than it is.
-      const std::lock_guard lock(mutex_);
-      unsynced_.erase(owner);
-    }
+    // Nothing of a quarantined tenant can be kept better than it is.
+    if (!synced || !*base) take_mark(owner, mark);
   }
   return {};
 }
@@ -307,20 +311,17 @@ result<void> tenant_databases::take_away() {
 }
 
 result<void> tenant_databases::reopen_unsynced() {
-  std::set<tenant_id> owners;
   {
     const std::lock_guard lock(mutex_);
-    owners = unsynced_;
     std::erase_if(quarantined_, [](const auto& q) { return q.second.retry_at_ms != 0; });
   }
   auto opts = opts_;
-  for (const auto& owner : owners) {
+  for (const auto& [owner, mark] : unsynced_now()) {
     opts.directory = directory_of(owner);
     const auto base = rocks_database::open(opts, parts_, rocks_database::mode::read_write);
     if (!base && is_of_the_disk(base.error())) return base.error();
     if (!base) shut_out(owner, base.error());
-    const std::lock_guard lock(mutex_);
-    unsynced_.erase(owner);
+    take_mark(owner, mark);
   }
   return {};
 }

@@ -15,7 +15,6 @@
 #include <functional>
 #include <map>
 #include <mutex>
-#include <set>
 #include <unordered_map>
 
 #include "base/ids.hpp"
@@ -49,6 +48,7 @@ class tenant_databases {
 
   /// Before each write, since one that fails may leave something, and after it: a sync between takes the mark away.
   void mark_unsynced(const tenant_id& owner);
+  /// The mark stays until the sync has ended: whoever asks meanwhile syncs, too, and so waits for it.
   result<void> sync(const tenant_id& owner, rocks_database& in);
   result<void> sync_all();
   /// Moves the memtables of those that are open to sorted files.
@@ -85,6 +85,9 @@ class tenant_databases {
   /// Those to be closed so that no more than the bound are open; they are busy from here on.
   std::vector<std::pair<tenant_id, handle>> take_surplus();
   void close(const tenant_id& owner, handle base);
+  /// Unless it was marked again since.
+  void take_mark(const tenant_id& owner, std::uint64_t mark);
+  std::map<tenant_id, std::uint64_t> unsynced_now() const;
   failure shut_out(const tenant_id& owner, const failure& why);
   const quarantine* find_quarantine(const tenant_id& owner) const;
 
@@ -96,7 +99,8 @@ class tenant_databases {
   std::unordered_map<tenant_id, slot> slots_;
   std::map<tenant_id, quarantine> quarantined_;
   std::atomic<bool> any_quarantined_{false};  ///< asked by every request
-  std::set<tenant_id> unsynced_;
+  std::map<tenant_id, std::uint64_t> unsynced_;  ///< with the number of its last mark
+  std::uint64_t marks_ = 0;
   std::uint64_t uses_ = 0;
   bool away_ = false;
 };

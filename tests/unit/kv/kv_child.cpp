@@ -5,13 +5,17 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 
 #include <csignal>
 #include <fstream>
+#include <future>
+#include <latch>
 #include <thread>
 
 #include "child_process.hpp"
 #include "kv_support.hpp"
+#include "storage/seal/guard.hpp"
 
 using namespace waggle;
 using namespace waggle::test;
@@ -60,7 +64,66 @@ class file_size_limit {
   rlimit before_{};
 };
 
+/// The next fdatasync below `directory` takes until `may_end`, and fails.
+struct failing_sync {
+  std::string directory;
+  std::latch began{1}, may_end{1};
+};
+std::atomic<failing_sync*> next_sync;
+
+/// While `syncs` is in the sync of a tenant's database, which will fail, another thread asks for all of them to be durable.
+void ask_during_a_sync(std::size_t open_max, function_ref<void(kv_store&)> syncs) {
+  const auto dir = std::filesystem::canonical(directory_of_case());
+  auto kv = kv_store::open({.directory = dir / "_node" / "kv", .tenants_root = dir, .open_tenants_max = open_max}).value();
+  kv_batch batch;
+  batch.put(kv_family::points, key_of(tenant(1), "p"), "v");
+  REQUIRE(kv->write(batch, kv_sync::no).has_value());
+  failing_sync sync{dir / to_string(tenant(1))};
+  next_sync = &sync;
+  const std::jthread first([&] { syncs(*kv); });
+  sync.began.wait();
+  auto second = std::async(std::launch::async, [&] { return kv->sync_tenants(); });
+  second.wait_for(std::chrono::milliseconds(200));  // time for a wrong answer; the right one does not depend on it
+  sync.may_end.count_down();
+  const auto answer = second.get();
+  REQUIRE(answer.has_error());
+  CHECK(answer.error().code == ec::io_error);
+  CHECK_FALSE(kv->quarantined(tenant(1)));
+}
+
+void fail_writes_among_syncs(const std::filesystem::path& directory) {
+  auto kv = open_at(directory);
+  for (int round = 0; round < 20; ++round) {
+    int acked = 0;
+    {
+      const file_size_limit limit(100000);
+      std::vector<std::jthread> syncing;
+      for (int i = 0; i < 4; ++i)
+        syncing.emplace_back([&] {
+          while (kv->sync_wal().has_value()) {
+          }
+        });
+      acked = write_until_it_fails(*kv, 20000, 100).written;
+    }
+    REQUIRE(kv->resume().has_value());
+    CHECK(acked > 0);
+    CHECK(prefix_and_count(*kv).first >= acked);
+  }
+}
+
 }  // namespace
+
+// In place of the C library's, also for RocksDB.
+extern "C" int fdatasync(int fd) {
+  std::error_code unknown;
+  auto* sync = next_sync.load();
+  if (!sync || !std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(fd), unknown).string().starts_with(sync->directory) || !next_sync.exchange(nullptr))
+    return static_cast<int>(::syscall(SYS_fdatasync, fd));
+  sync->began.count_down();
+  sync->may_end.wait();
+  errno = EIO;
+  return -1;
+}
 
 TEST_CASE("acks durable writes until killed") {
   const auto dir = directory_of_case();
@@ -135,24 +198,25 @@ TEST_CASE("write error") {
   CHECK(kv->write(batch, kv_sync::yes).has_value());
 }
 
-TEST_CASE("write error among syncs") {
-  auto kv = open_at(directory_of_case());
-  for (int round = 0; round < 20; ++round) {
-    int acked = 0;
-    {
-      const file_size_limit limit(100000);
-      std::vector<std::jthread> syncing;
-      for (int i = 0; i < 4; ++i)
-        syncing.emplace_back([&] {
-          while (kv->sync_wal().has_value()) {
-          }
-        });
-      acked = write_until_it_fails(*kv, 20000, 100).written;
-    }
-    REQUIRE(kv->resume().has_value());
-    CHECK(acked > 0);
-    CHECK(prefix_and_count(*kv).first >= acked);
-  }
+TEST_CASE("write error among syncs") { fail_writes_among_syncs(directory_of_case()); }
+
+TEST_CASE("encrypted write error among syncs") {
+  const auto dir = directory_of_case();
+  guard_data(dir, key_ring::open(dir, []() -> result<secret_key> { return secret_key::random(); }).value());
+  fail_writes_among_syncs(dir / "_node" / "kv");
+  CHECK_FALSE(key_ring::is_clear(dir / "_node" / "kv"));
+}
+
+TEST_CASE("asks while another syncs") {
+  ask_during_a_sync(256, [](kv_store& kv) { CHECK(kv.sync_tenants().has_error()); });
+}
+
+TEST_CASE("asks while a database is closed") {
+  ask_during_a_sync(1, [](kv_store& kv) {
+    kv_batch batch;
+    batch.put(kv_family::points, key_of(tenant(2), "p"), "v");
+    static_cast<void>(kv.write(batch, kv_sync::no));
+  });
 }
 
 int main(int argc, char** argv) {

@@ -18,6 +18,16 @@ inline std::unique_ptr<kv_store> open_at(const std::filesystem::path& path) {
   return std::move(*opened);
 }
 
+inline tenant_id tenant(int n) {
+  tenant_id id;
+  id.bytes.fill(static_cast<std::uint8_t>(n));
+  return id;
+}
+
+inline std::string key_of(const tenant_id& owner, std::string_view rest) {
+  return std::string(owner.bytes.begin(), owner.bytes.end()).append(rest);
+}
+
 inline std::string padded(int i) {
   char text[16];
   std::snprintf(text, sizeof text, "%08d", i);

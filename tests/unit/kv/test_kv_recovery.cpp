@@ -199,7 +199,8 @@ TEST_CASE("kv: a failing write is io_error, reads go on, resume heals it") {
 }
 
 TEST_CASE("kv: a write that fails while others sync does not end the process") {
-  temp_dir dir;
-  auto child = child::start("write error among syncs", dir.path());
-  CHECK(child.wait() == 0);
+  for (const char* name : {"write error among syncs", "encrypted write error among syncs"}) {
+    temp_dir dir;
+    CHECK_MESSAGE(child::start(name, dir.path()).wait() == 0, std::string(name));
+  }
 }

@@ -15,16 +15,6 @@ namespace fs = std::filesystem;
 
 namespace {
 
-tenant_id tenant(int n) {
-  tenant_id id;
-  id.bytes.fill(static_cast<std::uint8_t>(n));
-  return id;
-}
-
-std::string key_of(const tenant_id& owner, std::string_view rest) {
-  return std::string(owner.bytes.begin(), owner.bytes.end()).append(rest);
-}
-
 struct apart {
   temp_dir dir;
   std::size_t open_max = 256;
@@ -186,4 +176,11 @@ TEST_CASE("tenant databases: what a crash left of a dropped one goes with the ne
   a.open();
   CHECK(a.get(key_of(tenant(1), "p")) == "second life");
   CHECK(a.get(tenant_route::dropped_key(tenant(1)), kv_family::meta) == "-");
+}
+
+TEST_CASE("tenant databases: none counts as durable while its sync is under way") {
+  for (const char* name : {"asks while another syncs", "asks while a database is closed"}) {
+    temp_dir dir;
+    CHECK_MESSAGE(child::start(name, dir.path()).wait() == 0, std::string(name));
+  }
 }

@@ -19,15 +19,8 @@ namespace fs = std::filesystem;
 namespace {
 const std::string marker = "a text that nobody else has";
 
-tenant_id tenant() {
-  tenant_id id;
-  id.bytes.fill(7);
-  return id;
-}
-std::string key_of(std::string_view rest) {
-  const auto owner = tenant();
-  return std::string(owner.bytes.begin(), owner.bytes.end()).append(rest);
-}
+const tenant_id owner = tenant(7);
+std::string key_of(std::string_view rest) { return test::key_of(owner, rest); }
 
 struct guarded_dir {
   temp_dir dir;
@@ -44,7 +37,7 @@ struct guarded_dir {
     options.tenants_root = dir.path();
     return kv_store::open(options);
   }
-  fs::path tenants() const { return dir.path() / to_string(tenant()); }
+  fs::path tenants() const { return dir.path() / to_string(owner); }
   std::size_t files_with(std::string_view text) const {
     std::size_t found = 0;
     for (const auto& entry : fs::recursive_directory_iterator(dir.path())) {
@@ -140,7 +133,7 @@ TEST_CASE("encrypted store: segment files are sealed, and open to their tenant o
   guarded_dir world;
   world.guard();
   fs::create_directories(world.tenants());
-  REQUIRE(guard_of(world.tenants())->keys->make(tenant()).has_value());
+  REQUIRE(guard_of(world.tenants())->keys->make(owner).has_value());
   const auto path = (world.tenants() / "segment").string();
   const auto text = marker + random_bytes(3'000'000);
   {
@@ -231,7 +224,7 @@ TEST_CASE("encrypted store that tenants share: a tenant's values need its own ke
   kv = std::move(open(world.dir.path()).value());
   {
     const auto before = kv->snapshot();
-    REQUIRE(kv->shred(tenant()).has_value());
+    REQUIRE(kv->shred(owner).has_value());
     CHECK_FALSE(fs::exists(key_file));
     CHECK_FALSE(kv->get(kv_family::points, key_of(padded(1)), value).value());
     CHECK(kv->get(kv_family::points, key_of(padded(1)), value, before.get()).value());
@@ -243,7 +236,7 @@ TEST_CASE("encrypted store that tenants share: a tenant's values need its own ke
   check_filled(*open(world.dir.path()).value());
 
   // The disk as it was, with the node's key and the operator's, and the tenant's of today.
-  fs::copy(key_file, key_ring::file_in(copy / to_string(tenant())), fs::copy_options::overwrite_existing);
+  fs::copy(key_file, key_ring::file_in(copy / to_string(owner)), fs::copy_options::overwrite_existing);
   auto ring = key_ring::open(copy, [&]() -> result<secret_key> { return world.operators; });
   guard_data(copy, *ring);
   kv = std::move(open(copy).value());
@@ -278,7 +271,7 @@ TEST_CASE("encrypted store that tenants share: nobody writes while an erased ten
   auto in_the_way = key_ring::file_in(world.tenants());
   in_the_way += ".new";
   fs::create_directory(in_the_way);
-  CHECK_FALSE(kv->shred(tenant()).has_value());
+  CHECK_FALSE(kv->shred(owner).has_value());
   CHECK(kv->failed());
   kv_batch batch;
   batch.put(kv_family::points, key_of("new"), marker);

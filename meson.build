@@ -27,7 +27,7 @@ endif
 
 base_dep = subproject('base').get_variable('base_dep')
 
-# One place that names every third-party library (docs/ARCHITECTURE.md, "Dependencies").
+# One place that names every third-party library (docs/internals/architecture.md, "Dependencies").
 threads_dep = dependency('threads')
 openssl_dep = dependency('openssl')
 boost_dep = declare_dependency(

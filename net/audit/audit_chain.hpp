@@ -1,5 +1,5 @@
 #pragma once
-// The audit log's records and the chain that binds them (contract auth.md §13; docs/formats/audit-log.md). A line is the RFC
+// The audit log's records and the chain that binds them (contract auth.md §13; docs/internals/formats/audit-log.md). A line is the RFC
 // 8785 form of a record: members sorted, no spaces, texts and integers only; so one record has one line, and a changed
 // byte shows. Pure; any thread.
 #include <cstdint>

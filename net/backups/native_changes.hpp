@@ -1,5 +1,5 @@
 #pragma once
-// What was written to a collection since an earlier backup, found by the change index of its shards (docs/formats/records.md, `S`).
+// What was written to a collection since an earlier backup, found by the change index of its shards (docs/internals/formats/records.md, `S`).
 // Blocking; any thread.
 #include <optional>
 #include <vector>

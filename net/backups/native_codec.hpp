@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of a native backup, `.wgb` (docs/formats/backup.md): its header, its frames, and the entries in them, which are points as
+// The bytes of a native backup, `.wgb` (docs/internals/formats/backup.md): its header, its frames, and the entries in them, which are points as
 // they are now, or ids that are gone. Pure; any thread. What does not hold: INVALID_BACKUP.
 #include <cstdint>
 #include <string>

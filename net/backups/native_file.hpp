@@ -1,5 +1,5 @@
 #pragma once
-// What is in a native backup (docs/formats/backup.md). Opening it walks over its frames and reads all that are neither points nor graphs: which
+// What is in a native backup (docs/internals/formats/backup.md). Opening it walks over its frames and reads all that are neither points nor graphs: which
 // collections there are, and that nothing is missing, exchanged or behind the end. Points are read and checked as they are asked for.
 // Memory is bounded by a frame, and by what names and hashes of the collections take. Blocking as its source is; one thread at a time.
 #include <functional>

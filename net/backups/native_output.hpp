@@ -1,5 +1,5 @@
 #pragma once
-// Writes the frames of a native backup (docs/formats/backup.md) in their order. Memory is bounded by one of them. Blocking; one thread.
+// Writes the frames of a native backup (docs/internals/formats/backup.md) in their order. Memory is bounded by one of them. Blocking; one thread.
 //
 //   begin ─▶ (begin_collection ─▶ add… ─▶ add_graph… ─▶ end_collection)… ─▶ end
 #include "net/backups/backup_file.hpp"

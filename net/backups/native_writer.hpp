@@ -1,5 +1,5 @@
 #pragma once
-// Writes a native backup from a consistent view (docs/formats/backup.md). Memory is bounded by a page of points, and by the ids that
+// Writes a native backup from a consistent view (docs/internals/formats/backup.md). Memory is bounded by a page of points, and by the ids that
 // changed. Blocking; one thread.
 #include "net/backups/backup_file.hpp"
 #include "net/backups/backup_record.hpp"

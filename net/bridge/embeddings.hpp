@@ -1,6 +1,6 @@
 #pragma once
 // Embedding providers by name: `bm25`, built in, and any number of OpenAI-compatible endpoints, read from the file that
-// the key `embedding.providers_file` names (docs/configuration.md). Owned by the node; the list is immutable after
+// the key `embedding.providers_file` names (docs/reference/configuration.md). Owned by the node; the list is immutable after
 // start; any thread.
 #include <boost/asio/awaitable.hpp>
 #include <map>

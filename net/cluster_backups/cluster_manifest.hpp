@@ -1,5 +1,5 @@
 #pragma once
-// What a backup of the whole cluster consists of (docs/formats/cluster-backup.md): its manifest, and the records of the control plane.
+// What a backup of the whole cluster consists of (docs/internals/formats/cluster-backup.md): its manifest, and the records of the control plane.
 // Pure; any thread. What can't be read: BACKUP_CORRUPT.
 #include <array>
 #include <cstdint>

@@ -1,5 +1,5 @@
 #pragma once
-// Backups of the whole cluster (docs/disaster-recovery.md): where they are kept, how often one is made. Pure; any thread.
+// Backups of the whole cluster (docs/operations/disaster-recovery.md): where they are kept, how often one is made. Pure; any thread.
 #include <cstdint>
 #include <string>
 

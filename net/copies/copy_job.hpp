@@ -1,5 +1,5 @@
 #pragma once
-// What an operator wants done with all that a tenant has, and how far it got, as node records (docs/formats/tenant-copies.md). Pure; any thread.
+// What an operator wants done with all that a tenant has, and how far it got, as node records (docs/internals/formats/tenant-copies.md). Pure; any thread.
 #include <optional>
 #include <string>
 #include <string_view>

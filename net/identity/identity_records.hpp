@@ -1,5 +1,5 @@
 #pragma once
-// What is kept of local keys, users and revoked tokens, and its JSON (docs/formats/identity-records.md). Pure; any thread.
+// What is kept of local keys, users and revoked tokens, and its JSON (docs/internals/formats/identity-records.md). Pure; any thread.
 // Times are unix seconds. Bad text: ec::corrupt_data.
 #include <cstdint>
 #include <optional>

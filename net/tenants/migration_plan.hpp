@@ -1,6 +1,6 @@
 #pragma once
 // A migration as it is written down: which collection of the implicit tenant goes to whom, and how far it got
-// (docs/formats/migrations.md). Pure; any thread.
+// (docs/internals/formats/migrations.md). Pure; any thread.
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -1,6 +1,6 @@
 #pragma once
 // What the node's operators and HiveHub have decided about one tenant, apart from its data, and its JSON
-// (docs/formats/tenant-standings.md). A tenant without a record is active and has no limits of its own. Pure; any thread.
+// (docs/internals/formats/tenant-standings.md). A tenant without a record is active and has no limits of its own. Pure; any thread.
 #include <cstdint>
 #include <optional>
 #include <string>

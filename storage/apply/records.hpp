@@ -1,5 +1,5 @@
 #pragma once
-// Records that the state machine keeps in the key-value store, and their bytes (docs/formats/records.md).
+// Records that the state machine keeps in the key-value store, and their bytes (docs/internals/formats/records.md).
 // Each begins with a version byte. Pure; any thread. Bad bytes: ec::corrupt_data.
 #include <algorithm>
 #include <array>

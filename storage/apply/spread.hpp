@@ -1,6 +1,6 @@
 #pragma once
 // A collection whose shards lie in annexes (ADR 0046): what its home keeps of them, what each keeps of itself, and the steps by which the logs
-// change either. Bytes: docs/formats/records.md. Values; any thread. Bad bytes: CORRUPT_DATA.
+// change either. Bytes: docs/internals/formats/records.md. Values; any thread. Bad bytes: CORRUPT_DATA.
 #include <optional>
 #include <string>
 #include <vector>

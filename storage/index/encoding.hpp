@@ -1,5 +1,5 @@
 #pragma once
-// What of a collection's vectors is in memory, once they lie in a file (docs/adr/0032-vectors-that-stay-on-disk.md).
+// What of a collection's vectors is in memory, once they lie in a file (docs/internals/adr/0032-vectors-that-stay-on-disk.md).
 #include <optional>
 #include <string_view>
 

@@ -1,5 +1,5 @@
 #pragma once
-// Points inside of log entries (docs/formats/log-entry.md). Private to storage/log.
+// Points inside of log entries (docs/internals/formats/log-entry.md). Private to storage/log.
 #include <vector>
 
 #include "base/codec.hpp"

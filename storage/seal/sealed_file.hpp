@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of a file that is encrypted as a whole and written once (docs/formats/encryption.md): a head with a random salt, then pieces of
+// The bytes of a file that is encrypted as a whole and written once (docs/internals/formats/encryption.md): a head with a random salt, then pieces of
 // 1 MiB, each with its tag. A piece knows its place, and whether it is the last, so that a file can't be cut, put together or changed without
 // notice. Pure values; any thread.
 #include <cstdint>

@@ -1,5 +1,5 @@
 #pragma once
-// A segment's graph on its way into another shard with the same points, in pieces (docs/formats/backup.md, ADR 0040). A row is known by a
+// A segment's graph on its way into another shard with the same points, in pieces (docs/internals/formats/backup.md, ADR 0040). A row is known by a
 // hash of its id and vector: it is found again wherever it lies, and not at all once either has changed. Any thread.
 //
 //   segment file ─read_graph_piece─▶ backup ─▶ log ─▶ store ─carried_graph::join─▶ laid_over ─▶ build_graph

@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of a segment file, version 1 (docs/formats/segment.md): a header with its own checksum, a table of
+// The bytes of a segment file, version 1 (docs/internals/formats/segment.md): a header with its own checksum, a table of
 // sections, and the sections. This file knows the container; what a section means is `segment`'s business.
 // Little-endian. Pure values; any thread.
 #include <array>

@@ -7,7 +7,7 @@
 namespace waggle {
 namespace {
 
-// Measured with 116,340 glosses x 128 (docs/performance.md). A scan reads rows in order; a walk finds each somewhere in memory, and its links.
+// Measured with 116,340 glosses x 128 (docs/benchmarks.md). A scan reads rows in order; a walk finds each somewhere in memory, and its links.
 constexpr double scanned_row_ns = 4, scanned_byte_ns = 0.05;
 constexpr double sketched_row_ns = 0.5;
 constexpr double walked_row_ns = 62, walked_byte_ns = 0.08;

@@ -1,4 +1,4 @@
-"""Local keys for agents: made as docs/mcp.md says, good for /mcp and nothing else."""
+"""Local keys for agents: made as docs/guides/mcp.md says, good for /mcp and nothing else."""
 import json
 import os
 import subprocess

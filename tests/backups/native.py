@@ -1,4 +1,4 @@
-"""The native backup format (docs/formats/backup.md), read and written by another program than the node."""
+"""The native backup format (docs/internals/formats/backup.md), read and written by another program than the node."""
 import hashlib
 import json
 import struct

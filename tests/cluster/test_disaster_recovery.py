@@ -1,4 +1,4 @@
-"""The whole cluster is lost, and comes back from its backup on one of another size (docs/disaster-recovery.md)."""
+"""The whole cluster is lost, and comes back from its backup on one of another size (docs/operations/disaster-recovery.md)."""
 import hashlib
 import json
 import pathlib

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.skipif(not BEFORE, reason="./waggle upgrade REVISION ru
 
 
 def replace(node, **more):
-    """As docs/several-nodes.md says, on the node's machine."""
+    """As docs/operations/cluster.md says, on the node's machine."""
     assert node.stop() == 0
     node.program = "tools/waggled/waggled"
     node.settings |= more

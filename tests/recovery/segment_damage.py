@@ -1,6 +1,6 @@
 """Ways to damage a sealed segment file, one for each thing that a disk can do to it.
 
-The layout is docs/formats/segment.md; a file whose every part is damaged in turn shows that no byte goes unchecked.
+The layout is docs/internals/formats/segment.md; a file whose every part is damaged in turn shows that no byte goes unchecked.
 """
 import struct
 

@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of a segment file as the tests change them. Places: docs/formats/segment.md.
+// The bytes of a segment file as the tests change them. Places: docs/internals/formats/segment.md.
 #include <algorithm>
 #include <cstdint>
 #include <cstring>

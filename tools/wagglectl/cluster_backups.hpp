@@ -1,5 +1,5 @@
 #pragma once
-// `wagglectl cluster backup` and `wagglectl cluster restore`: backups of the whole cluster (docs/disaster-recovery.md). Bound to the parser
+// `wagglectl cluster backup` and `wagglectl cluster restore`: backups of the whole cluster (docs/operations/disaster-recovery.md). Bound to the parser
 // that it is made with.
 #include <string>
 

@@ -205,7 +205,7 @@ finding judge_cluster_backups(json_value answer) {
     return {name, verdict::warning, "the scheduled one is overdue", "see `wagglectl cluster backup list` and the node's log"};
   std::uint64_t every = 0;
   if (!schedule["every_hours"].get_uint64(every) || every == 0)
-    return {name, verdict::skipped, "none are scheduled", "see backup.cluster_every_hours in docs/disaster-recovery.md"};
+    return {name, verdict::skipped, "none are scheduled", "see backup.cluster_every_hours in docs/operations/disaster-recovery.md"};
   return {name, verdict::ok, "one every " + std::to_string(every) + " hours", ""};
 }
 

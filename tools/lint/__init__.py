@@ -1,0 +1,1 @@
+"""Runs the linters on the files that were added after the baseline commit."""

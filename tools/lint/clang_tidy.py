@@ -1,0 +1,48 @@
+"""Runs clang-tidy on each source and header on its own, and drops the findings inside exempt headers."""
+
+import os
+import re
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from .compile_flags import CompileFlags
+from .process import Result, failure_of, locate, output_of, run
+from .tidy_cache import CacheEntry, scan_inputs
+
+PROGRAM = "clang-tidy-19"
+FINDING_START = re.compile(r"^(?=\S[^:\n]*:\d+:\d+: (?:error|warning): )", re.MULTILINE)
+
+
+def findings_in(output: str, paths: list[str]) -> str:
+    # A header filter is not enough: clang-tidy reports a filtered header's finding if a note points to the source.
+    findings = FINDING_START.split(output)
+    return "".join(finding for finding in findings if os.path.normpath(finding.partition(":")[0]) in paths).strip()
+
+
+def clang_tidy(paths: list[str], build_dir: Path) -> Iterator[Result]:
+    if not paths:
+        return
+    database = CompileFlags(build_dir)
+    flags = {path: database.of(path) for path in paths}
+    inputs = scan_inputs(flags)
+    output_of(PROGRAM, "--verify-config", "--config-file=.clang-tidy")
+    shared_inputs = [Path(locate(PROGRAM)).resolve(), Path(".clang-tidy")]
+
+    def lint(path: str) -> Result:
+        command = [PROGRAM, "--quiet", "--config-file=.clang-tidy", path, "--", *flags[path]]
+        entry = CacheEntry(command, shared_inputs + inputs[path], build_dir) if path in inputs else None
+        if entry and (cached := entry.load()) is not None:
+            return Result(path, findings_in(cached, paths), cached=True)
+        done = run(*command)
+        # A crash, or a compile error in any header, means that the file has not been checked.
+        has_findings = done.returncode == 1 and FINDING_START.search(done.stdout)
+        if (done.returncode != 0 and not has_findings) or "[clang-diagnostic-error]" in done.stdout:
+            return Result(path, failure_of(done))
+        output = done.stdout.replace(os.getcwd() + os.sep, "")
+        if entry:
+            entry.store(output)
+        return Result(path, findings_in(output, paths))
+
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        yield from pool.map(lint, paths)

@@ -3,7 +3,7 @@ project('waggle', 'cpp', 'c',
   meson_version: '>=1.0.0',
   license: 'Apache-2.0',
   default_options: [
-    'cpp_std=c++20', 'buildtype=debugoptimized', 'optimization=2', 'warning_level=2', 'werror=true',
+    'cpp_std=c++20', 'debug=false', 'optimization=2', 'warning_level=2',
     'b_ndebug=false', 'b_pch=true', 'b_staticpic=false', 'b_pie=false', 'default_library=static',
   ])
 
@@ -13,8 +13,32 @@ cpp = meson.get_compiler('cpp')
 add_project_arguments(cpp.get_supported_arguments(
   '-Wno-unused-parameter', '-Wno-missing-field-initializers', '-Wnon-virtual-dtor', '-fno-omit-frame-pointer'),
   language: 'cpp')
+add_project_arguments('-pthread', '-DBOOST_ASIO_SEPARATE_COMPILATION', language: 'cpp')
+add_project_link_arguments('-Wl,-z,relro', '-Wl,-z,now', language: 'cpp')
+if cpp.get_id() == 'gcc'
+  # False positives of GCC 12, in std::string (GCC bug 105329) and in Asio's coroutine frames (GCC bug 104475).
+  add_global_arguments('-Wno-restrict', '-Wno-mismatched-new-delete', language: 'cpp')
+  # In a unity file GCC takes every source file for a header.
+  add_global_arguments('-Wno-subobject-linkage', language: 'cpp')
+  # The compiler collects garbage only above 1 GiB, which saves a tenth of its time on a unity file.
+  add_global_arguments('--param=ggc-min-heapsize=1048576', language: 'cpp')
+  # Warnings are errors in the configuration that is tested; another compiler's new warning must not stop a user.
+  tested = cpp.version().startswith('12.') and host_machine.cpu_family() == 'x86_64'
+  if tested and get_option('optimization') == '2' and get_option('b_sanitize') == 'none'
+    add_global_arguments('-Werror', language: 'cpp')
+  endif
+endif
+use_pch = cpp.get_id() == 'gcc' and get_option('b_pch')
+if use_pch
+  add_project_arguments('-fpch-deps', language: 'cpp')
+endif
+# For code that no search and no write waits for: a quarter less compile time.
+cold_code = get_option('optimization') in ['2', '3'] ? ['optimization=1'] : []
+version_arg = '-DWAGGLE_VERSION="@0@"'.format(meson.project_version())
 if get_option('b_sanitize') != 'none'
   add_project_arguments('-DWAGGLE_SANITIZED=1', language: 'cpp')
+  # ThreadSanitizer doesn't model fences; g++ warns of those in Asio, where a mutex does the same work.
+  add_project_arguments(cpp.get_supported_arguments('-Wno-tsan'), language: 'cpp')
 endif
 
 if get_option('fuzzers')
@@ -56,9 +80,13 @@ cli11_dep = dependency('CLI11')
 doctest_dep = dependency('doctest', required: false)
 rapidcheck_dep = cpp.find_library('rapidcheck', required: false)
 
+subdir('tools/precompiled')
 subdir('storage')
 subdir('cluster')
 subdir('actors')
 subdir('net')
 subdir('tools')
-subdir('tests')
+subdir('deploy')
+if get_option('tests')
+  subdir('tests')
+endif

@@ -11,7 +11,15 @@ subdir('usage')
 subdir('tenants')
 subdir('peers')
 subdir('spread')
-subdir('mcp')
 subdir('graphql')
-subdir('graphql_front')
 subdir('rest')
+subdir('backups')
+subdir('cluster_backups')
+subdir('copies')
+subdir('qdrant')
+subdir('mcp')
+subdir('graphql_front')
+
+# The route table in net/rest names handlers of all these folders, so a program links them together.
+routes_dep = declare_dependency(
+  dependencies: [rest_dep, qdrant_dep, mcp_dep, graphql_front_dep, backups_dep, cluster_backups_dep, copies_dep])

@@ -1,7 +1,8 @@
 # Each suite is a doctest program; `./waggle check` runs them all and adds up their counts.
-doctest_main = static_library('doctest_main', 'support/doctest_main.cpp', dependencies: doctest_dep)
+doctest_main = static_library('doctest_main', 'support/doctest_main.cpp', override_options: cold_code, dependencies: doctest_dep)
 # Tests themselves compile sooner with less optimising; what they test is built as for a release.
-test_dep = declare_dependency(link_with: doctest_main, dependencies: doctest_dep, compile_args: '-O1')
+test_dep = declare_dependency(link_with: doctest_main, dependencies: doctest_dep,
+  compile_args: ['-Og', '-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS'])
 subdir('support')
 foreach suite : ['base', 'seal', 'kv', 'log', 'payload', 'text', 'index', 'shard', 'apply', 'raft', 'replication', 'data', 'runtime', 'audit',
                  'auth', 'backups', 'config', 'graphql', 'http', 'hub', 'identity', 'mcp', 'peers', 'rest', 'tenants', 'usage', 'wagglectl', 'mock_hub']

@@ -1,4 +1,6 @@
 subdir('wagglectl')
 subdir('waggled')
-subdir('mock-hub')
-subdir('bench')
+if get_option('tests')
+  subdir('mock-hub')
+  subdir('bench')
+endif

@@ -1,4 +1,5 @@
 data_lib = static_library('waggle_data',
-  'collection_reader.cpp', 'collection_state.cpp', 'shard_loader.cpp', 'shard_state.cpp', 'write_split.cpp',
-  cpp_pch: '../pch.hpp', include_directories: root_inc, dependencies: [protocol_dep, shard_dep, log_dep])
+  custom_target(kwargs: async_unit, output: 'data.unity.cpp', input: [
+    'collection_reader.cpp', 'collection_state.cpp', 'shard_loader.cpp', 'shard_state.cpp', 'write_split.cpp']),
+  include_directories: root_inc, dependencies: [protocol_dep, shard_dep, log_dep])
 data_dep = declare_dependency(link_with: data_lib, dependencies: [protocol_dep, shard_dep, log_dep])

@@ -11,7 +11,7 @@
 
 namespace waggle {
 namespace {
-constexpr int inner_deadline_ms = limits::ask_deadline_ms_max;
+constexpr int tenant_deadline_ms = limits::ask_deadline_ms_max;
 
 class directory_state final : public tenant_directory_actor::base {
  public:
@@ -84,7 +84,7 @@ class directory_state final : public tenant_directory_actor::base {
       return reply;
     }
     ask_actor<bool>(
-        this, it->second, std::move(request), inner_deadline_ms,
+        this, it->second, std::move(request), tenant_deadline_ms,
         [reply](bool done) mutable { reply.deliver(result<bool>(done)); },
         [reply](const failure& why) mutable { reply.deliver(result<bool>(why)); });
     return reply;

@@ -7,7 +7,7 @@
 namespace waggle {
 namespace {
 
-constexpr std::uint8_t version = 1;
+constexpr std::uint8_t message_version = 1;
 
 void write(byte_writer& out, std::initializer_list<std::uint64_t> numbers) {
   for (const auto n : numbers) out.fixed(n);
@@ -36,7 +36,7 @@ bool read_flag(byte_reader& in) {
 bool encode_raft_message(const raft_message& message, std::string_view sender_address, std::int64_t stamp_us,
                          std::string& text, std::optional<std::uint64_t> follower_us) {
   byte_writer out(text);
-  out.fixed(version);
+  out.fixed(message_version);
   out.fixed(static_cast<std::uint8_t>(message.type));
   std::string sender(sender_address);
   if (follower_us) {
@@ -117,7 +117,7 @@ bool decoded_raft_message::decode_entries(byte_reader& in) {
 
 bool decoded_raft_message::decode(std::uint64_t sender, std::string_view bytes) {
   byte_reader in(bytes);
-  if (in.fixed<std::uint8_t>() != version) return false;
+  if (in.fixed<std::uint8_t>() != message_version) return false;
   message_.type = in.fixed<std::uint8_t>();
   address_ = in.text();
   if (const auto end = address_.find('\0'); end != std::string::npos) {

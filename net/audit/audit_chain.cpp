@@ -113,7 +113,7 @@ bool append_canonical(std::string& out, json_value value, std::string_view left_
   return true;
 }
 
-std::string text_of(json_value value) { return value.is_string() ? std::string(value.as_string()) : std::string(); }
+std::string string_of(json_value value) { return value.is_string() ? std::string(value.as_string()) : std::string(); }
 
 }  // namespace
 
@@ -174,9 +174,9 @@ std::optional<audit_link> read_audit_line(std::string_view line, json_parser& pa
   if (!append_canonical(whole, *parsed, {}) || whole != line) return std::nullopt;
   append_canonical(hashed, *parsed, "hash");
   const auto& record = *parsed;
-  audit_link link{{0, text_of(record["hash"])}, text_of(record["prev_hash"]), text_of(record["event"]),
-                  text_of(record["previous_file"]), text_of(record["previous_hash"]), text_of(record["node_id"]),
-                  text_of(record["head"]), text_of(record["signature"])};
+  audit_link link{{0, string_of(record["hash"])}, string_of(record["prev_hash"]), string_of(record["event"]),
+                  string_of(record["previous_file"]), string_of(record["previous_hash"]), string_of(record["node_id"]),
+                  string_of(record["head"]), string_of(record["signature"])};
   if (!record["seq"].get_uint64(link.self.seq) || link_hash(link.prev_hash, hashed) != link.self.hash)
     return std::nullopt;
   return link;

@@ -43,7 +43,7 @@ class descriptor {
   const int fd_;
 };
 
-failure unreadable(const fs::path& file) {
+failure read_failure(const fs::path& file) {
   failure f(ec::io_error);
   f.log_text = file.string() + " can't be read: " + std::strerror(errno);
   return f;
@@ -68,7 +68,7 @@ result<bool> audit_reader::find_file() {
   });
   if (found == files->rend() || is_too_old(found->filename().string())) return false;
   struct stat about {};
-  if (::stat(found->c_str(), &about) != 0) return unreadable(*found);
+  if (::stat(found->c_str(), &about) != 0) return read_failure(*found);
   at_ = {found->filename().string(), static_cast<std::uint64_t>(about.st_size)};
   return true;
 }
@@ -84,7 +84,7 @@ result<std::string> audit_reader::read_piece(std::size_t piece_bytes) {
     return std::string();
   }
   const auto n = in.get() < 0 ? -1 : ::pread(in.get(), piece.data(), piece.size(), static_cast<off_t>(begin));
-  if (n < 0) return unreadable(file);
+  if (n < 0) return read_failure(file);
   piece.resize(static_cast<std::size_t>(n));
   // The newest file may end in a line that is not whole yet, or was cut meanwhile.
   piece.resize(piece.find_last_of('\n') == piece.npos ? 0 : piece.find_last_of('\n') + 1);

@@ -208,7 +208,7 @@ class file_walk {
 };
 
 /// Whether the file is of a day between those of `proof`.
-bool is_asked_for(const fs::path& file, const audit_proof& proof) {
+bool is_in_range(const fs::path& file, const audit_proof& proof) {
   constexpr std::string_view before_day = "audit-";
   constexpr std::size_t day_bytes = 10;
   const auto day = file.filename().string().substr(before_day.size(), day_bytes);
@@ -254,7 +254,7 @@ result<std::vector<fs::path>> list_audit_files(const fs::path& directory) {
 result<audit_verdict> verify_audit_directory(const fs::path& directory, const audit_proof& proof) {
   auto files = list_audit_files(directory);
   if (!files) return files.error();
-  std::erase_if(*files, [&](const fs::path& file) { return !is_asked_for(file, proof); });
+  std::erase_if(*files, [&](const fs::path& file) { return !is_in_range(file, proof); });
   if (files->empty()) return unreadable(directory, "there are no audit files in it");
   file_walk walk(proof);
   for (const auto& file : *files) {

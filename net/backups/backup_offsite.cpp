@@ -11,7 +11,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::chrono::milliseconds beat_every{500};
+constexpr std::chrono::milliseconds offsite_interval{500};
 constexpr std::int64_t second_us = 1'000'000;
 constexpr std::int64_t pause_first_us = 2 * second_us, pause_max_us = 300 * second_us;
 constexpr std::int64_t look_first_us = 2 * second_us, look_max_us = 600 * second_us;
@@ -70,7 +70,7 @@ boost::asio::awaitable<void> backup_keeper::send_away() {
       try_pause_us = done ? pause_first_us : std::min(2 * try_pause_us, pause_max_us);
       if (done) continue;
     }
-    timer.expires_after(beat_every);
+    timer.expires_after(offsite_interval);
     co_await timer.async_wait(boost::asio::use_awaitable);
   }
 }

@@ -19,7 +19,7 @@ http_response one_job(std::string_view message, const backup_job& job, int statu
   return json_response(std::move(out), status);
 }
 
-std::string_view sentence_of(const backup_job& job) {
+std::string_view job_status_text(const backup_job& job) {
   switch (job.state) {
     case job_state::running: return "The job is at work";
     case job_state::completed: return "The job is done";
@@ -49,7 +49,7 @@ bool backup_requests::wants_job(const http_request& http) {
 }
 
 http_response backup_requests::begun(const backup_job& job) {
-  auto out = one_job(job.state == job_state::running ? "The job has begun" : sentence_of(job), job, 202);
+  auto out = one_job(job.state == job_state::running ? "The job has begun" : job_status_text(job), job, 202);
   out.headers = {{"Location", "/hub/jobs/" + job.id}, {"Preference-Applied", "respond-async"}};
   return out;
 }
@@ -77,7 +77,7 @@ answer list_backup_jobs(handler_context& c) {
 answer get_backup_job(handler_context& c) {
   const auto job = co_await job_of_path(c);
   if (!job) co_return job.error();
-  co_return one_job(sentence_of(*job), *job);
+  co_return one_job(job_status_text(*job), *job);
 }
 
 answer cancel_backup_job(handler_context& c) {
@@ -85,7 +85,7 @@ answer cancel_backup_job(handler_context& c) {
   if (!job) co_return job.error();
   const auto now = co_await c.tenants.backups->cancel(c.scope.who().tenant(), job->id, c.scope.deadline_ms() - 100);
   if (!now) co_return now.error();
-  co_return one_job(now->state == job_state::running ? "The job is being cancelled" : sentence_of(*now), *now);
+  co_return one_job(now->state == job_state::running ? "The job is being cancelled" : job_status_text(*now), *now);
 }
 
 }  // namespace waggle::rest

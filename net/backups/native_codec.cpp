@@ -13,7 +13,7 @@ namespace waggle::native {
 namespace {
 enum flag : std::uint8_t { integer_id = 1, ends = 2, has_sparse = 4, is_gone = 8, known_flags = 15 };
 
-failure damaged(std::string message) { return invalid_backup("format", std::move(message)); }
+failure malformed(std::string message) { return invalid_backup("format", std::move(message)); }
 
 bool is_integer(const std::string& id) {
   std::uint64_t n = 0;
@@ -60,11 +60,11 @@ std::string header(std::uint32_t version) {
 
 result<std::uint32_t> read_header(std::string_view bytes) {
   byte_reader r(bytes);
-  if (r.raw(magic.size()) != magic) return damaged("The file is no native backup");
+  if (r.raw(magic.size()) != magic) return malformed("The file is no native backup");
   const auto said = r.fixed<std::uint32_t>();
   const auto sum = r.fixed<std::uint32_t>();
-  if (!r.ok() || sum != crc32c(bytes.substr(0, header_bytes - sizeof sum))) return damaged("The header of the backup is damaged");
-  if (said < first_version || said > version_with_graphs) return damaged("The backup is of a later format version");
+  if (!r.ok() || sum != crc32c(bytes.substr(0, header_bytes - sizeof sum))) return malformed("The header of the backup is damaged");
+  if (said < first_version || said > version_with_graphs) return malformed("The backup is of a later format version");
   return said;
 }
 
@@ -87,16 +87,16 @@ result<frame_head> read_frame_head(std::string_view bytes) {
   head.packed_bytes = r.fixed<std::uint32_t>();
   head.bytes = r.fixed<std::uint32_t>();
   if (!r.ok() || head.kind < frame_kind::about || head.kind > frame_kind::graph)
-    return damaged("The backup is damaged: a part of it is of no known kind");
+    return malformed("The backup is damaged: a part of it is of no known kind");
   return head;
 }
 
 result<std::string> unpack_frame(std::string_view frame, std::size_t bytes_max) {
   const auto body = frame.substr(0, frame.size() - std::min(frame.size(), sizeof(std::uint32_t)));
   byte_reader end(frame.substr(body.size()));
-  if (end.fixed<std::uint32_t>() != crc32c(body) || !end.ok()) return damaged("The backup is damaged: a part of it has another checksum");
+  if (end.fixed<std::uint32_t>() != crc32c(body) || !end.ok()) return malformed("The backup is damaged: a part of it has another checksum");
   auto content = unpack_lz4(body.substr(std::min(body.size(), 2 * sizeof(std::uint32_t))), bytes_max);
-  if (!content) return damaged("A part of the backup can't be unpacked");
+  if (!content) return malformed("A part of the backup can't be unpacked");
   return content;
 }
 
@@ -139,8 +139,8 @@ result<point> read_point(const entry& from, std::uint32_t dimension, bool foreig
   byte_reader r(from.bytes);
   const auto flags = r.fixed<std::uint8_t>();
   auto id = point_id::parse(r.text());
-  if (!id) return damaged("A point of the backup has an id that is none: " + id.error().message);
-  const auto wrong = [&id](std::string_view what) { return damaged("Vector '" + id->str() + "' of the backup " + std::string(what)); };
+  if (!id) return malformed("A point of the backup has an id that is none: " + id.error().message);
+  const auto wrong = [&id](std::string_view what) { return malformed("Vector '" + id->str() + "' of the backup " + std::string(what)); };
   point p;
   p.id = point_id::trusted(id->str(), (flags & integer_id) != 0);
   if (p.id.integer() && !is_integer(p.id.str())) return wrong("is said to have an integer for an id");

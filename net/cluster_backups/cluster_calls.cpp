@@ -15,7 +15,7 @@ constexpr std::size_t part_bytes = 4u << 20;
 constexpr std::uint64_t held_bytes_max = std::uint64_t{1} << 30;  ///< of what is read into memory: a manifest, the control plane
 constexpr int call_timeout_ms = 30'000;
 constexpr std::int64_t answered_after_us = 2'000'000;  ///< that it goes on
-constexpr std::chrono::milliseconds look_again{2};
+constexpr std::chrono::milliseconds call_poll_interval{2};
 
 enum class state : std::uint8_t { done, at_work, failed };
 
@@ -250,7 +250,7 @@ cluster_calls::reply<std::optional<std::string>> cluster_calls::carry_on(questio
       if (!*outcome) co_return outcome->error();
       co_return std::move(**outcome);
     }
-    pause.expires_after(look_again);
+    pause.expires_after(call_poll_interval);
     co_await pause.async_wait(boost::asio::use_awaitable);
   }
   co_return std::nullopt;

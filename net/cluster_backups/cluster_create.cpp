@@ -9,7 +9,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t lanes = 4, tenants_per_page = 256;
+constexpr std::size_t backup_lanes = 4, backup_page_tenants = 256;
 
 result<file_facts> write_whole(const std::filesystem::path& path, const std::string& text) {
   constexpr int as_it_is = 0;
@@ -49,7 +49,7 @@ cluster_keeper::reply<void> cluster_keeper::make(running& mine) {
   if (done) done = co_await find_tenants(mine);
   if (done) {
     auto pack = [this, &mine](std::size_t place) { return pack_one(mine, mine.manifest.tenants[place]); };
-    done = co_await for_each_tenant(mine, lanes, std::move(pack));
+    done = co_await for_each_tenant(mine, backup_lanes, std::move(pack));
   }
   if (done) done = has_something(mine.manifest);
   if (done) done = co_await save_control(mine);
@@ -67,7 +67,7 @@ cluster_keeper::reply<void> cluster_keeper::find_tenants(running& mine) {
   if (with_.node.kv.has_tenant_databases()) all.emplace_back();  // nobody's: the roll has those with a database of their own
   std::optional<tenant_id> after;
   do {
-    const auto page = co_await with_.roll.page(after, tenants_per_page);
+    const auto page = co_await with_.roll.page(after, backup_page_tenants);
     if (!page) co_return page.error();
     for (const auto& line : *page)
       if (!line.tenant.is_nil() || all.empty()) all.emplace_back().tenant = line.tenant;

@@ -22,7 +22,7 @@ namespace {
 constexpr std::size_t key_bytes = 32, printed_bytes_max = 4096;
 constexpr std::chrono::seconds patience{30};
 
-failure wrong(std::string message) {
+failure key_error(std::string message) {
   failure f(ec::validation_error, std::move(message));
   f.log_text = f.message;
   return f;
@@ -43,7 +43,7 @@ std::optional<std::string> from_hex(std::string_view text) {
 /// What it prints; the process is gone when this returns.
 result<std::string> output_of(const std::string& command) {
   int pipes[2];
-  if (::pipe2(pipes, O_CLOEXEC) != 0) return wrong("tenancy.encryption.key_command: " + std::string(std::strerror(errno)));
+  if (::pipe2(pipes, O_CLOEXEC) != 0) return key_error("tenancy.encryption.key_command: " + std::string(std::strerror(errno)));
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
@@ -79,7 +79,7 @@ result<std::string> output_of(const std::string& command) {
     ended = n == 0 || (n < 0 && errno != EINTR);
   }
   ::close(pipes[0]);
-  if (failed) return wrong("tenancy.encryption.key_command: " + std::string(std::strerror(failed)));
+  if (failed) return key_error("tenancy.encryption.key_command: " + std::string(std::strerror(failed)));
   int status = 0;
   while (ended && ::waitpid(child, &status, WNOHANG) == 0) {  // it has closed its output, and may go on
     ended = std::chrono::steady_clock::now() < until;
@@ -90,8 +90,8 @@ result<std::string> output_of(const std::string& command) {
     ::waitpid(child, &status, 0);
   }
   printed.resize(have);
-  if (!ended) return wrong("tenancy.encryption.key_command did not end within 30 seconds, or prints too much");
-  if (status != 0) return wrong("tenancy.encryption.key_command failed");
+  if (!ended) return key_error("tenancy.encryption.key_command did not end within 30 seconds, or prints too much");
+  if (status != 0) return key_error("tenancy.encryption.key_command failed");
   while (printed.ends_with('\n') || printed.ends_with('\r')) printed.pop_back();
   return printed;
 }
@@ -101,11 +101,11 @@ result<std::string> read_operator_key(const std::string& key_file, const std::st
   auto text = key_file.empty() ? output_of(key_command) : read_secret_file(key_file);
   const std::string where = key_file.empty() ? "tenancy.encryption.key_command" : "tenancy.encryption.key_file";
   if (!text && key_file.empty()) return text.error();
-  if (!text) return wrong(where + ": " + text.error().message);
+  if (!text) return key_error(where + ": " + text.error().message);
   auto key = from_hex(*text);
   if (!key) key = base64_decode(*text);
   std::fill(text->begin(), text->end(), '\0');
-  if (!key || key->size() != key_bytes) return wrong(where + " must give 32 bytes, as 64 hexadecimal digits or in base64");
+  if (!key || key->size() != key_bytes) return key_error(where + " must give 32 bytes, as 64 hexadecimal digits or in base64");
   return std::move(*key);
 }
 

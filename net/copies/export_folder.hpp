@@ -1,5 +1,5 @@
 #pragma once
-// A tenant's collections as files that other programs read (docs/operations/hivehub.md#exporting-all-that-a-tenant-has): a directory that
+// A tenant's collections as files that other programs read (docs/operations/tenants.md#export-a-tenant): a directory that
 // appears when it is whole. Everything blocks; one thread at a time.
 //
 //   {export_dir}/{tenant}/{name}.part/ ─▶ docs.jsonl, … ─▶ read back ─▶ manifest.json, SHA256SUMS ─▶ {export_dir}/{tenant}/{name}/

@@ -169,7 +169,7 @@ bool body_deflater::pack(std::string_view body, body_coding coding, std::string&
   z.next_out = reinterpret_cast<Bytef*>(out.data());
   z.avail_out = static_cast<uInt>(out.size());
   if (deflate(&z, Z_FINISH) != Z_STREAM_END) return false;
-  out.resize(out.size() - z.avail_out);
+  out.erase(out.size() - z.avail_out);
   return true;
 }
 

@@ -1,6 +1,15 @@
-# Messages and tools need no node: a library of their own, for tests and fuzzers. The rest is part of the REST library, whose routes it calls.
+# tool_table.cpp and merged_search.cpp are objects of their own: tests/mcp/fixture_node replaces them at link time.
+# Messages and tools need no node: a library of their own, for tests and fuzzers.
 mcp_messages_lib = static_library('waggle_mcp_messages',
-  'event_store.cpp', 'message.cpp', 'refusal.cpp', 'revision.cpp', 'schema.cpp', 'session_book.cpp', 'tool_call.cpp', 'tool_table.cpp', 'tool_text.cpp',
+  custom_target(kwargs: core_unit, output: 'tool_table.unity.cpp', input: ['tool_table.cpp']),
+  custom_target(kwargs: core_unit, output: 'mcp_messages.unity.cpp', input: [
+    'event_store.cpp', 'message.cpp', 'refusal.cpp', 'revision.cpp', 'schema.cpp', 'session_book.cpp',
+    'tool_call.cpp', 'tool_text.cpp']),
   include_directories: root_inc, dependencies: [base_dep, http_reading_dep])
 mcp_messages_dep = declare_dependency(link_with: mcp_messages_lib, dependencies: [base_dep, http_reading_dep])
-mcp_handlers = files('endpoint.cpp', 'listening.cpp', 'live_answer.cpp', 'merged_search.cpp', 'resources.cpp', 'tools.cpp')
+mcp_lib = static_library('waggle_mcp',
+  custom_target(kwargs: async_unit, output: 'merged_search.unity.cpp', input: ['merged_search.cpp']),
+  custom_target(kwargs: async_unit, output: 'mcp.unity.cpp', input: [
+    'endpoint.cpp', 'listening.cpp', 'live_answer.cpp', 'resources.cpp', 'tools.cpp']),
+  include_directories: root_inc, dependencies: [mcp_messages_dep, rest_dep])
+mcp_dep = declare_dependency(link_with: mcp_lib, dependencies: [mcp_messages_dep, rest_dep])

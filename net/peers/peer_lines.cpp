@@ -21,7 +21,7 @@ constexpr int raft_call_ms_max = 5000;
 constexpr std::chrono::milliseconds first_pause{20}, last_pause{500};
 constexpr std::size_t answer_bytes_max = std::size_t{256} << 20;
 
-std::int64_t now_us() { return system_clock().steady_us(); }
+std::int64_t steady_now_us() { return system_clock().steady_us(); }
 }  // namespace
 
 peer_lines::peer_lines(runtime& rt, const member_book& book, std::uint64_t self, std::string mode,
@@ -50,7 +50,7 @@ boost::asio::awaitable<result<http_client_reply>> peer_lines::call(std::uint64_t
   auto reply = co_await client_.call(std::move(request));
   if (reply) {
     const std::lock_guard guard(lock_);
-    lines_[peer].heard_us = now_us();
+    lines_[peer].heard_us = steady_now_us();
   }
   co_return reply;
 }
@@ -69,7 +69,7 @@ std::uint32_t peer_lines::speaks(std::uint64_t peer) const {
 bool peer_lines::reaches(std::uint64_t peer) const {
   constexpr std::int64_t silent_us_max = 3'000'000;
   const auto heard = heard_us(peer);
-  return peer == self_ || (heard > 0 && now_us() - heard < silent_us_max);
+  return peer == self_ || (heard > 0 && steady_now_us() - heard < silent_us_max);
 }
 
 // ---- raft's messages ----------------------------------------------------------------------------------------------------
@@ -150,8 +150,8 @@ void peer_lines::offer_state(std::uint64_t peer, group_id group, std::uint64_t l
   {
     const std::lock_guard guard(lock_);
     auto& offered_us = lines_[peer].offered_us[group];
-    if (offered_us > 0 && now_us() - offered_us < every_us) return;
-    offered_us = now_us();
+    if (offered_us > 0 && steady_now_us() - offered_us < every_us) return;
+    offered_us = steady_now_us();
   }
   http_client_request request;
   byte_writer w(request.body);

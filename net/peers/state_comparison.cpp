@@ -15,7 +15,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::chrono::milliseconds look_every{500};
+constexpr std::chrono::milliseconds comparison_poll_interval{500};
 constexpr std::int64_t soon_us = 600'000'000;  ///< after a start, and while replicas differ or could not be compared
 constexpr std::int64_t entry_patience_us = 3'000'000;
 constexpr int digest_ms_max = 3'600'000;
@@ -61,7 +61,7 @@ boost::asio::awaitable<void> state_comparison::compare_now_and_then() {
       co_await compare(group);
       tried_us_[group.id] = with_.time.steady_us();
     }
-    timer.expires_after(look_every);
+    timer.expires_after(comparison_poll_interval);
     co_await timer.async_wait(boost::asio::use_awaitable);
   }
 }

@@ -30,7 +30,7 @@ result<void> read_vector_params(const json_value& params, wanted_collection& wan
   return {};
 }
 
-result<void> read_vectors(const json_value& vectors, wanted_collection& wanted) {
+result<void> read_vector_config(const json_value& vectors, wanted_collection& wanted) {
   if (!vectors.is_object() || vectors.size() == 0) return failure::validation("vectors", "must be an object with size and distance");
   if (vectors["size"].present() || vectors["distance"].present()) return read_vector_params(vectors, wanted);
   if (vectors.size() > 1) return failure(ec::not_implemented, "Several named vectors are not available: name one at most");
@@ -140,7 +140,7 @@ result<wanted_collection> read_collection(json_value body, std::string name, con
   const auto vectors = body["vectors"].missing() ? params["vectors"] : body["vectors"];
   config.quantization = defaults.quantization;
   if (auto read = read_quantization(body["quantization_config"], config.quantization); !read) return read.error();
-  if (auto read = read_vectors(vectors, wanted); !read) return read.error();
+  if (auto read = read_vector_config(vectors, wanted); !read) return read.error();
   if (auto read = read_graph(body["hnsw_config"], config.hnsw); !read) return read.error();
   rest::decoder d(body);
   if (const auto sparse = body["sparse_vectors"]; sparse.is_object() && sparse.size() > 0)

@@ -20,7 +20,7 @@ constexpr std::size_t expressions_max = 1000;
 /// Operations of one operand, and those whose operands are a list.
 constexpr std::array<std::pair<std::string_view, act>, 8> simple_acts = {{{"sum", act::sum}, {"mult", act::mult}, {"neg", act::neg},
     {"abs", act::abs}, {"sqrt", act::sqrt}, {"exp", act::exp}, {"log10", act::log10}, {"ln", act::ln}}};
-constexpr std::array<std::string_view, 6> later = {"geo_distance", "datetime", "datetime_key", "lin_decay", "exp_decay", "gauss_decay"};
+constexpr std::array<std::string_view, 6> unsupported_operators = {"geo_distance", "datetime", "datetime_key", "lin_decay", "exp_decay", "gauss_decay"};
 
 failure bad(std::string_view reason) { return failure::validation("formula", reason); }
 
@@ -38,9 +38,9 @@ struct expression {
 
 namespace {
 
-class reader {
+class formula_reader {
  public:
-  explicit reader(const json_value& defaults) : defaults_(defaults) {}
+  explicit formula_reader(const json_value& defaults) : defaults_(defaults) {}
 
   result<expression> read(const json_value& json) {
     if (++count_ > expressions_max) return bad("has too many expressions");
@@ -55,7 +55,7 @@ class reader {
       if (json[name].present()) return read_simple(what, json[name]);
     if (const auto d = json["div"]; d.present()) return read_pair(act::div, d["left"], d["right"], d["by_zero_default"]);
     if (const auto p = json["pow"]; p.present()) return read_pair(act::pow, p["base"], p["exponent"], {});
-    for (const auto name : later)
+    for (const auto name : unsupported_operators)
       if (json[name].present()) return failure(ec::not_implemented, "Formulas with " + std::string(name) + " are not available");
     return read_condition(json);
   }
@@ -199,7 +199,7 @@ class calculator {
 result<formula> formula::parse(const json_value& query) {
   const auto defaults = query["defaults"];
   if (!defaults.missing() && !defaults.is_object()) return failure::validation("defaults", "must be an object");
-  auto root = reader(defaults).read(query["formula"]);
+  auto root = formula_reader(defaults).read(query["formula"]);
   if (!root) return root.error();
   formula f;
   f.root_ = std::make_shared<const expression>(std::move(*root));

@@ -29,7 +29,7 @@ failure only_parts(const std::string& id) {
 }
 
 /// Why the write of this one point was refused, if it was.
-std::optional<failure> refusal_of(const write_outcome& outcome, const std::string& id) {
+std::optional<failure> point_failure(const write_outcome& outcome, const std::string& id) {
   auto failed = first_failure(outcome);
   if (failed && failed->code == ec::vector_not_found) return no_such_point(id);
   return failed;
@@ -58,7 +58,7 @@ answer delete_one(handler_context& c, const std::string& name, const std::string
   auto wanted = command_of(c, std::move(op));
   auto done = co_await c.db.write(c.scope, name, std::move(wanted));
   if (!done) co_return done.error();
-  if (auto failed = refusal_of(*done, id)) co_return *failed;
+  if (auto failed = point_failure(*done, id)) co_return *failed;
   std::string out;
   json_writer(out).begin_object().member("message", "Vector '" + id + "' deleted").member("success", true).end_object();
   co_return json_response(std::move(out));
@@ -134,7 +134,7 @@ answer update_one(handler_context& c, const std::string& name, const std::string
   auto wanted = command_of(c, std::move(*op));
   auto done = co_await c.db.write(c.scope, name, std::move(wanted));
   if (!done) co_return done.error();
-  if (auto failed = refusal_of(*done, id)) co_return *failed;
+  if (auto failed = point_failure(*done, id)) co_return *failed;
   co_return co_await read_one(c, name, id);
 }
 

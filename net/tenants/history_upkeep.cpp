@@ -13,10 +13,10 @@
 
 namespace waggle {
 namespace {
-constexpr std::int64_t rest_per_look = 20;
+constexpr std::int64_t upkeep_pause_factor = 20;
 constexpr std::int64_t busy_pause_us = 10'000, pause_us = 500'000, idle_pause_us = 10'000'000;
 
-boost::asio::awaitable<void> rest(std::int64_t us) {
+boost::asio::awaitable<void> pause_upkeep(std::int64_t us) {
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, std::chrono::microseconds(us));
   co_await timer.async_wait(boost::asio::use_awaitable);
 }
@@ -87,7 +87,7 @@ boost::asio::awaitable<void> history_upkeep::run() {
     } else {
       kept = true;
       const auto idle_us = wanted_.window_ms == 0 ? idle_pause_us : pause_us;
-      co_await rest(std::max(std::exchange(busy, false) ? busy_pause_us : idle_us, rest_per_look * std::exchange(looked_us, 0)));
+      co_await pause_upkeep(std::max(std::exchange(busy, false) ? busy_pause_us : idle_us, upkeep_pause_factor * std::exchange(looked_us, 0)));
     }
   }
 }

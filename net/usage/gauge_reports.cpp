@@ -10,7 +10,7 @@
 namespace waggle {
 namespace {
 constexpr std::string_view space = "usage", key = "gauges";
-constexpr std::size_t tenants_per_page = 256, lanes_max = 8;
+constexpr std::size_t tenants_per_page = 256, gauge_lanes_max = 8;
 }  // namespace
 
 result<void> gauge_reports::open() {
@@ -40,7 +40,7 @@ boost::asio::awaitable<void> gauge_reports::go_on(std::int64_t until_us, const s
     }
     auto queue = std::make_shared<page>(page{std::move(found->tenants), 0, false});
     auto lane = [this, queue] { return tell_next(queue); };
-    co_await run_lanes(std::min(lanes_max, queue->tenants.size()), std::move(lane));
+    co_await run_lanes(std::min(gauge_lanes_max, queue->tenants.size()), std::move(lane));
     if (queue->silent) co_return;
     place_.after = found->last;
     place_.done = !found->last;

@@ -13,7 +13,7 @@
 namespace waggle {
 namespace {
 constexpr std::size_t batch_records_max = 200;
-constexpr std::chrono::seconds pause_between{1}, pause_after_failure{5}, stop_wait_max{3};
+constexpr std::chrono::seconds pause_between{1}, log_retry_delay{5}, log_stop_wait_max{3};
 
 counter_cell& records_counter(metric_registry& metrics, std::string_view outcome) {
   return metrics.family(metric_kind::counter, "waggle_hub_operation_records_total", "Operation records for HiveHub", {"outcome"})
@@ -72,7 +72,7 @@ boost::asio::awaitable<void> operation_log::run() {
     last = stopping_;
     const bool all = co_await send_all();
     if (last || stopping_) continue;
-    pause_.expires_after(all ? pause_between : pause_after_failure);
+    pause_.expires_after(all ? pause_between : log_retry_delay);
     boost::system::error_code cancelled;
     co_await pause_.async_wait(boost::asio::redirect_error(boost::asio::use_awaitable, cancelled));
   }
@@ -94,7 +94,7 @@ boost::asio::awaitable<bool> operation_log::send_all() {
 void operation_log::stop() {
   if (!ended_.valid() || stopping_.exchange(true)) return;
   boost::asio::post(context_, [this] { pause_.cancel(); });
-  ended_.wait_for(stop_wait_max);
+  ended_.wait_for(log_stop_wait_max);
   if (const auto left = waiting(); left > 0)
     log_event(log_level::warn, "hub", "HiveHub has not taken all operation records", {{"records", left}});
 }

@@ -15,7 +15,7 @@
 namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds beat_every{1000};
-constexpr std::chrono::seconds stop_wait_max{5};
+constexpr std::chrono::seconds writer_stop_wait_max{5};
 constexpr std::size_t tenants_per_entry = 1000;
 }  // namespace
 
@@ -111,7 +111,7 @@ void usage_writer::stop() {
   auto done = std::make_shared<std::promise<void>>();
   auto flushed = done->get_future();
   boost::asio::co_spawn(rt_.context(0), flush(), [done](std::exception_ptr, bool) { done->set_value(); });
-  flushed.wait_for(stop_wait_max);
+  flushed.wait_for(writer_stop_wait_max);
 }
 
 }  // namespace waggle

@@ -7,8 +7,8 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
-constexpr auto points = kv_family::points;
+using kv_family::meta;
+using kv_family::points;
 
 /// Adds up `number(key, value)`, a result<std::uint64_t>, over a range.
 template <class Number>

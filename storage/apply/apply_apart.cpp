@@ -10,7 +10,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 
 write_outcome unavailable() {
   return refused_entry(ec::tenant_unavailable, "The tenant's data can't be used now; the write may still happen later");

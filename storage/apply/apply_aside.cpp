@@ -6,7 +6,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 }
 
 result<void> state_machine::runner::operator()(const build_aside_op& op) {

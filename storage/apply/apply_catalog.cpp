@@ -12,7 +12,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 }
 
 result<std::shared_ptr<const collection_record>> state_machine::runner::holder_of(const std::string& name) {

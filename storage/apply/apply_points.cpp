@@ -7,7 +7,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 constexpr auto has_moved = "The collection's shards have moved; ask again";
 // A small entry may name many large points, or one again and again. All replicas must refuse the same entries: this number never changes.
 constexpr std::uint64_t written_bytes_max = 512u << 20;

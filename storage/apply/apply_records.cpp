@@ -5,7 +5,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 
 bool is_of_record(const operation& op) {
   return std::holds_alternative<put_record_op>(op) || std::holds_alternative<erase_record_op>(op);

@@ -10,7 +10,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 using kind = spread_step::kind;
 using phase = spread_state::phase;
 

@@ -6,7 +6,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 }
 
 void state_machine::runner::refuse_growth(quota_type type, std::uint64_t limit, std::uint64_t used, std::uint64_t requested,

@@ -7,8 +7,8 @@
 
 namespace waggle {
 namespace {
-constexpr auto points = kv_family::points;
-constexpr auto meta = kv_family::meta;
+using kv_family::points;
+using kv_family::meta;
 constexpr std::uint8_t version = 1;
 constexpr std::size_t forgotten_points_max = 10'000;  ///< in one entry, and what one change has beyond that
 constexpr std::string_view history_space = "history";

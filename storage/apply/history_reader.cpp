@@ -8,7 +8,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto points = kv_family::points;
+using kv_family::points;
 }
 
 result<history_reader> history_reader::open(const kv_store& kv, const kv_snapshot* at, const tenant_id& owner) {

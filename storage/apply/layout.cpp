@@ -6,7 +6,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 
 failure not_so(std::string message) {
   failure f(ec::conflict, std::move(message));

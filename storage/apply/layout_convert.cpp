@@ -13,8 +13,8 @@
 namespace waggle {
 namespace {
 namespace fs = std::filesystem;
-constexpr auto meta = kv_family::meta;
-constexpr auto points = kv_family::points;
+using kv_family::meta;
+using kv_family::points;
 
 /// Keys that only a database of one tenant has.
 bool is_of_own_only(kv_family family, std::string_view key) {

@@ -1,9 +1,16 @@
 # The bytes of the records need no store: a library of its own, for tests and fuzzers.
-records_lib = static_library('waggle_records', 'records.cpp', include_directories: root_inc,
+records_lib = static_library('waggle_records',
+  custom_target(kwargs: core_unit, output: 'records.unity.cpp', input: ['records.cpp']),
+  include_directories: root_inc,
   dependencies: [base_dep, log_dep])
 records_dep = declare_dependency(link_with: records_lib, dependencies: [base_dep, log_dep])
 apply_lib = static_library('waggle_apply',
-  'account.cpp', 'apply_apart.cpp', 'apply_aside.cpp', 'apply_catalog.cpp', 'apply_history.cpp', 'apply_points.cpp', 'apply_records.cpp', 'apply_residence.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'collection_store.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp', 'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp',
-  'parents.cpp', 'reported.cpp', 'residence.cpp', 'shard_writer.cpp', 'spread.cpp', 'state_machine.cpp', 'transaction.cpp', 'write_overlay.cpp',
+  custom_target(kwargs: core_unit, output: 'apply.unity.cpp', input: [
+    'apply_apart.cpp', 'apply_aside.cpp', 'apply_catalog.cpp', 'apply_history.cpp', 'apply_points.cpp',
+    'apply_records.cpp', 'apply_residence.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'shard_writer.cpp',
+    'spread.cpp', 'state_machine.cpp', 'transaction.cpp', 'write_overlay.cpp']),
+  custom_target(kwargs: core_unit, output: 'stores.unity.cpp', input: [
+    'account.cpp', 'collection_store.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
+    'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp']),
   include_directories: root_inc, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])
 apply_dep = declare_dependency(link_with: apply_lib, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])

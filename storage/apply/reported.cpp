@@ -7,7 +7,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 }
 
 result<std::optional<frozen_usage>> freeze_usage(const kv_store& kv, const tenant_id& owner) {

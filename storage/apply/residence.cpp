@@ -8,13 +8,13 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t version = 1;
+constexpr std::uint8_t residence_version = 1;
 }
 
 std::string encode_residence(const residence& one) {
   std::string out;
   byte_writer w(out);
-  w.fixed(version);
+  w.fixed(residence_version);
   w.varint(one.move);
   w.fixed(static_cast<std::uint8_t>(one.now));
   w.varint(one.index);
@@ -23,7 +23,7 @@ std::string encode_residence(const residence& one) {
 
 result<residence> decode_residence(std::string_view bytes) {
   byte_reader r(bytes);
-  const bool known = r.fixed<std::uint8_t>() == version;
+  const bool known = r.fixed<std::uint8_t>() == residence_version;
   const residence one{r.varint(), static_cast<residence::stage>(r.fixed<std::uint8_t>()), r.varint()};
   if (!known || !r.done() || one.now > residence::stage::gone) return failure(ec::corrupt_data);
   return one;

@@ -8,8 +8,8 @@
 
 namespace waggle {
 namespace {
-constexpr auto points = kv_family::points;
-constexpr auto meta = kv_family::meta;
+using kv_family::points;
+using kv_family::meta;
 
 /// payload.parent_id when it is a string. Most payloads have none: look for the word before parsing.
 std::optional<std::string> parent_of(const std::string& payload) {

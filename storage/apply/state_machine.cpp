@@ -12,7 +12,7 @@
 
 namespace waggle {
 namespace {
-constexpr auto meta = kv_family::meta;
+using kv_family::meta;
 constexpr std::uint64_t batch_bytes = 64u << 20;
 
 bool is_erasure(const log_entry& entry) {

@@ -9,7 +9,7 @@ constexpr char mirror = 'K', gone = 'X', told = 'U';
 
 std::string prefix(char kind) { return std::string(owner_bytes, '\xff') + kind; }
 
-std::string key(char kind, const tenant_id& owner) {
+std::string route_key(char kind, const tenant_id& owner) {
   return prefix(kind).append(reinterpret_cast<const char*>(owner.bytes.data()), owner.bytes.size());
 }
 }  // namespace
@@ -23,15 +23,15 @@ std::optional<tenant_id> owner_of(kv_family family, std::string_view key) {
   return owner;
 }
 
-std::string mirror_key(const tenant_id& owner) { return key(mirror, owner); }
-std::string dropped_key(const tenant_id& owner) { return key(gone, owner); }
+std::string mirror_key(const tenant_id& owner) { return route_key(mirror, owner); }
+std::string dropped_key(const tenant_id& owner) { return route_key(gone, owner); }
 std::string reported_key(const tenant_id& owner, std::uint64_t position) {
-  auto out = key(told, owner);
+  auto out = route_key(told, owner);
   for (int shift = 56; shift >= 0; shift -= 8) out += static_cast<char>(position >> shift);
   return out;
 }
 std::pair<std::string, std::string> reported(const tenant_id& owner) {
-  return {key(told, owner), reported_key(owner, ~std::uint64_t{0})};
+  return {route_key(told, owner), reported_key(owner, ~std::uint64_t{0})};
 }
 std::pair<std::string, std::string> mirrors() { return {prefix(mirror), prefix(mirror + 1)}; }
 std::pair<std::string, std::string> dropped() { return {prefix(gone), prefix(gone + 1)}; }

@@ -1,5 +1,9 @@
 shard_lib = static_library('waggle_shard',
-  'build_job.cpp', 'build_plan.cpp', 'byte_arena.cpp', 'ef_choice.cpp', 'match_scan.cpp', 'mutable_segment.cpp', 'ranking.cpp', 'recall_sampler.cpp', 'row_run.cpp',
-  'scatter.cpp', 'search_plan.cpp', 'shard_core.cpp', 'shard_view.cpp', 'sketch_excerpts.cpp', 'sparse_search.cpp', 'stored_vectors.cpp', 'text_search.cpp', 'vector_search.cpp',
+  custom_target(kwargs: core_unit, output: 'vector_search.unity.cpp', input: [
+    'ef_choice.cpp', 'ranking.cpp', 'recall_sampler.cpp', 'scatter.cpp', 'search_plan.cpp', 'sketch_excerpts.cpp',
+    'vector_search.cpp']),
+  custom_target(kwargs: core_unit, output: 'shard.unity.cpp', input: [
+    'build_job.cpp', 'build_plan.cpp', 'byte_arena.cpp', 'match_scan.cpp', 'mutable_segment.cpp', 'row_run.cpp',
+    'shard_core.cpp', 'shard_view.cpp', 'sparse_search.cpp', 'stored_vectors.cpp', 'text_search.cpp']),
   dependencies: [segment_dep], include_directories: root_inc)
 shard_dep = declare_dependency(link_with: shard_lib, dependencies: [segment_dep])

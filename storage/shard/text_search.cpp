@@ -73,7 +73,7 @@ struct text_sources {
   std::vector<bm25_source> all;
 };
 
-std::vector<const shard_view*> plain(shard_view::views shards) {
+std::vector<const shard_view*> raw_views(shard_view::views shards) {
   std::vector<const shard_view*> out;
   for (const auto& view : shards) out.push_back(view.get());
   return out;
@@ -103,14 +103,14 @@ search_hits search_views(std::span<const shard_view* const> shards, const text_q
 
 search_hits shard_view::search_text(views shards, const text_query& query) {
   const auto* line = line_of(shards);
-  return line ? scatter::search_text(*line, query) : search_views(plain(shards), query);
+  return line ? scatter::search_text(*line, query) : search_views(raw_views(shards), query);
 }
 
 text_statistics shard_view::statistics(views shards, std::string_view text) {
   std::uint64_t unused = 0;
   text_query query;
   query.text = text;
-  const text_sources in(plain(shards), query, unused);
+  const text_sources in(raw_views(shards), query, unused);
   return {in.stats.documents, in.stats.total_length, count_documents(in.all, in.terms)};
 }
 

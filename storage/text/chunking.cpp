@@ -6,7 +6,7 @@
 namespace waggle {
 namespace {
 
-bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
+bool is_ascii_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 bool is_continuation(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
 
 /// Sentence ends that are written without white space after them, and white space outside ASCII.
@@ -21,7 +21,7 @@ bool ends_with_break(std::string_view text, std::size_t position) {
 /// May a chunk end (or an overlap begin) at `position` without splitting a word?
 bool is_break(std::string_view text, std::size_t position) {
   if (position == 0 || position == text.size()) return true;
-  return is_space(text[position - 1]) || is_space(text[position]) || ends_with_break(text, position);
+  return is_ascii_space(text[position - 1]) || is_ascii_space(text[position]) || ends_with_break(text, position);
 }
 
 /// The largest code point boundary not above `position`. Bytes that are no UTF-8 may be cut anywhere.
@@ -45,7 +45,7 @@ std::size_t end_of_chunk(std::string_view text, std::size_t start, std::size_t c
 std::size_t start_of_next(std::string_view text, std::size_t start, std::size_t end, std::size_t overlap_bytes) {
   const std::size_t earliest = std::max(end - std::min(end, overlap_bytes), start + 1);
   for (std::size_t at = earliest; at < end; ++at)
-    if (is_break(text, at) && !is_space(text[at])) return at;
+    if (is_break(text, at) && !is_ascii_space(text[at])) return at;
   std::size_t at = earliest;
   while (at < end && at - earliest < 3 && is_continuation(text[at])) ++at;
   return at;

@@ -89,7 +89,7 @@ def errors():
     for n, (what, snippet) in enumerate(snippets.items()):
         whole = snippet if snippet.startswith("namespace") else f"namespace case_{n} {{ {snippet} }}"
         source += f'#line 1 "<{what}>"\n{whole}\n'
-    command, folder = compiler_of(pathlib.Path(os.environ.get("WAGGLE_BUILD_DIR", ROOT / "build" / "check")))
+    command, folder = compiler_of(pathlib.Path(os.environ.get("WAGGLE_BUILD_DIR", ROOT / "build" / "release")))
     done = subprocess.run(command, cwd=folder, input=source, capture_output=True, text=True, timeout=300,
                           env={**os.environ, "LC_ALL": "C"})
     # An error inside a header follows the line that says which snippet asked for it.

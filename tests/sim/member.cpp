@@ -10,7 +10,7 @@
 namespace waggle::sim {
 namespace {
 /// Every tenant of the simulation has one collection with one shard.
-constexpr collection_id only_collection{1};
+constexpr collection_id shared_collection{1};
 }  // namespace
 
 member::member(timeline& time, network& net, truth& log, const group_layout& layout, std::uint64_t id, std::filesystem::path root, bool joins, bool disk_lies)
@@ -83,14 +83,14 @@ void member::load_shard(const tenant_id& owner) {
   ++loads_[owner];
   const auto keys = tenant_keyspace::of_verified_owner(owner);
   auto& its = shown_[owner] = {};
-  const auto [begin, end] = keys.range(only_collection, shard_id{}, 'S');
+  const auto [begin, end] = keys.range(shared_collection, shard_id{}, 'S');
   auto scanned = kv_->scan(kv_family::points, begin, end, [&](std::string_view k, std::string_view change) {
     const auto number = tenant_keyspace::read_be64(tenant_keyspace::rest(k));
     const std::string id(change.substr(1));
     std::optional<std::string> value;
     std::string bytes;
     if (change.front() == '+') {
-      if (!*kv_->get(kv_family::points, keys.point(only_collection, shard_id{}, id), bytes)) throw violation("a change has no point");
+      if (!*kv_->get(kv_family::points, keys.point(shared_collection, shard_id{}, id), bytes)) throw violation("a change has no point");
       value = decode_point(id, bytes)->data.payload;
       its.values[id] = *value;
       its.ids[number] = id;

@@ -1,4 +1,6 @@
-sim = executable('sim', 'client.cpp', 'disk.cpp', 'main.cpp', 'member.cpp', 'mover.cpp', 'truth.cpp', 'world.cpp',
+sim = executable('sim',
+  custom_target(kwargs: async_unit, output: 'sim.unity.cpp', input: [
+    'client.cpp', 'disk.cpp', 'main.cpp', 'member.cpp', 'mover.cpp', 'truth.cpp', 'world.cpp']),
   dependencies: [mimalloc_dep, replication_dep, peer_files_dep], include_directories: root_inc)
 test('simulator', sim, args: ['--seconds', '30'], timeout: 120)
 test('simulator replays', sim, args: ['--twice', '--seconds', '10'], timeout: 120)

@@ -6,7 +6,7 @@
 namespace waggle::sim {
 namespace {
 using stage = residence::stage;
-constexpr std::int64_t step_patience_us = 2'000'000, witness_patience_us = 1'000'000, look_again_us = 20'000;
+constexpr std::int64_t step_patience_us = 2'000'000, witness_patience_us = 1'000'000, move_poll_us = 20'000;
 
 /// The first of several calls counts.
 std::function<void(bool)> only_once(std::function<void(bool)> done) {
@@ -17,7 +17,7 @@ std::function<void(bool)> only_once(std::function<void(bool)> done) {
 
 void witness(network& net, member& one, const crossing& move, bool released, int looks, const std::function<void()>& yes) {
   if (one.agrees_to(move, released)) return net.answer(yes);
-  if (looks > 0) one.later(look_again_us, [=, &net, &one] { witness(net, one, move, released, looks - 1, yes); });
+  if (looks > 0) one.later(move_poll_us, [=, &net, &one] { witness(net, one, move, released, looks - 1, yes); });
 }
 }  // namespace
 
@@ -70,7 +70,7 @@ void mover::say(group_id group, stage step, verdict done) {
 void mover::insist(group_id group, stage step, call done) {
   say(group, step, [=, this](bool taken) {
     if (taken) return done();
-    time_.after(look_again_us, [=, this] { insist(group, step, done); });
+    time_.after(move_poll_us, [=, this] { insist(group, step, done); });
   });
 }
 
@@ -81,7 +81,7 @@ void mover::ask_all(bool released, verdict done) {
     if (--*missing == 0) once(true);
   };
   for (const auto number : all)
-    net_.send(0, number, [this, move = *now_, released, yes](member& one) { witness(net_, one, move, released, witness_patience_us / look_again_us, yes); });
+    net_.send(0, number, [this, move = *now_, released, yes](member& one) { witness(net_, one, move, released, witness_patience_us / move_poll_us, yes); });
   time_.after(witness_patience_us, [once] { once(false); });
 }
 

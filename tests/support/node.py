@@ -1,6 +1,6 @@
 """One `waggled` under test: started on its own data directory, stopped, killed and started again.
 
-The binary comes from the build directory in WAGGLE_BUILD_DIR (default build/check of this repository). A process is
+The binary comes from the build directory in WAGGLE_BUILD_DIR (default build/release of this repository). A process is
 only ever signalled through its own handle.
 """
 import json
@@ -17,7 +17,7 @@ TENANT = "00000000-0000-0000-0000-000000000000"  # the implicit tenant of a stan
 
 
 def build_dir():
-    return pathlib.Path(os.environ.get("WAGGLE_BUILD_DIR", REPOSITORY / "build" / "check")).resolve()
+    return pathlib.Path(os.environ.get("WAGGLE_BUILD_DIR", REPOSITORY / "build" / "release")).resolve()
 
 
 def built(relative):

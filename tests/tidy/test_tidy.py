@@ -18,7 +18,6 @@ DIRECTIONS = {
     "storage/shard": ["base", "storage", "storage/segment", "storage/index", "storage/text", "storage/payload"],
     "storage/apply": ["base", "storage", "storage/kv", "storage/log", "storage/payload"],
     "cluster/raft": ["base", "storage/kv"],
-    "actors": ["base", "actors/*"],  # pch.hpp
     "actors/runtime": ["base"],
     "actors/protocol": ["base", "storage", "storage/*", "actors/runtime"],
     "actors/data": ["base", "storage", "storage/*", "actors/runtime", "actors/protocol"],
@@ -133,7 +132,7 @@ def allowed(area, target):
 
 
 def product_sources():
-    return [f for f in tracked(".cpp", ".hpp") if not f.startswith("tests/") and not f.startswith("tools/bench/")]
+    return [f for f in tracked(".cpp", ".hpp") if not f.startswith("tests/") and not f.startswith(("tools/bench/", "tools/precompiled/"))]
 
 
 def complain(problems):
@@ -238,7 +237,7 @@ def test_every_folder_explains_itself():
 def test_headers_open_with_what_they_are():
     problems = []
     for path in product_sources():
-        if not path.endswith(".hpp") or path.endswith("/pch.hpp"):  # compiled as a main file: no #pragma once
+        if not path.endswith(".hpp"):
             continue
         lines = text_of(path).split("\n")
         if lines[0] != "#pragma once" or not lines[1].startswith("//"):

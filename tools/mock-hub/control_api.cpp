@@ -9,7 +9,7 @@ namespace waggle::mock {
 namespace {
 constexpr std::int64_t rotation_grace_seconds = 7 * 86'400;
 
-answer ok(json::value body) {
+answer control_ok(json::value body) {
   answer a;
   a.body = std::move(body);
   return a;
@@ -57,20 +57,20 @@ answer control_api::serve() {
 answer control_api::reset(const parameters&) {
   hub_.start_over(at_);
   if (hub_.on_refuse) hub_.on_refuse(std::nullopt);
-  return ok({{"reset", true}});
+  return control_ok({{"reset", true}});
 }
 
 answer control_api::list_users(const parameters&) {
   json::array list;
   for (const auto& [id, who] : state_.users()) list.emplace_back(user_body(who));
-  return ok({{"users", std::move(list)}});
+  return control_ok({{"users", std::move(list)}});
 }
 
 answer control_api::add_user(const parameters&) {
-  return ok(user_body(state_.add_user(read_user(parse_object(call_.body), at_))));
+  return control_ok(user_body(state_.add_user(read_user(parse_object(call_.body), at_))));
 }
 
-answer control_api::show_user(const parameters& p) { return ok(user_body(state_.find_user(p.at("id")))); }
+answer control_api::show_user(const parameters& p) { return control_ok(user_body(state_.find_user(p.at("id")))); }
 
 answer control_api::edit_user(const parameters& p) {
   auto& who = state_.find_user(p.at("id"));
@@ -83,7 +83,7 @@ answer control_api::edit_user(const parameters& p) {
   state_.set_status(changed, text_or(body, "status", who.status));
   if (lists) changed.ip_lists = *lists;
   who = changed;
-  return ok(user_body(who));
+  return control_ok(user_body(who));
 }
 
 answer control_api::set_status(const parameters& p) {
@@ -94,7 +94,7 @@ answer control_api::set_status(const parameters& p) {
   if (status == status_of.end()) return error_answer(404, "a user can suspend, resume, deactivate, delete");
   auto& who = state_.find_user(p.at("id"));
   state_.set_status(who, status->second);
-  return ok(user_body(who));
+  return control_ok(user_body(who));
 }
 
 answer control_api::list_keys(const parameters&) {
@@ -102,23 +102,23 @@ answer control_api::list_keys(const parameters&) {
   const auto wanted = call_.query.find("user_id");
   for (const auto& [id, key] : state_.keys())
     if (wanted == call_.query.end() || wanted->second == key.user_id) list.emplace_back(key_body(key, at_));
-  return ok({{"keys", std::move(list)}});
+  return control_ok({{"keys", std::move(list)}});
 }
 
 answer control_api::add_key(const parameters&) {
   auto key = read_key(parse_object(call_.body), at_);
   if (key.user_id.empty()) throw refusal(400, "user_id is missing");
-  return ok(key_body(state_.add_key(std::move(key)), at_));
+  return control_ok(key_body(state_.add_key(std::move(key)), at_));
 }
 
-answer control_api::show_key(const parameters& p) { return ok(key_body(state_.find_key(p.at("id")), at_)); }
+answer control_api::show_key(const parameters& p) { return control_ok(key_body(state_.find_key(p.at("id")), at_)); }
 
 answer control_api::act_on_key(const parameters& p) {
   auto& key = state_.find_key(p.at("id"));
   const auto& act = p.at("act");
   if (act == "rotate") {
     const auto grace = number_or(parse_object(call_.body), "grace_seconds", rotation_grace_seconds);
-    return ok(key_body(state_.rotate_key(key.id, grace * 1000, at_), at_));
+    return control_ok(key_body(state_.rotate_key(key.id, grace * 1000, at_), at_));
   }
   if (act == "revoke")
     key.revoked = true;
@@ -126,12 +126,12 @@ answer control_api::act_on_key(const parameters& p) {
     key.expires_at = at_;
   else
     return error_answer(404, "a key can revoke, rotate, expire");
-  return ok(key_body(key, at_));
+  return control_ok(key_body(key, at_));
 }
 
 answer control_api::show_quota(const parameters& p) {
   const auto& who = state_.find_user(p.at("id"));
-  return ok(quota_body(who, hub_.records_.usage.of(who.id).gauges));
+  return control_ok(quota_body(who, hub_.records_.usage.of(who.id).gauges));
 }
 
 answer control_api::set_quota(const parameters& p) {
@@ -149,12 +149,12 @@ answer control_api::set_quota(const parameters& p) {
   return show_quota(p);
 }
 
-answer control_api::list_faults(const parameters&) { return ok({{"faults", hub_.faults_.list()}}); }
+answer control_api::list_faults(const parameters&) { return control_ok({{"faults", hub_.faults_.list()}}); }
 
 answer control_api::add_fault(const parameters&) {
   const auto [what, id] = hub_.faults_.add(parse_object(call_.body));
   if (what.kind == fault_kind::refuse && hub_.on_refuse) hub_.on_refuse(what.ms);
-  return ok({{"id", id}});
+  return control_ok({{"id", id}});
 }
 
 answer control_api::remove_faults(const parameters& p) {
@@ -183,32 +183,32 @@ answer control_api::show_journal(const parameters&) {
   }
   json::object counts;
   for (const auto& [operation, count] : hub_.arrived_of_) counts[operation] = count;
-  return ok({{"requests", std::move(list)}, {"counts", std::move(counts)}});
+  return control_ok({{"requests", std::move(list)}, {"counts", std::move(counts)}});
 }
 
 answer control_api::clear_journal(const parameters&) {
   hub_.journal_.clear();
   hub_.arrived_of_.clear();
-  return ok({{"cleared", true}});
+  return control_ok({{"cleared", true}});
 }
 
 answer control_api::show_usage(const parameters& p) {
   if (const auto id = p.find("id"); id != p.end()) {
     state_.find_user(id->second);
-    return ok(usage_body(id->second, hub_.records_.usage.of(id->second)));
+    return control_ok(usage_body(id->second, hub_.records_.usage.of(id->second)));
   }
   json::array list;
   for (const auto& [id, usage] : hub_.records_.usage.tenants()) list.emplace_back(usage_body(id, usage));
-  return ok({{"tenants", std::move(list)}});
+  return control_ok({{"tenants", std::move(list)}});
 }
 
 answer control_api::show_logs(const parameters&) {
   json::array list(hub_.records_.logs.begin(), hub_.records_.logs.end());
-  return ok({{"received", hub_.records_.logs_received}, {"logs", std::move(list)}});
+  return control_ok({{"received", hub_.records_.logs_received}, {"logs", std::move(list)}});
 }
 
 answer control_api::show_clock(const parameters&) {
-  return ok({{"now", format_rfc3339(hub_.now())}, {"advanced_ms", hub_.clock_offset_ms_}});
+  return control_ok({{"now", format_rfc3339(hub_.now())}, {"advanced_ms", hub_.clock_offset_ms_}});
 }
 
 answer control_api::advance_clock(const parameters& p) {

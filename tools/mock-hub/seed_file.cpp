@@ -13,23 +13,23 @@ json::value scalar(const YAML::Node& node) {
   return code ? json::value(text) : value;
 }
 
-json::value to_json(const YAML::Node& node) {
+json::value yaml_to_json(const YAML::Node& node) {
   if (node.IsScalar()) return scalar(node);
   if (node.IsSequence()) {
     json::array list;
-    for (const auto& item : node) list.emplace_back(to_json(item));
+    for (const auto& item : node) list.emplace_back(yaml_to_json(item));
     return list;
   }
   if (!node.IsMap()) return nullptr;
   json::object map;
-  for (const auto& member : node) map[member.first.Scalar()] = to_json(member.second);
+  for (const auto& member : node) map[member.first.Scalar()] = yaml_to_json(member.second);
   return map;
 }
 }  // namespace
 
 json::object read_seed_file(const std::string& path) {
   try {
-    auto seed = to_json(YAML::LoadFile(path));
+    auto seed = yaml_to_json(YAML::LoadFile(path));
     if (!seed.is_object()) throw std::runtime_error("it must be a map with users and faults");
     return seed.get_object();
   } catch (const std::exception& problem) {

@@ -10,7 +10,7 @@
 namespace waggle::ctl {
 namespace {
 
-void print_json(std::ostream& out, const audit_verdict& verdict) {
+void print_verdict_json(std::ostream& out, const audit_verdict& verdict) {
   std::string text;
   json_writer w(text);
   w.begin_object().member("ok", !verdict.fault.has_value()).member("files", verdict.files);
@@ -26,7 +26,7 @@ void print_json(std::ostream& out, const audit_verdict& verdict) {
   out << text << '\n';
 }
 
-void print_text(std::ostream& out, const audit_verdict& verdict, bool with_key) {
+void print_verdict(std::ostream& out, const audit_verdict& verdict, bool with_key) {
   if (const auto& fault = verdict.fault) {
     out << to_string(fault->kind) << ": " << printable(fault->file) << " line " << fault->line << " seq " << fault->seq
         << ": " << printable(fault->why) << '\n';
@@ -57,7 +57,7 @@ outcome<std::vector<std::string>> next_page(node_api& api, const audit_tail_opti
   return page;
 }
 
-std::string shown(json_value value) {
+std::string audit_cell(json_value value) {
   const auto text = value.is_string() ? std::string(value.as_string()) : value.missing() ? "" : value.to_text();
   return text.empty() ? "-" : printable(text);
 }
@@ -68,8 +68,8 @@ std::vector<std::string> row_of(const std::string& entry) {
   if (!root) return {};
   const auto& e = *root;
   const auto actor = e["actor"];
-  return {shown(e["at"]), shown(e["tenant_id"]), shown(actor["kind"]), shown(actor["id"]), shown(e["function"]),
-          shown(e["target"]), shown(e["status"]), shown(e["client_ip"])};
+  return {audit_cell(e["at"]), audit_cell(e["tenant_id"]), audit_cell(actor["kind"]), audit_cell(actor["id"]), audit_cell(e["function"]),
+          audit_cell(e["target"]), audit_cell(e["status"]), audit_cell(e["client_ip"])};
 }
 
 }  // namespace
@@ -107,9 +107,9 @@ outcome<exit_code> run_audit_verify(command_context& context, const audit_verify
                                             : verify_audit_file(options.file, proof);
   if (!verdict) return command_failure(exit_code::usage, printable(verdict.error().message));
   if (context.json())
-    print_json(context.io.out, *verdict);
+    print_verdict_json(context.io.out, *verdict);
   else
-    print_text(context.io.out, *verdict, proof.key != nullptr);
+    print_verdict(context.io.out, *verdict, proof.key != nullptr);
   return verdict->fault ? exit_code::failed : exit_code::ok;
 }
 

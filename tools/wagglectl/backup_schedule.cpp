@@ -8,7 +8,7 @@
 
 namespace waggle::ctl {
 namespace {
-std::string shown(json_value value) {
+std::string schedule_cell(json_value value) {
   if (value.is_string()) return printable(value.as_string());
   return value.missing() ? "-" : value.to_text();
 }
@@ -16,18 +16,18 @@ std::string shown(json_value value) {
 void print_schedule(std::ostream& out, json_value root) {
   const auto s = root["schedule"];
   if (!s.is_object()) {
-    out << shown(root["message"]) << '\n';
+    out << schedule_cell(root["message"]) << '\n';
     return;
   }
   const auto last = s["last"];
   std::vector<std::pair<std::string, std::string>> pairs = {
-      {"every hours", shown(s["every_hours"])}, {"daily at (UTC)", shown(s["daily_at"])}, {"format", shown(s["format"])}, {"mode", shown(s["mode"])},
-      {"full every", shown(s["full_every"])}, {"keep", shown(s["keep"])}, {"collections", s["collections"].is_array() ? shown(s["collections"]) : "all"},
-      {"next", shown(s["next_at"])}, {"last", shown(last["ended_at"])}};
+      {"every hours", schedule_cell(s["every_hours"])}, {"daily at (UTC)", schedule_cell(s["daily_at"])}, {"format", schedule_cell(s["format"])}, {"mode", schedule_cell(s["mode"])},
+      {"full every", schedule_cell(s["full_every"])}, {"keep", schedule_cell(s["keep"])}, {"collections", s["collections"].is_array() ? schedule_cell(s["collections"]) : "all"},
+      {"next", schedule_cell(s["next_at"])}, {"last", schedule_cell(last["ended_at"])}};
   if (last["error"].is_object())
-    pairs.emplace_back("failed", shown(last["error"]["message"]) + " (" + shown(last["error"]["code"]) + ")");
+    pairs.emplace_back("failed", schedule_cell(last["error"]["message"]) + " (" + schedule_cell(last["error"]["code"]) + ")");
   else
-    pairs.emplace_back("made", shown(last["backup_id"]));
+    pairs.emplace_back("made", schedule_cell(last["backup_id"]));
   print_pairs(out, pairs);
 }
 }  // namespace

@@ -10,16 +10,11 @@
 #include "tools/wagglectl/backup_drill.hpp"
 #include "tools/wagglectl/backup_transfer.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
 
-std::uint64_t number_of(json_value value) {
-  std::uint64_t n = 0;
-  static_cast<void>(value.get_uint64(n));
-  return n;
-}
-std::string shown(json_value value) { return value.is_string() ? printable(std::string(value.as_string())) : "-"; }
 std::string names_in(json_value list) {
   std::string out;
   if (list.is_array())

@@ -5,17 +5,11 @@
 #include "base/text_out.hpp"
 #include "net/peers/recovery.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
 #include "tools/wagglectl/unlock.hpp"
 
 namespace waggle::ctl {
 namespace {
-std::string shown(json_value value) {
-  std::uint64_t n = 0;
-  if (value.get_uint64(n)) return std::to_string(n);
-  const auto text = text_of(value);
-  return text.empty() ? "-" : printable(std::string(text));
-}
-
 /// Prints the answer as it is, or one line about it.
 outcome<exit_code> tell(command_context& context, const outcome<json_value>& root, const std::string& line) {
   if (!root) return root.error();

@@ -8,17 +8,11 @@
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
 using std::chrono::steady_clock;
-
-std::uint64_t number_of(json_value value) {
-  std::uint64_t n = 0;
-  static_cast<void>(value.get_uint64(n));
-  return n;
-}
-std::string shown(json_value value) { return value.is_string() ? printable(std::string(value.as_string())) : "-"; }
 
 std::string progress_of(json_value job) {
   const auto progress = job["progress"];

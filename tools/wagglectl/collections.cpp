@@ -7,7 +7,7 @@
 
 namespace waggle::ctl {
 namespace {
-std::string shown(json_value value) {
+std::string collection_cell(json_value value) {
   return printable(value.is_string() ? std::string(value.as_string()) : value.present() ? value.to_text() : "-");
 }
 /// A name the node would refuse is a usage error here; "user_…:docs" (operator scope) passes, the node judges it.
@@ -23,11 +23,11 @@ void print_collection(std::ostream& out, json_value c) {
   std::vector<std::pair<std::string, std::string>> rows;
   for (const char* name : {"name", "full_name", "collection_id", "owner_id", "description", "status", "dimension",
                            "metric", "embedding_provider", "vector_count", "document_count"})
-    if (!c[name].missing()) rows.emplace_back(name, shown(c[name]));
+    if (!c[name].missing()) rows.emplace_back(name, collection_cell(c[name]));
   std::uint64_t bytes = 0;
   if (c["size_bytes"].get_uint64(bytes)) rows.emplace_back("size", format_bytes(bytes));
   for (const char* name : {"quantization", "hnsw", "indexing_status", "replication_factor", "created_at", "updated_at"})
-    if (!c[name].missing()) rows.emplace_back(name, shown(c[name]));
+    if (!c[name].missing()) rows.emplace_back(name, collection_cell(c[name]));
   print_pairs(out, rows);
 }
 }  // namespace
@@ -47,8 +47,8 @@ outcome<exit_code> run_collections_list(command_context& context) {
     const json_value c(item);
     std::uint64_t bytes = 0;
     c["size_bytes"].get_uint64(bytes);
-    rows.push_back({shown(c["name"]), shown(c["vector_count"]), shown(c["dimension"]), shown(c["metric"]),
-                    format_bytes(bytes), shown(c["status"])});
+    rows.push_back({collection_cell(c["name"]), collection_cell(c["vector_count"]), collection_cell(c["dimension"]), collection_cell(c["metric"]),
+                    format_bytes(bytes), collection_cell(c["status"])});
   }
   print_table(context.io.out, {"NAME", "VECTORS", "DIMENSION", "METRIC", "SIZE", "STATUS"}, rows);
   return exit_code::ok;
@@ -95,7 +95,7 @@ outcome<exit_code> run_collections_delete(command_context& context, const std::s
   // Asked first, so that the question can say what is at stake and a wrong name is no question at all.
   auto found = api.get(target_of(name));
   if (!found) return found.error();
-  const std::string stake = "'" + printable(name) + "' with " + shown((*found)["vector_count"]) + " vectors";
+  const std::string stake = "'" + printable(name) + "' with " + collection_cell((*found)["vector_count"]) + " vectors";
   if (context.global.dry_run) {
     context.io.out << "would delete " << stake << '\n';
     return exit_code::ok;

@@ -103,7 +103,7 @@ void examine_machine(const doctor_options& options, std::vector<finding>& out) {
                                   "the node's user must be able to write there"});
 }
 
-void print_json(std::ostream& out, const std::vector<finding>& findings, bool healthy) {
+void print_findings_json(std::ostream& out, const std::vector<finding>& findings, bool healthy) {
   std::string text;
   json_writer w(text);
   w.begin_object().member("ok", healthy).key("checks").begin_array();
@@ -124,7 +124,7 @@ outcome<exit_code> run_doctor(command_context& context, const doctor_options& op
   const bool healthy =
       std::none_of(findings.begin(), findings.end(), [](const finding& f) { return f.result == verdict::fault; });
   if (context.json()) {
-    print_json(context.io.out, findings, healthy);
+    print_findings_json(context.io.out, findings, healthy);
   } else {
     std::vector<std::vector<std::string>> rows;
     for (const auto& f : findings) rows.push_back({std::string(verdict_name(f.result)), f.check, f.detail});

@@ -93,9 +93,9 @@ void write_key(json_writer& w, const hub_access_key& key) {
   w.end_object();
 }
 
-std::string shown(const std::string& text) { return text.empty() ? "-" : printable(text); }
+std::string key_cell(const std::string& text) { return text.empty() ? "-" : printable(text); }
 
-std::string shown(const std::vector<std::string>& list) {
+std::string key_cell(const std::vector<std::string>& list) {
   std::string out;
   for (const auto& text : list) out.append(out.empty() ? "" : ",").append(printable(text));
   return out.empty() ? "-" : out;
@@ -109,11 +109,11 @@ void print_key(const command_context& context, const hub_access_key& key) {
     context.io.out << text << '\n';
     return;
   }
-  std::vector<std::pair<std::string, std::string>> rows{{"id", shown(key.id)}, {"name", shown(key.name)},
-                                                        {"tenant", shown(key.user)}, {"permissions", shown(key.permissions)}};
-  rows.emplace_back("functions", key.functions ? shown(*key.functions) : "all");
-  rows.emplace_back("status", shown(key.status));
-  rows.emplace_back("expires", shown(key.expires_at));
+  std::vector<std::pair<std::string, std::string>> rows{{"id", key_cell(key.id)}, {"name", key_cell(key.name)},
+                                                        {"tenant", key_cell(key.user)}, {"permissions", key_cell(key.permissions)}};
+  rows.emplace_back("functions", key.functions ? key_cell(*key.functions) : "all");
+  rows.emplace_back("status", key_cell(key.status));
+  rows.emplace_back("expires", key_cell(key.expires_at));
   if (!key.secret.empty()) rows.emplace_back("key", printable(key.secret));
   print_pairs(context.io.out, rows);
 }
@@ -185,7 +185,7 @@ outcome<exit_code> run_hub_keys_list(command_context& context, const hub_key_opt
   }
   std::vector<std::vector<std::string>> rows;
   for (const auto& key : *list)
-    rows.push_back({shown(key.id), shown(key.name), shown(key.user), shown(key.permissions), shown(key.status), shown(key.expires_at)});
+    rows.push_back({key_cell(key.id), key_cell(key.name), key_cell(key.user), key_cell(key.permissions), key_cell(key.status), key_cell(key.expires_at)});
   print_table(context.io.out, {"ID", "NAME", "TENANT", "PERMISSIONS", "STATUS", "EXPIRES"}, rows);
   return exit_code::ok;
 }

@@ -8,7 +8,7 @@
 namespace waggle::ctl {
 namespace {
 
-std::string shown_list(json_value list) {
+std::string address_list(json_value list) {
   std::string out;
   if (list.is_array())
     for (const auto item : list.as_array())
@@ -33,8 +33,8 @@ outcome<exit_code> run_ip_lists(command_context& context, const ip_lists_options
     context.io.out << root->to_text() << '\n';
   else
     print_pairs(context.io.out, {{"tenant", printable(std::string(text_of((*root)["tenant_id"])))},
-                                 {"allowed", shown_list((*root)["allowlist"])},
-                                 {"blocked", shown_list((*root)["blocklist"])}});
+                                 {"allowed", address_list((*root)["allowlist"])},
+                                 {"blocked", address_list((*root)["blocklist"])}});
   return exit_code::ok;
 }
 

@@ -47,7 +47,7 @@ std::string shown_text(json_value text) {
   return value.empty() ? "-" : printable(std::string(value));
 }
 
-std::string target_of(const std::string& id) { return "/auth/keys/" + encode_segment(id); }
+std::string key_target(const std::string& id) { return "/auth/keys/" + encode_segment(id); }
 }  // namespace
 
 outcome<exit_code> run_keys_create(command_context& context, const key_options& options) {
@@ -100,7 +100,7 @@ outcome<exit_code> run_keys_revoke(command_context& context, const std::string& 
   }
   if (auto agreed = confirm(context.io, "Revoke " + stake, context.global.yes); !agreed) return agreed.error();
   auto api = context.api();
-  auto root = api.del(target_of(id));
+  auto root = api.del(key_target(id));
   if (!root) return root.error();
   if (context.json())
     context.io.out << root->to_text() << '\n';
@@ -115,7 +115,7 @@ outcome<exit_code> run_keys_rotate(command_context& context, const std::string& 
     return exit_code::ok;
   }
   auto api = context.api();
-  auto root = api.post(target_of(id) + "/rotate", "");
+  auto root = api.post(key_target(id) + "/rotate", "");
   if (!root) return root.error();
   if (context.json()) {
     context.io.out << root->to_text() << '\n';

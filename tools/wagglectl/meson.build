@@ -1,18 +1,27 @@
 # Reading import sources needs no server: a library of its own, for tests and fuzzers.
 import_readers_lib = static_library('wagglectl_import_readers',
-  'import/buffered_input.cpp', 'import/byte_source.cpp', 'import/csv_reader.cpp', 'import/jsonl_reader.cpp',
-  'import/npy_reader.cpp', 'import/record_reader.cpp', 'import/vecs_reader.cpp',
+  custom_target(kwargs: core_unit, output: 'import_readers.unity.cpp', input: [
+    'import/buffered_input.cpp', 'import/byte_source.cpp', 'import/csv_reader.cpp', 'import/jsonl_reader.cpp',
+    'import/npy_reader.cpp', 'import/record_reader.cpp', 'import/vecs_reader.cpp']),
   include_directories: root_inc, dependencies: base_dep)
 import_readers_dep = declare_dependency(link_with: import_readers_lib, include_directories: root_inc,
   dependencies: base_dep)
 # The command-line client is a library plus a small main, so that tests run whole commands in-process.
 wagglectl_lib = static_library('wagglectl',
-  'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_schedule.cpp', 'backup_transfer.cpp', 'backup_work.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'collections.cpp', 'completion.cpp', 'console.cpp', 'disk_probe.cpp', 'doctor.cpp',
-  'doctor_judge.cpp', 'endpoint.cpp', 'founding.cpp', 'http_client.cpp', 'hub_keys.cpp', 'import_command.cpp', 'ip_lists.cpp', 'keys.cpp', 'mcp.cpp', 'migrate.cpp', 'moves.cpp', 'node_settings.cpp', 'search.cpp',
-  'status.cpp', 'tenancy.cpp', 'tenant_copies.cpp', 'tenants.cpp', 'unlock.cpp', 'usage.cpp',
-  'import/batch.cpp', 'import/batch_sender.cpp', 'import/import_ledger.cpp', 'import/import_state.cpp',
-  'import/importer.cpp', 'import/interruption.cpp',
-  cpp_args: ['-DWAGGLE_VERSION="' + meson.project_version() + '"'],
+  custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [
+    'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
+    'moves.cpp', 'tenancy.cpp', 'tenant_copies.cpp']),
+  custom_target(kwargs: core_unit, output: 'shared_with_node.unity.cpp', input: ['completion.cpp', 'unlock.cpp']),
+  custom_target(kwargs: async_unit, output: 'http_client.unity.cpp', input: ['http_client.cpp']),
+  custom_target(kwargs: core_unit, output: 'import.unity.cpp', input: [
+    'import/batch.cpp', 'import/batch_sender.cpp', 'import/import_ledger.cpp', 'import/import_state.cpp',
+    'import/importer.cpp', 'import/interruption.cpp', 'import_command.cpp']),
+  custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
+    'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'backup_work.cpp', 'collections.cpp',
+    'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'hub_keys.cpp',
+    'ip_lists.cpp', 'keys.cpp', 'mcp.cpp', 'migrate.cpp', 'node_settings.cpp', 'search.cpp', 'status.cpp',
+    'tenants.cpp', 'usage.cpp']),
+  override_options: cold_code, cpp_args: version_arg,
   include_directories: root_inc,
   dependencies: [import_readers_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, net_config_dep, openssl_dep, peer_files_dep, cli11_dep, threads_dep])
 wagglectl_dep = declare_dependency(link_with: wagglectl_lib, include_directories: root_inc,

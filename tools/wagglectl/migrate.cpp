@@ -6,17 +6,11 @@
 
 #include "base/text_out.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
 constexpr std::chrono::milliseconds between_looks{500};
-
-std::string shown(json_value value) {
-  std::uint64_t n = 0;
-  if (value.get_uint64(n)) return std::to_string(n);
-  const auto text = text_of(value);
-  return text.empty() ? "-" : printable(std::string(text));
-}
 
 std::uint64_t number(json_value value) {
   std::uint64_t n = 0;
@@ -48,7 +42,7 @@ void print_plan(command_context& context, json_value plan) {
     out << "plan " << shown(plan["id"]) << ": " << shown(plan["phase"]) << (has_stopped(plan) ? ", stopped\n" : "\n");
 }
 
-std::string body_of(const std::string& plan) {
+std::string plan_body(const std::string& plan) {
   std::string body;
   json_writer(body).begin_object().member("plan_id", plan).end_object();
   return body;
@@ -113,7 +107,7 @@ outcome<exit_code> run_migrate_act(command_context& context, const std::string& 
         !agreed)
       return agreed.error();
   auto api = context.api();
-  auto root = api.post("/hub/migration/" + what, body_of(plan));
+  auto root = api.post("/hub/migration/" + what, plan_body(plan));
   bool asked = true;
   while (root && (*root)["completed_at"].missing()) {
     if (has_stopped(*root))

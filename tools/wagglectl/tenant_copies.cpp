@@ -5,16 +5,10 @@
 
 #include "base/text_out.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
-std::string shown(json_value value) {
-  std::uint64_t n = 0;
-  if (value.get_uint64(n)) return std::to_string(n);
-  const auto text = text_of(value);
-  return text.empty() ? "-" : printable(std::string(text));
-}
-
 void print_outcome(std::ostream& out, json_value root) {
   std::vector<std::vector<std::string>> rows;
   if (const auto list = root["collections"]; list.is_array())

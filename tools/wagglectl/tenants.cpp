@@ -4,6 +4,7 @@
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -11,13 +12,6 @@ constexpr std::size_t page_tenants = 1000;
 
 std::string route_of(const std::string& tenant, std::string_view what) {
   return "/hub/tenant/" + encode_segment(tenant) + "/" + std::string(what);
-}
-
-std::string shown(json_value value) {
-  std::uint64_t n = 0;
-  if (value.get_uint64(n)) return std::to_string(n);
-  const auto text = text_of(value);
-  return text.empty() ? "-" : printable(std::string(text));
 }
 
 std::string shown_bytes(json_value value) {

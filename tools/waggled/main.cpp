@@ -16,7 +16,7 @@
 #include "tools/waggled/reload.hpp"
 #include "tools/wagglectl/completion.hpp"
 #include "tools/wagglectl/unlock.hpp"
-#include "version.hpp"
+#include "tools/waggled/version.hpp"
 
 namespace {
 using namespace waggle;

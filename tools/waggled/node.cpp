@@ -15,7 +15,7 @@
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/shard/recall_sampler.hpp"
-#include "version.hpp"
+#include "tools/waggled/version.hpp"
 
 namespace waggle {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "storage/seal/guard.hpp"
 #include "tools/waggled/node.hpp"
-#include "version.hpp"
+#include "tools/waggled/version.hpp"
 
 namespace waggle {
 namespace {

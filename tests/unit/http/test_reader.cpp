@@ -140,7 +140,7 @@ TEST_CASE("reader: what two readers could understand differently is refused") {
   CHECK(status_of("GET / HTTP/1.1\r\n\r\n") == 400);
   CHECK(status_of("GET / HTTP/1.1\r\nHost: a\r\nHost: a\r\n\r\n") == 400);
   CHECK(status_of("GET / HTTP/1.1\r\nHost: a\r\n\0X: y\r\n\r\n") != 200);
-  CHECK(status_of(std::string("GET / HTTP/1.1\r\nHost: a\r\nX: a\0b\r\n\r\n", 39)) == 400);
+  CHECK(status_of(std::string("GET / HTTP/1.1\r\nHost: a\r\nX: a\0b\r\n\r\n", 35)) == 400);
   CHECK(status_of(std::string("GET /a\0b HTTP/1.1\r\nHost: a\r\n\r\n", 30)) == 400);
   CHECK(status_of("GET / HTTP/1.1\nHost: a\n\n") == 400);
   CHECK(status_of("GET / HTTP/2.0\r\nHost: a\r\n\r\n") == 400);

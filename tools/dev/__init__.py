@@ -1,0 +1,1 @@
+"""The build and test commands of ./waggle."""

@@ -1,0 +1,66 @@
+"""The suites there are, and the command that runs each."""
+
+import os
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from tools.dev.build import FUZZ, RELEASE, TSAN, BuildTree
+from tools.dev.process import CORES, ROOT
+from tools.dev.suites import Suite
+
+# Black-box tests mostly wait. tests/support/ports.py has port ranges for 16 workers.
+PYTEST_WORKERS = min(16, 3 * CORES)
+PYTEST_SECONDS_MAX = 5400
+# The suites in which threads meet.
+TSAN_SUITES = ("runtime", "auth")
+
+LINT = Suite("linters", [sys.executable, "-m", "tools.lint"], seconds_max=3600)
+
+
+def native_suites(tree: BuildTree) -> list[Suite]:
+    """Meson's tests, those with the longest time limit first."""
+    tree.configure()
+    tests = sorted(tree.introspect("tests"), key=lambda test: -test["timeout"])
+    return [Suite(test["name"], test["cmd"], test["env"]) for test in tests]
+
+
+def targets_of(tree: BuildTree, suites: Sequence[Suite]) -> list[str]:
+    """Their programs, and the programs that these start."""
+    files = {target["id"]: target["filename"][0] for target in tree.introspect("targets")}
+    programs = {suite.command[0] for suite in suites}
+    needed = {files[id_] for test in tree.introspect("tests") if test["cmd"][0] in programs for id_ in test["depends"]}
+    return sorted(os.path.relpath(file, tree.path) for file in programs | needed)
+
+
+def pytest_suite(arguments: Sequence[str], parallel: bool = True, env: Mapping[str, str] | None = None) -> Suite:
+    workers = ["-n", str(PYTEST_WORKERS), "--dist", "loadfile"] if parallel else []
+    report = f"--junitxml={RELEASE.path}/suites/pytest.xml"
+    return Suite(
+        "pytest",
+        [sys.executable, "-m", "pytest", "-q", "--color=no", *workers, report, *arguments],
+        {"WAGGLE_BUILD_DIR": str(RELEASE.path), **(env or {})},
+        PYTEST_SECONDS_MAX,
+    )
+
+
+def tsan_suites() -> list[Suite]:
+    env = {"TSAN_OPTIONS": f"exitcode=66 suppressions={ROOT}/tests/unit/runtime/tsan.supp"}
+    suites = {suite.name: suite for suite in native_suites(TSAN)}
+    return [replace(suites[name], name=f"tsan {name}", env=env) for name in TSAN_SUITES]
+
+
+def fuzz_suites(corpus: Path, seconds: int, options: Sequence[str] = ()) -> list[Suite]:
+    """New inputs go into a folder per target in `corpus`."""
+    FUZZ.configure()
+    suites = []
+    for target in FUZZ.introspect("targets"):
+        name = target["name"]
+        if target["type"] != "executable" or not name.startswith("fuzz"):
+            continue
+        (corpus / name).mkdir(parents=True, exist_ok=True)
+        inputs = [str(folder) for folder in (corpus / name, ROOT / "tests/fuzz/corpus" / name) if folder.is_dir()]
+        limits = [f"-max_total_time={seconds}", "-rss_limit_mb=2048", f"-artifact_prefix={FUZZ.path}/suites/{name}-"]
+        suites.append(Suite(name, [target["filename"][0], *limits, *options, *inputs], seconds_max=seconds + 300))
+    return suites

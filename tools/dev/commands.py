@@ -1,0 +1,91 @@
+"""What `./waggle test`, `check`, `fuzz` and `upgrade` do."""
+
+import shutil
+import subprocess
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from tools.dev import catalog
+from tools.dev.build import FUZZ, RELEASE, RELEASE_FILE, TSAN, BuildTree
+from tools.dev.process import CORES, ROOT, CommandError
+from tools.dev.selection import PROGRAMS, Selection, select
+from tools.dev.suites import Suite, Tally, run_suite, run_suites
+
+LOGS = RELEASE.path / "suites"
+CASE_RUNNER = "tests/contract/test_cases.py"
+UPGRADE_TESTS = "tests/cluster/test_mixed_versions.py"
+# A check is repeatable: the fuzzers start from one seed and make so many runs, fewer where those take too long.
+FUZZ_OPTIONS = ("-seed=20261121", "-runs=60000")
+FUZZ_SECONDS = 30
+
+
+def test(arguments: Sequence[str], cwd: Path) -> Tally:
+    chosen = Selection()
+    for argument in arguments:
+        chosen.update(select(argument, cwd))
+    native = [
+        replace(suite, name=f"{suite.name} {only}", command=[*suite.command, only]) if only else suite
+        for suite in catalog.native_suites(RELEASE)
+        for folder, only in sorted(chosen.native)
+        if Path(suite.command[0]).parent == RELEASE.path / folder
+    ]
+    if targets := catalog.targets_of(RELEASE, native) + chosen.python_targets():
+        RELEASE.build(targets)
+    tally = run_suites(native, LOGS, CORES)
+    if chosen.python:
+        files = {test.partition("::")[0] for test in chosen.python}
+        tally += run_suite(catalog.pytest_suite(sorted(chosen.python), parallel=len(files) > 2), LOGS)
+    if chosen.case_files and CASE_RUNNER not in chosen.python:
+        cases = catalog.pytest_suite([CASE_RUNNER, "-k", " or ".join(chosen.case_files)], parallel=False)
+        tally += run_suite(replace(cases, name="contract cases"), LOGS)
+    return tally
+
+
+def check(full: bool) -> Tally:
+    RELEASE.build()
+    tally = run_suites([catalog.LINT, *catalog.native_suites(RELEASE)], LOGS, CORES)
+    tests = ["tests", f"--ignore={UPGRADE_TESTS}", "--durations=30"]
+    tally += run_suite(catalog.pytest_suite([*tests, "-m", "not full"]), LOGS)
+    if full:
+        tally += run_suite(replace(catalog.pytest_suite([*tests, "-m", "full"]), name="pytest full"), LOGS)
+        tally += _build_and_run(TSAN, catalog.tsan_suites())
+        corpus = FUZZ.path / "corpus-of-check"
+        shutil.rmtree(corpus, ignore_errors=True)
+        tally += _build_and_run(FUZZ, catalog.fuzz_suites(corpus, FUZZ_SECONDS, FUZZ_OPTIONS))
+    return tally
+
+
+def fuzz(seconds: int) -> Tally:
+    return _build_and_run(FUZZ, catalog.fuzz_suites(FUZZ.path / "corpus", seconds))
+
+
+def upgrade(revision: str) -> Tally:
+    env = {"WAGGLE_BEFORE": str(_node_of(revision))}
+    RELEASE.build(PROGRAMS)
+    return run_suite(catalog.pytest_suite([UPGRADE_TESTS], parallel=False, env=env), LOGS)
+
+
+def _build_and_run(tree: BuildTree, suites: Sequence[Suite]) -> Tally:
+    tree.build(catalog.targets_of(tree, suites))
+    return run_suites(suites, tree.path / "suites", CORES)
+
+
+def _node_of(revision: str) -> Path:
+    """The waggled of another commit, built once."""
+    query = ["git", "rev-parse", "--short=7", "--verify", "--quiet", f"{revision}^{{commit}}"]
+    commit = subprocess.run(query, cwd=ROOT, capture_output=True, text=True, check=False).stdout.strip()
+    if not commit:
+        raise CommandError(f"there is no commit '{revision}'")
+    source = ROOT / "build/before" / commit
+    node = source / "build/release" / PROGRAMS[0]
+    if not node.exists():
+        source.mkdir(parents=True, exist_ok=True)
+        archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
+        subprocess.run(["tar", "-x"], cwd=source, input=archive, check=True)
+        native = source / RELEASE_FILE
+        options = ["--native-file", str(native)] if native.exists() else ["--buildtype=release", "-Dwerror=false"]
+        # Without the ceiling that node would report this checkout's commit as its own.
+        env = {"GIT_CEILING_DIRECTORIES": str(source.parent)}
+        BuildTree(source / "build/release", options, env, source).build(PROGRAMS[:2])
+    return node

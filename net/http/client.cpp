@@ -266,9 +266,16 @@ std::shared_ptr<asio::ssl::context> usual_context() {
   SSL_CTX_set_min_proto_version(tls->native_handle(), TLS1_2_VERSION);
   return tls;
 }
+
+/// Parsing the system's CA certificates takes a tenth of a second, so all clients share them, from the first https call.
+asio::ssl::context* or_system_context(const std::shared_ptr<asio::ssl::context>& own) {
+  if (own) return own.get();
+  static const auto shared = usual_context();
+  return shared.get();
+}
 }  // namespace
 
-http_client::http_client() : http_client(usual_context()) {}
+http_client::http_client() : http_client(std::shared_ptr<asio::ssl::context>()) {}
 http_client::http_client(std::shared_ptr<asio::ssl::context> tls) : core_(std::make_unique<core>(std::move(tls))) {}
 http_client::~http_client() = default;
 
@@ -280,7 +287,7 @@ asio::awaitable<result<http_client_reply>> http_client::call(http_client_request
   const core::origin origin(&asio::query(executor, asio::execution::context), url.tls, url.host, url.port, server_name);
   for (auto c = core_->take(origin);; c = nullptr) {
     const bool used_before = c != nullptr;
-    if (!c) c = std::make_unique<connection>(executor, url.tls ? core_->tls.get() : nullptr);
+    if (!c) c = std::make_unique<connection>(executor, url.tls ? or_system_context(core_->tls) : nullptr);
     c->tcp().expires_at(deadline);
     if (!used_before)
       if (auto opened = co_await open(*c, url, server_name); !opened) co_return opened.error();

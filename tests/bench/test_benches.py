@@ -9,6 +9,8 @@ import pytest
 
 from node import REPOSITORY, build_dir
 
+pytestmark = pytest.mark.full
+
 LIBRARIES = {"waggle in process", "hnswlib", "faiss"}
 SVG = "{http://www.w3.org/2000/svg}"
 

@@ -142,6 +142,7 @@ def test_a_follower_that_dies_is_replaced(make_cluster):
 
 
 @pytest.mark.parametrize("shared", [False, True])
+@pytest.mark.full
 def test_a_follower_that_stood_still_replaces_nothing(make_cluster, tmp_path, shared):
     folder = tmp_path / "all"
     settings = {"backup.shared": "true", "backup.backup_dir": str(folder)} if shared else {}
@@ -171,6 +172,7 @@ def test_cancelled_nothing_is_left_of_it_anywhere(make_cluster):
     assert client.ok("GET", "/hub/backups")["backups"] == [] and not any(files_of(node) for node in cluster.nodes)
 
 
+@pytest.mark.full
 def test_a_new_leader_gets_no_file_that_the_old_one_ordered(make_cluster):
     """The same full backup is asked of both, and what was written between is in it. What the old one ordered is given up, and takes nothing along."""
     cluster = make_cluster(**{"backup.max_mb_per_second": "1"})

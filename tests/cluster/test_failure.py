@@ -206,6 +206,7 @@ def test_another_leads_and_no_request_fails(make_cluster):
 
 
 @pytest.mark.parametrize("groups", ["1", "3"])
+@pytest.mark.full
 def test_a_node_that_needs_more_than_the_log(make_cluster, groups):
     """The log reaches back 64 MiB: who joins later, or was away for longer, gets the state itself."""
     cluster = make_cluster(2, **{"cluster.groups": groups})

@@ -1,6 +1,8 @@
 """Nodes on machines of their own, whose cables are pulled: the same promises as on one machine."""
 import time
 
+import pytest
+
 from test_failure import check, write_meanwhile, write_much
 
 
@@ -42,6 +44,7 @@ def test_a_leader_that_is_heard_and_hears_nothing(make_cluster, machines):
     check(cluster, write_meanwhile(cluster, block_one_way))
 
 
+@pytest.mark.full
 def test_a_copy_of_the_state_outlives_a_line_that_breaks(make_cluster, machines):
     cluster = make_cluster(2, machines=machines[:2], **{"cluster.copy_mb_per_second": "12"})
     client = cluster.any()

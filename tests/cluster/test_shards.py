@@ -1,6 +1,8 @@
 """Tenants are at home in different shards, and different nodes lead these."""
 import threading
 import time
+
+import pytest
 import uuid
 
 from client import Disconnected
@@ -142,6 +144,7 @@ def test_a_tenant_is_erased_wherever_it_is_at_home(company):
             assert [c["name"] for c in listed] == ([] if name.startswith("t") else [f"own-{name}"])
 
 
+@pytest.mark.full
 def test_a_shard_is_copied_while_the_node_serves_the_others(company):
     """One shard's log no longer has all that a node needs, the others' have: one that joins, and one that was away."""
     world = company(**{"cluster.groups": SHARDS, "cluster.replication_factor": "4"})

@@ -6,6 +6,8 @@ import random
 import secrets
 import threading
 
+import pytest
+
 from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_erasure import erase, traces
@@ -54,7 +56,7 @@ def test_each_node_holds_its_share_and_none_when_it_is_deleted(company):
     assert all(any(mark.encode() not in data for mark in marks) for data in files)
     assert cluster.any().ok("GET", "/cluster/tenants")["total"] == len(world.users)
     cluster.wait_until(lambda: {node.client(headers=cluster.headers).get("/metrics").text.count("\nvectorizer_vectors_total 60\n") for node in cluster.nodes} == {1})
-    client.ok("POST", "/collections/large/force-save")
+    client.seal("large")
     assert any(annexes(node, world) for node in cluster.nodes)
     assert_alike(cluster)
     client.ok("DELETE", "/collections/large")
@@ -63,6 +65,7 @@ def test_each_node_holds_its_share_and_none_when_it_is_deleted(company):
     assert not points_of(client, "large") and replicas(cluster).keys() == set(groups)
 
 
+@pytest.mark.full
 def test_one_that_grows_is_spread_and_nobody_notices(company):
     world = company(**SETTINGS, **COMPARED, **ROOMY, **{"limits.shard_split_points": "6000"})
     cluster, client = world.cluster, world.client("acme")
@@ -114,6 +117,7 @@ def test_one_that_grows_is_spread_and_nobody_notices(company):
     assert told(world, "vectors_inserted") == 5900 + sum(counts)  # the copying is nobody's usage
 
 
+@pytest.mark.full
 def test_a_leader_that_dies_while_it_spreads_one_loses_nothing(company):
     world = company(**SETTINGS, **COMPARED, **ROOMY, **{"limits.shard_split_points": "30000"})
     cluster, names = world.cluster, []
@@ -135,7 +139,7 @@ def test_a_leader_that_dies_while_it_spreads_one_loses_nothing(company):
         cluster.wait_until(lambda: groups_of(client, name))
         leader.start()
         assert len(points_of(client, name)) == client.ok("GET", "/cluster/usage")["vectors"] == 30001
-        client.ok("POST", f"/collections/{name}/force-save")
+        client.seal(name)
         client.ok("DELETE", f"/collections/{name}")
         return cut_short
     cluster.wait_until(is_cut_short, 300)
@@ -314,7 +318,7 @@ def test_nobody_can_be_an_annex(company):
     for name in world.keys:
         make_spread(cluster, world.client(name))
         world.client(name).ok("POST", "/collections/docs/points", {"points": [{"id": f"{name}{n}", "vector": [1, n]} for n in range(40)]})
-        world.client(name).ok("POST", "/collections/docs/force-save")
+        world.client(name).seal("docs")
     for name in world.keys:
         hits = world.client(name).ok("POST", "/collections/docs/search", {"vector": [1, 1], "limit": 100})["results"]
         assert {hit["id"] for hit in hits} == {f"{name}{n}" for n in range(40)}
@@ -374,7 +378,7 @@ def test_an_erased_tenant_leaves_the_other_groups_too(company):
     for name in ("deleted_before", "docs"):
         make_spread(cluster, client, name, 3, dimension=4)
         client.ok("POST", f"/collections/{name}/points", {"points": [{"id": f"id-{mark}-{n}", "vector": VECTOR, "payload": {"note": f"payload-{mark}"}} for n in range(50)]})
-        client.ok("POST", f"/collections/{name}/force-save")
+        client.seal(name)
     client.ok("DELETE", "/collections/deleted_before")
     assert all(found(node.data_dir, mark) for node in cluster.nodes)
     erase(world)

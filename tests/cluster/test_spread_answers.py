@@ -153,7 +153,7 @@ def test_writes(twins):
 def test_settings_reach_the_shards(twins):
     client, cluster = twins.client, twins.world.cluster
     client.ok("POST", "/collections/far_off/rename", {"new_name": "renamed"})
-    assert client.ok("POST", "/collections/renamed/force-save")["flushed"]
+    client.seal("renamed")
     assert client.ok("POST", "/collections/renamed/reencode", {"target_encoding": "sq8"})["state"] == "running"
     cluster.wait_until(lambda: client.ok("POST", "/collections/renamed/reencode", {"target_encoding": "sq8"})["state"] == "completed")
     assert points_of(client, "renamed") == points_of(client, "at_home")
@@ -173,8 +173,7 @@ def test_declared_indexes_reach_the_shards(twins):
 
     def index_bytes():
         assert client.ok("POST", "/collections/far_off/search", {"vector": NEAR})["results"]
-        while not client.ok("POST", "/collections/far_off/force-save")["flushed"]:
-            pass
+        client.seal("far_off")
         return client.ok("GET", "/collections/far_off")["size"]["index_bytes"]
 
     client.ok("POST", "/collections/far_off/points", {"points": [{"id": 1000 + n, "vector": NEAR, "payload": {"serial": f"bee-{n:020}"}} for n in range(rows)]})

@@ -5,6 +5,8 @@ import secrets
 import socket
 import threading
 import time
+
+import pytest
 import uuid
 
 from mock_hub import bearer
@@ -170,7 +172,7 @@ def test_its_data_travel_to_other_nodes_and_leave_the_old_ones(company):
         nodes = []
         for _ in range(4):
             nodes.append(has[move(cluster, user)["shard_id"]])
-            world.client(name).ok("POST", "/collections/docs/force-save")  # files, too
+            world.client(name).seal("docs")  # files, too
     assert len({frozenset(n) for n in nodes}) > 1 and not writers.failed, writers.failed[:3]
     cluster.wait_until(lambda: replicas(cluster) == has)
     writers.check()
@@ -233,6 +235,7 @@ def test_a_node_that_comes_later_gets_it_once(company):
     assert [mine.ok("GET", f"/collections/docs/vectors/{n}?consistency=eventual")["payload"]["text"] for n in (0, 1)] == ["old", "new"]
 
 
+@pytest.mark.full
 def test_nothing_is_lost_whoever_dies_meanwhile(company):
     world = everywhere(company, **{"cluster.compare_after_seconds": "2"})
     cluster, user, headers = world.cluster, world.users["acme"], bearer(world.keys["acme"])

@@ -20,7 +20,7 @@ def test_the_node_finds_out_what_it_takes(node):
     for first in range(0, ROWS, 3000):
         client.ok("POST", "/collections/docs/points", {"points": [
             {"id": n, "vector": [chance.random() for _ in range(8)]} for n in range(first, first + 3000)]})
-    client.ok("POST", "/collections/docs/force-save")
+    client.seal("docs")
 
     def query():
         return {"vector": [chance.random() for _ in range(8)], "limit": 10}

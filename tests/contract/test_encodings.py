@@ -3,6 +3,8 @@ import random
 import re
 import time
 
+import pytest
+
 DIMENSION, ROWS = 768, 5000  # enough for a graph, and for their memory to stand out
 FLOATS = ROWS * DIMENSION * 4
 
@@ -24,8 +26,7 @@ def fill(client, rows, name, **settings):
     for first in range(0, ROWS, 500):
         client.ok("POST", f"/collections/{name}/points", {"points": [
             {"id": n, "vector": rows[n], "payload": {"n": n}} for n in range(first, first + 500)]})
-    while not client.ok("POST", f"/collections/{name}/force-save")["flushed"]:
-        pass
+    client.seal(name)
 
 
 def reencode(client, encoding):
@@ -63,6 +64,7 @@ def memory(node):
     return resident / FLOATS, float(counted[1]) / FLOATS
 
 
+@pytest.mark.full
 def test_one_collection_in_every_encoding(node):
     client = node.client()
     rows, queries = vectors()
@@ -93,7 +95,7 @@ def test_collections_that_begin_encoded(make_node):
     assert client.ok("POST", "/collections", {"name": "b", "dimension": 8, "quantization": {"type": "sq8"}})["quantization"]["type"] == "sq8"
     client.ok("POST", "/collections/c/points", {"points": [{"id": 1, "vector": [0.1, 0.7]}]})
     assert client.ok("GET", "/collections/c")["quantization"]["type"] == "binary"
-    client.ok("POST", "/collections/c/force-save")
+    client.seal("c")
     # Too few for a graph: searched exactly.
     assert [row["vector"] for row in found(client, "c", [0.2, 0.6])] == [[0.1, 0.7]]
 
@@ -102,7 +104,7 @@ def test_a_damaged_file_is_replaced_by_its_points(node):
     client = node.client()
     client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
     client.ok("POST", "/collections/docs/points", {"points": [{"id": n, "vector": [n, 1]} for n in range(1, 6)]})
-    assert client.ok("POST", "/collections/docs/force-save")["flushed"]
+    client.seal("docs")
     file, = node.data_dir.glob("*/*/*/*.segment")
     with open(file, "r+b") as f:
         f.seek(-1, 2)
@@ -110,7 +112,7 @@ def test_a_damaged_file_is_replaced_by_its_points(node):
         f.seek(-1, 2)
         f.write(bytes([last ^ 1]))
     reencode(client, "sq8")
-    assert client.ok("POST", "/collections/docs/force-save")["flushed"]
+    client.seal("docs")
     assert not file.exists()
     assert sorted(row["vector"] for row in found(client, "docs", [3, 1])) == [[n, 1] for n in range(1, 6)]
 

@@ -43,7 +43,7 @@ def fill(client, count, sealed, shards=2):
     client.ok("POST", "/collections/docs/points", {"points": [
         {"id": i, "vector": [1, n / count], "payload": {"content": f"honey {n}"}} for n, i in enumerate(client.wanted)]})
     if sealed:
-        client.ok("POST", "/collections/docs/force-save")
+        client.seal("docs")
 
 
 def end(client, id, at):
@@ -61,7 +61,7 @@ def test_nobody_sees_a_point_after_its_end(node, sealed):
     for i, at in ends.items():
         assert end(client, i, at) == {"id": i, "collection": "docs", "expires_at": at, "status": "updated"}
     if sealed:
-        client.ok("POST", "/collections/docs/force-save")
+        client.seal("docs")
     asked = 0
     while now_ms() < start + 50 * len(ends):
         for name, road in {**ROADS, **COUNTS}.items():
@@ -171,7 +171,7 @@ def test_a_restart_does_not_bring_them_back(node):
     fill(client, 20, False)
     for i in client.wanted[:10]:
         end(client, i, now_ms() + 1200)
-    client.ok("POST", "/collections/docs/force-save")
+    client.seal("docs")
     assert node.stop() == 0
     time.sleep(1.3)
     node.start()

@@ -33,7 +33,7 @@ def client(tmp_path_factory):
         for name, shards in (("one", 1), ("three", 3), ("sealed", 1)):
             client.ok("POST", "/collections", {"name": name, "dimension": 2, "sharding": {"shard_count": shards}})
             upsert(client, name)
-        client.ok("POST", "/collections/sealed/force-save")
+        client.seal("sealed")
         yield client
 
 

@@ -79,6 +79,7 @@ def test_a_large_body_is_read_beside_the_workers(node, client, path, body):
     ("/collections/c/search", {"vector": [1] * 8, "limit": 150}),
     ("/batch_search", {"collection": "c", "queries": [{"vector": [1] * 8}] * 100}),
     ("/multi_collection_search", {"collections": ["c"] * 100, "query": "bee", "max_total_results": 500})], ids=["search", "batch", "collections"])
+@pytest.mark.full
 def test_an_answer_has_a_limit(client, path, body):
     for first in range(0, 150, 50):
         client.ok("POST", "/collections/c/points", {"points": [

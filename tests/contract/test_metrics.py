@@ -118,7 +118,7 @@ def scrape(tmp_path_factory):
         for first in range(0, POINTS, 3000):
             points = [{"id": str(n), "vector": [n, 1]} for n in range(first, first + 3000)]
             client.ok("PUT", "/collections/docs/points", {"points": points})
-        client.ok("POST", "/collections/docs/force-save")
+        client.seal("docs")
         client.ok("POST", "/collections/docs/search", {"vector": [5, 1], "limit": 7})
         client.ok("POST", "/collections/docs/search/text", {"query": "nothing"})
         client.ok("POST", "/collections/docs/hybrid_search", {"query": "nothing"})

@@ -29,8 +29,7 @@ def test_it_is_that_of_an_exact_search(node, metric, make):
     chance.shuffle(rows)
     client.ok("POST", "/collections", {"name": metric, "dimension": DIMENSION, "metric": metric})
     client.ok("POST", f"/collections/{metric}/points", {"points": [{"id": f"{ROWS - n:05}", "vector": row} for n, row in enumerate(rows)]})
-    while not client.ok("POST", f"/collections/{metric}/force-save")["flushed"]:
-        pass
+    client.seal(metric)
     assert client.ok("POST", f"/collections/{metric}/explain", {"vector": queries[0], "limit": 1})["trace"]["visited_nodes"] > 0
 
     def nearest(**params):

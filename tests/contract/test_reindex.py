@@ -22,7 +22,7 @@ def test_graphs_are_built_again(node):
     for first in range(0, ROWS, 1000):
         client.ok("POST", "/collections/docs/points", {"points": [
             {"id": n, "vector": [chance.random() + 0.1 for _ in range(4)]} for n in range(first, first + 1000)]})
-    client.ok("POST", "/collections/docs/force-save")
+    client.seal("docs")
     until_built(client)
     assert graphs(node) == ["m8-e40.segment"]
     told = client.ok("POST", "/collections/docs/reindex", {"m": 24, "ef_search": 77})

@@ -32,7 +32,7 @@ class Traces:
         client.ok("POST", "/insert", {"collection": self.collection, "text": f"{self.text} honey and bees"})
         client.ok("PUT", f"/collections/{self.snapshot_of}/points", {"points": [{"id": f"{self.id}-s", "vector": [1, 2]}]})
         client.ok("POST", f"/collections/{self.snapshot_of}/snapshot")
-        client.ok("POST", f"/collections/{self.collection}/force-save")
+        client.seal(self.collection)
         client.ok("POST", "/search", {"collection": self.collection, "vector": [1] * 32, "limit": 3})
 
     def all(self):
@@ -155,7 +155,8 @@ def test_writers_at_work_neither_block_it_nor_get_in(world):
     threads = [threading.Thread(target=write, args=(n,)) for n in range(4)]
     for t in threads:
         t.start()
-    time.sleep(0.3)
+    while len(world.client("acme").ok("GET", "/collections")["collections"]) < 20:  # the writers are under way
+        time.sleep(0.01)
     assert clean(world).status == 200
     stop.set()
     for t in threads:

@@ -59,6 +59,7 @@ def test_an_idle_tenant_is_reported_each_hour(start_world, isolation):
     assert not reports_of(world, "birch"), "it was never here"
 
 
+@pytest.mark.full
 def test_gauges_by_collection_and_not_of_the_erased(start_world):
     world = start_world(**HOURLY, **{"hub.usage.style": "per_collection"})
     for who in ("acme", "birch"):

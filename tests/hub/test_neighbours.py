@@ -91,8 +91,7 @@ def test_a_long_build_holds_up_nobody_else_and_ends_with_its_collection(start_wo
         client.ok("POST", "/collections", {"name": "small", "dimension": 256})
         client.ok("POST", "/collections/small/vectors", {"vectors": rows[:10]})
         assert client.ok("POST", "/collections/small/search", rows[0])["results"]
-        while not client.ok("POST", "/collections/small/force-save")["flushed"]:
-            pass
+        client.seal("small")
 
     def builds():
         return int(re.search(r"^waggle_index_build_seconds_count (\d+)$", world.service().get("/metrics").text, re.M)[1])

@@ -93,6 +93,8 @@ def test_kill_under_load_of_many_tenants(world):
         floods = {who: Flood(world, who, round) for who in names}
         for flood in floods.values():
             flood.start()
+        while any(flood.is_alive() and not flood.acked for flood in floods.values()):
+            time.sleep(0.01)
         time.sleep(0.6)
         world.node.kill9()
         for flood in floods.values():

@@ -14,8 +14,7 @@ def settled(node):
     """The bytes of the collection's indexes, when all of it is in files and nothing is due. No filter asks."""
     client = node.client()
     client.ok("POST", "/collections/docs/search", {"vector": [1, 1]})
-    while not client.ok("POST", "/collections/docs/force-save")["flushed"]:
-        pass
+    client.seal("docs")
     return client.ok("GET", "/collections/docs")["size"]["index_bytes"]
 
 

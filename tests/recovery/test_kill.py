@@ -189,7 +189,7 @@ class Run:
             w.pending = None
 
 
-@pytest.mark.parametrize("directory", range(DIRECTORIES))
+@pytest.mark.parametrize("directory", [0, 1, *(pytest.param(n, marks=pytest.mark.full) for n in range(2, DIRECTORIES))])
 def test_kill(make_node, directory):
     seed = SEED + directory
     print(f"seed {seed} (WAGGLE_SEED={SEED})")

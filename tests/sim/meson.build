@@ -5,5 +5,5 @@ sim = executable('sim',
 test('simulator', sim, args: ['--seconds', '30'], timeout: 120)
 test('simulator replays', sim, args: ['--twice', '--seconds', '10'], timeout: 120)
 foreach mutant : ['no-fsync', 'early-answer', 'no-fence', 'no-owner-check', 'double-apply', 'own-group', 'no-witness']
-  test('simulator finds ' + mutant, sim, args: ['--mutant', mutant, '--seconds', '300'], timeout: 400)
+  test('simulator finds ' + mutant, sim, args: ['--mutant', mutant, '--seconds', '300'], timeout: 400, suite: 'full')
 endforeach

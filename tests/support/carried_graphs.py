@@ -16,8 +16,7 @@ def put(client, numbers, shift=0, **more):
 
 
 def seal(client):
-    while not client.ok("POST", "/collections/docs/force-save")["flushed"]:
-        pass
+    client.seal("docs")
 
 
 def fill(client, points=POINTS, **settings):

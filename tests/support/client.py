@@ -91,6 +91,11 @@ class Client:
         assert response.status == 200, f"{method} {path}: {response!r}"
         return response.json()
 
+    def seal(self, collection):
+        """Returns when its points are in segment files. One force-save gives up waiting before a busy machine has built them."""
+        while not self.ok("POST", f"/collections/{collection}/force-save")["flushed"]:
+            pass
+
     def close(self):
         if self._connection is not None:
             self._connection.close()

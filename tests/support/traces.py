@@ -14,7 +14,7 @@ def leave(client, mark, points=300):
     for first in range(0, points, 100):
         client.ok("PUT", "/collections/docs/points", {"points": [
             {"id": f"id-{mark}-{n}", "vector": VECTOR, "payload": {"note": f"payload-{mark}-{secrets.token_hex(40)}"}} for n in range(first, first + 100)]})
-    client.ok("POST", "/collections/docs/force-save")
+    client.seal("docs")
     client.ok("POST", "/hub/backups", {"name": f"backup-{mark}"})
     client.ok("PUT", "/collections/docs/points", {"points": [{"id": f"id-{mark}-last", "vector": VECTOR, "payload": {"note": f"payload-{mark}-last"}}]})
 

@@ -19,11 +19,16 @@ TSAN_SUITES = ("runtime", "auth")
 LINT = Suite("linters", [sys.executable, "-m", "tools.lint"], seconds_max=3600)
 
 
-def native_suites(tree: BuildTree) -> list[Suite]:
-    """Meson's tests, those with the longest time limit first."""
+def native_suites(tree: BuildTree, full: bool = True) -> list[Suite]:
+    """Meson's tests, those with the longest time limit first. Long runs are in a Meson or doctest suite named full."""
     tree.configure()
-    tests = sorted(tree.introspect("tests"), key=lambda test: -test["timeout"])
-    return [Suite(test["name"], test["cmd"], test["env"]) for test in tests]
+    suites = []
+    for test in sorted(tree.introspect("tests"), key=lambda test: -test["timeout"]):
+        is_doctest = Path(test["cmd"][0]).is_relative_to(tree.path / "tests/unit")
+        options = ["--test-suite-exclude=full"] if is_doctest and not full else []
+        if full or "waggle:full" not in test["suite"]:
+            suites.append(Suite(test["name"], [*test["cmd"], *options], test["env"]))
+    return suites
 
 
 def targets_of(tree: BuildTree, suites: Sequence[Suite]) -> list[str]:

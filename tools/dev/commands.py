@@ -44,7 +44,7 @@ def test(arguments: Sequence[str], cwd: Path) -> Tally:
 
 def check(full: bool) -> Tally:
     RELEASE.build()
-    tally = run_suites([catalog.LINT, *catalog.native_suites(RELEASE)], LOGS, CORES)
+    tally = run_suites([catalog.LINT, *catalog.native_suites(RELEASE, full)], LOGS, CORES)
     tests = ["tests", f"--ignore={UPGRADE_TESTS}", "--durations=30"]
     tally += run_suite(catalog.pytest_suite([*tests, "-m", "not full"]), LOGS)
     if full:

@@ -256,7 +256,7 @@ class life {
 };
 }  // namespace
 
-TEST_CASE("past: each position is what a model remembers of it") {
+TEST_CASE("past: each position is what a model remembers of it" * doctest::test_suite("full")) {
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     CAPTURE(seed);
     const bool apart = seed % 4 == 0;

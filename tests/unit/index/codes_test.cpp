@@ -217,7 +217,7 @@ TEST_CASE("of many equal rows a walk by codes finds the first ones") {
   }
 }
 
-TEST_CASE("codes that lose the order are known for it") {
+TEST_CASE("codes that lose the order are known for it" * doctest::test_suite("full")) {
   const std::atomic<bool> never{false};
   const auto keeps = [&never](vectors set, metric measure) {
     set.finish();

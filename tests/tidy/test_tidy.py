@@ -245,6 +245,16 @@ def test_headers_open_with_what_they_are():
     complain(problems)
 
 
+def test_links_name_existing_headings():
+    problems = []
+    for path in tracked(".md"):
+        for target, anchor in re.findall(r"\]\(([^)#:\s]*)#([^)\s]+)\)", text_of(path)):
+            headings = re.findall(r"^#+ (.*)", text_of(os.path.join(os.path.dirname(path), target) if target else path), re.M)
+            if anchor not in [re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings]:
+                problems.append(f"{path}: {target} has no heading for #{anchor}")
+    complain(problems)
+
+
 def test_links_in_documents_hold():
     problems = []
     for path in tracked(".md"):

@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import signal
+import socket
 import subprocess
 import sys
 import threading
@@ -114,6 +115,16 @@ class Node(Program):
             sys.exit(f"node {self.name} ended; its log: {self.log}")
 
 
+def require_free_ports(nodes):
+    for port in (port for node in nodes if not node.pid() for port in (node.port, node.peer_port)):
+        with socket.socket() as probe:
+            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            try:
+                probe.bind(("127.0.0.1", port))
+            except OSError:
+                sys.exit(f"port {port} is taken; if ./waggle up started that node, stop it with ./waggle down")
+
+
 def wait_until(true, what):
     limit = time.monotonic() + PATIENCE
     while not (found := true()):
@@ -152,6 +163,7 @@ def up(count):
     STATE.mkdir(parents=True, exist_ok=True)
     hub = Hub()
     nodes = known_nodes() or [Node(i) for i in range(1, count + 1)]
+    require_free_ports(nodes)
     if not any(node.pid() for node in nodes):
         hub.stop()  # nobody needs the old one
     hub.start()

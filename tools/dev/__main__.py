@@ -12,6 +12,7 @@ from tools.dev.process import CommandError, stop_children
 
 def stop(number: int, _frame: FrameType | None) -> None:
     stop_children()
+    print("\nwaggle: interrupted", file=sys.stderr)
     sys.exit(128 + number)
 
 

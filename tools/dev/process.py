@@ -34,6 +34,8 @@ def run_logged(command: Sequence[str], log: Path, seconds: int, env: Mapping[str
     _running.add(child)
     status = child.wait()
     _running.discard(child)
+    if _stopping.is_set():
+        raise CommandError("interrupted")
     return status
 
 

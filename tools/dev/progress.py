@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from typing import TextIO
 
 # Mean compile times on a 2.0 GHz Xeon (docs/benchmarks.md).
-UNITY_FILE_SECONDS = 22
-SINGLE_FILE_SECONDS = 4
+UNITY_FILE_SECONDS = 17
+SINGLE_FILE_SECONDS = 3
 
 
 def cost_of(step: str) -> int:

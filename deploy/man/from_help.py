@@ -1,6 +1,7 @@
 """Prints the man page of a CLI11 program, from the --help of the program and of every subcommand.
 
 Usage: from_help.py PROGRAM VERSION APPENDIX, where APPENDIX is a roff file with the sections that --help lacks.
+Its first section, DESCRIPTION, goes before the options.
 """
 
 import re
@@ -82,14 +83,14 @@ def command_sections(program: Path, parents: list[str], subcommands: list[Entry]
         yield from command_sections(program, command, page.subcommands)
 
 
-def man_page(program: Path, version: str) -> Iterator[str]:
+def man_page(program: Path, version: str, description: str) -> Iterator[str]:
     page = read_help(program, [])
     summary = page.summary.removeprefix(f"{program.name}: ").removesuffix(".")
     yield f'.TH {program.name.upper()} 1 "" "Waggle {version}" "Waggle Manual"'
     # Without hyphenation and justification, an option can be searched for and copied.
     yield from (".nh", ".ad l")
     yield from (".SH NAME", rf"{program.name} \- {escape(summary)}")
-    yield from (".SH SYNOPSIS", escape(page.usage))
+    yield from (".SH SYNOPSIS", escape(page.usage), description)
     yield from (".SH OPTIONS", *tagged_list(page.arguments))
     if page.subcommands:
         yield from (".SH COMMANDS", *command_sections(program, [], page.subcommands))
@@ -99,7 +100,8 @@ def man_page(program: Path, version: str) -> Iterator[str]:
 
 def main() -> None:
     program, version, appendix = sys.argv[1:]
-    lines = [*man_page(Path(program).absolute(), version), Path(appendix).read_text(encoding="utf-8")]
+    description, *sections = re.split(r"\n(?=\.SH )", Path(appendix).read_text(encoding="utf-8"))
+    lines = [*man_page(Path(program).absolute(), version, description), *sections]
     sys.stdout.buffer.write("\n".join(lines).encode())
 
 

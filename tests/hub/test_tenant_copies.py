@@ -346,5 +346,7 @@ def test_the_command_line(world):
     told = run("clone", world.users["acme"], "--to", world.users["birch"])
     assert told.returncode == 1 and "COLLECTION_ALREADY_EXISTS" in told.stdout, told
     world.client("birch").ok("DELETE", "/collections/docs")
+    told = run("--dry-run", "transfer", world.users["acme"], "--to", world.users["birch"], "--yes")
+    assert told.returncode == 0 and names(world.client("acme")) == {"docs"} and names(world.client("birch")) == set(), told
     told = run("transfer", world.users["acme"], "--to", world.users["birch"], "--yes")
     assert told.returncode == 0 and names(world.client("acme")) == set(), told

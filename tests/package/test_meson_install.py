@@ -75,6 +75,8 @@ def test_the_man_page_has_every_option_of_help(prefix, command):
     options = re.search(r"^Options:\n.*\n((?: .*\n)+)", text, re.M)[1]
     assert f"{command} [OPTIONS]" in page
     assert " ".join(options.split()) in page
+    assert re.search("SYNOPSIS .* DESCRIPTION .* OPTIONS .* EXAMPLES ", page)
+    assert not re.search(r"(INT|FLOAT|TEXT):\S", page)
 
 
 @pytest.mark.parametrize(("program", "typed", "expected"), COMPLETIONS)

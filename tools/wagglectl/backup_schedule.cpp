@@ -33,16 +33,16 @@ void print_schedule(std::ostream& out, json_value root) {
 }  // namespace
 
 backup_schedule_command::backup_schedule_command(CLI::App& backup)
-    : command_(backup.add_subcommand("schedule", "When backups are made by themselves: shows it, sets it, or ends it")) {
+    : command_(backup.add_subcommand("schedule", "Show, set or remove the backup schedule")) {
   command_->fallthrough();
-  auto* hours = command_->add_option("--every-hours", every_hours_, "One each so many hours")->check(CLI::PositiveNumber);
-  auto* at = command_->add_option("--daily-at", daily_at_, "One a day, within half an hour from then on (UTC)")->type_name("HH:MM")->excludes(hours);
-  auto* off = command_->add_flag("--off", off_, "None any more; those that were made stay")->excludes(hours)->excludes(at);
-  command_->add_option("--format", format_, "json, which others read, or native, which is faster")->check(CLI::IsMember({"json", "native"}))->excludes(off);
-  command_->add_flag("--incremental", incremental_, "Only what was written since the one before")->excludes(off);
-  command_->add_option("--full-every", full_every_, "Of incremental ones each so manieth has everything (7)")->check(CLI::PositiveNumber)->excludes(off);
-  command_->add_option("--keep", keep_, "So many of them; otherwise all that the node keeps")->check(CLI::PositiveNumber)->excludes(off);
-  command_->add_option("--collections", collections_, "Only these, separated by commas")->delimiter(',')->excludes(off);
+  auto* hours = command_->add_option("--every-hours", every_hours_, "Hours between backups")->check(CLI::PositiveNumber);
+  auto* at = command_->add_option("--daily-at", daily_at_, "Back up daily, within 30 minutes after this time (UTC)")->type_name("HH:MM")->excludes(hours);
+  auto* off = command_->add_flag("--off", off_, "Remove the schedule and keep existing backups")->excludes(hours)->excludes(at);
+  command_->add_option("--format", format_, "Backup format: json is portable, native is faster")->check(CLI::IsMember({"json", "native"}))->excludes(off);
+  command_->add_flag("--incremental", incremental_, "Back up only the changes since the previous backup")->excludes(off);
+  command_->add_option("--full-every", full_every_, "With --incremental, make every Nth backup a full one (default 7)")->check(CLI::PositiveNumber)->excludes(off);
+  command_->add_option("--keep", keep_, "Number of scheduled backups to keep (default: the node's retention limit)")->check(CLI::PositiveNumber)->excludes(off);
+  command_->add_option("--collections", collections_, "Back up only these comma-separated collections")->delimiter(',')->excludes(off);
 }
 
 bool backup_schedule_command::parsed() const { return command_->parsed(); }

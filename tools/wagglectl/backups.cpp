@@ -88,10 +88,10 @@ outcome<exit_code> tell_made(command_context& context, const outcome<json_value>
 }  // namespace
 
 backup_commands::backup_commands(CLI::App& app) {
-  auto* all = app.add_subcommand("backup", "Backups of a user's collections");
+  auto* all = app.add_subcommand("backup", "Back up and restore a tenant's collections");
   all->require_subcommand(1);
   all->fallthrough();
-  all->add_option("--user", user_, "Whose; for operators")->type_name("UUID");
+  all->add_option("--user", user_, "Tenant for which an operator acts; the login --user must precede `backup`")->type_name("UUID");
   const auto command = [all](const char* name, const char* what) {
     auto* c = all->add_subcommand(name, what);
     c->fallthrough();
@@ -99,46 +99,46 @@ backup_commands::backup_commands(CLI::App& app) {
   };
   const auto with_id = [this](CLI::App* c) { c->add_option("id", id_, "UUID of the backup")->required(); };
   const auto with_collections = [this](CLI::App* c) {
-    c->add_option("--collections", collections_, "Only these, separated by commas")->delimiter(',');
+    c->add_option("--collections", collections_, "Include only these comma-separated collections")->delimiter(',');
   };
-  create_ = command("create", "Make a backup while everything goes on");
-  create_->add_option("name", name_, "How it shall be called")->required();
-  create_->add_option("--description", description_, "Any text");
+  create_ = command("create", "Create an online backup");
+  create_->add_option("name", name_, "Name of the backup")->required();
+  create_->add_option("--description", description_, "Description of the backup");
   with_collections(create_);
-  create_->add_option("--format", format_, "json, which others read, or native, which is faster")->check(CLI::IsMember({"json", "native"}));
-  create_->add_flag("--incremental", incremental_, "Only what was written since an earlier native backup");
-  create_->add_option("--base", base_, "Which one; otherwise the newest")->type_name("UUID");
-  list_ = command("list", "Backups, newest first");
-  show_ = command("show", "One backup");
-  verify_ = command("verify", "Read all of a backup and compare it with its checksums");
-  download_ = command("download", "Fetch a backup as a file");
+  create_->add_option("--format", format_, "Backup format: json is portable, native is faster")->check(CLI::IsMember({"json", "native"}));
+  create_->add_flag("--incremental", incremental_, "Back up only the changes since an earlier native backup");
+  create_->add_option("--base", base_, "Base of the incremental backup (default: the newest native backup)")->type_name("UUID");
+  list_ = command("list", "List backups, newest first");
+  show_ = command("show", "Describe a backup");
+  verify_ = command("verify", "Verify a backup's checksums");
+  download_ = command("download", "Save a backup to a local file");
   for (auto* c : {show_, verify_, download_}) with_id(c);
-  download_->add_option("file", file_, "Where to")->type_name("FILE")->required();
-  upload_ = command("upload", "Bring in a file that was downloaded");
-  upload_->add_option("file", file_, "Which")->type_name("FILE")->required();
-  upload_->add_option("--name", name_, "How the backup shall be called");
-  restore_ = command("restore", "Bring collections back");
+  download_->add_option("file", file_, "File to write")->type_name("FILE")->required();
+  upload_ = command("upload", "Upload a backup file");
+  upload_->add_option("file", file_, "Backup file to upload")->type_name("FILE")->required();
+  upload_->add_option("--name", name_, "Name of the uploaded backup");
+  restore_ = command("restore", "Restore collections from a backup or to a point in time");
   auto* saved = restore_->add_option("id", id_, "UUID of the backup");
-  auto* time = restore_->add_option("--at", at_, "What there was then instead of a backup, e.g. 2026-11-21T08:30:00Z")->type_name("TIME");
-  auto* position = restore_->add_option("--lsn", lsn_, "The same by its number")->type_name("N");
+  auto* time = restore_->add_option("--at", at_, "Restore to this point in time, such as 2026-11-21T08:30:00Z")->type_name("TIME");
+  auto* position = restore_->add_option("--lsn", lsn_, "Restore to this log sequence number; see `backup restore-points`")->type_name("N");
   for (auto* one : {time, position}) one->excludes(saved);
   time->excludes(position);
-  restore_->add_option("--suffix", suffix_, "Put behind the names of all that is not renamed, e.g. _old");
+  restore_->add_option("--suffix", suffix_, "Append this suffix, such as _old, to collection names not given in --rename");
   with_collections(restore_);
-  restore_->add_flag("--overwrite", overwrite_, "Also those that are there: they serve until what takes their place is whole");
-  restore_->add_option("--rename", renames_, "OLD=NEW, separated by commas")->delimiter(',');
-  consolidate_ = command("consolidate", "Make one full backup of an incremental one and all that it adds to");
+  restore_->add_flag("--overwrite", overwrite_, "Replace existing collections; each serves requests until its replacement is complete");
+  restore_->add_option("--rename", renames_, "Restore under new names, given as comma-separated OLD=NEW pairs")->delimiter(',');
+  consolidate_ = command("consolidate", "Merge an incremental backup and its bases into a full backup");
   schedule_.emplace(*all);
-  points_ = command("restore-points", "From when on, and to which times, `restore --at` can go back");
-  drill_ = command("drill", "Restore a backup under other names, compare, and remove that again");
-  drill_->add_option("--scratch-user", scratch_user_, "Into this user, whose quota it then takes; for operators")->type_name("UUID");
+  points_ = command("restore-points", "Show the range available for point-in-time recovery");
+  drill_ = command("drill", "Test a backup: restore it under temporary names, compare, and clean up");
+  drill_->add_option("--scratch-user", scratch_user_, "Restore into this tenant and use its quota (operators only)")->type_name("UUID");
   remove_ = command("delete", "Delete a backup");
   for (auto* c : {consolidate_, drill_, remove_}) with_id(c);
-  for (auto* c : {create_, restore_, consolidate_}) c->add_flag("--no-wait", no_wait_, "Return when it has begun; `backup job` tells how far it is");
-  jobs_ = command("jobs", "Backups and restores at work, and the last ones that ended");
-  job_ = command("job", "How far one of them is, or how it ended");
+  for (auto* c : {create_, restore_, consolidate_}) c->add_flag("--no-wait", no_wait_, "Return once the job has started; `backup job` shows its progress");
+  jobs_ = command("jobs", "List running and recent backup and restore jobs");
+  job_ = command("job", "Show or cancel a backup or restore job");
   job_->add_option("id", id_, "UUID of the job")->required();
-  job_->add_flag("--cancel", cancel_, "End it: nothing of it is left");
+  job_->add_flag("--cancel", cancel_, "Cancel the job and discard its partial results");
 }
 
 bool backup_commands::parsed() const {

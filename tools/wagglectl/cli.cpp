@@ -11,7 +11,9 @@
 #include "tools/wagglectl/cluster.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/completion.hpp"
+#include "tools/wagglectl/dry_run.hpp"
 #include "tools/wagglectl/founding.hpp"
+#include "tools/wagglectl/help.hpp"
 #include "tools/wagglectl/migrate.hpp"
 #include "tools/wagglectl/moves.hpp"
 #include "tools/wagglectl/tenancy.hpp"
@@ -85,23 +87,24 @@ struct command_line {
   CLI::App* completion = nullptr;
 
   command_line() {
+    use_plain_help(app);
     app.set_version_flag("--version", "wagglectl " WAGGLE_VERSION);
     app.set_help_flag("--help,-h", "Show this help");
     app.require_subcommand(1);
     app.fallthrough();
     app.footer(
-        "Exit codes: 0 ok, 1 failed or a fault was found, 2 usage, 3 unreachable, 4 not allowed, 5 not found, 6 "
+        "Exit codes: 0 success, 1 failure or a failed check, 2 invalid usage, 3 node unreachable, 4 not authorised, 5 not found, 6 "
         "conflict, 130 and 143 an import was interrupted.\n"
         "Environment: WAGGLE_ENDPOINT, WAGGLE_TOKEN.");
     add_global();
     status = app.add_subcommand("status", "Show the node's health, version and totals");
-    status->add_option("--watch", watch_seconds, "Show it again after so many seconds, until interrupted")->check(CLI::Range(1, 3600));
+    status->add_option("--watch", watch_seconds, "Repeat at this interval, in seconds, until interrupted")->check(CLI::Range(1, 3600));
     add_collections();
     add_import();
     add_search();
-    doctor_command = app.add_subcommand("doctor", "Check node and machine; name a remedy for each fault");
-    doctor_command->add_option("--data-dir", doctor.data_dir, "Check the disk under this directory")->type_name("FILE");
-    doctor_command->add_option("--fsync-samples", doctor.fsync_samples, "Writes to measure")
+    doctor_command = app.add_subcommand("doctor", "Check the node and this machine, and suggest fixes");
+    doctor_command->add_option("--data-dir", doctor.data_dir, "Check the disk that holds this directory")->type_name("FILE");
+    doctor_command->add_option("--fsync-samples", doctor.fsync_samples, "Number of writes used to measure fsync latency (default 200)")
         ->check(CLI::Range(10, 100000));
     add_audit();
     add_keys();
@@ -112,9 +115,9 @@ struct command_line {
     moves.emplace(app);
     backups.emplace(app);
     founding.emplace(app);
-    usage_command = app.add_subcommand("usage", "Recount what tenants hold, in the data directory of a stopped node");
-    usage_command->add_option("--data-dir", usage.data_dir, "The node's data directory")->type_name("FILE");
-    usage_command->add_option("--tenant", usage.tenant, "UUID of one tenant, in place of all");
+    usage_command = app.add_subcommand("usage", "Recount a stopped node's tenant usage and compare it with the metered totals");
+    usage_command->add_option("--data-dir", usage.data_dir, "The node's data directory (default ./data)")->type_name("FILE");
+    usage_command->add_option("--tenant", usage.tenant, "Recount only the tenant with this UUID");
     tenancy.emplace(app);
     version = app.add_subcommand("version", "Show the version of wagglectl and of the node");
     mcp = app.add_subcommand("mcp", "Serve MCP on standard input and output, for agents on this machine");
@@ -126,49 +129,49 @@ struct command_line {
 
  private:
   void add_global() {
-    app.add_option("--endpoint", global.endpoint, "Node to talk to (env WAGGLE_ENDPOINT)")->type_name("URL");
-    app.add_option("--token-file", global.token_file, "File with the credential (or env WAGGLE_TOKEN)")
+    app.add_option("--endpoint", global.endpoint, "URL of the node (default: WAGGLE_ENDPOINT, or http://127.0.0.1:15002)")->type_name("URL");
+    app.add_option("--token-file", global.token_file, "File with an API key or token (default: the value of WAGGLE_TOKEN)")
         ->type_name("FILE");
     app.add_option("--user", global.user, "Log in as this local user")->excludes("--token-file");
     app.add_option("--password-file", global.password_file, "File with the user's password")
         ->type_name("FILE")
         ->needs("--user");
-    app.add_option("--ca-cert", global.ca_cert, "CA certificate, PEM, for https")->type_name("FILE");
-    app.add_option("--output", output, "Form of the answer")->check(CLI::IsMember({"table", "json"}));
-    app.add_option("--timeout", global.timeout_seconds, "Seconds to wait for an answer")->check(CLI::Range(1, 3600));
-    app.add_flag("--yes", global.yes, "Do not ask before something is destroyed");
-    app.add_flag("--dry-run", global.dry_run, "Show what would be done, change nothing");
+    app.add_option("--ca-cert", global.ca_cert, "PEM file with the CA certificate to trust for HTTPS")->type_name("FILE");
+    app.add_option("--output", output, "Output format (default table)")->check(CLI::IsMember({"table", "json"}));
+    app.add_option("--timeout", global.timeout_seconds, "Seconds to wait for a response (default 30)")->check(CLI::Range(1, 3600));
+    app.add_flag("--yes", global.yes, "Skip confirmation prompts");
+    app.add_flag("--dry-run", global.dry_run, "Preview changes without making them; a command that cannot do so is refused");
   }
   void add_collections() {
     collections = app.add_subcommand("collections", "List, show, create and delete collections");
     collections->require_subcommand(0, 1);
     collections->fallthrough();
-    list = collections->add_subcommand("list", "List all (the default)");
-    show = collections->add_subcommand("show", "Show one");
-    show->add_option("name", collection, "Collection")->required();
-    remove = collections->add_subcommand("delete", "Delete one with all its vectors");
-    remove->add_option("name", collection, "Collection")->required();
-    create_command = collections->add_subcommand("create", "Create one");
-    create_command->add_option("name", create.name, "Collection")->required();
-    create_command->add_option("--dimension", create.dimension, "Components of a vector")
+    list = collections->add_subcommand("list", "List collections (the default command)");
+    show = collections->add_subcommand("show", "Describe a collection");
+    show->add_option("name", collection, "Name of the collection")->required();
+    remove = collections->add_subcommand("delete", "Delete a collection and its points");
+    remove->add_option("name", collection, "Name of the collection")->required();
+    create_command = collections->add_subcommand("create", "Create a collection");
+    create_command->add_option("name", create.name, "Name of the collection")->required();
+    create_command->add_option("--dimension", create.dimension, "Vector dimension (default 512)")
         ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
-    create_command->add_option("--metric", create.metric, "Similarity")
+    create_command->add_option("--metric", create.metric, "Distance metric (default cosine)")
         ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
-    create_command->add_option("--description", create.description, "What it is for");
-    create_command->add_option("--quantization", create.quantization, "Compression of vectors")
+    create_command->add_option("--description", create.description, "Description of the collection");
+    create_command->add_option("--quantization", create.quantization, "How to compress the vectors held in memory")
         ->check(CLI::IsMember({"none", "sq8", "pq", "binary"}));
     for (auto* command : {list, show, remove, create_command}) command->fallthrough();
   }
   void add_audit() {
-    auto* audit = app.add_subcommand("audit", "Look after the audit log");
+    auto* audit = app.add_subcommand("audit", "Read and verify the audit log");
     audit->require_subcommand(1);
     audit->fallthrough();
-    audit_verify_command = audit->add_subcommand("verify", "Find what was altered, left out, put in or moved");
+    audit_verify_command = audit->add_subcommand("verify", "Check the audit files for altered, missing, inserted or reordered records");
     auto* c = audit_verify_command;
-    auto* directory = c->add_option("--dir", audit_verify.directory, "Directory of the audit files")->type_name("FILE");
-    c->add_option("--file", audit_verify.file, "Verify this file by itself")->type_name("FILE")->excludes(directory);
-    c->add_option("--anchor", audit_verify.anchor, "Hash that a record must have, known from elsewhere");
-    c->add_option("--public-key", audit_verify.public_key, "Key that has signed the checkpoints, PEM")->type_name("FILE");
+    auto* directory = c->add_option("--dir", audit_verify.directory, "Directory of the audit files (default data/_node/audit)")->type_name("FILE");
+    c->add_option("--file", audit_verify.file, "Verify only this file")->type_name("FILE")->excludes(directory);
+    c->add_option("--anchor", audit_verify.anchor, "Head hash from an earlier run that the log must contain; detects truncation");
+    c->add_option("--public-key", audit_verify.public_key, "PEM file with the public key that verifies the signed checkpoints")->type_name("FILE");
     const CLI::Validator is_day(
         [](const std::string& text) {
           constexpr std::string_view shape = "0000-00-00";
@@ -178,111 +181,113 @@ struct command_line {
           return good ? std::string() : "must be a day, as 2026-01-31";
         },
         "DAY");
-    c->add_option("--from", audit_verify.from, "First day (UTC); what was before it is believed")->check(is_day)->excludes("--file");
-    c->add_option("--to", audit_verify.to, "Last day (UTC)")->check(is_day)->excludes("--file");
-    audit_tail_command = audit->add_subcommand("tail", "Show the last records, the newest last; of all tenants to operators");
+    c->add_option("--from", audit_verify.from, "First day to verify, as YYYY-MM-DD in UTC; earlier records are trusted")->check(is_day)->excludes("--file");
+    c->add_option("--to", audit_verify.to, "Last day to verify, as YYYY-MM-DD in UTC")->check(is_day)->excludes("--file");
+    audit_tail_command = audit->add_subcommand("tail", "Show the latest audit records, newest last; operators see all tenants");
     auto* t = audit_tail_command;
     t->alias("list");
-    t->add_option("--limit", audit_tail.limit, "Records")->check(CLI::Range(1, 100000));
-    t->add_option("--tenant", audit_tail.tenant, "Only what concerns this tenant")->type_name("UUID");
-    t->add_option("--actor", audit_tail.actor, "Only what this key, user or kind of actor did");
-    t->add_option("--action", audit_tail.action, "Only this action or function");
-    t->add_option("--from", audit_tail.from, "From this time on (UTC): 2026-01-31 or 2026-01-31T12:00:00Z");
-    t->add_option("--to", audit_tail.to, "Before this time");
+    t->add_option("--limit", audit_tail.limit, "Number of records to show (default 20)")->check(CLI::Range(1, 100000));
+    t->add_option("--tenant", audit_tail.tenant, "Show only this tenant's records")->type_name("UUID");
+    t->add_option("--actor", audit_tail.actor, "Show only records of this key, user or actor type");
+    t->add_option("--action", audit_tail.action, "Show only records of this action or function");
+    t->add_option("--from", audit_tail.from, "Start time in UTC, such as 2026-01-31 or 2026-01-31T12:00:00Z");
+    t->add_option("--to", audit_tail.to, "End time in UTC (exclusive)");
     for (auto* command : {c, t}) command->fallthrough();
   }
   void add_keys() {
-    auto* keys = app.add_subcommand("keys", "Make, list, revoke and rotate local API keys");
+    auto* keys = app.add_subcommand("keys", "Create, list, revoke and rotate local API keys");
     keys->require_subcommand(1);
     keys->fallthrough();
-    keys_create = keys->add_subcommand("create", "Make a key; it is shown once");
+    keys_create = keys->add_subcommand("create", "Create an API key and print its secret once");
     auto* c = keys_create;
-    c->add_option("name", key.name, "What the key is for")->required();
-    c->add_option("--permission", key.permissions, "read, write, delete, READ_WRITE, ADMIN, …; separated by commas")
+    c->add_option("name", key.name, "Name of the key")->required();
+    c->add_option("--permission", key.permissions, "Comma-separated permissions, such as read, write, delete, READ_WRITE or ADMIN")
         ->delimiter(',');
-    c->add_option("--function", key.functions, "Only these functions, separated by commas")->delimiter(',');
-    c->add_option("--collection", key.collections, "Only these collections, separated by commas")->delimiter(',');
+    c->add_option("--function", key.functions, "Restrict the key to these comma-separated functions")->delimiter(',');
+    c->add_option("--collection", key.collections, "Restrict the key to these comma-separated collections")->delimiter(',');
     c->add_option("--tenant", key.tenant, "Tenant that the key is bound to")->type_name("UUID");
-    c->add_option("--expires-in", key.expires_in_seconds, "Seconds until it ends")->check(CLI::PositiveNumber);
-    c->add_option("--kind", key.kind, "What the key is for")->check(CLI::IsMember({"api", "mcp"}));
-    keys_list = keys->add_subcommand("list", "List all, without their secrets");
-    keys_revoke = keys->add_subcommand("revoke", "Revoke one, at once");
+    c->add_option("--expires-in", key.expires_in_seconds, "Seconds until the key expires (default: never)")->check(CLI::PositiveNumber);
+    c->add_option("--kind", key.kind, "Type of the key (default api)")->check(CLI::IsMember({"api", "mcp"}));
+    keys_list = keys->add_subcommand("list", "List API keys without their secrets");
+    keys_revoke = keys->add_subcommand("revoke", "Revoke a key immediately");
     keys_revoke->add_option("id", key_id, "Id of the key")->required();
-    keys_rotate = keys->add_subcommand("rotate", "Replace one; the old one works on for a while");
+    keys_rotate = keys->add_subcommand("rotate", "Replace a key; the old key stays valid for a grace period");
     keys_rotate->add_option("id", key_id, "Id of the key")->required();
     for (auto* command : {keys_create, keys_list, keys_revoke, keys_rotate}) command->fallthrough();
   }
   void add_hub() {
-    auto* hub = app.add_subcommand("hub", "Talk to HiveHub as the node does");
+    auto* hub = app.add_subcommand("hub", "Call HiveHub with the node's configuration");
     hub->require_subcommand(1);
     hub->fallthrough();
-    auto* keys = hub->add_subcommand("keys", "Make, list, show and revoke keys of tenants at HiveHub");
+    auto* keys = hub->add_subcommand("keys", "Create, list, show and revoke tenants' API keys at HiveHub");
     keys->require_subcommand(1);
     keys->fallthrough();
-    hub_keys_create = keys->add_subcommand("create", "Make a key; it is shown once");
+    hub_keys_create = keys->add_subcommand("create", "Create an API key and print its secret once");
     auto* c = hub_keys_create;
-    c->add_option("name", hub_key.name, "What the key is for")->required();
-    c->add_option("--tenant", hub_key.tenant, "Tenant that gets the key")->required()->type_name("UUID");
-    c->add_option("--permission", hub_key.permissions, "As HiveHub calls them, separated by commas")->delimiter(',');
-    c->add_option("--function", hub_key.functions, "Only these functions, separated by commas")->delimiter(',');
-    c->add_option("--expires-in", hub_key.expires_in_seconds, "Seconds until it ends")->check(CLI::PositiveNumber);
-    hub_keys_list = keys->add_subcommand("list", "List all, without their secrets");
-    hub_keys_list->add_option("--tenant", hub_key.tenant, "Only of this tenant")->type_name("UUID");
-    hub_keys_show = keys->add_subcommand("show", "Show one");
-    hub_keys_revoke = keys->add_subcommand("revoke", "Revoke one, at once: the node of --endpoint forgets it, too");
+    c->add_option("name", hub_key.name, "Name of the key")->required();
+    c->add_option("--tenant", hub_key.tenant, "Tenant that owns the key")->required()->type_name("UUID");
+    c->add_option("--permission", hub_key.permissions, "Comma-separated HiveHub permissions (default READ_WRITE)")->delimiter(',');
+    c->add_option("--function", hub_key.functions, "Restrict the key to these comma-separated functions")->delimiter(',');
+    c->add_option("--expires-in", hub_key.expires_in_seconds, "Seconds until the key expires (default: never)")->check(CLI::PositiveNumber);
+    hub_keys_list = keys->add_subcommand("list", "List API keys without their secrets");
+    hub_keys_list->add_option("--tenant", hub_key.tenant, "List only this tenant's keys")->type_name("UUID");
+    hub_keys_show = keys->add_subcommand("show", "Describe a key");
+    hub_keys_revoke = keys->add_subcommand("revoke", "Revoke a key at HiveHub and evict it from the node's cache");
     for (auto* command : {hub_keys_show, hub_keys_revoke}) command->add_option("id", hub_key.id, "Id of the key")->required();
     for (auto* command : {c, hub_keys_list, hub_keys_show, hub_keys_revoke}) {
-      command->add_option("--config", hub_key.config_file, "Configuration of the node")->type_name("FILE");
+      command->add_option("--config", hub_key.config_file, "The node's configuration file (default ./config.yml if present)")->type_name("FILE");
       command->fallthrough();
     }
   }
   void add_tenant() {
-    auto* tenant = app.add_subcommand("tenant", "Look after tenants");
+    auto* tenant = app.add_subcommand("tenant", "Manage tenants");
     tenant->require_subcommand(1)->fallthrough();
-    auto* c = ip_lists_command = tenant->add_subcommand("ip-lists", "Show, or set, from where a tenant's clients may come");
+    auto* c = ip_lists_command = tenant->add_subcommand("ip-lists", "Show or set a tenant's IP rules");
     c->add_option("tenant", ip_lists.tenant, "UUID of the tenant")->required();
-    c->add_option("--allow", ip_lists.allow, "Only from these addresses and networks, separated by commas")->delimiter(',');
-    c->add_option("--block", ip_lists.block, "Not from these")->delimiter(',');
-    c->add_flag("--clear", ip_lists.clear, "From anywhere")->excludes("--allow")->excludes("--block");
-    tenant_list = tenant->add_subcommand("list", "List all, with what they hold");
-    tenant_show = tenant->add_subcommand("show", "Show one");
-    tenant_cleanup = tenant->add_subcommand("cleanup", "Erase one with everything it has");
-    tenant_cleanup->add_flag("--delete-backups", delete_backups, "Its backups go, too");
+    c->add_option("--allow", ip_lists.allow, "Allow only these comma-separated addresses and networks")->delimiter(',');
+    c->add_option("--block", ip_lists.block, "Block these comma-separated addresses and networks")->delimiter(',');
+    c->add_flag("--clear", ip_lists.clear, "Remove the tenant's IP rules")->excludes("--allow")->excludes("--block");
+    tenant_list = tenant->add_subcommand("list", "List tenants and their usage");
+    tenant_show = tenant->add_subcommand("show", "Describe a tenant");
+    tenant_cleanup = tenant->add_subcommand("cleanup", "Erase a tenant and its data");
+    tenant_cleanup->add_flag("--delete-backups", delete_backups, "Also delete the tenant's backups");
     for (auto* command : {tenant_show, tenant_cleanup}) command->add_option("tenant", tenant_id, "UUID of the tenant")->required();
-    const std::pair<const char*, const char*> acts[] = {{"suspend", "Keep one out; its data stays"},
-                                                        {"resume", "Let a suspended one in again"},
-                                                        {"hibernate", "Take one out of memory until its next request"},
-                                                        {"wake", "Load one that sleeps"}};
+    const std::pair<const char*, const char*> acts[] = {{"suspend", "Reject a tenant's requests and keep its data"},
+                                                        {"resume", "End a tenant's suspension"},
+                                                        {"hibernate", "Unload a tenant from memory until its next request"},
+                                                        {"wake", "Load a hibernated tenant"}};
     for (const auto& [name, help] : acts) {
       tenant_acts.push_back(tenant->add_subcommand(name, help)->fallthrough());
       tenant_acts.back()->add_option("tenant", tenant_id, "UUID of the tenant")->required();
     }
-    auto* q = tenant_quota = tenant->add_subcommand("quota", "Show one's limits, or lower them");
+    auto* q = tenant_quota = tenant->add_subcommand("quota", "Show or lower a tenant's limits");
     q->add_option("tenant", quota.tenant, "UUID of the tenant")->required();
     for (const char* name : {"collection_count", "vector_count", "storage_bytes", "requests_per_month", "requests_per_minute",
                              "requests_per_hour", "requests_per_day"}) {
       std::string option = "--" + std::string(name);
       std::replace(option.begin(), option.end(), '_', '-');
-      q->add_option(option, quota.limits[name], "At most so many");
+      std::string help = "Maximum " + std::string(name);
+      std::replace(help.begin(), help.end(), '_', ' ');
+      q->add_option(option, quota.limits[name], help);
     }
-    q->add_option("--expires-at", quota.expires_at, "Until this time, as 2026-01-31T12:00:00Z");
-    q->add_flag("--clear", quota.clear, "No limits of an operator's any more");
+    q->add_option("--expires-at", quota.expires_at, "When the overrides expire, such as 2026-01-31T12:00:00Z (default: never)");
+    q->add_flag("--clear", quota.clear, "Remove the operator's overrides");
     for (auto* command : {c, tenant_list, tenant_show, tenant_cleanup, q}) command->fallthrough();
     tenant_copies.emplace(*tenant);
   }
   void add_migrate() {
-    auto* all = app.add_subcommand("migrate", "Give a standalone node's collections to tenants, in cluster mode");
+    auto* all = app.add_subcommand("migrate", "Assign collections from standalone mode to tenants in multi-tenant mode");
     all->require_subcommand(1);
     all->fallthrough();
-    migrate_scan = all->add_subcommand("scan", "List the collections that are nobody's");
-    migrate_plan = all->add_subcommand("plan", "Say who gets them; --dry-run only shows what would happen");
-    migrate_plan->add_option("--default-owner", migrate.default_owner, "Tenant that gets what --map does not name")
+    migrate_scan = all->add_subcommand("scan", "List the collections that have no owner");
+    migrate_plan = all->add_subcommand("plan", "Create a plan that assigns unowned collections to tenants");
+    migrate_plan->add_option("--default-owner", migrate.default_owner, "Owner of the collections that --map does not name")
         ->required()->type_name("UUID");
-    migrate_plan->add_option("--map", migrate.owners, "Owners of some, separated by commas")->delimiter(',')->type_name("NAME=UUID");
-    migrate_status = all->add_subcommand("status", "Show how far a plan is");
+    migrate_plan->add_option("--map", migrate.owners, "Owners of individual collections, as comma-separated pairs")->delimiter(',')->type_name("NAME=UUID");
+    migrate_status = all->add_subcommand("status", "Show a plan's progress");
     const std::pair<const char*, const char*> acts[] = {{"execute", "Copy the collections to their owners, and check the copies"},
-                                                        {"rollback", "Delete the copies: all is as it was"},
-                                                        {"finish", "Delete the collections that were copied"}};
+                                                        {"rollback", "Undo a plan by deleting the copies"},
+                                                        {"finish", "Complete a plan by deleting the original collections"}};
     for (const auto& [name, help] : acts) migrate_acts.push_back(all->add_subcommand(name, help));
     auto with_plan = migrate_acts;
     with_plan.push_back(migrate_status);
@@ -294,74 +299,46 @@ struct command_line {
     import_command = app.add_subcommand("import", "Load a file, or standard input, into a collection");
     auto* c = import_command;
     c->add_option("source", import.source, "File, or - for standard input")->required()->type_name("FILE");
-    c->add_option("--collection", import.collection, "Collection to fill")->required();
-    c->add_option("--format", import.format, "Form of the source")
+    c->add_option("--collection", import.collection, "Collection to import into")->required();
+    c->add_option("--format", import.format, "Input format (default auto)")
         ->check(CLI::IsMember({"auto", "jsonl", "csv", "fvecs", "bvecs", "npy"}));
-    c->add_option("--id-field", import.reader.id_field, "Member or column with the id");
-    c->add_option("--vector-field", import.reader.vector_field, "Member or column with the vector");
-    c->add_option("--text-field", import.reader.text_field, "Member or column with the text");
-    c->add_option("--payload-fields", import.reader.payload_fields, "Keep only these, separated by commas")
+    c->add_option("--id-field", import.reader.id_field, "JSON field or CSV column with the point id (default id)")
+        ->each([this](const std::string&) { import.reader.id_column_required = true; });
+    c->add_option("--vector-field", import.reader.vector_field, "JSON field or CSV column with the vector (default vector or embedding)");
+    c->add_option("--text-field", import.reader.text_field, "JSON field or CSV column with the text (default text)");
+    c->add_option("--payload-fields", import.reader.payload_fields, "Keep only these comma-separated payload fields")
         ->delimiter(',');
-    c->add_option("--start-id", import.reader.start_id, "Id of the first line or record that has none");
+    c->add_option("--start-id", import.reader.start_id, "Base for the ids generated for records without one (default 1)");
     c->add_flag("--create", import.create, "Create the collection if it is missing");
-    c->add_option("--dimension", import.reader.dimension, "Components every vector must have")
+    c->add_option("--dimension", import.reader.dimension, "Required vector dimension (default: the collection's, or the first vector's)")
         ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
-    c->add_option("--metric", import.metric, "Similarity, with --create")
+    c->add_option("--metric", import.metric, "Distance metric for --create (default cosine)")
         ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
-    c->add_option("--batch", import.batch_records, "Records per request")
+    c->add_option("--batch", import.batch_records, "Records per request (default 500)")
         ->check(CLI::Range(1, static_cast<int>(batch_records_max)));
-    c->add_option("--connections", import.connections, "Requests at the same time")->check(CLI::Range(1, 64));
-    c->add_option("--retries", import.retries, "Further attempts per request")->check(CLI::Range(0, 1000));
+    c->add_option("--connections", import.connections, "Number of concurrent requests (default 2)")->check(CLI::Range(1, 64));
+    c->add_option("--retries", import.retries, "Maximum retries per request (default 10)")->check(CLI::Range(0, 1000));
     c->add_flag("--resume", import.resume, "Continue an interrupted import of this file");
-    c->add_option("--rejects", import.rejects_file, "Write rejected lines and reasons here")->type_name("FILE");
-    c->add_flag("--allow-rejects", import.allow_rejects, "Exit 0 although lines were rejected");
-    c->add_option("--limit", import.limit, "Stop after this many records of this run; --resume goes on");
+    c->add_option("--rejects", import.rejects_file, "Write rejected records and the reasons to this file")->type_name("FILE");
+    c->add_flag("--allow-rejects", import.allow_rejects, "Exit with 0 even if records were rejected");
+    c->add_option("--limit", import.limit, "Stop after this many records; continue with --resume");
   }
   void add_search() {
     search_command = app.add_subcommand("search", "Search a collection by vector or text");
     auto* c = search_command;
-    c->add_option("collection", search.collection, "Collection")->required();
-    c->add_option("vector", search.vector, "JSON array, @FILE, or - for standard input");
+    c->add_option("collection", search.collection, "Name of the collection")->required();
+    c->add_option("vector", search.vector, "Query vector: a JSON array, @FILE, or - for standard input");
     c->add_option("--text", search.text, "Search for this text");
-    c->add_flag("--hybrid", search.hybrid, "Combine text and vector search");
-    c->add_option("--alpha", search.alpha, "Share of the vector score, with --hybrid")->check(CLI::Range(0.0, 1.0));
-    c->add_option("--filter", search.filter, "JSON object or @FILE");
-    c->add_option("--limit", search.limit, "Results")->check(CLI::Range(1, 1000));
-    c->add_option("--ef", search.ef, "Effort of the graph search")
+    c->add_flag("--hybrid", search.hybrid, "Fuse text and vector search, by reciprocal rank unless --alpha is given");
+    c->add_option("--alpha", search.alpha, "With --hybrid, fuse by weighted score and give the vector score this weight")->check(CLI::Range(0.0, 1.0));
+    c->add_option("--filter", search.filter, "Payload filter: a JSON object, @FILE, or - for standard input");
+    c->add_option("--limit", search.limit, "Maximum number of results (default 10)")->check(CLI::Range(1, 1000));
+    c->add_option("--ef", search.ef, "Candidate list length of the graph search; larger values raise recall and latency")
         ->check(CLI::Range(1, static_cast<int>(limits::ef_search_max)));
-    c->add_flag("--exact", search.exact, "Compare with every vector");
-    c->add_flag("--vectors", search.vectors, "Include vectors (JSON output)");
+    c->add_flag("--exact", search.exact, "Run an exact search, which compares the query with every vector");
+    c->add_flag("--vectors", search.vectors, "Include the vectors in JSON output");
   }
 };
-
-/// The words that IsMember would take, read back from the option's description so that both cannot differ.
-std::vector<std::string> member_values(const CLI::Option& option) {
-  const std::string type = option.get_type_name();
-  const auto open = type.find('{');
-  const auto close = type.find('}');
-  std::vector<std::string> out;
-  if (open == std::string::npos || close == std::string::npos) return out;
-  for (auto& word : CLI::detail::split(type.substr(open + 1, close - open - 1), ',')) out.push_back(word);
-  return out;
-}
-
-command_spec describe(const CLI::App& app) {
-  command_spec out{app.get_name(), app.get_description(), {}, {}, false, {}};
-  for (const auto* option : app.get_options()) {
-    if (option->get_positional()) {
-      out.argument_values = member_values(*option);
-      out.takes_file = option->get_type_name() == "FILE";
-    }
-    if (option->get_lnames().empty()) continue;
-    const bool value = option->get_items_expected_max() > 0;
-    out.options.push_back({"--" + option->get_lnames().front(), option->get_description(), value,
-                           value && option->get_type_name() == "FILE",
-                           value ? member_values(*option) : std::vector<std::string>()});
-  }
-  for (const auto* child : app.get_subcommands([](const CLI::App*) { return true; }))
-    out.commands.push_back(describe(*child));
-  return out;
-}
 
 outcome<std::string> read_credential(const std::string& option, const std::string& file, console& io) {
   struct stat info {};
@@ -412,6 +389,8 @@ outcome<command_context> make_context(command_line& line, console& io, const env
 }
 
 outcome<exit_code> dispatch(command_line& line, console& io, const environment& env, retry_policy policy) {
+  if (line.global.dry_run)
+    if (auto safe = check_dry_run(line.app); !safe) return safe.error();
   if (line.completion->parsed()) {
     auto script = completion_script(describe(line.app), line.shell);
     if (!script) return script.error();

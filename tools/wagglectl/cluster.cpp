@@ -20,20 +20,20 @@ outcome<exit_code> tell(command_context& context, const outcome<json_value>& roo
 
 cluster_commands::cluster_commands(CLI::App& app) : backups_(app) {
   members_ = app.add_subcommand("members", "List the nodes of the cluster");
-  shards_ = app.add_subcommand("shards", "Show which node has which shards, and who leads them");
-  shards_->add_option("--tenant", tenant_, "Only where this tenant is at home")->type_name("UUID");
-  auto* token = app.add_subcommand("token", "Tokens that let a node join");
+  shards_ = app.add_subcommand("shards", "List the replication groups with their replicas and leaders");
+  shards_->add_option("--tenant", tenant_, "Show only this tenant's primary group")->type_name("UUID");
+  auto* token = app.add_subcommand("token", "Manage join tokens");
   token->require_subcommand(1);
   token->fallthrough();
-  token_ = token->add_subcommand("create", "Make one; it works once");
+  token_ = token->add_subcommand("create", "Create a single-use join token");
   token_->fallthrough();
-  token_->add_option("--ttl", ttl_seconds_, "Seconds until it expires")->check(CLI::Range(1, 7 * 86400))->capture_default_str();
-  remove_ = app.add_subcommand("remove", "Remove a node from the cluster; its data directory stays");
-  remove_->add_option("node", node_, "Its number, as `members` shows it")->required();
-  remove_->add_flag("--force", force_, "Although nobody else has all that it has");
-  failover_ = app.add_subcommand("failover", "Let another node lead");
-  failover_->add_option("--replica", node_, "Its number, as `members` shows it")->required();
-  recover_ = app.add_subcommand("recover", "Let a stopped node go on alone when most of its cluster is gone for good");
+  token_->add_option("--ttl", ttl_seconds_, "Seconds until the token expires")->check(CLI::Range(1, 7 * 86400))->capture_default_str();
+  remove_ = app.add_subcommand("remove", "Remove a node from the cluster and keep its data directory");
+  remove_->add_option("node", node_, "Node number, as shown by `members`")->required();
+  remove_->add_flag("--force", force_, "Remove the node even if it has a replication group's last good replica");
+  failover_ = app.add_subcommand("failover", "Transfer leadership to a node");
+  failover_->add_option("--replica", node_, "Node number, as shown by `members`")->required();
+  recover_ = app.add_subcommand("recover", "Turn a stopped node into a single-node cluster after permanent loss of quorum");
   recover_->add_option("--data-dir", data_dir_, "The node's data directory")->type_name("FILE")->required();
 }
 

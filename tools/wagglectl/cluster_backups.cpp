@@ -52,19 +52,19 @@ outcome<json_value> wait_for(command_context& context, node_api& api, const std:
 }  // namespace
 
 cluster_backup_commands::cluster_backup_commands(CLI::App& app) {
-  auto* cluster = app.add_subcommand("cluster", "Back up the whole cluster, and bring it back onto an empty one");
+  auto* cluster = app.add_subcommand("cluster", "Back up and restore the whole cluster");
   cluster->require_subcommand(1)->fallthrough();
-  auto* backup = cluster->add_subcommand("backup", "Backups of the control plane and all tenants");
+  auto* backup = cluster->add_subcommand("backup", "Manage cluster backups");
   backup->require_subcommand(1)->fallthrough();
-  create_ = backup->add_subcommand("create", "Make one");
-  list_ = backup->add_subcommand("list", "List all, and how the last work on them ended");
-  show_ = backup->add_subcommand("show", "Show what one has");
-  verify_ = backup->add_subcommand("verify", "Read one and compare every file with its checksum");
-  delete_ = backup->add_subcommand("delete", "Delete one");
-  cancel_ = backup->add_subcommand("cancel", "End the work on backups that goes on");
-  restore_ = cluster->add_subcommand("restore", "Bring one back onto an empty cluster; again, when that broke off");
+  create_ = backup->add_subcommand("create", "Back up all tenants, keys and users");
+  list_ = backup->add_subcommand("list", "List cluster backups and the results of recent jobs");
+  show_ = backup->add_subcommand("show", "Describe a cluster backup");
+  verify_ = backup->add_subcommand("verify", "Verify the checksums of a cluster backup");
+  delete_ = backup->add_subcommand("delete", "Delete a cluster backup");
+  cancel_ = backup->add_subcommand("cancel", "Cancel the running cluster backup job");
+  restore_ = cluster->add_subcommand("restore", "Restore a cluster backup into an empty cluster, or resume an interrupted restore");
   for (auto* one : {show_, verify_, delete_, restore_}) one->add_option("id", id_, "Id of the backup: the name of its directory")->required();
-  for (auto* one : {create_, verify_, restore_}) one->add_flag("--no-wait", no_wait_, "Return when it has begun");
+  for (auto* one : {create_, verify_, restore_}) one->add_flag("--no-wait", no_wait_, "Return once the job has started");
   for (auto* one : {create_, list_, show_, verify_, delete_, cancel_, restore_}) one->fallthrough();
 }
 

@@ -51,16 +51,16 @@ outcome<exit_code> show(command_context& context, const settings& node, const pe
 }  // namespace
 
 founding_commands::founding_commands(CLI::App& app) {
-  init_ = app.add_subcommand("init", "Found a cluster: the data directory of its first node, with its number, key and certificate");
-  join_ = app.add_subcommand("join", "Let a new node join a cluster, before it is started");
+  init_ = app.add_subcommand("init", "Prepare the data directory of a new cluster's first node");
+  join_ = app.add_subcommand("join", "Add a node to a cluster before its first start");
   for (auto* command : {init_, join_}) {
-    command->add_option("--config", config_file_, "The node's configuration")->type_name("FILE");
-    command->add_option("--data-dir", data_dir_, "The node's data directory, without data")->type_name("FILE");
-    command->add_option("--listen", listen_, "Where the other nodes reach it")->type_name("HOST:PORT");
+    command->add_option("--config", config_file_, "The node's configuration file")->type_name("FILE");
+    command->add_option("--data-dir", data_dir_, "The node's data directory, which must hold no data yet")->type_name("FILE");
+    command->add_option("--listen", listen_, "Address at which the other nodes reach this node")->type_name("HOST:PORT");
   }
-  join_->add_option("--peer", peers_, "A node of the cluster, or several")->required()->type_name("HOST:PORT");
-  join_->add_option("--join-token-file", join_token_file_, "What `token create` has printed")->type_name("FILE")->required();
-  join_->add_option("--node-id", node_id_, "Its name; by default the host's");
+  join_->add_option("--peer", peers_, "Addresses of one or more cluster members")->required()->type_name("HOST:PORT");
+  join_->add_option("--join-token-file", join_token_file_, "File with the join token from `token create`")->type_name("FILE")->required();
+  join_->add_option("--node-id", node_id_, "Name of the new node (default: the host name)");
 }
 
 bool founding_commands::parsed() const { return init_->parsed() || join_->parsed(); }

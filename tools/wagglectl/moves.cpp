@@ -17,23 +17,23 @@ std::string number_in(json_value value) {
 }  // namespace
 
 move_commands::move_commands(CLI::App& app) {
-  drain_ = app.add_subcommand("drain", "Move what a node leads and has to others, so that it can be stopped or removed and nobody notices");
-  drain_->add_option("node", node_, "Its number, as `members` shows it")->required();
-  auto* undo = drain_->add_flag("--undo", undo_, "Let it lead and take shards again");
-  rebalance_ = app.add_subcommand("rebalance", "Share out the shards' replicas evenly, as after a node has joined");
-  auto* status = rebalance_->add_flag("--status", status_, "Only show how far it is");
-  auto* pause = rebalance_->add_flag("--pause", pause_, "Begin no other move")->excludes(status);
-  rebalance_->add_flag("--resume", resume_, "Go on")->excludes(status)->excludes(pause);
-  move_ = app.add_subcommand("move", "Move a tenant to a node, which leads it from then on");
-  move_->add_option("tenant", tenant_, "The tenant")->required()->type_name("UUID");
-  move_->add_option("--to", node_, "Number of the node")->required();
-  move_->add_flag("--with-shard", with_shard_, "Move its whole shard, with all who are at home in it");
-  move_->add_option("--replica", replica_, "With its shard: number of the node whose replica it takes over; by default the leader's");
-  resync_ = app.add_subcommand("resync", "Let a node copy anew what it has, from the nodes that lead it");
-  resync_->add_option("node", node_, "Its number, as `members` shows it")->required();
-  resync_->add_option("--shard", shard_, "Only this one, as `shards` shows it");
+  drain_ = app.add_subcommand("drain", "Move leadership and replicas off a node, so that it can be stopped or removed");
+  drain_->add_option("node", node_, "Node number, as shown by `members`")->required();
+  auto* undo = drain_->add_flag("--undo", undo_, "Allow the node to lead and receive replicas again");
+  rebalance_ = app.add_subcommand("rebalance", "Distribute replicas evenly across the nodes");
+  auto* status = rebalance_->add_flag("--status", status_, "Show the progress without starting a rebalance");
+  auto* pause = rebalance_->add_flag("--pause", pause_, "Pause the rebalance: start no further moves")->excludes(status);
+  rebalance_->add_flag("--resume", resume_, "Resume a paused rebalance")->excludes(status)->excludes(pause);
+  move_ = app.add_subcommand("move", "Move a tenant to a node, which becomes its leader");
+  move_->add_option("tenant", tenant_, "UUID of the tenant")->required()->type_name("UUID");
+  move_->add_option("--to", node_, "Number of the destination node")->required();
+  move_->add_flag("--with-shard", with_shard_, "Move the tenant's whole replication group, including its other tenants");
+  move_->add_option("--replica", replica_, "With --with-shard, number of the node whose replica moves (default: the leader)");
+  resync_ = app.add_subcommand("resync", "Rebuild a node's replicas from their leaders");
+  resync_->add_option("node", node_, "Node number, as shown by `members`")->required();
+  resync_->add_option("--shard", shard_, "Rebuild only this replication group, as shown by `shards`");
   for (auto* command : {drain_, rebalance_, move_, resync_}) {
-    auto* no_wait = command->add_flag("--no-wait", no_wait_, "Return when it has begun");
+    auto* no_wait = command->add_flag("--no-wait", no_wait_, "Return once the job has started");
     if (command == drain_) no_wait->excludes(undo);
   }
 }

@@ -39,7 +39,7 @@ struct search_options {
   std::string text;
   std::string filter;  ///< JSON object, "@file" or empty
   std::uint32_t limit = 10;
-  double alpha = 0.7;
+  std::optional<double> alpha;  ///< absent = reciprocal rank fusion
   std::uint32_t ef = 0;  ///< 0 = the collection's
   bool hybrid = false;
   bool exact = false;

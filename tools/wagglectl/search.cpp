@@ -59,7 +59,7 @@ outcome<composed> compose(command_context& context, const search_options& o) {
     json_parser parser;
     std::vector<float> vector;
     auto value = parser.parse(*text);
-    if (!value) return usage("The vector is no JSON array");
+    if (!value) return usage("The vector is no JSON array", "to search for words, use --text");
     if (auto read = read_floats(*value, "vector", vector); !read) return usage(read.error().message);
     w.key("vector").value(std::span<const float>(vector));
   }
@@ -71,7 +71,7 @@ outcome<composed> compose(command_context& context, const search_options& o) {
     if (!value || !value->is_object()) return usage("--filter is no JSON object");
     w.member_raw("filter", value->to_text());
   }
-  if (o.hybrid) w.member("alpha", o.alpha);
+  if (o.hybrid && o.alpha) w.member("alpha", *o.alpha).member("algorithm", "weighted");
   if (o.ef > 0 || o.exact) {
     w.key("params").begin_object();
     if (o.ef > 0) w.member("ef", o.ef);

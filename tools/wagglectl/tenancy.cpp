@@ -95,13 +95,13 @@ outcome<exit_code> run_tenancy_convert(command_context& context, const convert_o
 }
 
 tenancy_commands::tenancy_commands(CLI::App& app) {
-  auto* tenancy = app.add_subcommand("tenancy", "How tenants lie on the disk of a node");
+  auto* tenancy = app.add_subcommand("tenancy", "Manage a node's storage layout and encryption at rest");
   tenancy->require_subcommand(1);
-  convert_ = tenancy->add_subcommand("convert", "Give each tenant of a stopped node a database of its own, or put all into one");
-  convert_->add_option("--to", options_.to, "storage or collection")->required()->check(CLI::IsMember({"storage", "collection"}));
-  encrypt_ = tenancy->add_subcommand("encrypt", "Encrypt the data of a stopped node, with the key that its configuration names");
-  for (auto* command : {convert_, encrypt_}) command->add_option("--data-dir", options_.data_dir, "The node's data directory")->type_name("FILE");
-  rotate_key_ = tenancy->add_subcommand("rotate-key", "Let a node wrap its data keys with the operator's new key");
+  convert_ = tenancy->add_subcommand("convert", "Convert a stopped node between a shared store and one store per tenant");
+  convert_->add_option("--to", options_.to, "Target layout: storage (one store per tenant) or collection (a shared store)")->required()->check(CLI::IsMember({"storage", "collection"}));
+  encrypt_ = tenancy->add_subcommand("encrypt", "Encrypt a stopped node's data, using the configured master key");
+  for (auto* command : {convert_, encrypt_}) command->add_option("--data-dir", options_.data_dir, "The node's data directory (default ./data)")->type_name("FILE");
+  rotate_key_ = tenancy->add_subcommand("rotate-key", "Make a running node rewrap its data keys with a new master key");
 }
 
 bool tenancy_commands::parsed() const { return convert_->parsed() || encrypt_->parsed() || rotate_key_->parsed(); }

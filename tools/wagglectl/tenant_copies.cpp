@@ -40,41 +40,42 @@ outcome<json_value> ask_until_done(node_api& api, json_parser& parser, const std
 }  // namespace
 
 tenant_copy_commands::tenant_copy_commands(CLI::App& tenant) {
-  clone_ = tenant.add_subcommand("clone", "Copy all that one has to another");
-  transfer_ = tenant.add_subcommand("transfer", "Give all that one has to another");
-  export_ = tenant.add_subcommand("export", "Write all that one has into files on its node");
+  clone_ = tenant.add_subcommand("clone", "Copy a tenant's collections to another tenant");
+  transfer_ = tenant.add_subcommand("transfer", "Copy a tenant's collections to another tenant and delete the originals");
+  export_ = tenant.add_subcommand("export", "Write a tenant's collections to files on the node");
   for (auto* command : {clone_, transfer_, export_}) {
     command->fallthrough();
     command->add_option("tenant", from_, "UUID of the tenant")->required();
-    command->add_flag("--dry-run", dry_run_, "Only say what would become of each collection");
+    command->add_flag("--dry-run", dry_run_, "Preview the result for each collection and change nothing");
   }
-  for (auto* command : {clone_, transfer_}) command->add_option("--to", to_, "Tenant that gets it")->required()->type_name("UUID");
-  export_->add_option("--format", format_, "backup: one file that a restore takes; jsonl: a line for each point; npy, fvecs: vectors apart")
+  for (auto* command : {clone_, transfer_}) command->add_option("--to", to_, "Destination tenant")->required()->type_name("UUID");
+  export_->add_option("--format", format_, "Export format: backup (restorable), jsonl (a line per point), npy or fvecs (separate vector files)")
       ->check(CLI::IsMember({"backup", "jsonl", "npy", "fvecs"}));
-  export_->add_option("--name", name_, "Of the directory; otherwise the time");
+  export_->add_option("--name", name_, "Name of the export directory (default: a timestamp)");
 }
 
 bool tenant_copy_commands::parsed() const { return clone_->parsed() || transfer_->parsed() || export_->parsed(); }
 
-std::string tenant_copy_commands::request() const {
+std::string tenant_copy_commands::request(bool dry_run) const {
   std::string body;
   json_writer w(body);
   w.begin_object().member("migration_type", export_->parsed() ? "export" : clone_->parsed() ? "clone" : "transfer_ownership");
   if (!export_->parsed()) w.member("target_tenant_id", to_);
   if (!format_.empty()) w.member("format", format_);
   if (!name_.empty()) w.member("export_path", name_);
-  if (dry_run_) w.member("dry_run", true);
+  if (dry_run) w.member("dry_run", true);
   w.end_object();
   return body;
 }
 
 outcome<exit_code> tenant_copy_commands::run(command_context& context) const {
   const auto stake = "all that tenant " + printable(from_) + " has to " + printable(to_);
-  if (transfer_->parsed() && !dry_run_)
+  const bool dry_run = dry_run_ || context.global.dry_run;
+  if (transfer_->parsed() && !dry_run)
     if (auto agreed = confirm(context.io, "Give " + stake, context.global.yes); !agreed) return agreed.error();
   auto api = context.api();
   json_parser parser;
-  const auto root = ask_until_done(api, parser, "/hub/tenant/" + encode_segment(from_) + "/migrate", request());
+  const auto root = ask_until_done(api, parser, "/hub/tenant/" + encode_segment(from_) + "/migrate", request(dry_run));
   if (!root) return root.error();
   if (context.json())
     context.io.out << root->to_text() << '\n';

@@ -19,7 +19,7 @@ class tenant_copy_commands {
   outcome<exit_code> run(command_context& context) const;
 
  private:
-  std::string request() const;
+  std::string request(bool dry_run) const;
 
   CLI::App *clone_, *transfer_, *export_;
   std::string from_, to_, format_, name_;

@@ -171,15 +171,15 @@ int main(int argc, char** argv) {
   arguments a;
   CLI::App app{"waggled: a node of the Waggle vector database"};
   app.set_version_flag("--version", std::string("waggled ") + waggle_version + " (" + waggle_commit + ")");
-  app.add_option("--config", a.config_file, "YAML configuration (default ./config.yml if present)");
-  app.add_option("--data-dir", a.data_dir, "where the data lives (default ./data)");
-  app.add_option("--host", a.host, "address to listen on (default 127.0.0.1)");
-  app.add_option("--port", a.port, "port to listen on (default 15002; 0 = any)");
-  app.add_option("--root-user", a.root_user, "first start: name of the first administrator (default root)");
-  app.add_option("--root-password-file", a.root_password_file, "first start: file with their password (default random)");
-  app.add_option("--set", a.set, "any configuration key, as path=value")->take_all();
-  app.add_flag("--check-config", a.check, "check the configuration, print it, exit");
-  app.add_option("--completion", a.completion, "print a completion script: bash, zsh or fish");
+  app.add_option("--config", a.config_file, "YAML configuration file (default ./config.yml if present)");
+  app.add_option("--data-dir", a.data_dir, "Data directory (default ./data)");
+  app.add_option("--host", a.host, "Address to listen on (default 127.0.0.1)");
+  app.add_option("--port", a.port, "Port to listen on (default 15002; 0 picks a free port)");
+  app.add_option("--root-user", a.root_user, "Name of the administrator created at the first start (default root)");
+  app.add_option("--root-password-file", a.root_password_file, "File with that administrator's password (default: a random password)");
+  app.add_option("--set", a.set, "Set any configuration key, as KEY=VALUE")->take_all();
+  app.add_flag("--check-config", a.check, "Validate and print the configuration, then exit");
+  app.add_option("--completion", a.completion, "Print a completion script for bash, zsh or fish");
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& e) {

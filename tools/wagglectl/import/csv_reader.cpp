@@ -158,6 +158,8 @@ result<void> csv_reader::assign_roles() {
       return failure(ec::parse_error, "A column of the CSV header has no usable name");
     if (!seen.insert(name).second) return failure(ec::parse_error, "Two columns of the CSV header have the same name");
   }
+  if (options_.id_column_required && !seen.contains(options_.id_field))
+    return failure(ec::validation_error, "The CSV header has no column '" + options_.id_field + "'; check --id-field");
   std::string vector_name = options_.vector_field;
   for (const char* name : {"vector", "embedding"})
     if (vector_name.empty() && seen.contains(name)) vector_name = name;

@@ -37,6 +37,7 @@ struct reader_options {
   std::vector<std::string> payload_fields;  ///< only these; empty = all
   std::uint64_t start_id = 1;               ///< the id of position 1 where the source has none
   std::size_t dimension = 0;                ///< 0 = learnt from the first vector
+  bool id_column_required = false;          ///< the user named id_field, so a CSV header must have it
 };
 
 enum class read_event { record, reject, end, failed };

@@ -89,6 +89,10 @@ runtime::runtime(const runtime_options& options)
 
 runtime::~runtime() {
   stop();
+#ifdef __SANITIZE_THREAD__
+  // ~mutex does nothing, so ThreadSanitizer would charge this lock's order to the next mutex at its stack address.
+  pthread_mutex_destroy(stop_lock_.native_handle());
+#endif
   // Coroutine frames hold actor handles: they go while the actor system is there, and after its threads.
   scheduler_.drop_contexts();
   if (system_.registry().running() == 0) return;

@@ -94,6 +94,7 @@ def test_a_bucket_that_is_away(make_node, s3):
     wait_until(lambda: set(s3.objects) == keys_of(made))
 
 
+@pytest.mark.full
 def test_what_a_crash_leaves_there_is_given_up(make_node, s3):
     node = start(make_node, s3)
     client = node.client()
@@ -115,7 +116,8 @@ def test_a_wrong_key_is_told(make_node, s3):
     assert not s3.objects and "another" not in node.log_path.read_text()
 
 
-@pytest.mark.skipif(seaweed.program() is None, reason="needs `weed` of SeaweedFS: on PATH, in $WEED, or put into build/ by ./waggle check")
+@pytest.mark.skipif(seaweed.program() is None, reason="needs `weed` of SeaweedFS: on PATH, in $WEED, or put into build/ by ./waggle check --full")
+@pytest.mark.full
 def test_a_real_bucket(make_node, tmp_path):
     with seaweed.Seaweed(tmp_path / "seaweed").wait_ready() as weed:
         node = start(make_node, weed)

@@ -25,7 +25,7 @@ def said(node, words):
     return [e["why"] for e in node.log_events() if words in e.get("message", "")]
 
 
-@pytest.mark.parametrize("shards", [1, 2])
+@pytest.mark.parametrize("shards", [1, pytest.param(2, marks=pytest.mark.full)])
 def test_links_come_back(client, node, shards):
     fill(client, shards * POINTS, sharding={"shard_count": shards})
     made = save(client)

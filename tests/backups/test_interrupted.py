@@ -3,6 +3,8 @@ import random
 import threading
 import time
 
+import pytest
+
 from client import Disconnected
 from saved import create, fill, held, restore
 
@@ -38,6 +40,7 @@ def expected(client):
     return points + sum(one["storage"] for one in client.ok("GET", "/hub/usage/statistics")["stats"]["collections"])
 
 
+@pytest.mark.full
 def test_create(node):
     client = node.client()
     fill(client, "docs", 4000, dimension=32)

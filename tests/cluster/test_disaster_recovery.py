@@ -238,6 +238,7 @@ def test_an_erasure_that_went_on_comes_to_its_end(make_local, tmp_path):
     new.wait_until(lambda: any(e["message"] == "a tenant was erased" and e["tenant"] == gone for e in new.nodes[0].log_events()))
 
 
+@pytest.mark.full
 def test_a_restore_goes_on_after_kill_9(make_local, tmp_path):
     shared = {"backup.cluster_dir": str(tmp_path / "shared")}
     old = make_local(1, **shared)

@@ -106,6 +106,7 @@ def test_a_state_that_is_copied_comes_under_keys_of_its_own(company, tmp_path, g
     check(world.client("acme"), "m")
 
 
+@pytest.mark.full
 def test_a_damaged_key_is_mended_from_the_others(company, tmp_path):
     world = company(**encrypted(tmp_path), **{"cluster.groups": 4})
     cluster = world.cluster

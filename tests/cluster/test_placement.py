@@ -5,6 +5,8 @@ import threading
 import time
 import uuid
 
+import pytest
+
 from client import Disconnected
 from mock_hub import bearer
 from node import built
@@ -115,6 +117,7 @@ def test_any_node_answers_for_data_that_it_does_not_have(company):
     assert receipt["vectors_deleted"] == sizes[name]
 
 
+@pytest.mark.full
 def test_a_shard_moves_and_nobody_notices(company):
     world = on_two_of_three(company)
     cluster, operator = world.cluster, world.cluster.any()

@@ -88,6 +88,7 @@ def test_a_dead_node_takes_no_tenant_with_it(company):
             cluster.wait_until(lambda m=mine, n=name: m.ok("GET", "/collections/docs?consistency=eventual")["vector_count"] == len(acked[n]))
 
 
+@pytest.mark.full
 def test_a_node_is_drained_and_nobody_notices(company):
     world = company(**{"cluster.groups": SHARDS})
     keys, cluster = spread(world, 4), world.cluster

@@ -147,6 +147,7 @@ def test_a_leader_that_dies_while_it_spreads_one_loses_nothing(company):
     assert_alike(cluster)
 
 
+@pytest.mark.full
 def test_quotas_and_usage_are_exact_while_nodes_die(company):
     quota, writers, each = 300, 8, 60
     world = company(**SETTINGS, **{"quotas.defaults.vector_count": str(quota)})
@@ -255,6 +256,7 @@ def test_a_repeated_move_deletes_no_point_that_it_has_not_moved(company):
     assert points_of(client, "small")["p1"][0] == [9, 9] and points_of(client)["p1"][0] == [1, 1]
 
 
+@pytest.mark.full
 def test_searches_over_many_shards_keep_their_connections(company):
     world = company(**SETTINGS, **ROOMY)
     cluster, client = world.cluster, world.client("acme")
@@ -334,6 +336,7 @@ def test_nobody_can_be_an_annex(company):
         assert not any(annex in page for page in pages)
 
 
+@pytest.mark.full
 def test_backups_have_all_of_it(company):
     world = on_two_of_three(company, **FAST, **ROOMY)
     cluster, client = world.cluster, world.client("acme")

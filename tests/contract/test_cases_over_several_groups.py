@@ -10,5 +10,6 @@ def current(tmp_path_factory):
 
 
 @pytest.mark.parametrize("path, number", cases(nodes=3, spread=True))
+@pytest.mark.full
 def test_case(current, path, number):
     current(path).check(number)

@@ -123,6 +123,7 @@ def locked(node):
         return int(re.search(r"VmLck:\s+(\d+) kB", f.read())[1]) * 1024 / FLOATS
 
 
+@pytest.mark.full
 def test_files_are_resident_when_the_operator_says_so(make_node):
     """A user may lock 8 MiB by default: enough for all but the floats."""
     node = make_node(settings={"search.memory_lock": True}).start()

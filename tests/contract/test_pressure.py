@@ -1,6 +1,8 @@
 """Many clients at once: versions decide races, full queues refuse politely, deadlines leave no doubt behind."""
 import threading
 
+import pytest
+
 from client import Client
 
 
@@ -134,6 +136,7 @@ def test_deadline(node):
     print(f"{expired} of 20 expired")
 
 
+@pytest.mark.full
 def test_a_long_search_stops_at_its_deadline_and_holds_nobody_up(node):
     client = node.client()
     client.ok("POST", "/collections", {"name": "docs", "dimension": 2})

@@ -4,6 +4,8 @@ import json
 import random
 import time
 
+import pytest
+
 NIL = "00000000-0000-0000-0000-000000000000"
 
 
@@ -183,6 +185,7 @@ def test_what_retention_deletes_is_on_record(start_world):
     assert birch.ok("GET", "/auth/audit?action=backup.delete")["entries"] == []
 
 
+@pytest.mark.full
 def test_a_large_backup_holds_up_nobody_elses(start_world):
     """Files are large from 32 MiB on."""
     world = start_world(**{"backup.max_mb_per_second": "6"})

@@ -133,7 +133,7 @@ def test_without_anybody_who_can_be_read_there_is_none(start_world):
     assert world.service().ok("GET", "/cluster/backups")["backups"] == []
 
 
-@pytest.mark.parametrize("isolation", ["collection", "storage"])
+@pytest.mark.parametrize("isolation", ["collection", pytest.param("storage", marks=pytest.mark.full)])
 def test_a_tenant_that_is_erased_meanwhile_is_not_in_it(start_world, tmp_path, isolation):
     safe = tmp_path / "safe"
     world = start_world(**{"hub.tenant_isolation": isolation, "backup.cluster_dir": str(safe)})

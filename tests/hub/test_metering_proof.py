@@ -5,6 +5,8 @@ import random
 import threading
 import time
 
+import pytest
+
 from client import Client, Disconnected
 from mock_hub import bearer
 from test_usage_reports import COUNTERS, report_all, stats, told_of
@@ -80,6 +82,7 @@ class Writer(threading.Thread):
                 self.held[point["id"]] = 4 * 2 + len(point["id"]) + len(payload)
 
 
+@pytest.mark.full
 def test_the_bill_is_right_to_the_unit(start_world):
     world = start_world(**{"hub.usage_report_interval": "10"})
     writers = [Writer(world, ("acme", "birch")[n % 2], n, OPERATIONS // CLIENTS) for n in range(CLIENTS)]

@@ -267,6 +267,7 @@ def test_a_transfer_loses_nothing_that_is_written_meanwhile(world):
     assert len(there) == 2000 and {id: there[id][1] for id in written} == written
 
 
+@pytest.mark.full
 def test_points_that_end_hold_up_no_transfer(world):
     """They are deleted every second or so, which takes less time than to copy all."""
     acme, count = world.client("acme"), 60_000

@@ -19,6 +19,7 @@ def test_a_description_holds_no_data(client):
     client.ok("PUT", "/collections/docs", {"description": "x" * 4096})
 
 
+@pytest.mark.full
 def test_snapshots_of_nothing_come_to_an_end(client):
     client.ok("POST", "/collections", {"name": "bare", "dimension": 2})
     assert [client.post("/collections/bare/snapshot").status for _ in range(1001)] == [200] * 1000 + [409]

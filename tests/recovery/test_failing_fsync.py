@@ -121,6 +121,7 @@ class Writing(threading.Thread):
             raise
 
 
+@pytest.mark.full
 def test_again_and_again_under_load(disk, node):
     """Four writers, one fault after another, searches all the while; the process never restarts."""
     writers = [Writing(node, f"w{number}") for number in range(4)]

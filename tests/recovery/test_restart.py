@@ -109,7 +109,7 @@ def differences(before, after):
     return [key for key in before.keys() | after.keys() if before.get(key) != after.get(key)]
 
 
-@pytest.mark.parametrize("end", ["stop", "kill"])
+@pytest.mark.parametrize("end", [pytest.param("stop", marks=pytest.mark.full), "kill"])
 def test_the_same_after_a_restart(node, end):
     requests = Requests()
     client = node.client()

@@ -140,6 +140,7 @@ def test_every_part_of_a_file(shelf):
     restart_and_expect(shelf, damaged)
 
 
+@pytest.mark.full
 def test_graph(shelf):
     damages = ["graph_header first", "graph_level0 middle", "graph_upper_offsets last", "graph_upper first"]
     for number in range(len(damages)):

@@ -12,6 +12,8 @@ from tools.dev.suites import Suite
 
 # Black-box tests mostly wait. tests/support/ports.py has port ranges for 16 workers.
 PYTEST_WORKERS = min(16, 3 * CORES)
+# The long runs keep the cores busy, and more of them at once starve the nodes' low-priority index builds.
+LONG_RUN_WORKERS = min(16, CORES + 1)
 PYTEST_SECONDS_MAX = 5400
 # The suites in which threads meet.
 TSAN_SUITES = ("runtime", "auth")
@@ -39,12 +41,14 @@ def targets_of(tree: BuildTree, suites: Sequence[Suite]) -> list[str]:
     return sorted(os.path.relpath(file, tree.path) for file in programs | needed)
 
 
-def pytest_suite(arguments: Sequence[str], parallel: bool = True, env: Mapping[str, str] | None = None) -> Suite:
-    workers = ["-n", str(PYTEST_WORKERS), "--dist", "loadfile"] if parallel else []
+def pytest_suite(
+    arguments: Sequence[str], workers: int = PYTEST_WORKERS, env: Mapping[str, str] | None = None
+) -> Suite:
+    parallel = ["-n", str(workers), "--dist", "loadfile"] if workers > 1 else []
     report = f"--junitxml={RELEASE.path}/suites/pytest.xml"
     return Suite(
         "pytest",
-        [sys.executable, "-m", "pytest", "-q", "--color=no", *workers, report, *arguments],
+        [sys.executable, "-m", "pytest", "-q", "--color=no", *parallel, report, *arguments],
         {"WAGGLE_BUILD_DIR": str(RELEASE.path), **(env or {})},
         PYTEST_SECONDS_MAX,
     )

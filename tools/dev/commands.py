@@ -35,9 +35,9 @@ def test(arguments: Sequence[str], cwd: Path) -> Tally:
     tally = run_suites(native, LOGS, CORES)
     if chosen.python:
         files = {test.partition("::")[0] for test in chosen.python}
-        tally += run_suite(catalog.pytest_suite(sorted(chosen.python), parallel=len(files) > 2), LOGS)
+        tally += run_suite(catalog.pytest_suite(sorted(chosen.python), min(len(files), catalog.PYTEST_WORKERS)), LOGS)
     if chosen.case_files and CASE_RUNNER not in chosen.python:
-        cases = catalog.pytest_suite([CASE_RUNNER, "-k", " or ".join(chosen.case_files)], parallel=False)
+        cases = catalog.pytest_suite([CASE_RUNNER, "-k", " or ".join(chosen.case_files)], workers=1)
         tally += run_suite(replace(cases, name="contract cases"), LOGS)
     return tally
 
@@ -48,7 +48,8 @@ def check(full: bool) -> Tally:
     tests = ["tests", f"--ignore={UPGRADE_TESTS}", "--durations=30"]
     tally += run_suite(catalog.pytest_suite([*tests, "-m", "not full"]), LOGS)
     if full:
-        tally += run_suite(replace(catalog.pytest_suite([*tests, "-m", "full"]), name="pytest full"), LOGS)
+        long_runs = catalog.pytest_suite([*tests, "-m", "full"], catalog.LONG_RUN_WORKERS)
+        tally += run_suite(replace(long_runs, name="pytest full"), LOGS)
         tally += _build_and_run(TSAN, catalog.tsan_suites())
         corpus = FUZZ.path / "corpus-of-check"
         shutil.rmtree(corpus, ignore_errors=True)
@@ -63,7 +64,7 @@ def fuzz(seconds: int) -> Tally:
 def upgrade(revision: str) -> Tally:
     env = {"WAGGLE_BEFORE": str(_node_of(revision))}
     RELEASE.build(PROGRAMS)
-    return run_suite(catalog.pytest_suite([UPGRADE_TESTS], parallel=False, env=env), LOGS)
+    return run_suite(catalog.pytest_suite([UPGRADE_TESTS], workers=1, env=env), LOGS)
 
 
 def _build_and_run(tree: BuildTree, suites: Sequence[Suite]) -> Tally:

@@ -67,7 +67,7 @@ TEST_CASE("estimates by bits are right on average, and as near as they say") {
   }
 }
 
-TEST_CASE("a walk by bits returns exact distances, and finds what a scan does") {
+TEST_CASE("a walk by bits returns exact distances, and finds what a scan does" * doctest::test_suite("full")) {
   const std::atomic<bool> never{false};
   const auto set = clustered(6000, 100, 50, 11), queries = clustered(100, 100, 50, 11, 1);
   for (const metric measure : all_metrics) {

@@ -176,7 +176,7 @@ TEST_CASE("a scan measures each selected row in reach once, and few others") {
       }
 }
 
-TEST_CASE("where rows vary in two directions a sketch is wrong about all of them now and then, and mostly says so") {
+TEST_CASE("where rows vary in two directions a sketch is wrong about all of them now and then, and mostly says so" * doctest::test_suite("full")) {
   constexpr std::size_t rows = row_sketch::rows_min, dimension = 64;
   std::mt19937 random(6);
   std::normal_distribution<float> normal;

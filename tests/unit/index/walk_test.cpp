@@ -161,7 +161,7 @@ TEST_CASE("within one cluster that is tighter than codes can say, the floats are
   }
 }
 
-TEST_CASE("a graph that loses and gains rows again and again stays as good as a new one") {
+TEST_CASE("a graph that loses and gains rows again and again stays as good as a new one" * doctest::test_suite("full")) {
   const auto queries = clustered(200, 24, 20, 7, 99);
   for (const auto measure : all_metrics) {
     CAPTURE(int(measure));

@@ -72,7 +72,7 @@ constexpr encoding all[] = {encoding::none, encoding::sq8, encoding::pq, encodin
 
 }  // namespace
 
-TEST_CASE("what is found does not depend on what is in memory") {
+TEST_CASE("what is found does not depend on what is in memory" * doctest::test_suite("full")) {
   for (const auto how : all) {
     CAPTURE(static_cast<int>(how));
     world w(how);
@@ -104,7 +104,7 @@ TEST_CASE("what is found does not depend on what is in memory") {
   }
 }
 
-TEST_CASE("many matches are looked at by their codes, and few of their vectors are read") {
+TEST_CASE("many matches are looked at by their codes, and few of their vectors are read" * doctest::test_suite("full")) {
   for (const auto how : {encoding::sq8, encoding::pq, encoding::binary}) {
     CAPTURE(static_cast<int>(how));
     world w(how);

@@ -82,7 +82,7 @@ TEST_CASE("a filter that has to do with the vectors is answered in full") {
   CHECK(hits->explain.runs.front().matches == 3000);
 }
 
-TEST_CASE("of many matches far from the query few get a distance, and the nearest are found") {
+TEST_CASE("of many matches far from the query few get a distance, and the nearest are found" * doctest::test_suite("full")) {
   constexpr std::size_t rows = 20'000, dimension = 128, topics = 400;
   for (const auto measure : {metric::cosine, metric::euclidean, metric::dot}) {
     shard_and_model s(measure, dimension, 1000);

@@ -1,15 +1,15 @@
 # Bytes to requests needs no socket: a library of its own, for tests and fuzzers.
 http_reading_lib = static_library('waggle_http_reading',
-  custom_target(kwargs: core_unit, output: 'http_reading.unity.cpp', input: [
+  custom_target(kwargs: hot_unit, output: 'http_reading.unity.cpp', input: [
     'body_coding.cpp', 'gzip_packer.cpp', 'request_reader.cpp', 'target.cpp']),
-  include_directories: root_inc, dependencies: [base_dep, asio_dep, zlib_dep, threads_dep])
+  cpp_args: hot_args, include_directories: root_inc, dependencies: [base_dep, asio_dep, zlib_dep, threads_dep])
 http_reading_dep = declare_dependency(link_with: http_reading_lib, dependencies: [base_dep, asio_dep, zlib_dep, threads_dep])
 net_http_deps = [http_reading_dep, base_dep, net_auth_dep, net_metrics_dep, asio_ssl_dep, threads_dep]
 net_http_lib = static_library('waggle_net_http',
   custom_target(kwargs: async_unit, output: 'client.unity.cpp', input: ['client.cpp', 'liveness_server.cpp']),
-  custom_target(kwargs: async_unit, output: 'server.unity.cpp', input: [
+  custom_target(kwargs: hot_unit, output: 'server.unity.cpp', input: [
     'error_body.cpp', 'exchange.cpp', 'response_writer.cpp', 'server.cpp', 'session.cpp', 'site_policy.cpp',
     'streamed_body.cpp', 'tls.cpp']),
-  cpp_args: version_arg,
+  cpp_args: [version_arg, hot_args],
   include_directories: root_inc, dependencies: net_http_deps)
 net_http_dep = declare_dependency(link_with: net_http_lib, dependencies: net_http_deps)

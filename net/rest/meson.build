@@ -7,7 +7,7 @@ rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencie
 rest_deps = [rest_requests_dep, graphql_dep, audit_dep, bridge_dep, peers_dep, identity_dep, net_config_dep,
   net_metrics_dep, tenants_dep, usage_dep]
 rest_lib = static_library('waggle_rest',
-  custom_target(kwargs: async_unit, output: 'pipeline.unity.cpp', input: [
+  custom_target(kwargs: hot_unit, output: 'pipeline.unity.cpp', input: [
     'audit_trail.cpp', 'handler.cpp', 'open_stream.cpp', 'pipeline.cpp', 'pipeline_records.cpp', 'route_caller.cpp',
     'route_place.cpp', 'routes.cpp', 'server.cpp', 'slow_searches.cpp', 'tenant_census.cpp', 'tenant_gates.cpp',
     'tenant_metrics.cpp', 'tenant_services.cpp', 'work_metrics.cpp']),
@@ -23,5 +23,5 @@ rest_lib = static_library('waggle_rest',
   custom_target(kwargs: async_unit, output: 'cluster_admin.unity.cpp', input: [
     'audit.cpp', 'cluster.cpp', 'encryption.cpp', 'node_lines.cpp', 'nodes.cpp', 'replication.cpp',
     'shard_moves.cpp']),
-  include_directories: root_inc, dependencies: rest_deps)
+  cpp_args: hot_args, include_directories: root_inc, dependencies: rest_deps)
 rest_dep = declare_dependency(link_with: rest_lib, dependencies: rest_deps)

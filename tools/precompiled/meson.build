@@ -18,3 +18,8 @@ foreach name : ['core', 'async']
   endif
   set_variable(name + '_unit', unit)
 endforeach
+
+# The code that every request runs. GCC stops inlining once a large file has grown by 40 %, which costs 3 % of a cheap
+# request. `hot_args` raises that limit, but a precompiled header would reset it, so a `hot_unit` has none.
+hot_unit = {'command': unity_command}
+hot_args = cpp.get_id() == 'gcc' ? ['--param=inline-unit-growth=200'] : []

@@ -7,6 +7,7 @@ import argparse
 import re
 from pathlib import Path
 
+ROOT = Path(__file__).resolve().parents[2]
 INCLUDE = re.compile(r"^#include .*", re.MULTILINE)
 NEEDS_GLOBAL_SCOPE = re.compile(r"^(namespace [\w:]+ \{|template <>|CAF_|WAGGLE_MESSAGE)", re.MULTILINE)
 
@@ -14,7 +15,7 @@ NEEDS_GLOBAL_SCOPE = re.compile(r"^(namespace [\w:]+ \{|template <>|CAF_|WAGGLE_
 def lines_for(source: Path) -> list[str]:
     """A file of test cases gets a namespace of its own where it can, so that its names are its own."""
     text = source.read_text(encoding="utf-8")
-    include = f'#include "{source}"'
+    include = f'#include "{source.resolve().relative_to(ROOT)}"'
     if "\nTEST_CASE" not in text or NEEDS_GLOBAL_SCOPE.search(text):
         return [include]
     return [*INCLUDE.findall(text), f"namespace {source.stem}_cpp {{", include, "}"]
@@ -23,7 +24,7 @@ def lines_for(source: Path) -> list[str]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("output", type=Path)
-    parser.add_argument("sources", type=Path, nargs="+", help="relative to the build directory")
+    parser.add_argument("sources", type=Path, nargs="+")
     parser.add_argument("--pch", help="the precompiled header to begin with")
     args = parser.parse_args()
     lines = [f'#include "{args.pch}"'] if args.pch else []

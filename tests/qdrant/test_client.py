@@ -1,11 +1,11 @@
 """Qdrant's own JavaScript client, unmodified, at the version that package-lock.json names."""
 import pathlib
-import socket
 import subprocess
 
 import pytest
 
 from npm_packages import installed
+from ports import free_port
 
 SCRIPT = pathlib.Path(__file__).resolve().parent / "client"
 
@@ -26,8 +26,7 @@ def test_below_a_prefix(node, client_directory):
 
 
 def test_at_a_listener_of_its_own(make_node, client_directory):
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    port = free_port()
     node = make_node(settings={"qdrant.listen": f"127.0.0.1:{port}"}).start()
     run(client_directory, f"http://127.0.0.1:{port}", "")
     assert node.client().ok("GET", "/collections")["total"] == 0

@@ -1,4 +1,4 @@
-// Collections, their indexes and their aliases.
+// Collections.
 #include <algorithm>
 
 #include "net/qdrant/collection_config.hpp"
@@ -17,13 +17,6 @@ collection_state look_at(shard_view::views views, const collection_notes& notes)
   for (const auto& [key, schema] : notes.indexes) keys.push_back(key);
   const auto files = shard_view::files(views);
   return {files.rows_in_graphs, files.runs, count_keys(views, keys)};
-}
-
-result<std::string> read_schema(const json_value& schema) {
-  constexpr std::string_view known[] = {"keyword", "integer", "float", "bool", "geo", "text", "datetime", "uuid"};
-  const auto type = schema.is_object() ? schema["type"] : schema;
-  if (type.is_string() && std::ranges::find(known, type.as_string()) != std::end(known)) return schema.to_text();
-  return failure::validation("field_schema", "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
 }
 
 }  // namespace
@@ -144,36 +137,6 @@ answer delete_collection(handler_context& c) {
   const auto gone = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(wanted));
   if (!gone && gone.error().code != ec::collection_not_found) co_return gone.error();
   co_return enveloped(c.http(), gone ? "true" : "false");
-}
-
-answer create_index(handler_context& c) {
-  auto body = co_await rest::read_body(c);
-  if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
-  rest::decoder fields(body->root());
-  const auto key = fields.text({"field_name"});
-  if (fields.failed()) co_return fields.fault();
-  if (auto path = payload_path::parse(key, "field_name"); !path) co_return path.error();
-  auto schema = read_schema(body->root()["field_schema"]);
-  if (!schema) co_return schema.error();
-  std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
-    notes.indexes[key] = *schema;
-    return {};
-  };
-  const auto changed = co_await change_notes(c, std::move(change));
-  if (!changed) co_return changed.error();
-  co_return written(c, body->root(), *changed);
-}
-
-answer delete_index(handler_context& c) {
-  if (auto timed = take_timeout(c); !timed) co_return timed.error();
-  std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
-    notes.indexes.erase(c.scope.path_value(1));
-    return {};
-  };
-  const auto changed = co_await change_notes(c, std::move(change));
-  if (!changed) co_return changed.error();
-  co_return written(c, {}, *changed);
 }
 
 }  // namespace waggle::qdrant

@@ -10,6 +10,6 @@ qdrant_lib = static_library('waggle_qdrant',
     'shard_questions.cpp', 'targets.cpp']),
   custom_target(kwargs: async_unit, output: 'points.unity.cpp', input: [
     'aliases.cpp', 'notes.cpp', 'payload_writes.cpp', 'reads.cpp', 'service.cpp', 'snapshots.cpp',
-    'update_batch.cpp', 'write_bodies.cpp', 'writes.cpp']),
+    'payload_indexes.cpp', 'update_batch.cpp', 'write_bodies.cpp', 'writes.cpp']),
   include_directories: root_inc, dependencies: [qdrant_requests_dep, rest_dep])
 qdrant_dep = declare_dependency(link_with: qdrant_lib, dependencies: [qdrant_requests_dep, rest_dep])

@@ -1,0 +1,50 @@
+// Creates and deletes payload indexes.
+#include <algorithm>
+
+#include "net/qdrant/envelope.hpp"
+#include "net/qdrant/notes.hpp"
+#include "storage/payload/path.hpp"
+
+namespace waggle::qdrant {
+namespace {
+
+result<std::string> read_schema(const json_value& schema) {
+  constexpr std::string_view known[] = {"keyword", "integer", "float", "bool", "geo", "text", "datetime", "uuid"};
+  const auto type = schema.is_object() ? schema["type"] : schema;
+  if (type.is_string() && std::ranges::find(known, type.as_string()) != std::end(known)) return schema.to_text();
+  return failure::validation("field_schema", "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
+}
+
+}  // namespace
+
+answer create_index(handler_context& c) {
+  auto body = co_await rest::read_body(c);
+  if (!body) co_return body.error();
+  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  rest::decoder fields(body->root());
+  const auto key = fields.text({"field_name"});
+  if (fields.failed()) co_return fields.fault();
+  if (auto path = payload_path::parse(key, "field_name"); !path) co_return path.error();
+  auto schema = read_schema(body->root()["field_schema"]);
+  if (!schema) co_return schema.error();
+  std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
+    notes.indexes[key] = *schema;
+    return {};
+  };
+  const auto changed = co_await change_notes(c, std::move(change));
+  if (!changed) co_return changed.error();
+  co_return written(c, body->root(), *changed);
+}
+
+answer delete_index(handler_context& c) {
+  if (auto timed = take_timeout(c); !timed) co_return timed.error();
+  std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
+    notes.indexes.erase(c.scope.path_value(1));
+    return {};
+  };
+  const auto changed = co_await change_notes(c, std::move(change));
+  if (!changed) co_return changed.error();
+  co_return written(c, {}, *changed);
+}
+
+}  // namespace waggle::qdrant

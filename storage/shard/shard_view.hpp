@@ -78,6 +78,8 @@ struct vector_query {
   bool exact = false;              ///< no graph
   const clock* time = nullptr;     ///< for the explain times
   bool vectors = true;             ///< somebody will look at those of the hits: false saves reading them where they are on disk. Over a line they come now, or never
+  std::size_t offset = 0;          ///< hits that earlier pages have returned (paging.hpp)
+  std::span<const std::string_view> exclude = {};  ///< ids that are no hits, and count for neither offset nor limit
 };
 
 /// What BM25 needs to know of all documents, for one query.
@@ -155,7 +157,7 @@ class shard_view {
   /// Errors: dimension_mismatch.
   static result<search_hits> search(views shards, const vector_query& query);
   result<search_hits> search(const vector_query& query) const;
-  /// The same for each of `queries`, which have no filter, by one pass over all rows: exact.
+  /// The same for each of `queries`, which have no filter, offset or excluded ids, by one pass over all rows: exact.
   static result<std::vector<search_hits>> search_each(views shards, std::span<const vector_query> queries);
   /// How many queries are to go to `search_each` at once, so that it doesn't take long. 1: none, for some rows have a graph or there are many.
   static std::size_t together_max(views shards);

@@ -10,6 +10,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/clock.hpp"
 #include "net/http/body_coding.hpp"
 #include "net/http/response_writer.hpp"
 #include "net/http/server.hpp"
@@ -91,9 +92,6 @@ struct shard {
   }
 };
 
-inline std::int64_t steady_now_us() {
-  return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now().time_since_epoch())
-      .count();
-}
+inline std::int64_t steady_now_us() { return system_clock().steady_us(); }
 
 }  // namespace waggle

@@ -1,7 +1,9 @@
-/* A machine whose clock is wrong: an LD_PRELOAD library that adds CLOCK_SKEW_SECONDS to what is the time of day. Time that only passes is right. */
+/* A machine whose clock is wrong: an LD_PRELOAD library that adds CLOCK_SKEW_SECONDS to what is the time of day. Time that only passes is right,
+   but the machine has been suspended for as many seconds as the file CLOCK_SUSPENDED_FILE has bytes. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <time.h>
 
@@ -16,11 +18,18 @@ static long skew(void) {
   return seconds;
 }
 
+static long suspended(void) {
+  const char *path = getenv("CLOCK_SUSPENDED_FILE");
+  struct stat file;
+  return path && stat(path, &file) == 0 ? file.st_size : 0;
+}
+
 int clock_gettime(clockid_t clock, struct timespec *now) {
   static int (*real)(clockid_t, struct timespec *);
   if (!real) real = (int (*)(clockid_t, struct timespec *))dlsym(RTLD_NEXT, "clock_gettime");
   const int failed = real(clock, now);
   if (!failed && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) now->tv_sec += skew();
+  if (!failed && clock == CLOCK_BOOTTIME) now->tv_sec += suspended();
   return failed;
 }
 

@@ -2,6 +2,7 @@
 // Time as an argument. Cores take a `clock` (or a plain time), never read the system's. Implementations are thread-safe.
 #include <chrono>
 #include <cstdint>
+#include <ctime>
 
 namespace waggle {
 
@@ -18,9 +19,12 @@ class system_clock final : public clock {
     return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch())
         .count();
   }
+  /// Counts the time that the machine was suspended, so leases and cached credentials expire meanwhile. std::chrono::steady_clock
+  /// does not: never compare the two.
   std::int64_t steady_us() const override {
-    return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now().time_since_epoch())
-        .count();
+    timespec now{};
+    clock_gettime(CLOCK_BOOTTIME, &now);
+    return std::int64_t{now.tv_sec} * 1'000'000 + now.tv_nsec / 1000;
   }
 };
 

@@ -67,7 +67,7 @@ zlib_dep = dependency('zlib')
 hwy_dep = dependency('libhwy')
 faiss_dep = declare_dependency(dependencies: [
   cpp.find_library('faiss'), dependency('openblas'), cpp.find_library('gomp', required: false)])
-icu_dep = dependency('icu-uc')
+icu_dep = [dependency('icu-uc'), dependency('icu-i18n')]
 stemmer_dep = cpp.find_library('stemmer')
 yaml_dep = dependency('yaml-cpp')
 spdlog_dep = dependency('spdlog')

@@ -9,6 +9,7 @@
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
 #include "storage/text/analyzer.hpp"
+#include "storage/text/field_analyzer.hpp"
 
 namespace waggle {
 namespace {
@@ -214,7 +215,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   void take_index() {
     core_->set_hnsw(record_->config.hnsw);
     core_->set_encoding(vectors_as());
-    core_->set_indexes(declared_indexes(record_->notes, &word_tokens));
+    core_->set_indexes(declared_indexes(record_->notes, &word_tokens, &make_field_analyzer));
   }
 
   void look() {

@@ -3,16 +3,33 @@
 
 #include "net/qdrant/envelope.hpp"
 #include "net/qdrant/notes.hpp"
+#include "storage/payload/declared_index.hpp"
 #include "storage/payload/path.hpp"
+#include "storage/text/field_analyzer.hpp"
 
 namespace waggle::qdrant {
 namespace {
 
+/// Options that are not checked here only tune how Qdrant stores an index; they change no result.
 result<std::string> read_schema(const json_value& schema) {
   constexpr std::string_view known[] = {"keyword", "integer", "float", "bool", "geo", "text", "datetime", "uuid"};
-  const auto type = schema.is_object() ? schema["type"] : schema;
-  if (type.is_string() && std::ranges::find(known, type.as_string()) != std::end(known)) return schema.to_text();
-  return failure::validation("field_schema", "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
+  const auto type = index_type(schema);
+  if (std::ranges::find(known, type) == std::end(known))
+    return failure::validation(
+        "field_schema",
+        "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
+  if (type == "text") {
+    if (const auto analyzer = make_field_analyzer(schema); !analyzer) return analyzer.error();
+    return schema.to_text();
+  }
+  for (const auto option : field_analyzer_options)
+    if (!schema[option].missing())
+      return failure::validation("field_schema." + std::string(option),
+                                 "applies only to a text index; remove it or set type to text");
+  const auto disabled = [&](std::string_view option) { return schema[option].is_bool() && !schema[option].as_bool(); };
+  if (type == "integer" && disabled("lookup") && disabled("range"))
+    return failure::validation("field_schema.lookup", "cannot be false when range is false too");
+  return schema.to_text();
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "storage/payload/filter_reader.hpp"
+#include "storage/payload/uuid.hpp"
 
 namespace waggle {
 namespace {
@@ -73,16 +74,17 @@ class question {
 
   bool operator()(const id_condition& c) {
     const auto* id = subject_.id();
+    if (id && c.any_uuid_spelling)
+      if (const auto uuid = canonical_uuid(*id)) return std::binary_search(c.ids.begin(), c.ids.end(), *uuid);
     return id && std::binary_search(c.ids.begin(), c.ids.end(), *id, std::less<>{});
   }
   bool operator()(const constant_condition& c) { return c.value && subject_.id(); }
   bool operator()(const value_condition& c) {
-    return std::visit(
-        [&](const auto& test) {
-          const auto one = [&](const json_value& value) { return test.holds(value); };
-          return c.path.any(subject_.payload(), [&](const json_value& value) { return any_element(value, one); });
-        },
-        c.test);
+    if (const auto* words = std::get_if<has_words>(&c.test); words && words->across_values) {
+      has_words::progress found(*words);
+      return any_value(c.path, [&](const json_value& value) { return found.add(value); });
+    }
+    return std::visit([&](const auto& test) { return any_value(c.path, [&](const json_value& value) { return test.holds(value); }); }, c.test);
   }
   bool operator()(const count_condition& c) {
     bool reached = false;
@@ -93,14 +95,13 @@ class question {
     return held || (!reached && c.range.hold(0));
   }
   bool operator()(const empty_condition& c) {
-    const bool filled = c.path.any(subject_.payload(), [](const json_value& value) {
+    return presence_is(!c.wanted, c.path, c.per_value, [](const json_value& value) {
       return !value.is_null() && !(value.is_array() && value.as_array().begin() == value.as_array().end());
     });
-    return filled != c.wanted;
   }
   bool operator()(const null_condition& c) {
     const auto null = [](const json_value& value) { return value.is_null(); };
-    return c.path.any(subject_.payload(), [&](const json_value& v) { return any_element(v, null); }) == c.wanted;
+    return presence_is(c.wanted, c.path, c.per_value, [&](const json_value& v) { return c.in_arrays ? any_element(v, null) : null(v); });
   }
   bool operator()(const element_condition& c) {
     return c.path.any(subject_.payload(), [&](const json_value& value) {
@@ -112,6 +113,17 @@ class question {
   bool operator()(const group_condition& c) { return holds(*c.clauses); }
 
  private:
+  template <class Test>
+  bool any_value(const payload_path& path, const Test& test) {
+    return path.any(subject_.payload(), [&](const json_value& value) { return any_element(value, test); });
+  }
+  /// `wanted`: some value passes the test. Otherwise none does; with `per_value`, one that fails is enough.
+  template <class Test>
+  bool presence_is(bool wanted, const payload_path& path, bool per_value, const Test& test) {
+    if (path.any(subject_.payload(), test) == wanted) return true;
+    return !wanted && per_value && path.any(subject_.payload(), [&](const json_value& value) { return !test(value); });
+  }
+
   Subject& subject_;
 };
 
@@ -133,13 +145,20 @@ bool always_holds(const filter_clauses& clauses) {
 }  // namespace
 
 result<filter> filter::parse(const json_value& json, tokenizer tokens, std::string_view vector_name) {
+  return parse(json, filter_context{std::move(tokens), std::string(vector_name)});
+}
+
+result<filter> filter::parse(const json_value& json, const filter_context& context) {
   filter out;
   if (json.missing()) return out;
-  auto clauses = filter_reader(tokens, vector_name).read(json);
+  filter_reader reader(context);
+  auto clauses = reader.read(json);
   if (!clauses) return clauses.error();
   if (always_holds(*clauses)) return out;
-  clauses->text = vector_name;
+  clauses->text = context.vector_name;
   clauses->text += '\n';
+  // Compact JSON has no tab. A node that predates dialects cannot parse two documents, so it refuses instead of misreading.
+  if (const auto notes = reader.dialect_notes(); !notes.empty()) clauses->text += notes + '\t';
   json.append_text(clauses->text);
   out.clauses_ = std::make_shared<const filter_clauses>(std::move(*clauses));
   return out;
@@ -147,12 +166,20 @@ result<filter> filter::parse(const json_value& json, tokenizer tokens, std::stri
 
 std::string_view filter::text() const { return clauses_ ? std::string_view(clauses_->text) : std::string_view(); }
 
-result<filter> filter::of_text(std::string_view text, tokenizer tokens) {
+result<filter> filter::of_text(std::string_view text, tokenizer tokens, analyzer_factory analyzers) {
   const auto gap = text.rfind('\n');
   if (gap == text.npos) return filter();
+  auto json = text.substr(gap + 1);
+  filter_context context{tokens};
+  if (const auto tab = json.find('\t'); tab != json.npos) {
+    context = filter_context::of_collection(json.substr(0, tab), tokens, analyzers);
+    json.remove_prefix(tab + 1);
+  }
+  context.vector_name = text.substr(0, gap);
+  context.from_peer = true;
   json_parser parser;
-  const auto root = parser.parse(text.substr(gap + 1));
-  return root ? parse(*root, tokens, text.substr(0, gap)) : root.error();
+  const auto root = parser.parse(json);
+  return root ? parse(*root, context) : root.error();
 }
 
 bool filter::matches(std::string_view id, std::string_view payload, bool padded) const {
@@ -171,7 +198,7 @@ const std::vector<std::string>* filter::has_id_only() const {
 const std::vector<std::string>* filter::has_id_bound() const {
   if (!clauses_) return nullptr;
   for (const auto& condition : clauses_->must)
-    if (const auto* ids = std::get_if<id_condition>(&condition)) return &ids->ids;
+    if (const auto* ids = std::get_if<id_condition>(&condition); ids && !ids->any_uuid_spelling) return &ids->ids;
   return nullptr;
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "storage/payload/filter_context.hpp"
 #include "storage/payload/tokenizer.hpp"
 
 namespace waggle {
@@ -24,10 +25,12 @@ class filter {
   /// the place, e.g. "filter.must[0].range.gt". `tokens` must not be null. `vector_name` is the collection's one vector
   /// as has_vector asks for it; "" is Qdrant's name for the unnamed vector.
   static result<filter> parse(const json_value& json, tokenizer tokens, std::string_view vector_name = {});
+  /// The same in the context's dialect. The filter does not refer to the context afterwards.
+  static result<filter> parse(const json_value& json, const filter_context& context);
 
   /// What it was read from, for another node; "" when it matches all. `of_text` reads it again.
   std::string_view text() const;
-  static result<filter> of_text(std::string_view text, tokenizer tokens);
+  static result<filter> of_text(std::string_view text, tokenizer tokens, analyzer_factory analyzers);
 
   /// True when the filter has no condition that could refuse a point.
   bool matches_all() const { return clauses_ == nullptr; }

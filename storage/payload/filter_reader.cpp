@@ -161,7 +161,7 @@ result<filter_condition> filter_reader::read_test(std::string_view name, const j
   if (name == "has_id") return read_ids(test);
   if (name == "nested") return read_nested(test, depth);
   if (!test.is_string()) return refuse("must be a vector's name");
-  return filter_condition(constant_condition{test.as_string() == vector_name_});
+  return filter_condition(constant_condition{test.as_string() == context_.vector_name});
 }
 
 result<filter_condition> filter_reader::read_keyed(std::string_view name, const json_value& test,
@@ -174,7 +174,7 @@ result<filter_condition> filter_reader::read_keyed(std::string_view name, const 
     if (!range) return range.error();
     return filter_condition(count_condition{std::move(*path), *range});
   }
-  auto asked = read_predicate(name, test);
+  auto asked = read_predicate(name, test, *path);
   if (!asked) return asked.error();
   return filter_condition(value_condition{std::move(*path), std::move(*asked)});
 }
@@ -185,10 +185,13 @@ result<filter_condition> filter_reader::read_nested(const json_value& json, std:
   if (!path) return path.error();
   // has_id and has_vector ask about the point, not about an element; inside `nested` Qdrant lets them never hold.
   const place here(*this, "filter");
+  auto elements = path->every_element();
+  nested_in_.insert(nested_in_.end(), elements.steps().begin(), elements.steps().end());
   auto clauses = read_clauses(json["filter"], depth + 1);
+  nested_in_.resize(nested_in_.size() - elements.steps().size());
   if (!clauses) return clauses.error();
   return filter_condition(
-      element_condition{path->every_element(), std::make_unique<const filter_clauses>(std::move(*clauses))});
+      element_condition{std::move(elements), std::make_unique<const filter_clauses>(std::move(*clauses))});
 }
 
 result<filter_condition> filter_reader::read_group(const json_value& json, const json_value& key, std::size_t depth) {
@@ -202,21 +205,17 @@ result<filter_condition> filter_reader::read_group(const json_value& json, const
 
 result<filter_condition> filter_reader::read_emptiness(std::string_view name, const json_value& test,
                                                        const json_value& key) {
-  const auto make = [&](payload_path path, bool wanted) {
-    return name == "is_empty" ? filter_condition(empty_condition{std::move(path), wanted})
-                              : filter_condition(null_condition{std::move(path), wanted});
-  };
   if (test.is_bool()) {
     auto path = read_key(key);
     if (!path) return path.error();
-    return make(std::move(*path), test.as_bool());
+    return make_emptiness(name, std::move(*path), test.as_bool());
   }
   if (!key.missing()) return refuse(name, "must be true or false beside key");
   const place here(*this, name);
   if (auto known = expect_members(test, {"key"}); !known) return known.error();
   auto path = read_key(test["key"]);
   if (!path) return path.error();
-  return make(std::move(*path), true);
+  return make_emptiness(name, std::move(*path), std::nullopt);
 }
 
 result<filter_condition> filter_reader::read_ids(const json_value& json) {
@@ -234,6 +233,7 @@ result<filter_condition> filter_reader::read_ids(const json_value& json) {
     if (!parsed) return refuse("holds an id that is not valid: 1 to 256 bytes UTF-8, no control characters");
     out.ids.push_back(parsed->str());
   }
+  canonicalize_ids(out);
   std::sort(out.ids.begin(), out.ids.end());
   out.ids.erase(std::unique(out.ids.begin(), out.ids.end()), out.ids.end());
   return filter_condition(std::move(out));

@@ -2,11 +2,14 @@
 // Reads a filter's JSON into its tree: one reader per filter, used once. Every member is known or refused by name.
 #include <cstddef>
 #include <initializer_list>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/limits.hpp"
 #include "base/names.hpp"
+#include "storage/payload/filter_context.hpp"
 #include "storage/payload/filter_tree.hpp"
 
 namespace waggle {
@@ -21,8 +24,10 @@ inline constexpr std::size_t filter_text_bytes_max = 256 << 10;  ///< of all its
 
 class filter_reader {
  public:
-  filter_reader(tokenizer tokens, std::string_view vector_name) : tokens_(tokens), vector_name_(vector_name) {}
+  explicit filter_reader(const filter_context& context) : context_(context) {}
   result<filter_clauses> read(const json_value& json) { return read_clauses(json, 1); }
+  /// After `read`: collection notes with the indexes that the filter depends on, or "" if it means the same in the native dialect.
+  std::string dialect_notes() const;
 
  private:
   /// Where in the filter the reader is, for error messages: "filter.must[3].range". Leaves the name when destroyed.
@@ -67,11 +72,11 @@ class filter_reader {
   result<payload_path> read_key(const json_value& key);
 
   // Predicates: predicate_reader.cpp
-  result<predicate> read_predicate(std::string_view name, const json_value& json);
-  result<predicate> read_match(const json_value& json);
+  result<predicate> read_predicate(std::string_view name, const json_value& json, const payload_path& path);
+  result<predicate> read_match(const json_value& json, const payload_path& path);
   result<predicate> read_match_value(const json_value& json);
   result<value_set> read_set(const json_value& json, bool list);
-  result<predicate> read_words(const json_value& json, has_words::mode how);
+  result<predicate> read_words(const json_value& json, has_words::mode how, const tokenizer& tokens);
   result<predicate> read_range(const json_value& json) const;
   result<bounds<std::uint64_t>> read_count(const json_value& json) const;
   result<predicate> read_box(const json_value& json);
@@ -80,8 +85,21 @@ class filter_reader {
   result<geo_polygon::ring> read_ring(const json_value& json);
   result<geo_point> read_point(const json_value& json) const;
 
-  tokenizer tokens_;
-  std::string_view vector_name_;
+  // Conditions that depend on the dialect: qdrant_dialect.cpp
+  const filter_context::field* index_of(const payload_path& path) const;
+  void use_dialect(const filter_context::field* index);
+  result<predicate> read_text(const json_value& json, has_words::mode how, const payload_path& path);
+  result<predicate> read_substrings(const json_value& json, has_words::mode how);
+  /// Nothing unless the key has a uuid index and all values are UUIDs.
+  std::optional<has_words> read_uuids(const json_value& json, has_words::mode how, const payload_path& path);
+  void canonicalize_ids(id_condition& condition);
+  /// `beside_key` is the boolean of {key, is_null: boolean}, and nothing for {is_null: {key}}.
+  filter_condition make_emptiness(std::string_view name, payload_path path, std::optional<bool> beside_key);
+
+  const filter_context& context_;
+  std::vector<payload_path::step> nested_in_;  ///< the paths of the enclosing `nested` conditions, joined
+  std::vector<const filter_context::field*> used_indexes_;
+  bool uses_dialect_ = false;
   std::string at_ = "filter";
   std::size_t conditions_ = 0;
   std::size_t polygon_points_ = 0;

@@ -68,4 +68,12 @@ bool geo_polygon::contains(geo_point p) const {
                      [&](const ring& hole) { return locate(hole, p) == side::outside; });
 }
 
+bool has_ambiguous_edge(const geo_polygon::ring& ring) {
+  const auto ambiguous = [](geo_point a, geo_point b) {
+    const double degrees = std::abs(a.lon - b.lon);
+    return degrees > 180 && degrees < 360;
+  };
+  return std::ranges::adjacent_find(ring, ambiguous) != ring.end();
+}
+
 }  // namespace waggle

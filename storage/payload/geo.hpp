@@ -51,4 +51,7 @@ struct geo_polygon {
   bool contains(geo_point p) const;
 };
 
+/// Whether an edge would be shorter across the antimeridian than on the plane. One from -180 to 180 can only mean the full circle.
+bool has_ambiguous_edge(const geo_polygon::ring& ring);
+
 }  // namespace waggle

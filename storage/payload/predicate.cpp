@@ -1,6 +1,7 @@
 #include "storage/payload/predicate.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 namespace waggle {
 
@@ -37,19 +38,54 @@ bool value_set::contains(const json_value& value) const {
   return value.is_bool() && has_[value.as_bool()];
 }
 
-bool has_words::holds(const json_value& value) const {
-  if (!value.is_string() || words.empty()) return false;
-  const auto found = tokens(value.as_string());
-  if (how == mode::phrase) return std::search(found.begin(), found.end(), words.begin(), words.end()) != found.end();
-  std::vector<bool> seen(words.size());
-  std::size_t missing = how == mode::any ? 1 : words.size();
-  for (const auto& token : found) {
-    const auto at = std::lower_bound(words.begin(), words.end(), token);
-    if (at == words.end() || *at != token || seen[at - words.begin()]) continue;
-    seen[at - words.begin()] = true;
-    if (--missing == 0) return true;
+namespace {
+
+/// Calls `visit` with the position of each of the test's words that matches the token, until it returns true.
+template <class Visit>
+bool any_matching_word(const has_words& test, std::string_view token, Visit visit) {
+  auto at = test.words.begin();
+  for (auto size = test.tokens.matches_prefixes() ? 1 : token.size(); size <= token.size();) {
+    const auto start = token.substr(0, size);
+    at = std::lower_bound(at, test.words.end(), start);
+    if (at == test.words.end() || !at->starts_with(start)) return false;
+    // No shorter prefix of the token is listed than the one it shares with this word: that would sort before it.
+    const auto shared = static_cast<std::size_t>(std::ranges::mismatch(token, *at).in1 - token.begin());
+    if (shared == at->size() && visit(static_cast<std::size_t>(at - test.words.begin()))) return true;
+    size = shared + 1;
   }
   return false;
+}
+
+}  // namespace
+
+bool has_words::progress::add(const json_value& value) {
+  if (!value.is_string()) return false;
+  const auto completes = [this](std::size_t word) {
+    if (seen_[word]) return false;
+    seen_[word] = true;
+    return --missing_ == 0;
+  };
+  return std::ranges::any_of(test_.tokens(value.as_string()), [&](const auto& token) { return any_matching_word(test_, token, completes); });
+}
+
+bool has_words::holds(const json_value& value) const {
+  if (!value.is_string() || words.empty()) return false;
+  if (how == mode::every) return progress(*this).add(value);
+  const auto found = tokens(value.as_string());
+  if (how == mode::phrase) {
+    const auto* incomplete = tokens.matches_prefixes() ? &words.back() : nullptr;
+    const auto same = [&](const std::string& token, const std::string& word) { return &word == incomplete ? token.starts_with(word) : token == word; };
+    return std::search(found.begin(), found.end(), words.begin(), words.end(), same) != found.end();
+  }
+  const auto listed = [this](const std::string& token) { return any_matching_word(*this, token, [](std::size_t) { return true; }); };
+  return how == mode::any ? std::ranges::any_of(found, listed) : !std::ranges::all_of(found, listed);
+}
+
+bool has_substring::holds(const json_value& value) const {
+  if (!value.is_string()) return false;
+  const auto stored = value.as_string();
+  // Unlike string_view::find, memmem is not quadratic on repetitive text.
+  return std::ranges::any_of(any_of, [&](const std::string& part) { return memmem(stored.data(), stored.size(), part.data(), part.size()) != nullptr; });
 }
 
 bool has_text::holds(const json_value& value) const {

@@ -57,10 +57,30 @@ struct is_none_of {
 
 /// match text (every word), text_any (one word), phrase (the words side by side). No words: never.
 struct has_words {
-  enum class mode { every, any, phrase };
+  enum class mode { every, any, phrase, except };  ///< except: a word that is not listed
   mode how = mode::every;
   tokenizer tokens = nullptr;
   std::vector<std::string> words;  ///< sorted and unique unless a phrase
+  bool across_values = false;      ///< every: the words may be in different strings of a point
+  bool holds(const json_value& value) const;
+
+  /// The words of an `every` test that the strings so far have had.
+  class progress {
+   public:
+    explicit progress(const has_words& test) : test_(test), seen_(test.words.size()), missing_(test.words.size()) {}
+    /// True when this value supplies the last missing word.
+    bool add(const json_value& value);
+
+   private:
+    const has_words& test_;
+    std::vector<bool> seen_;
+    std::size_t missing_;
+  };
+};
+
+/// The text matches of the Qdrant dialect on a key without a text index: the string contains one of these, byte for byte.
+struct has_substring {
+  std::vector<std::string> any_of;
   bool holds(const json_value& value) const;
 };
 
@@ -106,7 +126,7 @@ struct is_within {
   }
 };
 
-using predicate = std::variant<is_one_of, is_none_of, has_words, has_text, is_present, in_number_range, in_time_range,
+using predicate = std::variant<is_one_of, is_none_of, has_words, has_substring, has_text, is_present, in_number_range, in_time_range,
                                is_within<geo_box>, is_within<geo_circle>, is_within<geo_polygon>>;
 
 /// True when `test` holds for the value, or, of an array, for one of its elements.

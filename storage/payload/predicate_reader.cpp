@@ -6,8 +6,8 @@
 
 namespace waggle {
 
-result<predicate> filter_reader::read_predicate(std::string_view name, const json_value& json) {
-  if (name == "match") return read_match(json);
+result<predicate> filter_reader::read_predicate(std::string_view name, const json_value& json, const payload_path& path) {
+  if (name == "match") return read_match(json, path);
   if (name == "match_value") return read_match_value(json);
   if (name == "range") return read_range(json);
   if (name == "geo_bounding_box") return read_box(json);
@@ -15,7 +15,7 @@ result<predicate> filter_reader::read_predicate(std::string_view name, const jso
   return read_polygon(json);
 }
 
-result<predicate> filter_reader::read_match(const json_value& json) {
+result<predicate> filter_reader::read_match(const json_value& json, const payload_path& path) {
   constexpr std::array<std::string_view, 7> names{"value", "any", "except", "text", "text_any", "phrase", "prefix"};
   if (auto known = expect_members(json, {"value", "any", "except", "text", "text_any", "phrase", "prefix"}); !known)
     return known.error();
@@ -28,15 +28,17 @@ result<predicate> filter_reader::read_match(const json_value& json) {
   if (kind.empty()) return refuse("needs one of value, any, except, text, text_any, phrase, prefix");
   const place here(*this, kind);
   const auto asked = json[kind];
-  if (kind == "text") return read_words(asked, has_words::mode::every);
-  if (kind == "text_any") return read_words(asked, has_words::mode::any);
-  if (kind == "phrase") return read_words(asked, has_words::mode::phrase);
+  if (kind == "text") return read_text(asked, has_words::mode::every, path);
+  if (kind == "text_any") return read_text(asked, has_words::mode::any, path);
+  if (kind == "phrase") return read_text(asked, has_words::mode::phrase, path);
   if (kind == "prefix") {
     if (!asked.is_string()) return refuse("must be a string");
     return predicate(has_text{has_text::mode::prefix, std::string(asked.as_string())});
   }
   auto set = read_set(asked, kind != "value");
   if (!set) return set.error();
+  if (auto uuids = read_uuids(asked, kind == "except" ? has_words::mode::except : has_words::mode::any, path))
+    return predicate(std::move(*uuids));
   if (kind == "except") return predicate(is_none_of{std::move(*set)});
   return predicate(is_one_of{std::move(*set)});
 }
@@ -73,10 +75,12 @@ result<value_set> filter_reader::read_set(const json_value& json, bool list) {
   return set;
 }
 
-result<predicate> filter_reader::read_words(const json_value& json, has_words::mode how) {
+result<predicate> filter_reader::read_words(const json_value& json, has_words::mode how, const tokenizer& tokens) {
   if (!json.is_string()) return refuse("must be a string");
   if (auto few = count_text(json.as_string()); !few) return few.error();
-  has_words out{how, tokens_, tokens_(json.as_string())};
+  // A phrase must lose the same stopwords as the documents.
+  const auto kind = how == has_words::mode::phrase ? text_analyzer::input::document : text_analyzer::input::query;
+  has_words out{how, tokens, tokens(json.as_string(), kind)};
   if (out.words.size() > limits::filter_words_max)
     return refuse("has more than " + std::to_string(limits::filter_words_max) + " words");
   if (how != has_words::mode::phrase) {
@@ -205,6 +209,10 @@ result<geo_polygon::ring> filter_reader::read_ring(const json_value& json) {
   }
   if (ring.size() < 4 || ring.front() != ring.back())
     return refuse("points", "must be at least 4, the first repeated as the last");
+  if (!context_.from_peer && has_ambiguous_edge(ring))
+    return refuse("points",
+                  "an edge spans more than 180 degrees of longitude and could go either way around the globe. To cross the "
+                  "antimeridian, split the polygon at longitude 180 and put both parts in `should`; otherwise add a point along the edge");
   return ring;
 }
 

@@ -174,25 +174,34 @@ void value_column::select(std::uint32_t value, row_bits& out) const {
   for (auto i = first; i < row_ends_[value]; ++i) set_bit(out, rows_[i]);
 }
 
-void value_column::select_text(std::string_view wanted, row_bits& out) const {
+void value_column::select_text(std::string_view wanted, row_bits& out, bool as_prefix) const {
   const auto value_of = [this](const std::uint32_t& end) { return static_cast<std::uint32_t>(&end - text_ends_.data()); };
-  const auto at = std::partition_point(text_ends_.begin(), text_ends_.end(), [&](const std::uint32_t& end) { return text(value_of(end)) < wanted; });
-  if (at != text_ends_.end() && text(value_of(*at)) == wanted) select(value_of(*at), out);
+  auto at = std::partition_point(text_ends_.begin(), text_ends_.end(), [&](const std::uint32_t& end) { return text(value_of(end)) < wanted; });
+  const auto matches = [&](std::string_view value) { return as_prefix ? value.starts_with(wanted) : value == wanted; };
+  for (; at != text_ends_.end() && matches(text(value_of(*at))); ++at) select(value_of(*at), out);
 }
 
 bool value_column::select_words(const has_words& test, row_bits& out) const {
+  if (test.how == has_words::mode::except) {
+    for (std::uint32_t value = 0; value < values(); ++value) {
+      if (value % rows_between_checks == 0) work_limit::check();
+      if (!std::binary_search(test.words.begin(), test.words.end(), text(value))) select(value, out);
+    }
+    return true;
+  }
+  const bool prefixes = test.tokens.matches_prefixes();
   const bool one_will_do = test.how == has_words::mode::any || test.words.size() <= 1;
   for (const auto& word : test.words) {
     work_limit::check();
     if (one_will_do || &word == &test.words.front()) {
-      select_text(word, out);
+      select_text(word, out, prefixes);
       continue;
     }
     row_bits with_word(out.size());
-    select_text(word, with_word);
+    select_text(word, with_word, prefixes);
     intersect(out, with_word);
   }
-  return one_will_do || (test.how == has_words::mode::every && !several_strings_);
+  return one_will_do || (test.how == has_words::mode::every && (test.across_values || !several_strings_));
 }
 
 template <class T, class Read>

@@ -75,7 +75,7 @@ class value_column {
   std::uint32_t values() const { return static_cast<std::uint32_t>(text_ends_.size()); }
   std::string_view text(std::uint32_t value) const;
   void select(std::uint32_t value, row_bits& out) const;
-  void select_text(std::string_view wanted, row_bits& out) const;
+  void select_text(std::string_view wanted, row_bits& out, bool as_prefix = false) const;
   template <class T, class Read>
   void select_range(const sorted_range& all, const bounds<T>& range, Read read, row_bits& out) const;
   bool select_by(const is_one_of& test, row_bits& out) const;

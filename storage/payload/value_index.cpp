@@ -63,7 +63,7 @@ class value_index::selection {
   selected_rows operator()(const value_condition& c) {
     selected_rows out = none();
     const auto* test = std::get_if<has_words>(&c.test);
-    const auto values = test && knows_words(c.path, test->tokens) ? nullptr : index_.column_of(c.path, c.test);
+    const auto values = test && (test->across_values || knows_words(c.path, test->tokens)) ? nullptr : index_.column_of(c.path, c.test);
     if (values) return values->select(c.test, out.bits) ? std::move(out) : all(false);
     const auto words = test ? index_.column_of(c.path, c.test, test->tokens) : nullptr;
     if (!words) return all(false);

@@ -5,6 +5,7 @@
 #include "base/work_limit.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
+#include "storage/text/field_analyzer.hpp"
 
 namespace waggle::scatter {
 namespace {
@@ -125,7 +126,7 @@ result<search_hits> search_here(shard_view::views shards, const question& q, byt
 void write_filter(byte_writer& w, const filter* accept) { w.text(accept ? accept->text() : std::string_view()); }
 
 filter read_filter(byte_reader& r) {
-  auto accept = filter::of_text(r.text(), &word_tokens);
+  auto accept = filter::of_text(r.text(), &word_tokens, &make_field_analyzer);
   if (!accept) r.fail();
   return accept ? std::move(*accept) : filter();
 }

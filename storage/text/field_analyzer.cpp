@@ -1,0 +1,158 @@
+#include "storage/text/field_analyzer.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "base/json.hpp"
+#include "storage/text/analyzer.hpp"
+#include "storage/text/token_steps.hpp"
+
+namespace waggle {
+namespace {
+
+enum class tokenizer_kind : std::uint8_t { word, whitespace, prefix, multilingual };
+
+struct analyzer_options {
+  tokenizer_kind kind = tokenizer_kind::word;
+  bool lowercase = true;
+  bool ascii_folding = false;
+  std::uint64_t min_length = 0;  ///< in code points
+  std::uint64_t max_length = std::numeric_limits<std::uint64_t>::max();
+  std::vector<std::string> stopwords;  ///< sorted
+  std::string stemmer_language;        ///< empty: no stemming
+};
+
+failure invalid_option(std::string_view name, std::string_view reason) {
+  return failure::validation("field_schema." + std::string(name), reason);
+}
+
+failure unsupported_option(std::string_view name, std::string_view reason) {
+  auto refusal = invalid_option(name, reason);
+  refusal.code = ec::not_implemented;
+  return refusal;
+}
+
+std::string_view string_or_empty(const json_value& value) { return value.is_string() ? value.as_string() : ""; }
+
+result<void> read_flags(const json_value& schema, analyzer_options& out) {
+  for (const auto& [name, flag] :
+       {std::pair{"lowercase", &out.lowercase}, std::pair{"ascii_folding", &out.ascii_folding}}) {
+    if (schema[name].missing()) continue;
+    if (!schema[name].is_bool()) return invalid_option(name, "must be true or false");
+    *flag = schema[name].as_bool();
+  }
+  return {};
+}
+
+result<void> read_tokenizer(const json_value& schema, analyzer_options& out) {
+  if (schema["tokenizer"].missing()) return {};
+  constexpr std::array<std::string_view, 4> names{"word", "whitespace", "prefix", "multilingual"};
+  const auto found = std::ranges::find(names, string_or_empty(schema["tokenizer"]));
+  if (found == names.end()) return invalid_option("tokenizer", "must be word, whitespace, prefix or multilingual");
+  out.kind = static_cast<tokenizer_kind>(found - names.begin());
+  if (out.kind == tokenizer_kind::multilingual && !out.lowercase)
+    return unsupported_option("lowercase", "the multilingual tokenizer always ignores case; use the word tokenizer");
+  return {};
+}
+
+result<void> read_token_lengths(const json_value& schema, analyzer_options& out) {
+  for (const auto& [name, length] :
+       {std::pair{"min_token_len", &out.min_length}, std::pair{"max_token_len", &out.max_length}})
+    if (!schema[name].missing() && !schema[name].get_uint64(*length))
+      return invalid_option(name, "must be an unsigned integer");
+  if (out.max_length == 0 || out.max_length < out.min_length)
+    return invalid_option("max_token_len", "must be at least 1 and at least min_token_len");
+  return {};
+}
+
+result<void> read_stopwords(const json_value& schema, analyzer_options& out) {
+  const auto stopwords = schema["stopwords"], languages = stopwords["languages"], custom = stopwords["custom"];
+  if (stopwords.missing()) return {};
+  const bool no_languages = languages.missing() || (languages.is_array() && languages.size() == 0);
+  if (stopwords.is_string() || !no_languages)
+    return unsupported_option("stopwords",
+                              "there are no built-in lists for languages; list the words in stopwords.custom");
+  if (!stopwords.is_object()) return invalid_option("stopwords", R"(must be an object such as {"custom": ["the"]})");
+  if (custom.missing()) return {};
+  if (!custom.is_array()) return invalid_option("stopwords.custom", "must be an array of strings");
+  for (const auto item : custom.as_array()) {
+    const json_value word(item);
+    if (!word.is_string()) return invalid_option("stopwords.custom", "must be an array of strings");
+    out.stopwords.emplace_back(word.as_string());
+    if (out.lowercase) lowercase_token(out.stopwords.back());
+  }
+  std::ranges::sort(out.stopwords);
+  return {};
+}
+
+result<void> read_stemmer(const json_value& schema, analyzer_options& out) {
+  const auto stemmer = schema["stemmer"];
+  const auto type = string_or_empty(stemmer["type"]);
+  if (stemmer.missing() || type == "none") return {};
+  if (type != "snowball") return invalid_option("stemmer.type", "must be snowball or none");
+  out.stemmer_language = string_or_empty(stemmer["language"]);
+  if (!has_stemmer(out.stemmer_language))
+    return invalid_option("stemmer.language", "must be a Snowball language in lowercase, such as english or de");
+  return {};
+}
+
+class field_analyzer final : public text_analyzer {
+ public:
+  field_analyzer(analyzer_options options, std::string schema)
+      : options_(std::move(options)), schema_(std::move(schema)) {}
+
+  std::vector<std::string> tokens(std::string_view utf8, input kind) const override {
+    std::vector<std::string> out;
+    auto add = [&](std::string_view word) {
+      if (std::string token(word); normalize(token, kind)) out.push_back(std::move(token));
+    };
+    auto add_parts = [&](std::string_view word) { split_text(word, token_separator::punctuation, add); };
+    switch (options_.kind) {
+      case tokenizer_kind::word:
+      case tokenizer_kind::prefix: split_text(utf8, token_separator::non_alphanumeric, add); break;
+      case tokenizer_kind::whitespace: split_text(utf8, token_separator::whitespace, add); break;
+      case tokenizer_kind::multilingual: scan_words(utf8, add_parts); break;
+    }
+    return out;
+  }
+
+  // Prefixes are compared instead of stored, because those of one word take space quadratic in its length.
+  bool matches_prefixes() const override { return options_.kind == tokenizer_kind::prefix; }
+  std::string_view schema() const override { return schema_; }
+
+ private:
+  /// Returns false if the token is dropped.
+  bool normalize(std::string& token, input kind) const {
+    if (options_.ascii_folding) fold_token_to_ascii(token);
+    if (options_.lowercase) lowercase_token(token);
+    // In a prefix query, a stopword may be the start of a longer word.
+    const bool incomplete = matches_prefixes() && kind == input::query;
+    if (!incomplete && std::ranges::binary_search(options_.stopwords, token)) return false;
+    if (!options_.stemmer_language.empty()) stem_token(token, options_.stemmer_language);
+    std::uint64_t length = 0;
+    for (std::size_t i = 0; i < token.size(); ++i) {
+      const bool starts_code_point = (static_cast<unsigned char>(token[i]) & 0xc0) != 0x80;
+      if (starts_code_point && ++length > options_.max_length) {
+        token.resize(i);
+        return matches_prefixes();
+      }
+    }
+    return length > 0 && length >= options_.min_length;
+  }
+
+  analyzer_options options_;
+  std::string schema_;
+};
+
+}  // namespace
+
+result<std::shared_ptr<const text_analyzer>> make_field_analyzer(const json_value& schema) {
+  analyzer_options options;
+  // The flags come first: the tokenizer and the stopwords depend on `lowercase`.
+  for (const auto read : {read_flags, read_tokenizer, read_token_lengths, read_stopwords, read_stemmer})
+    if (const auto done = read(schema, options); !done) return done.error();
+  return std::shared_ptr<const text_analyzer>(std::make_shared<field_analyzer>(std::move(options), schema.to_text()));
+}
+
+}  // namespace waggle

@@ -32,6 +32,7 @@ class membership {
     std::int64_t doubt_us;               ///< as for request_forwarder
     std::size_t replication_factor;
     std::function<void()> leave;         ///< the node was removed
+    std::function<void()> registered;    ///< its record in the log is up to date; said again and again
   };
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;

@@ -71,24 +71,22 @@ boost::asio::awaitable<void> membership::spread(std::uint64_t index) {
   boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   const auto begun = with_.time.steady_us();
   auto until = begun;
-  int unsure = 0;  // asked, and have not said that they show it
   const auto wait_for = [&](const cluster_member& m) -> boost::asio::awaitable<void> {
     if (m.removed || m.id == with_.lines.self()) co_return;
-    if (begun - with_.lines.heard_us(m.id) > with_.doubt_us) {
+    const auto doubt_us = std::max(m.doubt_us, with_.doubt_us);  // its election timeout may be longer
+    if (begun - with_.lines.heard_us(m.id) > doubt_us) {
       // In doubt, unless the leader still reaches it: then it hears of this with the next heartbeat.
-      if (!status().leads) until = std::max(until, begun + with_.doubt_us / 4);
+      if (!status().leads) until = std::max(until, begun + doubt_us / 4);
       co_return;
     }
     http_client_request request;
     byte_writer(request.body).fixed(index);
-    request.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, with_.doubt_us / 1000));
-    ++unsure;
+    request.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, doubt_us / 1000));
     const auto reply = co_await with_.lines.call(m.id, "shown", std::move(request));
-    unsure -= reply && reply->status == 200;
+    if (!reply || reply->status != 200) until = std::max(until, begun + doubt_us);
   };
   const auto members = with_.book.all();
   co_await for_each_at_once(members, wait_for);
-  if (unsure > 0) until = begun + with_.doubt_us;
   if (until <= with_.time.steady_us()) co_return;
   timer.expires_after(std::chrono::microseconds(std::max<std::int64_t>(0, until - with_.time.steady_us())));
   co_await timer.async_wait(boost::asio::use_awaitable);
@@ -115,9 +113,10 @@ boost::asio::awaitable<void> membership::register_self() {
   now.address = with_.address;
   now.version = with_.version;
   now.speaks = peer_wire::speaks;
+  now.doubt_us = with_.doubt_us;
   now.certificate = first_certificate(with_.identity.certificates);
   if (now.joined_ms == 0) now.joined_ms = with_.time.unix_ms();
-  if ((known.version > 0 && now == known.member) || known.member.removed) co_return;
+  if ((known.version > 0 && now == known.member) || known.member.removed) co_return with_.registered();
   // Others can't tell it who leads as long as they look for it at the old address.
   if (known.version > 0 && now.address != known.member.address && status().leader == 0) {
     for (const auto& m : with_.book.all()) {

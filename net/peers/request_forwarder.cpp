@@ -152,6 +152,11 @@ bool request_forwarder::knows_who_may_come_in() const {
   return control.leads || now_us() - control.fresh_us < doubt_us_;
 }
 
+bool request_forwarder::has_leader() const {
+  const auto& control = *groups_.control().status;
+  return control.leads || (control.leader != 0 && knows_who_may_come_in());
+}
+
 boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find(http_request& request, const tenant_id& about, char permission) {
   if (removed_) co_return failure(ec::not_ready, "This node was removed from its cluster");
   const auto arrived = now_us();

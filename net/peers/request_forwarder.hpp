@@ -35,6 +35,10 @@ class request_forwarder {
   /// leads in time, NOT_READY when no data here is as fresh as the client wants and nobody leads.
   boost::asio::awaitable<result<place>> find(http_request& request, const tenant_id& about, char permission);
 
+  /// Group 0 has a leader that this node knows and keeps up with. Other groups do not count: one that lacks its quorum does so for
+  /// every node, and the other groups' tenants can still be served.
+  bool has_leader() const;
+  void set_doubt_us(std::int64_t us) { doubt_us_ = us; }
   /// From now on nobody is answered.
   void close() { removed_ = true; }
 
@@ -49,7 +53,7 @@ class request_forwarder {
   target whom_to_ask(const group_status& status, bool may_be_old) const;
   const group_set& groups_;
   peer_lines& lines_;
-  const std::int64_t doubt_us_;
+  std::atomic<std::int64_t> doubt_us_;
   std::atomic<bool> removed_{false};
 };
 

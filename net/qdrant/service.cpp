@@ -28,7 +28,7 @@ answer liveness(handler_context& c) {
 }
 
 answer readiness(handler_context& c) {
-  const bool ready = c.node.ready.load() && !c.node.draining.load();
+  const bool ready = c.node.takes_requests();
   co_return text_response(ready ? "all shards are ready" : "some shards are not ready", ready ? 200 : 503);
 }
 

@@ -33,8 +33,11 @@ class node_state {
   std::string version;
   std::string node_id;
   std::int64_t started_steady_us = 0;
-  std::atomic<bool> ready{false};      ///< recovered, leader known
+  std::atomic<bool> ready{false};      ///< recovered, and not removed from its cluster
   std::atomic<bool> draining{false};
+  std::function<bool()> has_leader = [] { return true; };
+  /// What the readiness probes answer.
+  bool takes_requests() const { return ready && !draining && has_leader(); }
   /// "" when the store is fine, else why it is degraded (a full disk, a failed write).
   std::function<std::string()> store_fault = [] { return std::string(); };
 

@@ -135,7 +135,7 @@ answer indexing_progress(handler_context& c) {
 answer liveness(handler_context&) { co_return text_response("ok", 200); }
 
 answer readiness(handler_context& c) {
-  const bool ready = c.node.ready.load() && !c.node.draining.load();
+  const bool ready = c.node.takes_requests();
   co_return text_response(ready ? "ok" : "unavailable", ready ? 200 : 503);
 }
 

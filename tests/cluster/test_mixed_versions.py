@@ -58,7 +58,7 @@ def test_a_cluster_is_upgraded_and_nobody_notices(company):
         with writers:
             cluster.wait_until(lambda: operator.ok("POST", f"/cluster/nodes/{number}/drain")["status"] == "removable")
             replace(node, **{"cluster.compare_after_seconds": "2"})
-            cluster.wait_until(lambda: node.client(headers=cluster.headers).get("/cluster/role").status == 200)
+            cluster.wait_until(lambda: node.client(headers=cluster.headers).get("/readyz").status == 200)
             # An earlier build says 409 when the node writes its new version down in the same moment.
             cluster.wait_until(lambda: operator.post(f"/cluster/nodes/{number}/undrain").status == 200)
             time.sleep(1)

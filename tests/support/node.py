@@ -82,7 +82,8 @@ class Node:
                 asking = self._new_client(5)
                 try:
                     # A node in cluster mode answers nobody without a key; it listens once it is ready.
-                    if asking.get("/readyz").status in (200, 401):
+                    # Not /readyz: that needs a leader, and the nodes that would elect one may be started after this one.
+                    if asking.get("/livez").status in (200, 401):
                         return self
                 except Disconnected:
                     pass

@@ -132,7 +132,7 @@ bool told_to_stop() {
 result<void> node::tell_orchestrator() {
   const auto& where = config_.server.liveness_listen;
   if (where.empty()) return {};
-  auto ready = [this] { return listening_ && state_.ready && !state_.draining; };
+  auto ready = [this] { return listening_ && state_.takes_requests(); };
   auto served = liveness_server::start(runtime_->context(0), where, std::move(ready));
   if (!served) return served.error();
   liveness_ = std::move(*served);

@@ -121,7 +121,10 @@ result<void> node::hear_peers(tenant_directory_actor directory) {
     return f;
   }
   const std::int64_t doubt_us = 2000 * std::int64_t{config_.cluster.election_timeout_ms};
-  forwarder_ = std::make_unique<request_forwarder>(*groups_, *lines_, doubt_us);
+  // Until its record has a longer time, the others wait for this node only as long as before.
+  const auto stated_us = own && own->member.doubt_us > 0 ? own->member.doubt_us : doubt_us;
+  forwarder_ = std::make_unique<request_forwarder>(*groups_, *lines_, std::min(doubt_us, stated_us));
+  state_.has_leader = [this] { return forwarder_->has_leader(); };
   membership_.reset(new membership({*runtime_, *groups_, *records_, members_, placements_, *lines_, clock_,
                                     std::filesystem::path(config_.data_dir) / "_node", card_->identity, state_.node_id,
                                     address_of(config_.cluster), state_.version, doubt_us, config_.cluster.replication_factor,
@@ -130,7 +133,8 @@ result<void> node::hear_peers(tenant_directory_actor directory) {
                                       state_.ready = false;
                                       forwarder_->close();
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster; it answers nobody any more");
-                                    }}));
+                                    },
+                                    [this, doubt_us] { forwarder_->set_doubt_us(doubt_us); }}));
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {

@@ -108,7 +108,7 @@ class Node:
         self.process = subprocess.Popen(self.command, env=self.environment)
         while True:
             try:
-                if self.call("GET", "/readyz", raw=True) == b"ok":
+                if self.call("GET", "/livez", raw=True) == b"ok":
                     break
             except OSError:
                 if self.process.poll() is not None:

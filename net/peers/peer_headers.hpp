@@ -10,7 +10,8 @@ namespace waggle::peer_wire {
 /// backups, and collections that are built aside. 5: tenants' history. 6: collections that
 /// are encoded otherwise. 7: graphs in backups; erasures that spare later collections. 8: tenants that move by themselves.
 /// 9: collections that are spread over groups. 10: their shards get their notes.
-inline constexpr std::uint32_t speaks = 10;
+/// 11: payload indexes in snapshots; filters in the Qdrant dialect.
+inline constexpr std::uint32_t speaks = 11;
 
 // From a client they are nothing, and are not passed on.
 /// raft | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | yield | moved | removed; none: a client's request

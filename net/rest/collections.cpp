@@ -11,6 +11,7 @@
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"
 #include "storage/index/encoding.hpp"
+#include "storage/payload/declared_index.hpp"
 
 namespace waggle::rest {
 answer list_collections(handler_context& c) {
@@ -335,6 +336,14 @@ answer create_snapshot(handler_context& c) {
   create_snapshot_op op;
   op.snapshot = id;
   auto wanted = command_of(c, std::move(op));
+  constexpr std::uint32_t keeps_indexes_since = 11;  // peer_wire::speaks
+  if (all_know_newest_operations(c, keeps_indexes_since)) {
+    const auto reader = co_await c.db.open(c.scope, name, false);
+    if (!reader) co_return reader.error();
+    auto schemas = index_schemas_in((*reader)->record().notes);
+    if (!schemas) co_return schemas.error();
+    wanted->ops.emplace_back(snapshot_indexes_op{id, std::move(*schemas)});
+  }
   auto done = co_await c.db.write(c.scope, name, std::move(wanted));
   if (!done) co_return done.error();
   const auto list = co_await snapshots_of(c);
@@ -367,13 +376,31 @@ answer list_snapshots(handler_context& c) {
 
 answer restore_snapshot(handler_context& c) {
   const auto name = c.scope.path_value(0), id = c.scope.path_value(1);
+  const auto list = co_await snapshots_of(c);
+  if (!list) co_return list.error();
+  const auto snapshot = std::ranges::find(*list, id, &snapshot_record::id);
   // Of shards in several groups some may have it and others not. Those that have must not go back alone.
-  if (const auto list = co_await snapshots_of(c); c.scope.reads_elsewhere() && (!list || std::ranges::count(*list, id, &snapshot_record::id) == 0))
-    co_return list ? failure(ec::snapshot_not_found) : list.error();
-  restore_snapshot_op op;
-  op.snapshot = id;
-  auto wanted = command_of(c, std::move(op));
+  if (c.scope.reads_elsewhere() && snapshot == list->end()) co_return failure(ec::snapshot_not_found);
+  auto wanted = command_of(c);
+  std::shared_ptr<write_command> afterwards;
+  if (snapshot != list->end() && snapshot->index_schemas) {
+    const auto reader = co_await c.db.open(c.scope, name, false);
+    if (!reader) co_return reader.error();
+    const auto& record = (*reader)->record();
+    const auto notes = with_index_schemas(record.notes, *snapshot->index_schemas);
+    if (!notes) co_return notes.error();
+    // The settings of a distributed collection are in another log than its points.
+    if (record.spread)
+      afterwards = command_of(c, set_notes_op{*notes, record.notes});
+    else if (*notes != record.notes)
+      wanted->ops.emplace_back(set_notes_op{*notes, record.notes});
+  }
+  wanted->ops.emplace_back(restore_snapshot_op{id});
   auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  if (done && afterwards) {
+    if (!afterwards->request_key.empty()) afterwards->request_key += "\nindexes";
+    done = co_await c.db.write(c.scope, name, std::move(afterwards));
+  }
   if (!done) co_return done.error();
   std::string out;
   json_writer(out).begin_object().member("collection", name).member("snapshot_id", id).member("status", "restored")

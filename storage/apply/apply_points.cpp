@@ -174,6 +174,20 @@ result<void> state_machine::runner::operator()(const create_snapshot_op& op) {
   return {};
 }
 
+result<void> state_machine::runner::operator()(const snapshot_indexes_op& op) {
+  const auto key = keys_.snapshot_record(entry_.collection, shard_, op.snapshot);
+  const auto known = tx_.overlay.get(meta, key);
+  if (!known) return known.error();
+  if (!*known) return refuse(ec::snapshot_not_found);
+  auto record = decode_snapshot(op.snapshot, **known);
+  if (!record) return record.error();
+  record->index_schemas = op.schemas;
+  record->bytes += op.schemas.size();
+  out_.bytes_added += op.schemas.size();
+  tx_.overlay.put(meta, key, encode_snapshot(*record));
+  return {};
+}
+
 result<void> state_machine::runner::operator()(const restore_snapshot_op& op) {
   auto known = tx_.overlay.get(meta, keys_.snapshot_record(entry_.collection, shard_, op.snapshot));
   if (!known) return known.error();

@@ -11,6 +11,7 @@ constexpr std::uint8_t version = 1;
 constexpr std::uint8_t expiring_version = 2;  // of points that have an end, and of what counts them
 // 3 for one that is not spread, 2 if it has no aliases, notes and end of its points either, as earlier versions read them.
 constexpr std::uint8_t collection_version = 4;
+constexpr std::uint8_t indexed_snapshot_version = 2;
 
 failure corrupt(const char* what) {
   failure f(ec::corrupt_data);
@@ -306,21 +307,24 @@ result<node_record> decode_node_record(std::string_view bytes) {
 std::string encode_snapshot(const snapshot_record& record) {
   std::string out;
   byte_writer w(out);
-  w.fixed(version);
+  w.fixed(record.index_schemas ? indexed_snapshot_version : version);
   w.fixed(record.created_ms);
   w.fixed(record.points);
   w.fixed(record.bytes);
+  if (record.index_schemas) w.text(*record.index_schemas);
   return out;
 }
 
 result<snapshot_record> decode_snapshot(std::string_view id, std::string_view bytes) {
   byte_reader r(bytes);
-  if (r.fixed<std::uint8_t>() != version) return corrupt("snapshot version");
+  const auto written = r.fixed<std::uint8_t>();
+  if (written != version && written != indexed_snapshot_version) return corrupt("snapshot version");
   snapshot_record record;
   record.id = id;
   record.created_ms = r.fixed<std::int64_t>();
   record.points = r.fixed<std::uint64_t>();
   record.bytes = r.fixed<std::uint64_t>();
+  if (written == indexed_snapshot_version) record.index_schemas = r.text();
   if (!r.done()) return corrupt("snapshot");
   return record;
 }

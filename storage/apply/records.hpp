@@ -163,6 +163,7 @@ struct snapshot_record {
   std::int64_t created_ms = 0;
   std::uint64_t points = 0;
   std::uint64_t bytes = 0;
+  std::optional<std::string> index_schemas{};  ///< as in snapshot_indexes_op; release 0.1.0 recorded none
 };
 std::string encode_snapshot(const snapshot_record& record);
 result<snapshot_record> decode_snapshot(std::string_view id, std::string_view bytes);

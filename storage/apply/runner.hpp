@@ -42,6 +42,7 @@ class state_machine::runner {
   result<void> operator()(const copy_points_op& op);
   result<void> operator()(const create_snapshot_op& op);
   result<void> operator()(const restore_snapshot_op& op);
+  result<void> operator()(const snapshot_indexes_op& op);
   // Records of the node: apply_records.cpp.
   result<void> operator()(const put_record_op& op);
   result<void> operator()(const erase_record_op& op);

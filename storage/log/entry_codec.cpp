@@ -105,6 +105,10 @@ struct op_writer {
   }
   void operator()(const create_snapshot_op& op) { w.text(op.snapshot); }
   void operator()(const restore_snapshot_op& op) { w.text(op.snapshot); }
+  void operator()(const snapshot_indexes_op& op) {
+    w.text(op.snapshot);
+    w.text(op.schemas);
+  }
   void operator()(const put_record_op& op) {
     w.text(op.space);
     w.text(op.key);
@@ -304,6 +308,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 29: return carry_graph_op{r.varint(), std::string(r.text())};
     case 30: return spread_op{std::string(r.text())};
     case 31: return shard_terms_op{std::string(r.text())};
+    case 32: return snapshot_indexes_op{std::string(r.text()), std::string(r.text())};
     default: r.fail(); return delete_collection_op{};
   }
 }

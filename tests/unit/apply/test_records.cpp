@@ -148,6 +148,15 @@ TEST_CASE("collection: version 3 reads and writes the golden bytes: one with ali
   CHECK(back->ttl_seconds == 86400);
 }
 
+TEST_CASE("snapshot: version 2 has index schemas; without them it is written as before") {
+  snapshot_record record{"s", 1700000000123, 3, 70000};
+  check_golden("snapshot_v1.bin", encode_snapshot(record));
+  CHECK(!decode_snapshot("s", golden("snapshot_v1.bin")).value().index_schemas);
+  record.index_schemas = R"({"t":"text"})";
+  check_golden("snapshot_v2.bin", encode_snapshot(record));
+  CHECK(decode_snapshot("s", golden("snapshot_v2.bin")).value().index_schemas == record.index_schemas);
+}
+
 TEST_CASE("points that end, and what counts them, are version 2; others are written as before") {
   point p;
   p.vector = {1, 2};

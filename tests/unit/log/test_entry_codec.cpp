@@ -177,6 +177,7 @@ TEST_CASE("version 4 reads and writes the golden bytes") {
                                                      {"/log_entry_v4_encoding.bin", entry_with(set_encoding_op{"binary"})},
                                                      {"/log_entry_v4_graph.bin", entry_with(carry_graph_op{70000, "links"})},
                                                      {"/log_entry_v4_spread.bin", entry_with(spread_op{"step"})},
+                                                     {"/log_entry_v4_snapshot_indexes.bin", entry_with(snapshot_indexes_op{"s", R"({"t":"text"})"})},
                                                      {"/log_entry_v4_terms.bin", entry_with(shard_terms_op{"terms"})}};
   for (const auto& [name, entry] : files) {
     if (std::getenv("WAGGLE_GOLDEN_WRITE")) std::ofstream(WAGGLE_GOLDEN_DIR + name, std::ios::binary) << encode_entry(entry);

@@ -229,6 +229,10 @@ node small_count() { return node::integer(static_cast<int>(pick(4))); }
 
 node ring() {
   std::vector<node> corners{place(), place(), place()};
+  // An edge of more than 180 degrees is refused, so a wider triangle is mirrored into the eastern hemisphere.
+  const auto lon = [&](std::size_t i) -> auto& { return corners[i].members.back().second.whole; };
+  if (std::max({lon(0), lon(1), lon(2)}) - std::min({lon(0), lon(1), lon(2)}) > 180)
+    for (std::size_t i = 0; i < corners.size(); ++i) lon(i) = std::max(lon(i), -lon(i));
   corners.push_back(corners.front());
   return node::object({{"points", node::array(std::move(corners))}});
 }

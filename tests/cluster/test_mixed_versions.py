@@ -5,6 +5,8 @@ import time
 
 import pytest
 
+from mock_hub import bearer
+from spread_collections import make_spread
 from test_placement import SHARDS, Writers
 from test_shards import spread
 
@@ -41,6 +43,25 @@ def test_a_nodes_data_open(make_node):
     snapshot = node.client().ok("GET", "/collections/docs/snapshots")["snapshots"][0]["id"]
     node.client().ok("POST", f"/collections/docs/snapshots/{snapshot}/restore")
     assert node.client().ok("GET", "/collections/docs")["vector_count"] == 3000
+
+
+def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(company):
+    world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": SHARDS})
+    cluster, points = world.cluster, "/qdrant/collections/docs/points"
+    make_spread(cluster, world.client("acme"), "docs", 5, dimension=2)
+    world.client("acme").ok("PUT", points, {"points": [{"id": n, "vector": [n, 1], "payload": {"t": "Clover"}} for n in range(50)]})
+
+    def count(node):
+        answer = node.client(headers=bearer(world.keys["acme"])).post(points + "/count", {"filter": {"must": [{"key": "t", "match": {"text": "love"}}]}})
+        assert answer.status in (200, 503), answer
+        return answer.json()["result"]["count"] if answer.status == 200 else None
+
+    for node in cluster.nodes:
+        # While one node is old, no shard matches substrings and every node can apply a snapshot.
+        cluster.wait_until(lambda: all(count(one) == 0 for one in cluster.nodes))
+        cluster.wait_until(lambda: world.client("acme").post("/collections/docs/snapshot").status == 200)
+        replace(node)
+    cluster.wait_until(lambda: all(count(one) == 50 for one in cluster.nodes))
 
 
 def test_a_cluster_is_upgraded_and_nobody_notices(company):

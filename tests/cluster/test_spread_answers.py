@@ -110,6 +110,22 @@ def test_qdrants_reads(twins):
     assert (told["points_count"], told["payload_schema"]["colour"]["points"]) == (399, 399)
 
 
+def test_remote_shards_use_the_qdrant_dialect_and_snapshots_restore_it(twins):
+    def count(text):
+        return twins("POST", "/qdrant/collections/@/points/count", {"filter": {"must": [{"key": "colour", "match": {"text": text}}]}})["result"]["count"]
+
+    green = count("green")
+    assert green > 0 and (count("ree"), count("GR")) == (green, 0)
+    twins("PUT", "/qdrant/collections/@/index", {"field_name": "colour", "field_schema": {"type": "text", "tokenizer": "prefix"}})
+    assert (count("ree"), count("GR")) == (0, green)
+    snapshots = {name: twins.client.ok("POST", f"/collections/{name}/snapshot")["id"] for name in ("at_home", "far_off")}
+    twins("DELETE", "/qdrant/collections/@/index/colour")
+    assert count("GR") == 0
+    for name, snapshot in snapshots.items():
+        twins.client.ok("POST", f"/collections/{name}/snapshots/{snapshot}/restore")
+    assert count("GR") == green
+
+
 def test_writes(twins):
     client = twins.client
     snapshots = {name: client.ok("POST", f"/collections/{name}/snapshot") for name in ("at_home", "far_off")}

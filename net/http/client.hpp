@@ -22,6 +22,8 @@ struct http_client_url {
 };
 /// http://host[:port][/path] or https://…, without user name; validation_error otherwise.
 result<http_client_url> parse_http_url(std::string_view url);
+/// The value of the Host header: an IPv6 address in brackets, and the port unless it is the scheme's default.
+std::string host_header(const http_client_url& url);
 
 struct http_client_reply {
   int status = 0;
@@ -47,6 +49,7 @@ struct http_client_request {
   std::vector<http_header> headers;
   std::string server_name;  ///< whom the TLS certificate must name; "": the url's host
   int timeout_ms = 10000;
+  bool repeatable = true;  ///< False: it is sent at most once.
   std::size_t answer_bytes_max = std::size_t{1} << 20;
   std::shared_ptr<http_reply_sink> sink;  ///< what it takes has no limit in size, and none in time but for each silence of a minute
 };
@@ -55,16 +58,17 @@ std::string find_header(const std::vector<http_header>& headers, std::string_vie
 
 class http_client {
  public:
+  /// For outside services: follows HTTPS_PROXY and NO_PROXY.
   http_client();
-  /// With certificates of its own, and its own idea of whom to trust.
+  /// With certificates of its own, and its own idea of whom to trust (null: the system's). Uses no proxy.
   explicit http_client(std::shared_ptr<boost::asio::ssl::context> tls);
   ~http_client();
   http_client(const http_client&) = delete;
   http_client& operator=(const http_client&) = delete;
 
   /// Any status is a success. Errors: deadline_exceeded, io_error; their
-  /// `message` says what happened without naming an address, `log_text` has the detail.
-  /// A request on a kept connection that the peer has closed is sent again on a new one, so it must be safe to repeat.
+  /// `message` says what happened without naming an address, `log_text` is "phase: detail".
+  /// Interim (1xx) responses are skipped. If a kept connection turns out to be stale, a repeatable request is sent again on a new one.
   boost::asio::awaitable<result<http_client_reply>> call(http_client_request request);
 
  private:

@@ -48,7 +48,7 @@ DIRECTIONS = {
     # It is linked into net/rest, which knows of it by front_handlers.hpp only.
     "net/graphql_front": ["base", "net/graphql", "net/http", "net/config", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
-    "tools/wagglectl": ["base", "net/audit", "net/config", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
+    "tools/wagglectl": ["base", "net/audit", "net/config", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests
     "tools/waggled": ["base", "storage/*", "actors/*", "net/*", "tools/wagglectl"],
 }
@@ -70,7 +70,7 @@ DOORS = {
     r"raft\.h": ["cluster/raft/"],
     r"caf/": ["actors/"],
     # tools/mock-hub is the other side of the wire: it has doors of its own to HTTP, TLS and YAML.
-    r"boost/beast": ["net/http/", "tools/wagglectl/http_client", "tools/mock-hub/server.cpp", "tools/mock-hub/event_sender.cpp"],
+    r"boost/beast": ["net/http/", "tools/mock-hub/server.cpp", "tools/mock-hub/event_sender.cpp"],
     r"boost/json": ["tools/mock-hub/json_access.hpp"],  # answers that are taken apart and spoiled need a model
     r"openssl/|boost/asio/ssl": ["net/http/", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "net/audit/audit_key.cpp", "net/peers/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
     r"yaml-cpp": ["net/config/", "tools/mock-hub/seed_file.cpp"],

@@ -12,7 +12,13 @@ PYTHON_TEST = re.compile(r"^def (test_\w+)", re.MULTILINE)
 DOCTEST_CASE = re.compile(r'^TEST_CASE\w*\([^"]*"(.*)"', re.MULTILINE)
 
 PROGRAMS = ["tools/waggled/waggled", "tools/wagglectl/wagglectl", "tools/mock-hub/mock-hub"]
-_BLACK_BOX = [*PROGRAMS, "tests/support/faultfs.so", "tests/support/skewed_clock.so", "tests/support/spoil-state"]
+_BLACK_BOX = [
+    *PROGRAMS,
+    "tests/support/fake_dns.so",
+    "tests/support/faultfs.so",
+    "tests/support/skewed_clock.so",
+    "tests/support/spoil-state",
+]
 # What the Python tests of a folder need, where it differs from _BLACK_BOX.
 _TARGETS = {
     "bench": [*PROGRAMS, "tools/bench/search_core/bench-search-core"],

@@ -1,5 +1,5 @@
 #pragma once
-// One keep-alive connection to a node, used synchronously. The door to Boost.Beast, Asio and OpenSSL.
+// One keep-alive connection to a node, used synchronously. A wrapper around net/http/client.
 // Owned by a command or an import sender; one thread at a time.
 #include <chrono>
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "net/http/retry_after.hpp"
 #include "tools/wagglectl/endpoint.hpp"
 #include "tools/wagglectl/outcome.hpp"
 
@@ -17,7 +18,8 @@ namespace waggle::ctl {
 struct client_options {
   std::string token;       ///< sent as `Authorization: Bearer`; empty = none; never printed
   std::string ca_cert;     ///< PEM file; empty = the system's store
-  int timeout_ms = 30000;  ///< for connect + handshake, and again for each request and its response
+  int timeout_ms = 30000;  ///< for each request, from the name lookup to the end of the response
+  bool outside_service = false;  ///< Not a node: HTTPS_PROXY applies, and `ca_cert` does not.
 };
 
 struct http_request {
@@ -58,7 +60,6 @@ class http_client {
   std::unique_ptr<connection> connection_;
 };
 
-/// "Sun, 06 Nov 1994 08:49:37 GMT" (RFC 9110 IMF-fixdate) to unix seconds.
-std::optional<std::int64_t> parse_http_date(std::string_view text);
+using waggle::parse_http_date;
 
 }  // namespace waggle::ctl

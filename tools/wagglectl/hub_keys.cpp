@@ -37,6 +37,7 @@ outcome<hub_link> connect(const command_context& context, const std::string& con
   // The default port of an endpoint is a node's.
   if (!where->tls && hub.api_url.find(":" + where->port) == hub.api_url.npos) where->port = "80";
   client_options options;
+  options.outside_service = true;
   options.timeout_ms = context.client.timeout_ms;
   return hub_link{hub, node->inbound.secrets, std::move(*path), http_client(*where, options)};
 }

@@ -263,7 +263,9 @@ TEST_CASE("the base path and WAGGLE_ENDPOINT are used") {
 }
 
 TEST_CASE("client: a closed keep-alive connection is replaced for repeatable requests only; silence is a timeout") {
-  scripted_node node([](const seen_request&) { return canned_answer{200, "{}", "", false, true}; });
+  // It closes as every second request arrives: a connection that is closed earlier is replaced before anything is sent.
+  std::atomic<int> seen = 0;
+  scripted_node node([&seen](const seen_request&) { return canned_answer{200, "{}", "", ++seen % 2 == 0}; });
   http_client client(*parse_endpoint(node.url()), {});
   http_request get;
   get.target = "/x";

@@ -36,14 +36,13 @@ result<ip_address> client_address(const forwarding_policy& policy, const ip_addr
                                   std::span<const std::string_view> header_values) {
   if (!contains(policy.trusted_proxies, peer)) return peer;
   ip_address client = peer;
-  bool found = false;
   for (auto line = header_values.rbegin(); line != header_values.rend(); ++line) {
     for (std::string_view rest = *line;;) {
       const auto comma = rest.rfind(',');
       const auto item = parse_item(trim(comma == std::string_view::npos ? rest : rest.substr(comma + 1)));
       if (!item) return failure(ec::bad_request, "The " + policy.header + " header is not a list of addresses");
-      if (!found) client = *item;
-      found = found || !contains(policy.trusted_proxies, *item);
+      client = *item;
+      if (!contains(policy.trusted_proxies, client)) return client;
       if (comma == std::string_view::npos) break;
       rest = rest.substr(0, comma);
     }

@@ -148,12 +148,14 @@ def test_a_client_cannot_choose_its_address(make_node):
 
 def test_a_header_that_cannot_be_read(make_node):
     node = make_node({"security.trusted_proxies": PROXY}).start()  # also without lists: the client's address is logged
-    for lines in (["garbage"], [""], ["198.51.100.1, "], ["unknown, 198.51.100.1"], ["for=198.51.100.1"],
-                  ["198.51.100.1 198.51.100.2"], ["garbage", "198.51.100.1"], ["010.0.0.1"], ["2130706433"]):
+    for lines in (["garbage"], [""], ["198.51.100.1, "], [f"unknown, {PROXY}"], ["for=198.51.100.1"],
+                  ["198.51.100.1 198.51.100.2"], ["198.51.100.1", "garbage"], ["010.0.0.1"], ["2130706433"]):
         code, body, _ = ask(node, forwarded=lines)
         assert code == 400 and json.loads(body)["code"] == "BAD_REQUEST", (lines, body)
         assert "X-Forwarded-For" in json.loads(body)["message"]
         assert status(node, source="127.0.0.2", forwarded=lines) == 200, "not from a proxy, so not read"
+    for lines in (["unknown, 198.51.100.1"], ["garbage", "198.51.100.1"]):
+        assert status(node, forwarded=lines) == 200, "what the client itself wrote is not read"
 
 
 def test_each_request_has_its_own_client(make_node):

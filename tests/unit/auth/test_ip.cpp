@@ -192,11 +192,13 @@ TEST_CASE("client address: only what trusted proxies wrote is believed") {
   CHECK(client("10.0.0.1", {"[2001:db8::1]:8080"}) == "2001:db8::1");
   CHECK(client("10.0.0.1", {"[2001:db8::1]"}) == "2001:db8::1");
   for (const std::string_view bad :
-       {"", " ", ",", "198.51.100.1,", ",198.51.100.1", "unknown", "unknown, 198.51.100.1", "198.51.100.1 198.51.100.2",
+       {"", " ", ",", "198.51.100.1,", ",10.0.0.2", "unknown", "unknown, 10.0.0.2", "198.51.100.1 198.51.100.2",
         "198.51.100.1:", "198.51.100.1:x", "198.51.100.1:123456", "[198.51.100.1]", "[2001:db8::1", "[2001:db8::1]8",
         "for=198.51.100.1", "198.51.100.0/24", "\"198.51.100.1\""}) {
     INFO(bad);
     CHECK(client("10.0.0.1", {bad}) == "BAD_REQUEST");
   }
-  CHECK(client("10.0.0.1", {"garbage", "198.51.100.1"}) == "BAD_REQUEST");
+  CHECK(client("10.0.0.1", {"garbage", "10.0.0.2"}) == "BAD_REQUEST");
+  CHECK(client("10.0.0.1", {"garbage", "198.51.100.1"}) == "198.51.100.1");  // what the client wrote is not read
+  CHECK(client("10.0.0.1", {"unknown, 198.51.100.1, 10.0.0.2"}) == "198.51.100.1");
 }

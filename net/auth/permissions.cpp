@@ -53,12 +53,13 @@ failure forbidden(const rights& who, const needed* what) {
 std::string_view to_string(permission p) { return names[static_cast<std::size_t>(p)]; }
 
 std::optional<permission> parse_hub_permission(std::string_view word) {
+  std::string upper(word);
+  for (char& c : upper)
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
   for (std::size_t i = 0; i < names.size(); ++i)
-    if (word == names[i]) return static_cast<permission>(i);
-  if (word == "Admin") return permission::admin;
-  if (word == "Write" || word == "Delete") return permission::read_write;
-  if (word == "Read") return permission::read_only;
-  if (word == "Mcp") return permission::mcp;
+    if (upper == names[i]) return static_cast<permission>(i);
+  if (upper == "WRITE" || upper == "DELETE") return permission::read_write;
+  if (upper == "READ") return permission::read_only;
   return std::nullopt;
 }
 

@@ -1,7 +1,7 @@
 // What is done with all that a tenant has: POST /hub/tenant/{id}/migrate (contract tenancy.md §8).
 #include "net/copies/tenant_copies.hpp"
-#include "net/identity/authenticator.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/rest/new_owner.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"
@@ -38,14 +38,6 @@ result<copy_wish> read_wish(decoder& d) {
   if (!to) return to.error();
   wish.target = *to;
   return wish;
-}
-
-/// Who is kept out gets nothing either. The one whose collections are copied may be suspended: then nobody writes to them.
-result<void> may_receive(handler_context& c, const tenant_id& target) {
-  const auto state = c.tenants.keeper.standings().state_of(target);
-  if (state == tenant_state::deleting) return failure(ec::tenant_not_found, "The target is being erased");
-  if (state == tenant_state::suspended || c.door.suspended(target)) return failure(ec::tenant_suspended, "The target is suspended");
-  return {};
 }
 
 struct amounts {
@@ -111,7 +103,8 @@ answer tenant_migrate(handler_context& c) {
   if (!*account || c.tenants.keeper.standings().state_of(*from) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
   if (wish->kind != copy_kind::files) {
     if (wish->target == *from) co_return failure::validation("target_tenant_id", "is the tenant itself");
-    if (const auto may = may_receive(c, wish->target); !may) co_return may.error();
+    // The source may be suspended: then nobody writes to it.
+    if (const auto may = co_await check_new_owner(c, wish->target); !may) co_return may.error();
     if (const auto known = all_know_newest_operations(c); !known) co_return known.error();
   }
   if (dry_run) {

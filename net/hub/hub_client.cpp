@@ -8,6 +8,7 @@
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
+#include "base/uuid.hpp"
 
 namespace waggle {
 namespace {
@@ -27,6 +28,11 @@ constexpr std::int64_t for_ever_ms = std::int64_t{1000} * 3600 * 24 * 3650;
 
 /// A hub that hangs shall not hold up what the limits known here allow.
 constexpr int quota_wait_ms = 250;
+
+/// How long past its TTL a key that has become invalid is taken for an outdated credential rather than a guess.
+constexpr std::int64_t once_valid_ms = 3'600'000;
+
+bool names_collection(std::string_view path) { return path.find("{collection_id}") != path.npos; }
 
 std::int64_t ms(std::int64_t seconds) { return 1000 * seconds; }
 
@@ -78,6 +84,7 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
               metrics.counter("waggle_hub_stale_quotas_served_total",
                               "Requests held to a user's last known limits while HiveHub did not answer"),
               joined_),
+      once_valid_({ms(config.key_ttl_seconds), once_valid_ms, config.cache_entries_max}),
       announced_({ms(config.user_ttl_seconds), 0, config.cache_entries_max}) {
   register_gauges(metrics);
 }
@@ -119,6 +126,8 @@ result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config,
   if (auto taken = take("get_quota", config.get_quota_path, "GET", made->get_quota_path_); !taken) return taken.error();
   if (auto taken = take("check_quota", config.check_quota_path, "POST", made->check_quota_path_); !taken) return taken.error();
   if (auto taken = take("report_usage", config.report_usage_path, "POST", made->report_usage_path_); !taken) return taken.error();
+  if (names_collection(made->report_usage_path_) && !config.usage_per_collection)
+    return failure::validation("hub.paths.report_usage", "has {collection_id}, which needs hub.usage.style: per_collection");
   if (auto taken = take("ship_logs", config.ship_logs_path, "POST", made->ship_logs_path_); !taken) return taken.error();
   if (auto taken = take("create_collection", config.create_collection_path, "POST", made->create_collection_path_); !taken)
     return taken.error();
@@ -150,6 +159,12 @@ std::optional<result<principal_ptr>> hub_client::known_owner(std::string_view ke
 }
 
 bool hub_client::remembers(std::string_view key) { return keys_.known(sha256(key)).age != freshness::absent; }
+
+bool hub_client::was_valid(std::string_view key) {
+  const digest id = sha256(key);
+  const std::lock_guard lock(once_valid_lock_);
+  return once_valid_.get(id, time_.steady_us() / 1000).value;
+}
 
 boost::asio::awaitable<result<principal_ptr>> hub_client::identify(std::string_view key, bool known_only,
                                                                    std::string_view trace) {
@@ -184,6 +199,10 @@ boost::asio::awaitable<result<hub_verdict<principal_ptr>>> hub_client::validate(
   };
   const auto called = co_await key_line_.call(std::move(request), std::move(read), trace);
   if (!called) co_return called.error();
+  if (said->value) {
+    const std::lock_guard lock(once_valid_lock_);
+    once_valid_.put(sha256(key), true, time_.steady_us() / 1000);
+  }
   // The user's status is part of it: known, should the other question find HiveHub silent.
   if (said->value && said->value->tenant && !is_announced_inactive(*said->value->tenant)) {
     users_.learn(*said->value->tenant, !said->value->suspended);
@@ -203,6 +222,20 @@ boost::asio::awaitable<bool> hub_client::is_active(tenant_id user, std::string_v
   if (active.error().code != ec::hub_unavailable || statuses_.is_inactive(user)) co_return false;
   unchecked_.add();
   co_return true;
+}
+
+boost::asio::awaitable<result<bool>> hub_client::user_exists(tenant_id user, std::string_view trace) {
+  auto known = users_.known(user);
+  if (get_user_path_.empty()) {
+    if (known.age != freshness::absent) co_return true;
+    co_return failure(ec::tenant_not_found, "Tenant " + to_string(user) + " is unknown to this node, and hub.paths.get_user is empty; "
+                                            "check the ID, or send a request with one of the tenant's keys first");
+  }
+  auto ask = [this, user, trace = std::string(trace)] { return look_up(user, trace); };
+  const auto active = co_await users_.ask(user, std::move(known), std::move(ask));
+  // The refusal of an unknown user has this code; a suspended user is a value.
+  if (!active && active.error().code != ec::tenant_suspended) co_return active.error();
+  co_return active.has_value();
 }
 
 void hub_client::forget_key(std::string_view key_id, std::string_view sha256_hex) {
@@ -246,7 +279,7 @@ boost::asio::awaitable<result<hub_verdict<bool>>> hub_client::look_up(const tena
   request.url = std::move(*url);
   result<hub_verdict<bool>> said = failure(ec::internal_error);
   hub_line::reader read = [&](const http_client_reply& reply) -> result<void> {
-    said = read_user_answer(reply.status, reply.body, user);
+    said = read_user_answer(reply.status, reply.body, user, !statuses_.is_inactive(user) && !known_inactive(user));
     if (!said) return said.error();
     return {};
   };
@@ -318,8 +351,8 @@ boost::asio::awaitable<std::optional<growth_opinion>> hub_client::check_quota(te
 }
 
 boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, std::string body,
-                                                               std::string idempotency_key) {
-  auto url = url_of(with_user(report_usage_path_, user));
+                                                               std::string idempotency_key, collection_uuid_bytes collection) {
+  auto url = url_of(with_collection(with_user(report_usage_path_, user), collection));
   if (!url) co_return url.error();
   http_client_request request;
   request.url = std::move(*url);
@@ -334,6 +367,12 @@ boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, st
   };
   auto called = co_await report_line_.call(std::move(request), std::move(read));
   reports_.counter({status}).add();
+  // A deleted collection would hold up the tenant's other reports for ever. These are totals, so a later report makes up for it.
+  if (called && unknown && names_collection(report_usage_path_)) {
+    log_event(log_level::warn, "usage", "HiveHub does not know the collection; its usage report is skipped",
+              {{"tenant", to_string(user)}, {"collection_id", format_uuid(collection)}});
+    co_return called;
+  }
   // Its answer, and about one user only: others' reports go on.
   if (called && unknown) co_return failure(ec::tenant_not_found, "HiveHub does not know the user");
   co_return called;
@@ -345,10 +384,7 @@ boost::asio::awaitable<result<void>> hub_client::ship_logs(std::string body) {
   http_client_request request;
   request.url = std::move(*url);
   request.body = std::move(body);
-  hub_line::reader read = [](const http_client_reply& reply) -> result<void> {
-    if (reply.status == 404) return failure(ec::io_error, "HiveHub takes no operation records");
-    return {};
-  };
+  hub_line::reader read = [](const http_client_reply& reply) { return read_logs_answer(reply.status, reply.body); };
   co_return co_await log_line_.call(std::move(request), std::move(read));
 }
 

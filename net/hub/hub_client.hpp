@@ -31,6 +31,10 @@ class hub_client {
   std::optional<result<principal_ptr>> known_owner(std::string_view key);
   /// HiveHub has vouched for the key, however long ago.
   bool remembers(std::string_view key);
+  /// HiveHub accepted the key within about the last hour, whatever it has said since.
+  bool was_valid(std::string_view key);
+  /// Whether HiveHub knows the user, active or not. An error if it cannot be asked and has not said so before.
+  boost::asio::awaitable<result<bool>> user_exists(tenant_id user, std::string_view trace);
   /// Whether the user may use the node: false for a suspended user, and for one that HiveHub does not know. When HiveHub is
   /// silent, what it said last; true when it never said anything, for who asks is HiveHub's own service.
   boost::asio::awaitable<bool> is_active(tenant_id user, std::string_view trace);
@@ -44,8 +48,9 @@ class hub_client {
                                                                     std::uint64_t size, std::string trace);
   bool is_asked_before_growth() const { return !check_quota_path_.empty(); }
   /// Hands over a usage report; ok too when HiveHub has it already. TENANT_NOT_FOUND: it does not know the user. Other failures say
-  /// nothing about whether it arrived.
-  boost::asio::awaitable<result<void>> report_usage(tenant_id user, std::string body, std::string idempotency_key);
+  /// nothing about whether it arrived. `collection`: of a per-collection report.
+  boost::asio::awaitable<result<void>> report_usage(tenant_id user, std::string body, std::string idempotency_key,
+                                                    collection_uuid_bytes collection);
   bool takes_reports() const { return !report_usage_path_.empty(); }
   /// Hands over operation records.
   boost::asio::awaitable<result<void>> ship_logs(std::string body);
@@ -108,6 +113,8 @@ class hub_client {
   hub_question<digest, principal_ptr, digest_hash> keys_;
   hub_question<tenant_id, bool> users_;
   hub_question<tenant_id, hub_quota> quotas_;
+  std::mutex once_valid_lock_;
+  expiring_cache<digest, bool, digest_hash> once_valid_;
   std::mutex announced_lock_;
   expiring_cache<tenant_id, bool> announced_;  ///< what events have said of users lately
 };

@@ -7,6 +7,7 @@
 #include <random>
 
 #include "base/log.hpp"
+#include "net/http/retry_after.hpp"
 #include "net/hub/hub_wire.hpp"
 
 namespace waggle {
@@ -15,6 +16,7 @@ constexpr std::int64_t backoff_first_ms = 100;
 constexpr std::int64_t backoff_max_ms = 10'000;
 constexpr std::size_t answer_bytes_max = 64 * 1024;
 constexpr std::int64_t quiet_ms = 5'000;
+constexpr int hold_seconds_max = 300;  ///< One absurd Retry-After must not outlast the cached keys.
 
 /// Full jitter: anything up to the doubled step.
 std::int64_t backoff_ms(int attempt) {
@@ -44,7 +46,7 @@ hub_line::hub_line(std::string_view operation, const hub_settings& config, const
 
 bool hub_line::open() {
   const std::lock_guard lock(mutex_);
-  return breaker_.open();
+  return breaker_.open() || now_ms() < held_until_ms_;
 }
 
 bool hub_line::may_warn() {
@@ -57,6 +59,28 @@ bool hub_line::may_warn() {
 void hub_line::warn_of_stale_answers() {
   if (may_warn())
     log_event(log_level::warn, "hub", "HiveHub does not answer; what is known serves on", {{"operation", operation_}});
+}
+
+void hub_line::log_missing_route(const http_client_request& request) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (now_ms() - missing_route_logged_ms_ < quiet_ms) return;
+    missing_route_logged_ms_ = now_ms();
+  }
+  log_event(log_level::error, "hub", "HiveHub or a proxy in front of it has no such route (404); check hub.api_url and hub.paths",
+            {{"operation", operation_}, {"method", request.method}, {"path", request.url.target}});
+}
+
+void hub_line::hold_back(const http_client_reply& reply) {
+  const auto seconds = parse_retry_after(find_header(reply.headers, "Retry-After"), time_.unix_ms() / 1000);
+  if (!seconds) return;
+  const std::lock_guard lock(mutex_);
+  held_until_ms_ = std::max(held_until_ms_, now_ms() + std::int64_t{1000} * std::min(*seconds, hold_seconds_max));
+}
+
+std::int64_t hub_line::held_back_ms() {
+  const std::lock_guard lock(mutex_);
+  return std::max<std::int64_t>(0, held_until_ms_ - now_ms());
 }
 
 bool hub_line::may_call() {
@@ -78,8 +102,9 @@ boost::asio::awaitable<result<void>> hub_line::call(http_client_request request,
   const auto until_ms = now_ms() + config_.inline_deadline_ms;
   attempt made;
   for (int n = 0; n <= config_.retries; ++n) {
-    if (n > 0) {
-      const auto pause_ms = backoff_ms(n);
+    if (const auto held_ms = held_back_ms(); n > 0 || held_ms > 0) {
+      if (held_ms > 0 && now_ms() + held_ms >= until_ms) co_return unavailable("HiveHub asked to wait (Retry-After)");
+      const auto pause_ms = std::max(held_ms, n > 0 ? backoff_ms(n) : 0);
       if (now_ms() + pause_ms >= until_ms) break;
       boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, std::chrono::milliseconds(pause_ms));
       co_await timer.async_wait(boost::asio::use_awaitable);
@@ -101,7 +126,7 @@ boost::asio::awaitable<hub_line::attempt> hub_line::try_once(const http_client_r
   const auto began_us = time_.steady_us();
   const auto reply = co_await http_.call(std::move(copy));
   seconds_.observe(static_cast<double>(time_.steady_us() - began_us) / 1e6);
-  if (reply) co_return judge(*reply, read);
+  if (reply) co_return judge(request, *reply, read);
   calls_.counter({std::string(operation_), "no answer"}).add();
   attempt made;
   made.worth_repeating = true;
@@ -109,15 +134,18 @@ boost::asio::awaitable<hub_line::attempt> hub_line::try_once(const http_client_r
   co_return made;
 }
 
-hub_line::attempt hub_line::judge(const http_client_reply& reply, const reader& read) {
+hub_line::attempt hub_line::judge(const http_client_request& request, const http_client_reply& reply, const reader& read) {
   calls_.counter({std::string(operation_), std::to_string(reply.status)}).add();
   attempt made;
-  if (reply.status == 404 || reply.status == 409 || (reply.status >= 200 && reply.status < 300)) {
+  const bool no_route = reply.status == 404 && !is_hub_not_found(reply.body);
+  if ((reply.status == 404 && !no_route) || reply.status == 409 || (reply.status >= 200 && reply.status < 300)) {
     made.outcome = read(reply);
     made.worth_repeating = true;
     made.hub_well = made.outcome.has_value();
     return made;
   }
+  if (no_route) log_missing_route(request);
+  if (reply.status == 429 || reply.status >= 500) hold_back(reply);
   // 401 is about our service key, never about the user's.
   if (reply.status == 401 && may_warn())
     log_event(log_level::error, "hub", "HiveHub refuses the service key (hub.service_api_key)");
@@ -125,7 +153,7 @@ hub_line::attempt hub_line::judge(const http_client_reply& reply, const reader& 
   f.log_text = "HiveHub answered status " + std::to_string(reply.status);
   made.outcome = f;
   made.worth_repeating = reply.status >= 500 || reply.status == 429;
-  made.hub_well = reply.status < 500 && reply.status != 401;
+  made.hub_well = reply.status < 500 && reply.status != 401 && !no_route;
   return made;
 }
 
@@ -140,7 +168,8 @@ failure hub_line::unavailable(std::string log_text) {
   failure f(ec::hub_unavailable);
   f.log_text = std::move(log_text);
   const std::lock_guard lock(mutex_);
-  f.retry_after_seconds = static_cast<int>(std::max<std::int64_t>(1, (breaker_.retry_ms(now_ms()) + 999) / 1000));
+  const auto wait_ms = std::max(breaker_.retry_ms(now_ms()), held_until_ms_ - now_ms());
+  f.retry_after_seconds = static_cast<int>(std::max<std::int64_t>(1, (wait_ms + 999) / 1000));
   return f;
 }
 

@@ -20,7 +20,7 @@ class hub_line {
   /// `operation`: static storage; its name in metrics and the log.
   hub_line(std::string_view operation, const hub_settings& config, const clock& time, metric_registry& metrics);
 
-  /// Reads an answer of status 2xx, 404 or 409 and keeps what it says. IO_ERROR when it is not what the contract says.
+  /// Reads an answer of status 2xx or 409, or a 404 of HiveHub's own, and keeps what it says. IO_ERROR when it is not what the contract says.
   using reader = std::function<result<void>(const http_client_reply&)>;
   /// Tries until HiveHub has spoken, the time is over or the breaker opens: then HUB_UNAVAILABLE with Retry-After. The request may
   /// bring an Idempotency-Key of its own. `trace`: the traceparent of the request that it is for. `refused`: set when HiveHub has
@@ -44,7 +44,11 @@ class hub_line {
   };
   std::int64_t now_ms() const { return time_.steady_us() / 1000; }
   boost::asio::awaitable<attempt> try_once(const http_client_request& request, const reader& read);
-  attempt judge(const http_client_reply& reply, const reader& read);
+  attempt judge(const http_client_request& request, const http_client_reply& reply, const reader& read);
+  void log_missing_route(const http_client_request& request);
+  /// Holds back all calls of this kind for the response's Retry-After.
+  void hold_back(const http_client_reply& reply);
+  std::int64_t held_back_ms();
   bool may_call();
   void called(bool hub_well);
   /// True at most once in some seconds: an outage must not fill the log.
@@ -62,6 +66,8 @@ class hub_line {
   std::mutex mutex_;
   circuit_breaker breaker_;
   std::int64_t warned_ms_ = -60'000;
+  std::int64_t missing_route_logged_ms_ = -60'000;
+  std::int64_t held_until_ms_ = 0;
 };
 
 }  // namespace waggle

@@ -1,6 +1,7 @@
 #include "net/hub/hub_wire.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <ctime>
 #include <iterator>
 
@@ -113,6 +114,28 @@ std::string validate_key_request(std::string_view key) {
   return out;
 }
 
+bool is_hub_not_found(std::string_view body) {
+  json_parser parser;
+  const auto root = parser.parse(body);
+  if (!root || text_of(*root, "error").empty()) return false;
+  auto text = std::string(text_of(*root, "error")).append(" ").append(text_of(*root, "message"));
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  // Web frameworks and gateways use the same shape for a route that they lack, but they speak of the route.
+  if (text == "not found " && (*root)["path"].present()) return false;
+  constexpr std::string_view routing_words[] = {"route", "path", "endpoint", " /"};
+  return std::ranges::none_of(routing_words, [&](std::string_view word) { return text.find(word) != text.npos; });
+}
+
+result<void> read_logs_answer(int status, std::string_view body) {
+  json_parser parser;
+  const auto root = parser.parse(body);
+  const bool rejected = root && (*root)["accepted"].is_bool() && !(*root)["accepted"].as_bool();
+  if (status != 404 && !rejected) return {};
+  failure f(ec::io_error, "HiveHub did not accept the operation records");
+  f.log_text = f.message;
+  return f;
+}
+
 result<key_verdict> read_key_answer(int status, std::string_view body, std::string_view prefix) {
   if (status == 404) return refused(ec::auth_invalid_key);
   json_parser parser;
@@ -161,19 +184,20 @@ result<key_verdict> read_key_answer(int status, std::string_view body, std::stri
     return key_verdict{std::move(who), std::nullopt};
   }
   tenant_id tenant;
-  if (!parse_uuid(text_of(*root, "tenant_id"), tenant.bytes) || tenant.is_nil())
-    return malformed("tenant_id is no UUID");
+  const std::string owner = (*root)["tenant_id"].missing() ? "user_id" : "tenant_id";
+  if (!parse_uuid(text_of(*root, owner), tenant.bytes) || tenant.is_nil()) return malformed(owner + " is no UUID");
   who->tenant = tenant;
   return key_verdict{std::move(who), std::nullopt};
 }
 
-result<hub_verdict<bool>> read_user_answer(int status, std::string_view body, const tenant_id& user) {
+result<hub_verdict<bool>> read_user_answer(int status, std::string_view body, const tenant_id& user, bool was_active) {
   if (status == 404) return hub_verdict<bool>{false, failure(ec::tenant_suspended)};
   json_parser parser;
   const auto root = parser.parse(body);
   if (!root || !root->is_object()) return malformed("no JSON object");
   tenant_id answered;
   if (!parse_uuid(text_of(*root, "id"), answered.bytes) || answered != user) return malformed("it is about another user");
+  if ((*root)["status"].missing()) return hub_verdict<bool>{was_active, std::nullopt};
   const auto user_status = text_of(*root, "status");
   constexpr std::string_view words[] = {"active", "suspended", "inactive", "deleted"};
   if (std::find(std::begin(words), std::end(words), user_status) == std::end(words))

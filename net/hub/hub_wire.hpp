@@ -20,12 +20,19 @@ struct hub_verdict {
   std::optional<failure> refusal;
 };
 
-// Answers of status 2xx and 404. IO_ERROR when one is not what the contract says: it says nothing about the key or the user.
+/// Whether a 404 with this body is HiveHub's statement that a key, user or collection does not exist. A proxy or a missing route
+/// answers 404 too.
+bool is_hub_not_found(std::string_view body);
+
+// Answers of status 2xx, and 404 if `is_hub_not_found`. IO_ERROR when one is not what the contract says: it says nothing about the key or the user.
 
 /// Who a key belongs to, or AUTH_INVALID_KEY, AUTH_KEY_EXPIRED, FORBIDDEN. `prefix` is what may be shown of the key.
 result<hub_verdict<principal_ptr>> read_key_answer(int status, std::string_view body, std::string_view prefix);
 /// Whether the user is active; TENANT_SUSPENDED for one that is unknown: who asks learns no more than of a suspended one.
-result<hub_verdict<bool>> read_user_answer(int status, std::string_view body, const tenant_id& user);
+/// A response without a status gives `was_active`: it does not end a suspension.
+result<hub_verdict<bool>> read_user_answer(int status, std::string_view body, const tenant_id& user, bool was_active = true);
+/// IO_ERROR if HiveHub did not accept the operation records.
+result<void> read_logs_answer(int status, std::string_view body);
 
 /// A limit as HiveHub gives it: not at all (then the configured one holds), without end, or a number.
 struct said_limit {

@@ -7,6 +7,8 @@ boost::asio::awaitable<result<principal_ptr>> authenticator::check_key(const htt
   co_return failure(ec::auth_invalid_key);
 }
 
+boost::asio::awaitable<result<bool>> authenticator::tenant_exists(tenant_id, std::string_view) { co_return true; }
+
 bool authenticator::admits_address(const principal& who, const ip_address& client) const {
   return !who.ip_lists || admits(*who.ip_lists, client);
 }

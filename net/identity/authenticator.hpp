@@ -27,6 +27,8 @@ class authenticator {
                                                                   std::string_view key);
   /// Whether the lists of `who`'s tenant let a client at this address in; the node's own are asked before anybody is known.
   virtual bool admits_address(const principal& who, const ip_address& client) const;
+  /// An error if it cannot be known. Without HiveHub there is no directory of tenants, and any ID is one.
+  virtual boost::asio::awaitable<result<bool>> tenant_exists(tenant_id tenant, std::string_view trace);
   /// By the last word there was.
   virtual bool suspended(const tenant_id&) { return false; }
   virtual door_counts counts() const { return {}; }

@@ -107,6 +107,9 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::identify(http_r
     co_return who;
   }
   auto why = who.error();
+  // A client that retries a key which has just been revoked must not lock out the key that replaces it.
+  const bool about_key = why.code == ec::auth_invalid_key || why.code == ec::auth_key_expired;
+  if (about_key && !prefix.empty() && hub_.was_valid(**find_key(request, query_key_))) co_return why;
   if (is_guess(why.code) && !request.identified_before) failures_.failed(from, now_us);
   if (why.code == ec::auth_invalid_key && !prefix.empty() && !request.identified_before) prefixes_.failed(prefix, now_us);
   if (why.code == ec::auth_rate_limit) why.retry_after_seconds = wait_seconds;

@@ -20,6 +20,9 @@ class hub_authenticator final : public authenticator {
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request) override;
   boost::asio::awaitable<result<principal_ptr>> check_key(const http_request& request, const principal& asker,
                                                           std::string_view key) override;
+  boost::asio::awaitable<result<bool>> tenant_exists(tenant_id tenant, std::string_view trace) override {
+    return hub_.user_exists(tenant, trace);
+  }
   bool suspended(const tenant_id& tenant) override { return hub_.known_inactive(tenant); }
   door_counts counts() const override {
     return {failures_.blocks_total() + guesses_.blocks_total() + prefixes_.blocks_total(), spoofed_user_ids_};

@@ -48,6 +48,9 @@ class local_beside_hub final : public authenticator {
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request) override;
   boost::asio::awaitable<result<principal_ptr>> check_key(const http_request& request, const principal& asker,
                                                           std::string_view key) override;
+  boost::asio::awaitable<result<bool>> tenant_exists(tenant_id tenant, std::string_view trace) override {
+    return hub_->tenant_exists(tenant, trace);
+  }
   bool suspended(const tenant_id& tenant) override { return hub_->suspended(tenant); }
   door_counts counts() const override;
   bool mandatory() const override { return true; }

@@ -7,6 +7,7 @@
 #include "net/rest/collection_request.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/rest/new_owner.hpp"
 #include "net/rest/shapes.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"
@@ -297,6 +298,7 @@ answer set_owner(handler_context& c) {
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
   if (record.owner == *owner) co_return failure::validation("owner_id", "is the owner already");
+  if (const auto may = co_await check_new_owner(c, *owner); !may) co_return may.error();
   if (auto known = all_know_newest_operations(c); !known) co_return known.error();
   collection_move move;
   move.source = record.id;

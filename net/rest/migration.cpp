@@ -1,10 +1,12 @@
 // A standalone node's collections become tenants' (contract tenancy.md §8). What works, and how, is net/tenants/tenant_migration.
 
 #include <algorithm>
+#include <set>
 
 #include "base/text_out.hpp"
 #include "net/http/types.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/rest/new_owner.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/usage_shapes.hpp"
 
@@ -137,6 +139,11 @@ answer migration_make_plan(handler_context& c) {
   const auto owner = read_tenant_id(text);
   if (!owner) co_return owner.error();
   wish.default_owner = *owner;
+  std::set<tenant_id> named;
+  named.insert(*owner);
+  for (const auto& entry : wish.owners) named.insert(entry.second);
+  for (const auto& tenant : named)
+    if (const auto exists = co_await check_owner_exists(c, tenant); !exists) co_return exists.error();
   const auto plan = co_await c.tenants.migration.plan(std::move(wish));
   if (!plan) co_return plan.error();
   co_return plan_answer(*plan);

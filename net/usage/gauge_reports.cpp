@@ -60,7 +60,7 @@ boost::asio::awaitable<bool> gauge_reports::tell(const tenant_roll::idle& one) {
   if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return true;
   auto reports = make_gauge_reports(identity_, one.tenant, one.at, one.held, place_.hour_ms, per_collection_);
   for (auto& report : reports) {
-    const auto told = co_await hub_.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key));
+    const auto told = co_await hub_.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key), report.collection);
     if (!told) co_return told.error().code == ec::tenant_not_found;
   }
   co_return true;

@@ -63,6 +63,7 @@ usage_report report_of_collection(const tenant_id& tenant, const reported_collec
   const auto id = format_uuid(c.uuid);
   usage_report out;
   out.position = position;
+  out.collection = c.uuid;
   out.idempotency_key = key_of(stretch + "/" + id);
   json_writer w(out.body);
   w.begin_object().member("collection_id", id).member("user_id", to_string(tenant));

@@ -1,5 +1,6 @@
 #pragma once
 // One usage report (contract hub.md §6): the same account gives the same bytes and the same key. Pure; any thread.
+#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,6 +18,7 @@ struct usage_report {
   std::string idempotency_key;
   std::string body;
   std::uint64_t position = 0;  ///< up to which it covers the ledger
+  std::array<std::uint8_t, 16> collection{};  ///< of a per-collection report
 };
 /// Of the report that has begun; none where none has. `held`: by each collection when it began.
 std::optional<usage_report> make_report(const ledger_identity& ledger, const tenant_id& tenant, const tenant_record& account,

@@ -130,7 +130,7 @@ boost::asio::awaitable<usage_reporter::sent> usage_reporter::report_once(tenant_
   else
     reports.push_back(*make_report(identity_, tenant, account, held->now));
   for (auto& one : reports) {
-    const auto taken = co_await hub_.report_usage(tenant, std::move(one.body), std::move(one.idempotency_key));
+    const auto taken = co_await hub_.report_usage(tenant, std::move(one.body), std::move(one.idempotency_key), one.collection);
     if (!taken) co_return sent::failed;
   }
   const auto position = account.reporting->position;

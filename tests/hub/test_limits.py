@@ -114,6 +114,15 @@ def signing_world(start_world):
     return start_world(environment=SIGNING_ENVIRONMENT)
 
 
+@pytest.mark.parametrize("required", ["none", "service"])
+def test_a_signature_is_needed_only_where_it_is_the_proof(start_world, required):
+    world = start_world(environment=SIGNING_ENVIRONMENT, **{"hub.signing.required": required})
+    assert world.service().get("/health").status == world.client("acme").get("/health").status == 200
+    assert world.service(secret="true").get("/health").code == "AUTH_SERVICE_REJECTED"
+    assert world.node.client().get("/health", headers=signed("GET", "/health")).status == 200
+    assert world.node.client().get("/health", headers=signed("GET", "/other")).code == "AUTH_SIGNATURE_INVALID"
+
+
 def test_signed_service_requests(signing_world):
     world, acme = signing_world, signing_world.users["acme"]
     client = world.node.client()

@@ -183,11 +183,16 @@ TEST_CASE("permissions: HiveHub's words") {
                                                         {"Mcp", permission::mcp},
                                                         {"ADMIN", permission::admin},
                                                         {"MCP", permission::mcp},
+                                                        {"admin", permission::admin},
+                                                        {"read", permission::read_only},
+                                                        {"WRITE", permission::read_write},
+                                                        {"read_only", permission::read_only},
+                                                        {"mcp", permission::mcp},
                                                         {"READ_WRITE", permission::read_write},
                                                         {"READ_ONLY", permission::read_only}};
   for (const auto& [word, meaning] : words) CHECK_MESSAGE(parse_hub_permission(word) == meaning, word);
   for (const std::string_view word :
-       {"", "admin", "ADMIN ", "Admins", "read", "WRITE", "ReadWrite", "read_only", "mcp", "Root"})
+       {"", "ADMIN ", "Admins", "ReadWrite", "Root"})
     CHECK_FALSE_MESSAGE(parse_hub_permission(word).has_value(), word);
   for (const auto p : {permission::admin, permission::read_write, permission::read_only, permission::mcp})
     CHECK(parse_hub_permission(to_string(p)) == p);

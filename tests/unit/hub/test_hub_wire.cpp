@@ -120,9 +120,9 @@ TEST_CASE("hub wire: permissions") {
   CHECK(granted(R"(["ADMIN","READ_WRITE","READ_ONLY","MCP"])").permissions ==
         permission_set{permission::admin, permission::read_write, permission::read_only, permission::mcp});
   // Words that nobody knows are dropped, whatever they resemble; with none left the key may do nothing.
-  CHECK(granted(R"(["Read","admin","ADMINISTRATOR","Admin ","*","","Read","A\u0000dmin"])").permissions ==
+  CHECK(granted(R"(["read","admins","ADMINISTRATOR","Admin ","*","","Read","A\u0000dmin"])").permissions ==
         permission_set{permission::read_only});
-  for (const std::string list : {R"([])", R"(["admin"])", R"(["read","write"])", R"(["Admin\u0000"])"})
+  for (const std::string list : {R"([])", R"(["admins"])", R"(["reader","writer"])", R"(["Admin\u0000"])"})
     CHECK(refusal_in(valid_with("\"permissions\":" + list)) == ec::forbidden);
   for (const std::string list : {R"("Admin")", "null", "true", "7", R"({"Admin":true})", R"(["Read",7])",
                                  R"(["Read",null])", R"([["Admin"]])", R"([{"name":"Admin"}])"})

@@ -1,0 +1,18 @@
+#pragma once
+// Checks on the tenant that a request names as the new owner of collections. On the request's context.
+#include <boost/asio/awaitable.hpp>
+
+#include "base/error.hpp"
+#include "base/ids.hpp"
+
+namespace waggle::rest {
+
+struct handler_context;
+
+/// TENANT_NOT_FOUND if HiveHub does not know the user. If HiveHub cannot be asked, only a tenant that this node has
+/// seen before passes.
+boost::asio::awaitable<result<void>> check_owner_exists(handler_context& c, tenant_id owner);
+/// The same, and the tenant is neither suspended nor being erased.
+boost::asio::awaitable<result<void>> check_new_owner(handler_context& c, tenant_id owner);
+
+}  // namespace waggle::rest

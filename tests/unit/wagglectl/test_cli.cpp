@@ -280,6 +280,12 @@ TEST_CASE("client: a closed keep-alive connection is replaced for repeatable req
   CHECK_FALSE(client.send(post).has_value());
   CHECK(client.send(post).has_value());  // on a fresh connection
 
+  scripted_node closing([](const seen_request&) { return canned_answer{200, "{}", "", false, true}; });
+  http_client reconnecting(*parse_endpoint(closing.url()), {});
+  CHECK(reconnecting.send(get).has_value());
+  CHECK(reconnecting.send(get).has_value());
+  CHECK(closing.connections() == 2);
+
   scripted_node slow([](const seen_request& r) {
     if (r.target == "/slow") std::this_thread::sleep_for(std::chrono::milliseconds(400));
     return canned_answer{};

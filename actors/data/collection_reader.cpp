@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/data/shard_loader.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/payload/payload.hpp"
 #include "storage/shard/row_run.hpp"
 #include "storage/stable_hash.hpp"
 
@@ -98,6 +100,7 @@ void add(const collection_summary& shard, collection_summary& s) {
     s.build_ended_ms = shard.build_ended_ms;
   }
   s.indexing |= shard.indexing;
+  s.build_pending |= shard.build_pending;
   s.degraded |= shard.degraded;
   s.touched_ms = std::max(s.touched_ms, shard.touched_ms);
 }
@@ -137,7 +140,17 @@ result<collection_summary> collection_reader::summary() const {
       if (!ended) return ended.error();
       shard.counters.points -= std::min(*ended, counters->points);
     }
-    if (i < cells_.size() && cells_[i]) look_at(*cells_[i], shard);
+    if (i < cells_.size() && cells_[i]) {
+      look_at(*cells_[i], shard);
+    } else if (node_ && !record_->spread) {
+      const auto waiting = rows_awaiting_build(*node_, *record_, shard_id(i), *counters);
+      if (!waiting) return waiting.error();
+      if (*waiting > 0) {
+        shard.indexing = shard.build_pending = true;
+        shard.awake_points = counters->points;
+        shard.sealed_points = counters->points - *waiting;
+      }
+    }
     add(shard, s);
   }
   if (record_->config.shard_count == 1) {
@@ -228,6 +241,51 @@ result<void> collection_reader::get_each(std::span<const std::string> ids, const
     }
   }
   return {};
+}
+
+result<std::vector<point_record>> collection_reader::chunks(const std::string& id) const {
+  std::vector<point_record> found;
+  result<void> decoded;
+  bool is_text = false;
+  std::size_t bytes = 0;
+  const auto now_ms = time_->unix_ms();
+  const auto scanned = store().scan(kv_family::points, key_of(id + "#0"), key_of(id + "#:"), [&](std::string_view key, std::string_view value) {
+    const auto chunk_id = tenant_keyspace::rest(key);
+    if (chunk_id.find_first_not_of("0123456789", id.size() + 1) != chunk_id.npos || has_ended(value, now_ms)) return true;
+    auto record = decode_point(chunk_id, value);
+    if ((bytes += value.size()) > 2 * limits::log_entry_bytes_max)
+      record = failure(ec::payload_too_large, "The chunks of '" + id + "' exceed 512 MiB; use a filter on parent_id");
+    if (!record) {
+      decoded = record.error();
+      return false;
+    }
+    if (!is_text)
+      if (const auto parent = parent_id(record->data.payload)) is_text = *parent == id;
+    found.push_back(std::move(*record));
+    return true;
+  });
+  if (!scanned) return scanned.error();
+  if (!decoded) return decoded.error();
+  if (!is_text) found.clear();
+  // Keys are in byte order, where 10 comes before 2.
+  std::ranges::stable_sort(found, {}, [](const point_record& chunk) { return chunk.data.id.str().size(); });
+  return found;
+}
+
+result<chunks_by_text> collection_reader::chunk_ids(std::span<const std::string> ids) const {
+  std::vector<std::string> keys;
+  for (const auto& id : ids) keys.push_back(parent_key(keys_, record_->id, record_->spread.has_value(), shard_of(id, record_->config.shard_count), id));
+  const auto counts = store().get(keys);
+  if (!counts) return counts.error();
+  chunks_by_text texts;
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (!(*counts)[i] || !texts.try_emplace(ids[i]).second) continue;
+    const auto found = chunks(ids[i]);
+    if (!found) return found.error();
+    for (const auto& chunk : *found) texts[ids[i]].push_back(chunk.data.id.str());
+  }
+  std::erase_if(texts, [](const auto& text) { return text.second.empty(); });
+  return texts;
 }
 
 result<point_page> collection_reader::list(std::size_t limit, std::size_t offset, std::string_view after) const {

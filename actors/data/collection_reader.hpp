@@ -5,6 +5,7 @@
 #include <atomic>
 #include <functional>
 #include <limits>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -20,6 +21,8 @@
 #include "storage/shard/shard_view.hpp"
 
 namespace waggle {
+
+struct node_services;
 
 /// Where a shard actor publishes and everyone else reads.
 class view_cell {
@@ -48,6 +51,7 @@ struct collection_summary {
   std::uint64_t sealed_points = 0;  ///< in segment files that stay as they are, of those that are awake
   std::uint64_t awake_points = 0;
   bool indexing = false;
+  bool build_pending = false;  ///< a shard that is not loaded has a build to do; implies `indexing`
   bool degraded = false;
   /// Of the present build, else the last one; and of the last change or build. Unix ms, 0 = not known.
   std::int64_t build_began_ms = 0, build_ended_ms = 0, touched_ms = 0;
@@ -64,6 +68,9 @@ struct point_page {
   std::string next_cursor;  ///< "" at the end
 };
 
+/// The ids of each text's chunks, in order.
+using chunks_by_text = std::map<std::string, std::vector<std::string>>;
+
 /// (unix ms, points), one a minute, oldest first.
 using count_history = std::vector<std::pair<std::int64_t, std::uint64_t>>;
 /// Where a collection's actor publishes it; readers outlive a minute.
@@ -71,15 +78,17 @@ using history_cell = std::atomic<std::shared_ptr<const count_history>>;
 
 class collection_reader {
  public:
+  /// With `node`, the summary also looks for pending builds in shards that are not loaded.
   collection_reader(std::shared_ptr<const collection_record> record, const kv_store& kv, const clock& time,
                     std::vector<std::shared_ptr<const view_cell>> cells,
-                    std::shared_ptr<const history_cell> history = nullptr)
+                    std::shared_ptr<const history_cell> history = nullptr, const node_services* node = nullptr)
       : record_(std::move(record)),
         kv_(&kv),
         time_(&time),
         keys_(tenant_keyspace::of_verified_owner(record_->owner)),
         cells_(std::move(cells)),
-        history_(std::move(history)) {}
+        history_(std::move(history)),
+        node_(node) {}
 
   /// The same collection, which is spread, with a line to its shards. Without one it can only tell what they have told its home.
   std::shared_ptr<const collection_reader> over(std::shared_ptr<const shard_line> line) const;
@@ -105,6 +114,10 @@ class collection_reader {
   /// The same for each, in their order, until `take` fails or says false.
   using point_taker = std::function<result<bool>(const std::string& id, std::optional<point_record>& found)>;
   result<void> get_each(std::span<const std::string> ids, const point_taker& take) const;
+  /// The points `<id>#<n>` by n, if one of them has `id` as its `parent_id`; else none.
+  result<std::vector<point_record>> chunks(const std::string& id) const;
+  /// Those of `ids` that have chunks. Each other id costs one key look-up.
+  result<chunks_by_text> chunk_ids(std::span<const std::string> ids) const;
   /// Points by id bytes. `after` (a cursor, exclusive) wins over `offset`.
   result<point_page> list(std::size_t limit, std::size_t offset, std::string_view after) const;
   result<std::vector<snapshot_record>> snapshots() const;
@@ -122,6 +135,7 @@ class collection_reader {
   tenant_keyspace keys_;
   std::vector<std::shared_ptr<const view_cell>> cells_;  ///< by shard; null = asleep
   std::shared_ptr<const history_cell> history_;
+  const node_services* node_;
   std::shared_ptr<const shard_line> line_;
 };
 

@@ -69,7 +69,7 @@ class collection_state final : public collection_actor::base, public tenanted {
   }
 
   std::shared_ptr<const collection_reader> make_reader() {
-    return std::make_shared<collection_reader>(record_, node_.kv, node_.time, cells_, history_);
+    return std::make_shared<collection_reader>(record_, node_.kv, node_.time, cells_, history_, &node_);
   }
 
   caf::typed_response_promise<reader_reply> open(const tenant_context& who, bool views) {

@@ -212,6 +212,34 @@ loaded_shard load_shard(kv_store& kv, shard_config config) {
   return out;
 }
 
+result<std::uint64_t> rows_awaiting_build(const node_services& node, const collection_record& of, shard_id shard, const shard_counters& counters) {
+  const build_bounds bounds;
+  if (counters.points == 0 || (counters.points < bounds.graph_rows_min && counters.bytes < bounds.seal_bytes)) return std::uint64_t{0};
+  const auto keys = tenant_keyspace::of_verified_owner(of.owner);
+  std::string manifest;
+  const auto found = node.kv.get(points, keys.manifest(of.id, shard), manifest);
+  if (!found) return found.error();
+  const auto directory = shard_directory(node, {of.owner, of.id, shard});
+  std::uint64_t waiting = 0, sealed_to = 0;
+  for (const auto& ref : *found ? decode_manifest(manifest) : std::vector<segment_ref>()) {
+    const auto rows = ref.range.last.value - ref.range.first.value + 1;
+    const bool outdated = rows >= bounds.graph_rows_min && ref.file.find("-m") != ref.file.npos && !ref.file.ends_with(segment_ending(of.config.hnsw));
+    if (std::error_code ignored; outdated || !std::filesystem::exists(directory / ref.file, ignored)) waiting += rows;
+    sealed_to = std::max(sealed_to, ref.range.last.value);
+  }
+  // Newer rows are built once they fill a segment. Deletes and overwritten rows have sequence numbers too, so the live ones are counted.
+  const auto full = std::min<std::uint64_t>(bounds.seal_rows, bounds.seal_bytes / (counters.bytes / counters.points + 1) + 1);
+  if (counters.points >= full && counters.last_seq.value >= sealed_to + full) {
+    std::uint64_t live = 0;
+    const auto end = tenant_keyspace::after_prefix(keys.change(of.id, shard, counters.last_seq));
+    const auto scanned = node.kv.scan(points, keys.change(of.id, shard, seq_no(sealed_to + 1)), end,
+                                      [&](std::string_view, std::string_view change) { return (live += change.starts_with('+')) < full; });
+    if (!scanned) return scanned.error();
+    if (live == full) waiting += counters.last_seq.value - sealed_to;
+  }
+  return std::min(waiting, counters.points);
+}
+
 result<void> make_shard_directory(const kv_store& kv, const shard_key& key, const std::filesystem::path& directory) {
   std::error_code failed;
   const bool is_new = std::filesystem::create_directories(directory, failed);

@@ -5,6 +5,7 @@
 
 #include "actors/protocol/services.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/shard/shard_core.hpp"
 
 namespace waggle {
@@ -22,6 +23,9 @@ struct loaded_shard {
 /// Where no file is recorded, all live points are read in one pass.
 /// A file that does not hold is replaced by its points. Files on no list are deleted.
 loaded_shard load_shard(kv_store& kv, shard_config config);
+
+/// About how many rows the shard would begin to index if it were loaded now; at most its points. Opens no segment file.
+result<std::uint64_t> rows_awaiting_build(const node_services& node, const collection_record& of, shard_id shard, const shard_counters& counters);
 
 /// Before a build: a shard without files has no directory, so waking it reads none from the disk.
 /// SHUTTING_DOWN: the collection is gone, and nothing was made.

@@ -143,9 +143,12 @@ class shard_state final : public shard_actor::base, public tenanted {
     auto early = std::exchange(coming_, {});
     for (auto& one : early)
       if (auto room = all_bytes; !apply(one, room)) log_event(log_level::error, "shard", "a change is missing in memory until the next restart");
+    // Those who wait for the load are answered only when the cell says whether a build is due.
+    auto waiting = std::exchange(waiting_, {});
     publish();
-    for (auto& one : early) one.shown.deliver(result<bool>(true));
     look();
+    for (auto& p : waiting) p.deliver(wake_reply(cell_));
+    for (auto& one : early) one.shown.deliver(result<bool>(true));
   }
 
   caf::typed_response_promise<result<bool>> take(const std::shared_ptr<shard_delta>& delta) {

@@ -58,16 +58,20 @@ class splitter {
   }
   void operator()(copy_points_op& op) {
     std::map<std::pair<std::uint32_t, std::uint32_t>, copy_points_op> parts;
+    std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<std::size_t>> places;
     for (auto& id : op.ids) {
       const auto to = shard_of(id, shards_).value, from = shard_of(id, source_shards_).value;
-      item(to);
+      places[{to, from}].push_back(items_++);
       auto& part = parts[{to, from}];
       part.source = op.source;
       part.source_shard = shard_id(from);
       part.remove = op.remove;
       part.ids.push_back(std::move(id));
     }
-    for (auto& [where, part] : parts) at(where.first).ops.push_back(std::move(part));
+    for (auto& [where, part] : parts) {
+      at(where.first).ops.push_back(std::move(part));
+      for (const auto place : places[where]) at(where.first).items.push_back(place);
+    }
   }
   void operator()(create_snapshot_op& op) {
     for (std::uint32_t s = 0; s < shards_; ++s) at(s).ops.push_back(op);
@@ -128,8 +132,10 @@ void restore_order(write_outcome& outcome, const std::vector<std::size_t>& place
 }
 
 bool grows(const std::vector<operation>& ops) {
-  for (const auto& op : ops)
+  for (const auto& op : ops) {
+    if (const auto* text = std::get_if<replace_text_op>(&op); text && text->points.empty()) continue;
     if (!holds_one_of<delete_points_op, delete_collection_op, shard_terms_op>(op)) return true;
+  }
   return false;
 }
 

@@ -326,7 +326,7 @@ class tenant_state final : public tenant_actor::base,
   }
 
   reader reader_without_views(const entry& e) const {
-    return std::make_shared<const collection_reader>(e.record, node_.kv, node_.time, std::vector<std::shared_ptr<const view_cell>>{});
+    return std::make_shared<const collection_reader>(e.record, node_.kv, node_.time, std::vector<std::shared_ptr<const view_cell>>{}, nullptr, &node_);
   }
 
   /// The hot path of every request: one look-up once the collection is awake, or if it need not be. None: somebody else has to be asked.

@@ -130,6 +130,20 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(request
   co_return (**reader)->over(spread_->line_to(scope, (**reader)->record()));
 }
 
+/// Loading a collection starts its builds. The load goes on when the wait for it has ended.
+boost::asio::awaitable<void> database::resume_builds(request_scope& scope, const collection_summary& of) {
+  constexpr int wait_ms = 10;
+  open_collection message{scope.who(), of.record.config.name, true};
+  static_cast<void>(co_await ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message), wait_ms));
+}
+
+database::reply<collection_summary> database::summarize(request_scope& scope, std::shared_ptr<const collection_reader> reader) {
+  auto work = read_disk(scope, [&reader] { return reader->summary(); });
+  auto summary = co_await std::move(work);
+  if (summary && summary->build_pending) co_await resume_builds(scope, *summary);
+  co_return summary;
+}
+
 database::reply<std::vector<collection_summary>> database::list(request_scope& scope) {
   using readers = std::shared_ptr<const std::vector<std::shared_ptr<const collection_reader>>>;
   list_collections message{scope.who()};
@@ -149,7 +163,10 @@ database::reply<std::vector<collection_summary>> database::list(request_scope& s
     return list;
   });
   auto list = co_await std::move(work);
-  if (!list || spread.empty()) co_return list;
+  if (!list) co_return list;
+  for (const auto& summary : *list)
+    if (summary.build_pending) co_await resume_builds(scope, summary);
+  if (spread.empty()) co_return list;
   // A list does not wait long for shards: without them it has what their home was told.
   constexpr std::int64_t patience_us = 2'000'000;
   http_request briefly;

@@ -42,6 +42,8 @@ class database {
   /// With `views` the shards are awake afterwards.
   reply<std::shared_ptr<const collection_reader>> open(request_scope& scope, std::string name, bool views);
   reply<std::vector<collection_summary>> list(request_scope& scope);
+  /// The reader's summary. Like `list`, it resumes builds that a restart has interrupted.
+  reply<collection_summary> summarize(request_scope& scope, std::shared_ptr<const collection_reader> reader);
   /// `step` keeps the idempotency key of a request that makes a collection on its way apart from its main write's. `notes`: of
   /// the front end.
   reply<write_outcome> create(request_scope& scope, collection_config config, std::string_view step = {}, std::string notes = {});
@@ -122,6 +124,7 @@ class database {
   /// nothing else by an alias.
   reply<std::string> admit(request_scope& scope, std::string name);
   boost::asio::awaitable<void> wait_for_builds(request_scope& scope, std::string name);
+  boost::asio::awaitable<void> resume_builds(request_scope& scope, const collection_summary& of);
   reply<tenant_actor> tenant(request_scope& scope);
   template <class Reply, class Request>
   reply<Reply> ask_tenant(request_scope& scope, Request request, int deadline_ms);

@@ -56,8 +56,7 @@ answer create_collection_route(handler_context& c) {
 answer get_collection_info(handler_context& c) {
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) co_return reader.error();
-  auto work = c.db.read_disk(c.scope, [r = *reader] { return r->summary(); });
-  auto summary = co_await std::move(work);
+  auto summary = co_await c.db.summarize(c.scope, *reader);
   if (!summary) co_return summary.error();
   std::string out;
   json_writer w(out);
@@ -95,8 +94,7 @@ answer update_collection(handler_context& c) {
   auto wanted = command_of(c, std::move(op));
   auto done = co_await c.db.write(c.scope, config.name, std::move(wanted));
   if (!done) co_return done.error();
-  auto work = c.db.read_disk(c.scope, [r = *reader] { return r->summary(); });
-  auto summary = co_await std::move(work);
+  auto summary = co_await c.db.summarize(c.scope, *reader);
   if (!summary) co_return summary.error();
   if (done->collection) summary->record = *done->collection;
   std::string out;

@@ -146,6 +146,7 @@ shard_host::reply<std::string> shard_host::ask(const shard_call& call, request_s
   const auto reader = co_await with_.db.open(scope, to_string(call.shard), call.topic != shard_topic::summary);
   if (!reader) co_return reader.error();
   if (call.topic == shard_topic::summary) {
+    if (!(*reader)->has_views()) static_cast<void>(co_await with_.db.summarize(scope, *reader));  // resumes pending builds
     auto work = with_.db.read_disk(scope, [&reader] { return (*reader)->answer_summary(); });
     co_return co_await std::move(work);
   }

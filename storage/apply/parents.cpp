@@ -24,12 +24,16 @@ result<std::uint64_t> add_to(write_overlay& store, const std::string& key, int c
 
 }  // namespace
 
+std::string parent_key(const tenant_keyspace& keys, collection_id collection, bool distributed, shard_id shard, std::string_view parent) {
+  if (!distributed) return keys.parent_count(collection, shard_id{}, parent);
+  return keys.parent_count(collection, shard, tenant_keyspace::be64(finish_hash(fnv1a(parent))).append(parent));
+}
+
 result<int> count_child(write_overlay& store, const tenant_keyspace& keys, collection_id collection, std::string_view parent, int change) {
   // One count for all shards that are in one group: the points of a parent may lie in several.
   const auto all = keys.parent_count(collection, shard_id{}, "");
   const bool sampled = is_annex(keys.owner());
-  auto key = sampled ? all + tenant_keyspace::be64(finish_hash(fnv1a(parent))) : all;
-  const auto children = add_to(store, key.append(parent), change);
+  const auto children = add_to(store, parent_key(keys, collection, sampled, shard_id{}, parent), change);
   if (!children) return children.error();
   if (*children != (change > 0 ? 1 : 0)) return 0;
   if (sampled)

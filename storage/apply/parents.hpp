@@ -14,6 +14,9 @@ namespace waggle {
 /// Gives `parent` a point more (`change` 1) or less (-1); returns how many parents the collection has more by that: 1, 0 or -1.
 result<int> count_child(write_overlay& store, const tenant_keyspace& keys, collection_id collection, std::string_view parent, int change);
 
+/// The key that exists while a point of `shard` has this `parent_id`, as `collection_store` names it.
+std::string parent_key(const tenant_keyspace& keys, collection_id collection, bool distributed, shard_id shard, std::string_view parent);
+
 struct parent_sample {
   static constexpr std::size_t size_max = 8192;
   std::uint64_t parents = 0;          ///< all that the shard has

@@ -40,6 +40,8 @@ class node_state {
   bool takes_requests() const { return ready && !draining && has_leader(); }
   /// "" when the store is fine, else why it is degraded (a full disk, a failed write).
   std::function<std::string()> store_fault = [] { return std::string(); };
+  /// True while uploads to the S3 bucket of backups, or deletes from it, fail.
+  std::function<bool()> bucket_failing = [] { return false; };
 
   /// connected, disconnected, or disabled in standalone mode.
   std::function<std::string()> hub_connection = [] { return std::string("disabled"); };

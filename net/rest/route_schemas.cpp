@@ -99,7 +99,7 @@ constexpr std::string_view text_batch = "{collection: string, texts: [NewText | 
 
 constexpr route_schema schemas[] = {
     {"GET /", "{name: string, version: string, api: [string]}", "", ""},
-    {"GET /health", "{status: string, timestamp: string, version: string, cache?: object, hub?: object, backup?: object, cluster?: object}", "", ""},
+    {"GET /health", "{status: string, timestamp: string, version: string, reason?: string, cache?: object, hub?: object, backup?: object, cluster?: object}", "", ""},
     {"GET /healthz", "text", "", ""},
     {"GET /livez", "text", "", ""},
     {"GET /readyz", "text", "", ""},

@@ -26,7 +26,9 @@ std::string_view isolation_of(const settings& config) {
 }  // namespace
 
 answer health(handler_context& c) {
-  const auto fault = c.node.store_fault();
+  auto fault = c.node.store_fault();
+  if (fault.empty() && c.node.bucket_failing())
+    fault = "Backups cannot be copied to or deleted from the S3 bucket; see the log and check backup.s3";
   const bool ready = c.node.ready.load(std::memory_order_relaxed);
   std::string out;
   out.reserve(512);

@@ -299,7 +299,7 @@ database::reply<std::vector<std::vector<float>>> database::embed(request_scope& 
   vectors all;
   for (std::span<const std::string> rest = texts; !rest.empty();) {
     if (auto go_on = scope.reached(all.size(), texts.size()); !go_on) co_return go_on.error();
-    const auto part = rest.first(std::min(endpoint->batch_max, rest.size()));
+    const auto part = rest.first(embedding_batch_size(*endpoint, rest));
     rest = rest.subspan(part.size());
     auto body = co_await embeddings_.call(*endpoint, part, scope.deadline_ms(), trace_parent(scope.http()));
     if (!body) co_return body.error();

@@ -6,6 +6,7 @@
 
 #include "base/clock.hpp"
 #include "base/limits.hpp"
+#include "net/bridge/embedding_wire.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_support.hpp"
 #include "net/rest/write_support.hpp"
@@ -176,7 +177,7 @@ class left_out {
  public:
   /// False: the whole search fails.
   bool take(const std::string& collection, const std::string& provider, const failure& why) {
-    const bool embeds = why.code == ec::not_ready || why.code == ec::unsupported_provider;
+    const bool embeds = why.code == ec::not_ready || why.code == ec::unsupported_provider || is_provider_rejection(why);
     if (!embeds && why.code != ec::collection_not_found) return false;
     if (embeds && provider != "bm25") providers_.emplace(provider, why);
     collections_.emplace(collection, why);

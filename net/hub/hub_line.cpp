@@ -9,6 +9,7 @@
 #include "base/log.hpp"
 #include "net/http/retry_after.hpp"
 #include "net/hub/hub_wire.hpp"
+#include "net/hub/outbound_signature.hpp"
 
 namespace waggle {
 namespace {
@@ -122,6 +123,8 @@ boost::asio::awaitable<result<void>> hub_line::call(http_client_request request,
 
 boost::asio::awaitable<hub_line::attempt> hub_line::try_once(const http_client_request& request, const reader& read) {
   auto copy = request;
+  for (auto& [name, value] : outbound_signature(config_.signing_secret, request.method, request.url.target, request.body))
+    copy.headers.push_back({std::move(name), std::move(value)});
   ++attempts_;
   const auto began_us = time_.steady_us();
   const auto reply = co_await http_.call(std::move(copy));

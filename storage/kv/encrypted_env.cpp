@@ -14,7 +14,7 @@ constexpr std::string_view magic{"WGLCTR_1", 8};
 /// One page and one block of any file system: it is on the disk as a whole or not at all.
 constexpr std::size_t prefix_bytes = 4096;
 
-class stream final : public rocksdb::BlockAccessCipherStream {
+class stream : public rocksdb::BlockAccessCipherStream {
  public:
   explicit stream(position_cipher cipher) : cipher_(std::move(cipher)) {}
   size_t BlockSize() override { return 16; }
@@ -31,6 +31,34 @@ class stream final : public rocksdb::BlockAccessCipherStream {
 
  private:
   const position_cipher cipher_;
+};
+
+/// After a power cut, a file system can leave zeros at the end of a WAL. RocksDB skips zeros, but decryption would turn them into noise.
+/// The ciphertext of the last record may end in zeros too, so the tail begins at the first record header that lies within the zeros.
+class wal_stream final : public stream {
+ public:
+  using stream::stream;
+  /// RocksDB reads a WAL in order, one block at a time. Each block begins with a record header.
+  rocksdb::Status Decrypt(std::uint64_t position, char* data, std::size_t size) override {
+    constexpr std::size_t header_bytes = 7, length_offset = 4;  // checksum, 16-bit length, type
+    const std::size_t zeros_from = std::string_view(data, size).find_last_not_of('\0') + 1;
+    if (in_tail_) return zeros_from == 0 ? rocksdb::Status::OK() : rocksdb::Status::Corruption("the WAL has a hole");
+    if (auto status = stream::Decrypt(position, data, size); !status.ok()) return status;
+    for (std::size_t at = 0; at + header_bytes <= size;) {
+      if (at >= zeros_from) {
+        std::memset(data + at, 0, size - at);
+        in_tail_ = true;
+        break;
+      }
+      std::uint16_t length = 0;
+      std::memcpy(&length, data + at + length_offset, sizeof length);
+      at += header_bytes + length;
+    }
+    return rocksdb::Status::OK();
+  }
+
+ private:
+  bool in_tail_ = false;
 };
 
 /// Of a file whose first page never reached the disk. Nothing in it was synced, so nothing was acknowledged: it reads as zeros, which is what
@@ -75,7 +103,11 @@ class provider final : public rocksdb::EncryptionProvider {
       return rocksdb::Status::OK();
     }
     if (!head.starts_with(magic)) return rocksdb::Status::Corruption("not encrypted, or damaged", file);
-    *out = std::make_unique<stream>(position_cipher(key_, head.substr(magic.size(), position_cipher::nonce_size)));
+    position_cipher cipher(key_, head.substr(magic.size(), position_cipher::nonce_size));
+    if (file.ends_with(".log"))
+      *out = std::make_unique<wal_stream>(std::move(cipher));
+    else
+      *out = std::make_unique<stream>(std::move(cipher));
     return rocksdb::Status::OK();
   }
 

@@ -18,6 +18,7 @@
 #include "base/log.hpp"
 #include "base/time_slice.hpp"
 #include "storage/kv/encrypted_env.hpp"
+#include "storage/kv/missing_wals.hpp"
 
 namespace waggle {
 
@@ -253,7 +254,9 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   auto env = env_of(opts.directory);
   if (!env) return env.error();
   auto opened = std::make_shared<rocks_database>();
-  opened->env = opened->gate.watching(*env ? **env : *rocksdb::Env::Default());
+  const auto directory = opts.directory.string();
+  const auto files = std::make_shared<missing_wals>((*env ? **env : *rocksdb::Env::Default()).GetFileSystem(), directory);
+  opened->env = opened->gate.watching(*rocksdb::NewCompositeEnv(files));
   auto db_options = tune_database(opts, parts);
   db_options.env = opened->env.get();
   gap_check gaps;  // asked only while DB::Open replays
@@ -264,10 +267,10 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
       {"raft_log", tune_family(kv_family::raft_log, opts, parts)},
       {"points", tune_family(kv_family::points, opts, parts)}};
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  const auto directory = opts.directory.string();
-  const auto s = how == mode::read_write
-                     ? rocksdb::DB::Open(db_options, directory, families, &handles, &opened->db)
-                     : rocksdb::DB::OpenForReadOnly(db_options, directory, families, &handles, &opened->db);
+  const auto s = files->open([&] {
+    return how == mode::read_write ? rocksdb::DB::Open(db_options, directory, families, &handles, &opened->db)
+                                   : rocksdb::DB::OpenForReadOnly(db_options, directory, families, &handles, &opened->db);
+  });
   if (!s.ok()) return to_failure(s, "open");
   opened->families[slot(kv_family::meta)] = handles[0];
   opened->families[slot(kv_family::raft_log)] = handles[1];

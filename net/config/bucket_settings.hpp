@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <string>
 
+#include "net/config/s3_credentials.hpp"
+
 namespace waggle {
 
 class config;
@@ -10,7 +12,8 @@ class config;
 struct bucket_settings {
   std::string endpoint;  ///< URL; "" = there is none
   std::string bucket, region, prefix;
-  std::string access_key_id, secret_access_key;
+  s3_credentials credentials;
+  std::string credentials_file, profile;  ///< a file replaces `credentials`, and is read for each request
   bool path_style = true;  ///< the bucket is in the path, else in the host's name
   std::size_t part_bytes = 0;
 };

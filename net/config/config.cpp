@@ -8,6 +8,7 @@
 
 #include "net/config/bucket_settings.hpp"
 #include "net/config/cluster_backup_settings.hpp"
+#include "net/config/home_path.hpp"
 #include "net/config/layers.hpp"
 
 namespace waggle {
@@ -53,6 +54,7 @@ class config_loader {
     take(command_line);
     for (const auto* layer : {&file, &environment, &command_line}) look_at_hub_switch(*layer);
     judge_vectorizer_keys(file.vectorizer_only);
+    expand_paths();
     replace_data_dir();
     judge_effects();
     check_hub_switch();
@@ -77,14 +79,16 @@ class config_loader {
     if (!a.from_secret_file) return read_value(*a.key, a.value);
     if (a.value.null || a.value.is_list || a.value.text.empty())
       return failure(ec::validation_error, "must be the path of a file");
-    auto secret = read_secret_file(a.value.text);
+    const auto path = expand_home(a.value.text, sources_.environment);
+    if (!path) return path.error();
+    auto secret = read_secret_file(*path);
     if (!secret) return secret.error();
     written_value w;
     w.text = std::move(*secret);
     if (a.key->kind != value_kind::secret_list) return read_value(*a.key, w);
     w.is_list = true;
     for (std::string_view rest = w.text; !rest.empty();) {
-      const auto end = std::min(rest.find('\n'), rest.size());
+      const auto end = std::min(rest.find_first_of("\r\n"), rest.size());
       if (end > 0) w.list.emplace_back(rest.substr(0, end));
       rest.remove_prefix(std::min(end + 1, rest.size()));
     }
@@ -120,6 +124,26 @@ class config_loader {
     }
   }
 
+  config_problem problem_with(const key_spec& key, std::string message) const {
+    const auto& origin = made_.origin(key.path);
+    return {origin.layer == config_layer::file ? origin.place : std::string(to_string(origin.layer)), origin.line,
+            std::string(key.path), std::move(message)};
+  }
+
+  void expand_paths() {
+    for (const auto& key : config_keys()) {
+      auto& path = made_.entries_[key.path].value.text;
+      if (!holds_path(key) || !path.starts_with('~')) continue;
+      const auto expanded = expand_home(path, sources_.environment);
+      if (!expanded)
+        problems_.push_back(problem_with(key, expanded.error().message));
+      else if (*expanded == path)
+        made_.warnings_.push_back(problem_with(key, "'./" + path + "' exists and is used instead of the home directory; use an absolute path"));
+      else
+        path = *expanded;
+    }
+  }
+
   void replace_data_dir() {
     const auto data_dir = made_.text("data_dir");
     for (auto& [path, entry] : made_.entries_)
@@ -132,16 +156,16 @@ class config_loader {
       const auto& [value, origin] = made_.entries_[key.path];
       if (key.effect == key_effect::now || origin.layer == config_layer::standard || value == default_value(key))
         continue;
-      config_problem p{origin.layer == config_layer::file ? origin.place : std::string(to_string(origin.layer)),
-                       origin.line, std::string(key.path), ""};
+      auto p = problem_with(key, "");
       const bool off = !value.set || (key.kind == value_kind::boolean && !value.boolean) ||
                        (key.kind == value_kind::text_list && value.list.empty()) ||
                        (key.kind == value_kind::text && value.text.empty());
       if (key.effect == key_effect::refused && !off) {
-        p.message = "is not available in this release";
-        problems_.push_back(std::move(p));
+        p.message = "is not available in this release; remove it";
+        const bool unused = key.path.starts_with("hub.") && !uses_hub(made_);
+        (unused ? made_.warnings_ : problems_).push_back(std::move(p));
       } else if (key.effect == key_effect::stored) {
-        p.message = "is accepted, but has no effect in this release";
+        p.message = "is accepted, but has no effect in this release: " + std::string(key.instead);
         made_.warnings_.push_back(std::move(p));
       }
     }
@@ -170,6 +194,10 @@ class config_loader {
   std::map<std::string_view, bool> cluster_mode_asked_;  ///< the last word on each key, but for HIVEHUB_DISABLED's
   bool hub_disabled_ = false;  ///< by HIVEHUB_DISABLED
 };
+
+bool uses_hub(const config& merged) {
+  return (merged.flag("hub.enabled") || merged.flag("cluster.enabled")) && merged.text("cluster.trust") == "hub";
+}
 
 config::load_result config::load(const config_sources& sources) { return config_loader(sources).run(); }
 
@@ -262,7 +290,7 @@ settings config::settings() const {
   const auto& isolation = get("hub.tenant_isolation");
   s.tenancy.isolation = isolation.set ? isolation.text : s.cluster.enabled ? "collection" : "none";
   s.tenancy.open_stores_max = size("tenancy.open_stores_max");
-  s.hub.enabled = s.cluster.enabled && text("cluster.trust") == "hub";
+  s.hub.enabled = uses_hub(*this);
   s.hub.api_url = text("hub.api_url");
   s.hub.service_api_key = text("hub.service_api_key");
   s.hub.service_name = text("hub.service_name");
@@ -296,6 +324,8 @@ settings config::settings() const {
   s.hub.key_ttl_seconds = number("hub.cache.api_key_ttl_seconds");
   s.hub.user_ttl_seconds = number("hub.cache.user_ttl_seconds");
   s.hub.stale_max_seconds = number("hub.cache.stale_max_seconds");
+  if (!flag("hub.cache.enabled")) s.hub.key_ttl_seconds = s.hub.user_ttl_seconds = s.hub.quota_ttl_seconds = s.hub.stale_max_seconds = 0;
+  if (flag("hub.sign_outbound") && !list("hub.signing.secrets").empty()) s.hub.signing_secret = list("hub.signing.secrets").front();
   s.hub.cache_entries_max = size("hub.cache.max_entries");
   s.hub.breaker_failures = whole("hub.circuit_breaker.failures");
   s.hub.breaker_open_seconds = number("hub.circuit_breaker.open_seconds");
@@ -371,7 +401,7 @@ settings config::settings() const {
   s.audit.retain_days = whole("audit.retain_days");
   s.audit.on_failure = text("audit.on_failure");
   s.audit.signing_key_file = text("audit.signing_key_file");
-  s.mcp.enabled = flag("mcp.enabled") && flag("mcp.http.enabled");
+  s.mcp.enabled = flag("mcp.enabled") && flag("mcp.http.enabled") && flag("api.mcp.enabled");
   s.mcp.require_session = flag("mcp.require_session");
   s.mcp.session_idle_seconds = number("mcp.session_idle_seconds");
   s.mcp.sessions_per_tenant_max = size("mcp.max_sessions_per_tenant");
@@ -385,8 +415,13 @@ settings config::settings() const {
 }
 
 bucket_settings bucket_settings_of(const config& loaded) {
+  // A session token is valid only with the key that it was issued for.
+  const bool foreign_token = loaded.origin("backup.s3.session_token").place == "AWS_SESSION_TOKEN" &&
+                             loaded.origin("backup.s3.access_key_id").place != "AWS_ACCESS_KEY_ID";
+  s3_credentials credentials{loaded.text("backup.s3.access_key_id"), loaded.text("backup.s3.secret_access_key"),
+                             foreign_token ? "" : loaded.text("backup.s3.session_token")};
   return {loaded.text("backup.s3.endpoint"), loaded.text("backup.s3.bucket"), loaded.text("backup.s3.region"), loaded.text("backup.s3.prefix"),
-          loaded.text("backup.s3.access_key_id"), loaded.text("backup.s3.secret_access_key"), loaded.flag("backup.s3.path_style"),
+          std::move(credentials), loaded.text("backup.s3.credentials_file"), loaded.text("backup.s3.profile"), loaded.flag("backup.s3.path_style"),
           static_cast<std::size_t>(loaded.number("backup.s3.part_mb")) << 20};
 }
 
@@ -408,6 +443,7 @@ std::string config::dump() const {
       out += "  #";
     out.append(" ").append(to_string(origin.layer));
     if (!origin.place.empty()) out.append(" ").append(place_of(origin));
+    if (key.effect == key_effect::stored) out += ", no effect";
     out += '\n';
   }
   return out;

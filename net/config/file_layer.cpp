@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "net/config/home_path.hpp"
 #include "net/config/layers.hpp"
 #include "net/config/raw_tree.hpp"
 
@@ -14,6 +15,12 @@ namespace fs = std::filesystem;
 namespace {
 constexpr std::size_t file_bytes_max = 1 << 20;
 constexpr std::size_t files_max = 64;
+
+/// Without a home directory the path stays as written, and is reported as missing.
+std::string readable_path(const std::string& path, const config_sources& sources) {
+  const auto expanded = expand_home(path, sources.environment);
+  return expanded ? *expanded : path;
+}
 
 class file_reader {
  public:
@@ -78,7 +85,7 @@ class file_reader {
           complain(path, name.line, "include", "must be a list of files");
           continue;
         }
-        const fs::path target(name.text);
+        const fs::path target(readable_path(name.text, sources_));
         const auto full = target.is_absolute() ? target : fs::path(path).parent_path() / target;
         read(full.string(), true, {path, name.line, "include", ""});
       }
@@ -203,7 +210,7 @@ class file_reader {
 layer_reading read_file_layer(const config_sources& sources) {
   layer_reading out;
   file_reader reader(sources, out);
-  reader.read(sources.file, sources.file_required, {sources.file, 0, "", ""});
+  reader.read(readable_path(sources.file, sources), sources.file_required, {sources.file, 0, "", ""});
   return out;
 }
 

@@ -99,6 +99,7 @@ layer_reading read_environment_layer(const config_sources& sources) {
                                                   {config_layer::environment, name, 0}));
       continue;
     }
+    if (name == "AWS_SESSION_TOKEN" && text.empty()) continue;  // Scripts export it empty beside permanent keys.
     const auto it = variables().find(name);
     if (it != variables().end()) {
       const auto& target = it->second;

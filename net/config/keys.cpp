@@ -63,6 +63,11 @@ const key_spec* find_config_key(std::string_view path) {
   return it == index().by_path.end() ? nullptr : it->second;
 }
 
+bool holds_path(const key_spec& key) {
+  const auto word = key.path.substr(key.path.find_last_of("._") + 1);
+  return key.kind == value_kind::text && (word == "dir" || word == "file" || word == "path");
+}
+
 bool is_config_section(std::string_view path) { return index().sections.contains(path); }
 
 const key_spec* find_secret_of_file(std::string_view path) {

@@ -33,12 +33,16 @@ struct key_spec {
   bool nullable = false;  ///< null is a value: off, unlimited, or derived
   /// Smallest number of bytes of a secret (of each, in a list).
   int secret_bytes_min = 1;
+  /// What the node does regardless of a `stored` key; part of the warning.
+  std::string_view instead = {};
 };
 
 /// In the order of the contract.
 std::span<const key_spec> config_keys();
 /// By path or alias; nullptr when unknown.
 const key_spec* find_config_key(std::string_view path);
+/// True when the value is a file or a directory. The name of the key tells.
+bool holds_path(const key_spec& key);
 /// True when some key lies below `path`.
 bool is_config_section(std::string_view path);
 /// The secret whose "<path>_file" this is; nullptr otherwise.

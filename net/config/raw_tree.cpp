@@ -11,6 +11,20 @@ namespace waggle {
 namespace {
 constexpr std::size_t depth_max = 32;
 
+/// A carriage return alone ends a line (YAML 1.2, section 5.4), but not for yaml-cpp: a comment would swallow the rest of the file.
+std::string with_line_feeds(std::string text) {
+  // As in section 5.2, the first character tells UTF-8 from UTF-16 and UTF-32: it is ASCII or a byte order mark.
+  const auto zero = [&text](std::size_t at) { return at < text.size() && text[at] == '\0'; };
+  const bool big_endian = zero(0) || text.starts_with("\xFE\xFF");
+  const bool wide = big_endian || zero(1) || text.starts_with("\xFF\xFE");
+  const std::size_t width = (zero(0) && zero(1)) || (zero(2) && zero(3)) ? 4 : wide ? 2 : 1;
+  const std::string padding(width - 1, '\0');
+  const auto cr = big_endian ? padding + '\r' : '\r' + padding, lf = big_endian ? padding + '\n' : '\n' + padding;
+  for (std::size_t at = 0; at + width <= text.size(); at += width)
+    if (text.compare(at, width, cr) == 0 && text.compare(at + width, width, lf) != 0) text.replace(at, width, lf);
+  return text;
+}
+
 /// Builds the tree from events. yaml-cpp's own nodes would merge duplicate keys and lose the lines of keys.
 class tree_builder final : public YAML::EventHandler {
  public:
@@ -109,7 +123,7 @@ class tree_builder final : public YAML::EventHandler {
 raw_value parse_yaml(const std::string& text, std::string_view file, std::vector<config_problem>& problems) {
   tree_builder builder(file, problems);
   try {
-    std::istringstream in(text);
+    std::istringstream in(with_line_feeds(text));
     YAML::Parser parser(in);
     if (!parser.HandleNextDocument(builder)) return {};
     auto root = builder.take();

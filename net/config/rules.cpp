@@ -11,6 +11,7 @@
 
 #include "net/auth/ip_address.hpp"
 #include "net/config/config.hpp"
+#include "net/config/s3_credentials.hpp"
 
 namespace waggle {
 namespace fs = std::filesystem;
@@ -181,6 +182,8 @@ class rule_checker {
   }
 
   void check_hub_trust() {
+    if (uses_hub(c_) && c_.flag("hub.sign_outbound") && c_.list("hub.signing.secrets").empty())
+      refuse("hub.sign_outbound", "needs hub.signing.secrets");
     if (c_.flag("hub.inbound.allow_literal_true") && c_.list("hub.inbound.allowed_peers").empty())
       refuse("hub.inbound.allow_literal_true", "needs hub.inbound.allowed_peers");
     const auto& url = c_.text("hub.api_url");
@@ -326,8 +329,11 @@ class rule_checker {
     if (url.starts_with("http://") && !loopback(host_of(url))) refuse("backup.s3.endpoint", "needs https:// where it is not on this machine");
     if (bucket.empty()) refuse("backup.s3.endpoint", "needs backup.s3.bucket");
     if (!only(bucket, ".-")) refuse("backup.s3.bucket", "'" + bucket + "' is not the name of a bucket");
-    if (c_.text("backup.s3.access_key_id").empty() || !c_.get("backup.s3.secret_access_key").set)
-      refuse("backup.s3.endpoint", "needs backup.s3.access_key_id and backup.s3.secret_access_key");
+    if (const auto& file = c_.text("backup.s3.credentials_file"); !file.empty()) {
+      if (const auto keys = read_s3_credentials(file, c_.text("backup.s3.profile")); !keys) refuse("backup.s3.credentials_file", keys.error().message);
+    } else if (c_.text("backup.s3.access_key_id").empty() || !c_.get("backup.s3.secret_access_key").set) {
+      refuse("backup.s3.endpoint", "needs backup.s3.access_key_id and backup.s3.secret_access_key, or backup.s3.credentials_file");
+    }
     const auto& prefix = c_.text("backup.s3.prefix");
     if (!only(prefix, "._-/") || prefix.starts_with('/') || prefix.ends_with('/') || prefix.find("//") != prefix.npos)
       refuse("backup.s3.prefix", "'" + prefix + "' must be letters, digits, '.', '_', '-', with '/' between them");

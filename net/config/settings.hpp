@@ -80,7 +80,7 @@ struct entitlement_settings {
 /// Who may ask is HiveHub's word.
 struct hub_settings {
   bool enabled = false;
-  std::string api_url, service_api_key, service_name;
+  std::string api_url, service_api_key, service_name, signing_secret;  ///< the secret is base64; "": calls are not signed
   std::string validate_key_path;  ///< "METHOD /path"
   std::string get_user_path;      ///< likewise; "": not asked
   std::string get_quota_path;     ///< likewise

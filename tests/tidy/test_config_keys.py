@@ -65,3 +65,33 @@ def test_every_key_in_effect_is_read():
     readers = "".join(map(read, ("net/config/config.cpp", "net/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
     unread = [key for key in keys if f'"{key}"' not in readers]
     assert not unread, f"keys that nothing reads: {unread}"
+
+
+# Ignoring one of these changes no data and removes no protection. Any other key must work or be `refused`.
+HARMLESS = {
+    # Tuning hints.
+    "hub.retry_delay_ms", "hub.cache.negative_ttl_seconds", "hub.connection_pool.max_idle_per_host",
+    "hub.connection_pool.pool_timeout_seconds", "tenancy.memory_budget_mb",
+    # Addresses of calls that are never made, and the retention of an archive that is not kept.
+    "hub.paths.list_collections", "hub.paths.validate_collection", "hub.paths.ping", "hub.usage.retain_days",
+    # It would admit more callers; without it they get 401.
+    "hub.inbound.client_sans",
+}
+# Their whole effect is to allow or to prevent a start.
+STARTUP_CHECKS = {"auth.require_authentication", "hub.allow_no_isolation", "hub.allow_plain_http", "mcp.multi_tenant", "mcp.require_auth"}
+
+
+def table_rows():
+    return {re.match(r'\.path = "([\w.]+)"', row)[1]: row for row in read("net/config/key_table.cpp").split("key_spec{")[1:]}
+
+
+def test_only_harmless_keys_are_ignored():
+    ignored = {key: row for key, row in table_rows().items() if ".effect = stored" in row}
+    assert set(ignored) == HARMLESS
+    assert not [key for key, row in ignored.items() if ".instead" not in row], "the warning must say what the node does instead"
+
+
+def test_validating_a_key_does_not_count_as_using_it():
+    readers = "".join(map(read, ("net/config/config.cpp", "net/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
+                                 "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
+    assert {key for key, row in table_rows().items() if ".effect" not in row and f'"{key}"' not in readers} == STARTUP_CHECKS

@@ -7,6 +7,7 @@
 #include "base/uuid.hpp"
 #include "net/hub/hub_access_keys.hpp"
 #include "net/hub/hub_wire.hpp"
+#include "net/hub/outbound_signature.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/node_settings.hpp"
@@ -64,6 +65,8 @@ outcome<std::string> ask(hub_link& link, const std::string& method, const std::s
   request.target = link.keys_path + below;
   request.body = std::move(body);
   request.headers = hub_headers(link.hub.service_api_key, link.hub.service_name, method == "POST");
+  for (auto& header : outbound_signature(link.hub.signing_secret, method, link.client.where().base_path + request.target, request.body))
+    request.headers.push_back(std::move(header));
   request.repeatable = method != "POST";
   auto response = link.client.send(request);
   if (!response) {

@@ -203,6 +203,7 @@ int main(int argc, char** argv) {
       std::cerr << "waggled: " << providers.error().message << '\n';
       return config_exit_code;
     }
+    for (const auto& w : loaded->warnings()) std::cerr << "warning: " << to_string(w) << '\n';
     std::cout << loaded->dump();
     return 0;
   }

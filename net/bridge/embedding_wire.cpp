@@ -7,11 +7,54 @@
 
 namespace waggle {
 
+std::size_t embedding_batch_size(const embedding_provider& p, std::span<const std::string> texts) {
+  std::size_t count = 0, bytes = 0;
+  for (const auto& text : texts.first(std::min(p.batch_max, texts.size()))) {
+    bytes += text.size();
+    if (count > 0 && bytes > p.batch_bytes_max) break;
+    ++count;
+  }
+  return count;
+}
+
+std::string embedding_error_text(const embedding_provider& p, std::string_view body) {
+  constexpr std::size_t bytes_max = 300;
+  json_parser parser;
+  const auto root = parser.parse(body);
+  // Of a JSON body only the message is taken, because other members may repeat the tenant's texts.
+  std::string text(root ? std::string_view() : body);
+  if (root)
+    for (const auto& message : {(*root)["error"]["message"], (*root)["error"], (*root)["message"], (*root)["detail"]})
+      if (text.empty() && message.is_string()) text = message.as_string();
+  if (!p.api_key.empty())
+    for (auto at = text.find(p.api_key); at < bytes_max; at = text.find(p.api_key, at + 3)) text.replace(at, p.api_key.size(), "***");
+  text.resize(std::min(text.size(), bytes_max));
+  std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
+  return text;
+}
+
+failure provider_rejected(const embedding_provider& p, int status, std::span<const std::string> texts) {
+  std::size_t longest = 0;
+  for (const auto& text : texts) longest = std::max(longest, text.size());
+  const auto reason = "it answered status " + std::to_string(status);
+  const auto hint = std::ranges::any_of(texts, [](const auto& text) { return text.empty(); })
+                        ? "Remove the empty text"
+                        : "The longest text has " + std::to_string(longest) + " bytes; shorten or chunk texts above the model's limit";
+  std::string details;
+  json_writer(details).begin_object().member("provider", p.name).member("reason", reason).end_object();
+  return failure(ec::validation_error,
+                 "Embedding provider '" + p.name + "' rejected the input: " + reason + ". " + hint + ". The node's log has the provider's explanation",
+                 std::move(details));
+}
+
+bool is_provider_rejection(const failure& why) { return why.code == ec::validation_error && why.details.starts_with(R"({"provider":)"); }
+
 std::string embedding_request(const embedding_provider& p, std::span<const std::string> texts) {
   std::string body;
   json_writer w(body);
   w.begin_object();
   if (!p.model.empty()) w.member("model", p.model);
+  if (p.send_dimensions) w.member("dimensions", p.dimension);
   w.key("input").begin_array();
   for (const auto& text : texts) w.value(text);
   w.end_array().member("encoding_format", "float").end_object();

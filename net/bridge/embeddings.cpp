@@ -1,9 +1,40 @@
 #include "net/bridge/embeddings.hpp"
 
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <random>
+
+#include "base/clock.hpp"
+#include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "net/bridge/embedding_wire.hpp"
+#include "net/http/retry_after.hpp"
 
 namespace waggle {
+namespace {
+constexpr int embedding_attempts_max = 3;
+
+http_client_request embedding_http_request(const embedding_provider& p, std::span<const std::string> texts, std::string_view trace) {
+  http_client_request request;
+  request.url = p.url;
+  request.body = embedding_request(p, texts);
+  request.answer_bytes_max = embedding_answer_bytes_max(p, texts.size());
+  if (!p.api_key_header.empty())
+    request.headers.push_back({p.api_key_header, p.api_key});
+  else if (!p.api_key.empty())
+    request.headers.push_back({"Authorization", "Bearer " + p.api_key});
+  if (!trace.empty()) request.headers.push_back({"traceparent", std::string(trace)});
+  return request;
+}
+
+/// The jitter keeps requests that were refused together from returning together.
+int embedding_backoff_ms(int attempt) {
+  thread_local std::minstd_rand random(std::random_device{}());
+  const int longest = 50 << attempt;
+  return std::uniform_int_distribution(longest / 2, longest)(random);
+}
+}  // namespace
 
 embeddings::embeddings(std::vector<embedding_provider> providers) {
   for (auto& p : providers) {
@@ -45,22 +76,37 @@ result<std::size_t> embeddings::dimension(const std::string& provider, std::size
 boost::asio::awaitable<result<std::string>> embeddings::call(const embedding_provider& p,
                                                              std::span<const std::string> texts, int deadline_ms,
                                                              std::string_view trace) {
-  if (deadline_ms <= 0) co_return failure(ec::deadline_exceeded);
-  http_client_request request;
-  request.url = p.url;
-  request.body = embedding_request(p, texts);
-  request.timeout_ms = std::min(p.timeout_ms, deadline_ms);
-  request.answer_bytes_max = embedding_answer_bytes_max(p, texts.size());
-  if (!p.api_key.empty()) request.headers.push_back({"Authorization", "Bearer " + p.api_key});
-  if (!trace.empty()) request.headers.push_back({"traceparent", std::string(trace)});
-  auto reply = co_await client_.call(std::move(request));
-  if (!reply) {
-    const auto& why = reply.error();
-    if (why.code == ec::deadline_exceeded && deadline_ms <= p.timeout_ms) co_return failure(ec::deadline_exceeded);
-    co_return provider_failed(p, why.message, why.log_text);
+  const auto now_ms = [] { return system_clock().steady_us() / 1000; };
+  const auto until_ms = now_ms() + deadline_ms;
+  for (int attempt = 1;; ++attempt) {
+    const auto left_ms = static_cast<int>(until_ms - now_ms());
+    if (left_ms <= 0) co_return failure(ec::deadline_exceeded);
+    auto request = embedding_http_request(p, texts, trace);
+    request.timeout_ms = std::min(p.timeout_ms, left_ms);
+    auto reply = co_await client_.call(std::move(request));
+    if (!reply) {
+      const auto& why = reply.error();
+      if (why.code == ec::deadline_exceeded && left_ms <= p.timeout_ms) co_return failure(ec::deadline_exceeded);
+      co_return provider_failed(p, why.message, why.log_text);
+    }
+    const int status = reply->status;
+    if (status == 200) co_return std::move(reply->body);
+    if (status == 400 || status == 413 || status == 422) {
+      log_event(log_level::warn, "embeddings", "the provider rejected the input",
+                {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", embedding_error_text(p, reply->body)}});
+      co_return provider_rejected(p, status, texts);
+    }
+    const int wait_seconds = parse_retry_after(find_header(reply->headers, "Retry-After"), system_clock().unix_ms() / 1000).value_or(0);
+    const int pause_ms = 1000 * wait_seconds + embedding_backoff_ms(attempt);
+    const bool transient = status == 408 || status == 429 || status >= 500;
+    if (!transient || attempt == embedding_attempts_max || now_ms() + pause_ms >= until_ms) {
+      auto failed = provider_failed(p, "it answered status " + std::to_string(status));
+      failed.retry_after_seconds = std::max(failed.retry_after_seconds, wait_seconds);
+      co_return failed;
+    }
+    boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, std::chrono::milliseconds(pause_ms));
+    co_await timer.async_wait(boost::asio::use_awaitable);
   }
-  if (reply->status != 200) co_return provider_failed(p, "it answered status " + std::to_string(reply->status));
-  co_return std::move(reply->body);
 }
 
 }  // namespace waggle

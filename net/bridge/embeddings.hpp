@@ -17,10 +17,14 @@ struct embedding_provider {
   std::string name;
   http_client_url url;
   std::string model;             ///< "" = not sent
-  std::string api_key;           ///< sent as Bearer; "" = none; never logged or shown
+  std::string api_key;           ///< "" = none; never logged or shown
   std::uint32_t dimension = 0;   ///< of its vectors
   int timeout_ms = 10000;        ///< of one call
-  std::size_t batch_max = 64;    ///< texts per call
+  std::size_t batch_max = 32;    ///< texts per call; the default is that of Text Embeddings Inference
+  /// Bytes of text per call. A token has at least one byte, so the default stays below OpenAI's 300,000 tokens.
+  std::size_t batch_bytes_max = 256 * 1024;
+  std::string api_key_header;    ///< carries the bare key; "" = Authorization, as a bearer token
+  bool send_dimensions = false;  ///< asks the model to shorten its vectors to `dimension`
 };
 
 class embeddings {
@@ -39,7 +43,7 @@ class embeddings {
   const embedding_provider* endpoint(const std::string& provider) const;
   /// One call: the body of the answer to these texts. On the caller's context, within `deadline_ms` and the provider's
   /// own timeout. Errors: not_ready when the endpoint fails, deadline_exceeded when the caller's time is over. `trace`: the
-  /// traceparent of the request that it is for.
+  /// traceparent of the request that it is for. Statuses 408, 429 and 5xx are retried; rejected texts are a validation_error.
   boost::asio::awaitable<result<std::string>> call(const embedding_provider& provider,
                                                    std::span<const std::string> texts, int deadline_ms,
                                                    std::string_view trace);

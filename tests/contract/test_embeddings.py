@@ -14,6 +14,7 @@ from mcp_client import Mcp
 from node import built
 
 KEY = "sk-Zr3kQ-not-to-be-seen"
+ATTEMPTS = 3  # of a call that gets status 429 or 5xx
 BEES = ["bees make honey", "the hive holds wax", "ships sail the sea", "a harbour shelters ships", "honey is sweet"]
 
 
@@ -147,7 +148,7 @@ def test_a_search_of_all_goes_on_without_a_dead_endpoint(make_client, endpoint):
     assert ids(found) == ["plain"] and found["metadata"]["collections_searched"] == 1
     left = found["metadata"]["left_out"]
     assert [(one["collection"], one["code"]) for one in left] == [("docs", "NOT_READY"), ("more", "NOT_READY")] and left[0]["error"]
-    assert len(endpoint.calls) == asked + 1, "one that has failed isn't waited for again"
+    assert len(endpoint.calls) == asked + ATTEMPTS, "one that has failed isn't waited for again"
     told = Mcp(client).use("search_intelligent", query="honey of bees")
     assert [hit["id"] for hit in told["results"]] == ["plain"] and [one["collection"] for one in told["metadata"]["left_out"]] == ["docs", "more"]
     # Whoever names a collection wants that one; and when none can answer, there is no answer.
@@ -228,7 +229,7 @@ def test_a_batch_that_fails_later_stores_nothing(make_client, endpoint):
     endpoint.mode, endpoint.fail_from = "status 500", 1
     client = make_client(endpoint.url)
     check_failed(client.post("/insert_texts", {"collection": "docs", "texts": texts(BEES)}), FAULTS["status 500"])
-    assert len(endpoint.calls) == 2 and count(client) == 0
+    assert len(endpoint.calls) == 1 + ATTEMPTS and count(client) == 0
 
 
 def test_a_failed_update_changes_nothing(make_client, endpoint):
@@ -371,6 +372,9 @@ def check_config(tmp_path, **settings):
     ({"timeout_ms": 0}, "timeout_ms must be an integer between 1 and 300000"),
     ({"timeout_ms": "1s"}, "timeout_ms must be an integer"),
     ({"batch_max": -1}, "batch_max must be an integer between 1 and 2048"),
+    ({"send_dimensions": 256}, "send_dimensions must be true or false"),
+    ({"api_key_header": "api key:"}, "api_key_header must be a header name"),
+    ({"api_key_header": "api-key", "api_key_file": None}, "api_key_header needs api_key_file"),
     ({"model": 7}, "model must be a string"),
     ({"modle": "m"}, "unknown member 'modle'"),
     ({"name": "bm25"}, "a name other than bm25"),

@@ -28,6 +28,7 @@ class EmbeddingServer:
     def __init__(self, tls=None):
         self.mode, self.fail_from = "ok", 0
         self.calls = []           # {"path", "headers", "body", "connection"}
+        self.script = []          # for the next calls: (status, body, headers), or None to answer as usual
         self.connections = 0
         self.released = threading.Event()
         owner = self
@@ -85,11 +86,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         number = len(owner.calls)
         owner.calls.append({"path": self.path, "headers": self.headers, "body": body, "connection": id(self)})
+        if owner.script and (scripted := owner.script.pop(0)):
+            return self.answer(*scripted)
         mode = owner.mode if number >= owner.fail_from else "ok"
         if mode.startswith("slow"):  # "slow 0.3": each call takes so many seconds
             owner.released.wait(float(mode[5:]))
             mode = "ok"
-        items = [{"object": "embedding", "index": i, "embedding": embedding(text)}
+        items = [{"object": "embedding", "index": i, "embedding": embedding(text, body.get("dimensions", DIMENSION))}
                  for i, text in enumerate(body["input"])]
         if mode == "reversed":
             items.reverse()
@@ -99,10 +102,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if mode == "close unsaid":
             self.close_connection = True
 
-    def answer(self, status, body):
+    def answer(self, status, body, headers=None):
         if not isinstance(body, bytes):
             body = json.dumps(body).encode()
         self.send_response(status)
+        for name, value in (headers or {}).items():
+            self.send_header(name, value)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()

@@ -1,5 +1,6 @@
 #include "tools/waggled/providers.hpp"
 
+#include <strings.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -8,6 +9,7 @@
 
 #include "base/json.hpp"
 #include "base/limits.hpp"
+#include "net/config/home_path.hpp"
 
 namespace waggle {
 namespace {
@@ -20,6 +22,7 @@ result<std::string> read_file(const std::string& path) {
   std::ifstream in(path, std::ios::binary);
   std::string text{std::istreambuf_iterator<char>(in), {}};
   if (!in.is_open() || in.bad()) return wrong(path, "can't be read");
+  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);  // a byte order mark
   return text;
 }
 
@@ -57,8 +60,13 @@ class provider_reader {
     p.dimension = static_cast<std::uint32_t>(number("dimension", 0, limits::dimension_max));
     p.timeout_ms = static_cast<int>(number("timeout_ms", p.timeout_ms, 300'000));
     p.batch_max = number("batch_max", p.batch_max, 2048);
+    p.batch_bytes_max = number("batch_bytes_max", p.batch_bytes_max, 1u << 30);
+    p.send_dimensions = flag("send_dimensions");
+    p.api_key_header = key_header();
     if (const auto key_file = text("api_key_file"); !key_file.empty()) {
-      auto key = read_secret(key_file);
+      const auto path = expand_home(key_file, system_environment());
+      if (!path) return wrong(file_, where_ + "api_key_file: " + path.error().message);
+      auto key = read_secret(*path);
       if (!key) return key.error();
       p.api_key = std::move(*key);
     }
@@ -72,7 +80,8 @@ class provider_reader {
   }
   void refuse_unknown() {
     static constexpr std::string_view known[] = {"name",         "url",        "model",    "dimension",
-                                                 "api_key_file", "timeout_ms", "batch_max"};
+                                                 "api_key_file", "timeout_ms", "batch_max", "batch_bytes_max",
+                                                 "api_key_header", "send_dimensions"};
     for (const auto member : from_.as_object())
       if (std::find(std::begin(known), std::end(known), member.key) == std::end(known))
         refuse("unknown member '" + std::string(member.key) + "'");
@@ -82,6 +91,18 @@ class provider_reader {
     if (!v.present()) return {};
     if (!v.is_string()) refuse(std::string(name) + " must be a string");
     return std::string(v.as_string());
+  }
+  bool flag(std::string_view name) {
+    const auto v = from_[name];
+    if (v.present() && !v.is_bool()) refuse(std::string(name) + " must be true or false");
+    return v.is_bool() && v.as_bool();
+  }
+  std::string key_header() {
+    const auto name = text("api_key_header");
+    if (!std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '_'; }))
+      refuse("api_key_header must be a header name, such as api-key");
+    if (!name.empty() && text("api_key_file").empty()) refuse("api_key_header needs api_key_file");
+    return strcasecmp(name.c_str(), "Authorization") == 0 ? "" : name;
   }
   /// 1 to `max`; `otherwise` when absent, unless that is 0: then it must be there.
   std::uint64_t number(std::string_view name, std::uint64_t otherwise, std::uint64_t max) {

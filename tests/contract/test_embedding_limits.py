@@ -1,0 +1,103 @@
+"""Batch limits, rejections, rate limits and options of embedding services."""
+
+import json
+import time
+
+import pytest
+
+from embedding_server import DIMENSION, EmbeddingServer, embedding
+from node import Node
+
+KEY = "sk-only-for-the-provider"
+
+
+def configure(directory, server, **members):
+    key, providers = directory / "key", directory / "providers.json"
+    key.write_text(KEY)
+    key.chmod(0o600)
+    provider = {"name": "small", "url": server.url, "dimension": DIMENSION, "api_key_file": str(key), **members}
+    providers.write_text(json.dumps([provider]))
+    return {"embedding.providers_file": providers}
+
+
+@pytest.fixture(scope="module")
+def running(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("embedding_limits")
+    with EmbeddingServer() as server, Node(directory, configure(directory, server)) as node:
+        client = node.start().client()
+        client.ok("POST", "/collections", {"name": "docs", "dimension": DIMENSION, "embedding_provider": "small"})
+        yield node, server
+
+
+@pytest.fixture
+def client(running):
+    return running[0].client()
+
+
+@pytest.fixture
+def server(running):
+    running[1].calls.clear()
+    running[1].script.clear()
+    return running[1]
+
+
+def insert(client, texts):
+    items = [{"id": f"t{n}", "text": text} for n, text in enumerate(texts)]
+    return client.post("/insert_texts", {"collection": "docs", "texts": items, "auto_chunk": False})
+
+
+def test_batches_are_limited_by_count_and_bytes(client, server):
+    assert insert(client, ["bees"] * 33).status == 200
+    assert insert(client, ["x" * size for size in (100_000, 100_000, 100_000, 300_000, 1)]).status == 200
+    assert [len(batch) for batch in server.inputs()] == [32, 1, 2, 1, 1, 1]
+    assert "dimensions" not in server.calls[0]["body"]
+
+
+@pytest.mark.parametrize(("status", "body", "logged"), [
+    (400, {"error": {"message": f"too many tokens for {KEY}"}}, "too many tokens for ***"),
+    (413, b"body too large", "body too large"),
+    (422, {"error": "batch too large", "input": "private words"}, "batch too large"),
+])
+def test_rejected_input_is_the_callers_error(running, client, server, status, body, logged):
+    server.script.append((status, body))
+    answer = insert(client, ["private words"])
+    assert (answer.status, answer.code) == (400, "VALIDATION_ERROR")
+    assert "Retry-After" not in answer.headers
+    assert answer.json()["details"]["provider"] == "small"
+    assert len(server.calls) == 1
+    deadline = time.monotonic() + 10
+    while not any(event.get("why") == logged for event in running[0].log_events()):
+        assert time.monotonic() < deadline, "the provider's reason is not logged"
+        time.sleep(0.01)
+
+
+def test_a_search_of_all_collections_survives_one_rejection(client, server):
+    insert(client, ["bees"])
+    client.ok("POST", "/insert", {"collection": "plain", "id": "found", "text": "bees"})
+    server.script.append((400, {}))
+    answer = client.ok("POST", "/intelligent_search", {"query": "bees"})
+    assert [hit["id"] for hit in answer["results"]] == ["found"]
+    assert [one["code"] for one in answer["metadata"]["left_out"]] == ["VALIDATION_ERROR"]
+
+
+def test_only_the_refused_batch_is_repeated_after_the_wait(client, server):
+    server.script += [None, (429, {}, {"Retry-After": "1"}), (503, {})]
+    started = time.monotonic()
+    assert insert(client, [f"word{n}" for n in range(33)]).status == 200
+    assert time.monotonic() - started >= 1
+    assert server.inputs()[1:] == [["word32"]] * 3
+    assert client.ok("GET", "/collections/docs/vectors/t32")["vector"] == embedding("word32")
+
+
+def test_a_wait_beyond_the_deadline_is_passed_on(client, server):
+    server.script.append((429, {}, {"Retry-After": "120"}))
+    answer = insert(client, ["bees"])
+    assert (answer.status, answer.headers["Retry-After"], len(server.calls)) == (503, "120", 1)
+
+
+def test_shortened_vectors_and_a_key_header(make_node, server, tmp_path):
+    settings = configure(tmp_path, server, dimension=16, send_dimensions=True, api_key_header="api-key")
+    answer = make_node(settings).start().client().ok("POST", "/embed", {"text": "wax", "model": "small"})
+    assert answer["embedding"] == embedding("wax", 16)
+    headers = server.calls[0]["headers"]
+    assert (headers["api-key"], headers["Authorization"]) == (KEY, None)

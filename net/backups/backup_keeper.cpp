@@ -26,6 +26,8 @@ backup_keeper::backup_keeper(parts with)
     const std::lock_guard guard(lock_);
     return static_cast<double>(unsent_.size() + (sending_ && !unsent_.contains(*sending_) ? 1 : 0));
   });
+  with_.metrics.family(metric_kind::gauge, "waggle_backup_bucket_failing_tenants", "Tenants whose last S3 upload or delete failed")
+      .sampled({}, [this] { return static_cast<double>(bucket_failures()); });
 }
 
 // ---- what is written down ---------------------------------------------------------------------------------------------

@@ -53,6 +53,8 @@ class backup_keeper {
     backup_replicas* replicas = nullptr;                     ///< none: this node is alone
   };
   explicit backup_keeper(parts with);
+  /// Tenants with an upload to the bucket, or a delete from it, that failed and has not succeeded since. Any thread.
+  std::size_t bucket_failures();
 
   /// Newest first.
   reply<std::vector<backup_record>> list(tenant_id user);
@@ -175,6 +177,7 @@ class backup_keeper {
   // The copies in a bucket: backup_offsite.cpp.
   boost::asio::awaitable<void> send_away();
   void send_soon(tenant_id user);
+  void note_bucket_failure(tenant_id user);
   /// Whose backups are not all there, of those that this node leads.
   boost::asio::awaitable<void> find_unsent();
   /// False: something is left to do.
@@ -234,6 +237,7 @@ class backup_keeper {
   std::map<std::string, check> checked_;  ///< files found whole, by id
   std::map<std::string, std::int64_t> scrubbed_us_;  ///< when they were last looked through
   std::set<tenant_id> unsent_;                       ///< who may have backups that are not in the bucket yet
+  std::set<tenant_id> bucket_failures_;
   std::optional<tenant_id> sending_;                 ///< whose go there now
   backup_threads threads_;  ///< what runs on them has to do with all of the above
 };

@@ -30,6 +30,16 @@ void backup_keeper::send_soon(tenant_id user) {
   unsent_.insert(user);
 }
 
+void backup_keeper::note_bucket_failure(tenant_id user) {
+  const std::lock_guard guard(lock_);
+  bucket_failures_.insert(user);
+}
+
+std::size_t backup_keeper::bucket_failures() {
+  const std::lock_guard guard(lock_);
+  return bucket_failures_.size();
+}
+
 /// The one behind `last`, so that whoever fails holds up nobody else.
 std::optional<tenant_id> backup_keeper::next_unsent(const tenant_id& last) {
   const std::lock_guard guard(lock_);
@@ -66,6 +76,7 @@ boost::asio::awaitable<void> backup_keeper::send_away() {
       {
         const std::lock_guard guard(lock_);
         sending_.reset();
+        if (done) bucket_failures_.erase(last);
       }
       try_pause_us = done ? pause_first_us : std::min(2 * try_pause_us, pause_max_us);
       if (done) continue;
@@ -105,8 +116,8 @@ boost::asio::awaitable<void> backup_keeper::find_unsent() {
 
 boost::asio::awaitable<bool> backup_keeper::send_all_of(tenant_id user) {
   if (!with_.book.groups().leads(user)) co_return true;
+  // A bucket that refuses deletes still gets the new backups.
   const bool cleared = co_await clear_bucket(user);
-  if (!cleared) co_return false;
   const auto all = co_await list(user);
   if (!all) co_return false;
   for (const auto& one : *all) {
@@ -116,6 +127,7 @@ boost::asio::awaitable<bool> backup_keeper::send_all_of(tenant_id user) {
     const auto sent = co_await with_.remote->put(one, stopping_);
     if (stopping_) co_return true;
     if (!sent) {
+      note_bucket_failure(user);
       log_event(log_level::warn, "backups", "a backup could not be put into the bucket; it is tried again",
                 {{"tenant", to_string(user)}, {"backup", one.id}, {"why", sent.error().log_text}});
       co_return false;
@@ -131,7 +143,7 @@ boost::asio::awaitable<bool> backup_keeper::send_all_of(tenant_id user) {
     now->remote = backup_remote::stored;
     if (const auto written = co_await write_down(std::move(*now)); !written) co_return false;
   }
-  co_return true;
+  co_return cleared;
 }
 
 /// What belonged to backups that were deleted.
@@ -145,6 +157,7 @@ boost::asio::awaitable<bool> backup_keeper::clear_bucket(tenant_id user) {
     if (backup) {
       const auto gone = co_await with_.remote->remove(*backup);
       if (!gone) {
+        note_bucket_failure(user);
         log_event(log_level::warn, "backups", "a deleted backup is still in the bucket; it is tried again",
                   {{"tenant", to_string(user)}, {"backup", record.key}, {"why", gone.error().log_text}});
         co_return false;

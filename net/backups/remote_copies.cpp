@@ -5,6 +5,12 @@
 
 namespace waggle {
 
+remote_copies::reply<s3_credentials> remote_copies::credentials(const bucket_settings& config) {
+  if (config.credentials_file.empty()) co_return config.credentials;
+  auto read = [&config] { return read_s3_credentials(config.credentials_file, config.profile); };
+  co_return co_await run_blocking(rt_, std::move(read));
+}
+
 std::string remote_copies::key_of(const std::filesystem::path& file, const tenant_id& user) const {
   return bucket_.prefix() + to_string(user) + "/" + file.filename().string();
 }
@@ -18,8 +24,7 @@ remote_copies::reply<void> remote_copies::put(backup_record backup, const std::a
       auto bytes = in->read(offset, length);
       if (!bytes) return bytes.error();
       if (bytes->size() != length) return failure(ec::backup_corrupt, "The file of a backup is shorter than it was");
-      auto sha256 = sha256_hex(*bytes);
-      return bucket::part{std::move(*bytes), std::move(sha256)};
+      return bucket::make_part(std::move(*bytes));
     };
     co_return co_await run_blocking(rt_, std::move(look));
   };

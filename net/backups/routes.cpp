@@ -96,14 +96,15 @@ std::optional<byte_range> range_of(const http_request& http, std::uint64_t size,
   const auto number = [](std::string_view digits) -> std::optional<std::uint64_t> {
     std::uint64_t n = 0;
     const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), n);
-    return error == std::errc{} && end == digits.data() + digits.size() ? std::optional(n) : std::nullopt;
+    if (error == std::errc::result_out_of_range) n = std::numeric_limits<std::uint64_t>::max();
+    return error != std::errc::invalid_argument && end == digits.data() + digits.size() ? std::optional(n) : std::nullopt;
   };
   if (dash == text.npos) return whole;
   const auto first = number(text.substr(0, dash)), last = number(text.substr(dash + 1));
   if (dash == 0 && last) return *last == 0 ? std::nullopt : std::optional(byte_range{size - std::min(size, *last), size, true});
   if (!first || (!last && dash + 1 < text.size()) || (last && *last < *first)) return whole;
   if (*first >= size) return std::nullopt;
-  return byte_range{*first, std::min(size, last ? *last + 1 : size), true};
+  return byte_range{*first, last && *last < size ? *last + 1 : size, true};
 }
 
 /// `{"data": base64}`, as SDKs send it, or the file itself.

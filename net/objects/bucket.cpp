@@ -1,6 +1,9 @@
 #include "net/objects/bucket.hpp"
 
+#include <openssl/evp.h>
+
 #include <algorithm>
+#include <boost/asio/ip/address.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -15,6 +18,7 @@ namespace {
 constexpr int tries_max = 5;
 constexpr std::int64_t pause_first_ms = 200, pause_max_ms = 10'000;
 constexpr int timeout_ms = 300'000;  ///< of one part on a slow line
+constexpr int control_timeout_ms = 30'000;  ///< of a request that transfers no data
 constexpr std::size_t plain_answer_bytes_max = 1u << 20;
 constexpr std::size_t parts_max = 10'000;  ///< the protocol's
 
@@ -49,33 +53,61 @@ std::chrono::milliseconds pause_before(int attempt) {
   return std::chrono::milliseconds(std::uniform_int_distribution<std::int64_t>(most / 2, most)(chance));
 }
 
-bool worth_repeating(int status) { return status >= 500 || status == 429 || status == 408; }
+/// S3 reports some transient failures with status 400 or 409.
+bool worth_repeating(int status, std::string_view code) {
+  constexpr std::string_view transient[] = {"RequestTimeout", "IncompleteBody", "BadDigest", "OperationAborted", "SlowDown", "Throttling"};
+  return status >= 500 || status == 429 || status == 408 || std::ranges::count(transient, code) > 0;
+}
+
+bool is_ip_literal(const std::string& host) {
+  boost::system::error_code error;
+  boost::asio::ip::make_address(host, error);
+  return !error;
+}
+
+/// Empty where OpenSSL is configured without MD5.
+std::string md5_base64(std::string_view bytes) {
+  unsigned char digest[EVP_MAX_MD_SIZE], text[2 * EVP_MAX_MD_SIZE];
+  unsigned size = 0;
+  if (EVP_Digest(bytes.data(), bytes.size(), digest, &size, EVP_md5(), nullptr) != 1) return {};
+  return std::string(text, text + EVP_EncodeBlock(text, digest, static_cast<int>(size)));
+}
 }  // namespace
 
-bucket::bucket(const bucket_settings& config, const clock& time, metric_registry& metrics)
+bucket::bucket(const bucket_settings& config, credentials_source credentials, const clock& time, metric_registry& metrics)
     : config_(config),
+      credentials_(std::move(credentials)),
       time_(time),
       requests_(metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the bucket of backups by outcome", {"method", "outcome"})),
       sent_(metrics.counter("waggle_bucket_sent_bytes_total", "Bytes of objects that the bucket of backups has taken")) {}
 
-http_client_request bucket::compose(const question& what) const {
+bucket::part bucket::make_part(std::string bytes) {
+  auto sha256 = sha256_hex(bytes), md5 = md5_base64(bytes);
+  return {std::move(bytes), std::move(sha256), std::move(md5)};
+}
+
+result<http_client_request> bucket::compose(const question& what, const s3_credentials& credentials) const {
+  const auto endpoint = parse_http_url(config_.endpoint);
+  if (!endpoint) return no_answer("backup.s3.endpoint: " + endpoint.error().message);
   http_client_request out;
-  out.url = *parse_http_url(config_.endpoint);
-  if (!config_.path_style) out.url.host = config_.bucket + "." + out.url.host;
+  out.url = *endpoint;
+  const bool path_style = config_.path_style || is_ip_literal(out.url.host);
+  if (!path_style) out.url.host = config_.bucket + "." + out.url.host;
   std::string path = out.url.target.substr(0, out.url.target.find('?'));
   while (path.ends_with('/')) path.pop_back();
-  if (config_.path_style) path += "/" + config_.bucket;
+  if (path_style) path += "/" + config_.bucket;
   path += "/" + objects::encode(what.key, true);
-  if (what.key.empty() && config_.path_style) path.pop_back();
+  if (what.key.empty() && path_style) path.pop_back();
   const auto date = objects::date_of(time_.unix_ms());
   const auto sha256 = what.content.sha256.empty() ? sha256_hex(what.content.bytes) : what.content.sha256;
-  const bool usual_port = out.url.port == (out.url.tls ? "443" : "80");
   out.headers = what.headers;
   out.headers.push_back({"x-amz-date", date});
   out.headers.push_back({"x-amz-content-sha256", sha256});
+  if (!credentials.session_token.empty()) out.headers.push_back({"x-amz-security-token", credentials.session_token});
+  if (!what.content.md5.empty()) out.headers.push_back({"Content-MD5", what.content.md5});
   auto signed_ones = out.headers;
-  signed_ones.push_back({"host", usual_port ? out.url.host : out.url.host + ":" + out.url.port});
-  const objects::signing_key key{config_.access_key_id, config_.secret_access_key, config_.region};
+  signed_ones.push_back({"host", host_header(out.url)});
+  const objects::signing_key key{credentials.access_key_id, credentials.secret_access_key, config_.region};
   out.headers.push_back({"Authorization", objects::authorization({what.method, path, what.query, std::move(signed_ones), sha256}, key, date)});
   out.headers.push_back({"Content-Type", "application/octet-stream"});
   out.headers.push_back({"Accept", "*/*"});
@@ -83,7 +115,7 @@ http_client_request bucket::compose(const question& what) const {
   const auto query = objects::query_of(what.query);
   out.url.target = query.empty() ? path : path + "?" + query;
   out.body = what.content.bytes;
-  out.timeout_ms = timeout_ms;
+  out.timeout_ms = out.body.empty() && what.answer_bytes_max == 0 ? control_timeout_ms : timeout_ms;
   out.answer_bytes_max = plain_answer_bytes_max + what.answer_bytes_max;
   return out;
 }
@@ -95,8 +127,14 @@ bucket::reply<http_client_reply> bucket::ask(question what) {
       boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, pause_before(n - 1));
       co_await timer.async_wait(boost::asio::use_awaitable);
     }
-    auto request = compose(what);  // signed for this moment
-    auto answer = co_await http_.call(std::move(request));
+    const auto credentials = co_await credentials_();
+    if (!credentials) {  // The file may be in the middle of being rewritten.
+      why = "backup.s3.credentials_file: " + credentials.error().message;
+      continue;
+    }
+    auto request = compose(what, *credentials);  // signed for this moment
+    if (!request) co_return request.error();
+    auto answer = co_await http_.call(std::move(*request));
     requests_.counter({what.method, answer ? std::to_string(answer->status) : "no answer"}).add();
     if (!answer) {
       why = answer.error().log_text;
@@ -105,9 +143,16 @@ bucket::reply<http_client_reply> bucket::ask(question what) {
     // Making one object of many parts may fail behind a status of 200.
     const bool failed_late = answer->status == 200 && what.method == "POST" && answer->body.find("<Error>") != std::string::npos;
     if (answer->status / 100 == 2 && !failed_late) co_return std::move(*answer);
-    if (answer->status == 404 || answer->status == 416) co_return std::move(*answer);
-    why = "status " + std::to_string(answer->status) + " " + text_in(answer->body, "Code") + ": " + text_in(answer->body, "Message");
-    if (!failed_late && !worth_repeating(answer->status)) break;
+    const auto code = text_in(answer->body, "Code");
+    if ((answer->status == 404 && code != "NoSuchBucket") || answer->status == 416) co_return std::move(*answer);
+    why = "status " + std::to_string(answer->status) + " " + code + ": " + text_in(answer->body, "Message");
+    if (what.cleanup && (answer->status == 403 || answer->status == 501)) {
+      if (!warned_of_cleanup_.exchange(true))
+        log_event(log_level::warn, "backups", "interrupted uploads cannot be cleaned up",
+                  {{"why", why}, {"remedy", "grant s3:ListBucketMultipartUploads and s3:AbortMultipartUpload, or add a lifecycle rule"}});
+      co_return std::move(*answer);
+    }
+    if (!failed_late && !worth_repeating(answer->status, code)) break;
   }
   co_return no_answer(std::string(what.method) + " " + what.key + ": " + why);
 }
@@ -115,7 +160,7 @@ bucket::reply<http_client_reply> bucket::ask(question what) {
 bucket::reply<void> bucket::put_small(std::string key, std::string content) {
   const auto bytes = content.size();
   question what{"PUT", std::move(key)};
-  what.content.bytes = std::move(content);
+  what.content = make_part(std::move(content));
   const auto done = co_await ask(std::move(what));
   if (!done) co_return done.error();
   if (done->status / 100 != 2) co_return no_answer("there is no such bucket");
@@ -184,6 +229,7 @@ bucket::reply<std::optional<std::string>> bucket::get(std::string key, std::uint
 
 bucket::reply<void> bucket::give_up(std::string key, std::string upload) {
   question what{"DELETE", std::move(key), {{"uploadId", std::move(upload)}}};
+  what.cleanup = true;
   const auto done = co_await ask(std::move(what));
   if (!done) co_return done.error();
   co_return result<void>();
@@ -192,9 +238,10 @@ bucket::reply<void> bucket::give_up(std::string key, std::string upload) {
 /// Uploads that were begun and neither ended nor given up: their node has stopped.
 bucket::reply<void> bucket::give_up_all(std::string key) {
   question what{"GET", "", {{"uploads", ""}, {"prefix", key}}};
+  what.cleanup = true;
   const auto all = co_await ask(std::move(what));
   if (!all) co_return all.error();
-  if (all->status != 200) co_return no_answer("there is no such bucket");
+  if (all->status == 404) co_return no_answer("there is no such bucket");
   for (std::size_t at = 0; auto one = text_in(all->body, "Upload", at);) {
     auto upload = text_in(*one, "UploadId");
     if (text_in(*one, "Key") != key) continue;
@@ -205,9 +252,12 @@ bucket::reply<void> bucket::give_up_all(std::string key) {
 
 bucket::reply<void> bucket::remove(std::string key) {
   if (auto cleared = co_await give_up_all(key); !cleared) co_return cleared;
-  question what{"DELETE", std::move(key)};
+  question what{"DELETE", key};
   const auto done = co_await ask(std::move(what));
   if (!done) co_return done.error();
+  if (find_header(done->headers, "x-amz-delete-marker") == "true")
+    log_event(log_level::warn, "backups", "the bucket is versioned and keeps a deleted backup",
+              {{"object", key}, {"remedy", "expire noncurrent versions with a lifecycle rule"}});
   co_return result<void>();
 }
 

@@ -19,13 +19,18 @@ class bucket {
  public:
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
+  /// Asked before each request, because temporary keys expire.
+  using credentials_source = std::function<reply<s3_credentials>()>;
   /// `config` outlives it.
-  bucket(const bucket_settings& config, const clock& time, metric_registry& metrics);
+  bucket(const bucket_settings& config, credentials_source credentials, const clock& time, metric_registry& metrics);
 
   /// Bytes of an object that is being put, and their SHA-256 as lower-case hex.
   struct part {
     std::string bytes, sha256;
+    std::string md5;  ///< base64; a bucket with Object Lock requires it
   };
+  /// Computes the checksums, which takes milliseconds for a full part.
+  static part make_part(std::string bytes);
   /// Gives `length` bytes from `offset` on.
   using source = std::function<reply<part>(std::uint64_t offset, std::size_t length)>;
   /// In several parts: it is there as a whole or not at all. `stop` ends it between two of them: SHUTTING_DOWN. Otherwise errors are
@@ -50,15 +55,18 @@ class bucket {
     std::vector<http_header> headers = {};
     part content = {};
     std::size_t answer_bytes_max = 0;  ///< beside what any answer may have
+    bool cleanup = false;              ///< backups work without it, so statuses 403 and 501 are no errors
   };
   /// Of status 2xx, 404 or 416.
   reply<http_client_reply> ask(question what);
-  http_client_request compose(const question& what) const;
+  result<http_client_request> compose(const question& what, const s3_credentials& credentials) const;
   reply<void> put_parts(const std::string& key, const std::string& upload, std::uint64_t bytes, const source& from, const std::atomic<bool>& stop);
   reply<void> give_up(std::string key, std::string upload);
   reply<void> give_up_all(std::string key);
 
   const bucket_settings& config_;
+  const credentials_source credentials_;
+  std::atomic<bool> warned_of_cleanup_{false};
   const clock& time_;
   http_client http_;
   metric_family& requests_;

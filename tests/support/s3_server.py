@@ -1,5 +1,6 @@
 """A small S3-compatible server for tests. It trusts nobody: each request's signature (AWS Signature Version 4) is computed anew from what
 arrived, and so is the hash of its body. It can fail on purpose."""
+import base64
 import collections
 import hashlib
 import hmac
@@ -32,13 +33,17 @@ def expected_signature(secret, method, path, query, headers, signed, date, regio
 class S3Server:
     """`objects` has what is there, by key. `faults` are taken one by one, each by the next request: 500, "reset", or seconds of silence."""
 
-    def __init__(self):
+    def __init__(self, host="127.0.0.1"):
         self.objects, self.uploads = {}, {}  # uploads: id -> (key, {number: bytes})
         self.faults = collections.deque()
         self.down = False  # every request fails
         self.refused = []  # why, of requests that no honest client sends
         self.largest = 0   # body
         self.seen = []     # (method, key, query)
+        self.token = None  # the session token that requests must carry
+        self.object_lock = False  # uploads need Content-MD5
+        self.versioned = False
+        self.policy = lambda method, query: None  # or (status, code) to refuse a request
         server = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -52,7 +57,10 @@ class S3Server:
 
             do_GET = do_PUT = do_POST = do_DELETE = handle_any
 
-        self._http = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        class Server(http.server.ThreadingHTTPServer):
+            address_family = socket.AF_INET6 if ":" in host else socket.AF_INET
+
+        self._http = Server((host, 0), Handler)
         self._http.daemon_threads = True
         self._http.handle_error = lambda *_: None  # clients that were killed, and connections that were cut
         self.port = self._http.server_address[1]
@@ -96,6 +104,12 @@ class S3Server:
         self.seen.append((http.command, key, asked))
         if bucket != BUCKET:
             return self._error(http, 404, "NoSuchBucket")
+        if http.headers["x-amz-security-token"] != self.token:
+            return self._error(http, 400, "ExpiredToken")
+        if self.object_lock and http.command == "PUT" and http.headers["Content-MD5"] != base64.b64encode(hashlib.md5(body).digest()).decode():
+            return self._error(http, 400, "InvalidRequest")
+        if refusal := self.policy(http.command, asked):
+            return self._error(http, *refusal)
         getattr(self, f"_{http.command.lower()}")(http, key, asked, body)
 
     @staticmethod
@@ -165,7 +179,7 @@ class S3Server:
             self.uploads.pop(asked["uploadId"], None)
         else:
             self.objects.pop(key, None)
-        return self._answer(http, 204, "")
+        return self._answer(http, 204, "", {"x-amz-delete-marker": "true"} if self.versioned else None)
 
     def _error(self, http, status, code):
         self._answer(http, status, f"<Error><Code>{code}</Code><Message>as the test wants it</Message></Error>")

@@ -52,6 +52,7 @@ void node::open_backups() {
                                                                   backup_copies_.get(), metrics_, std::move(all_understand), std::move(when_retired),
                                                                   backup_bucket_.get(), backup_replicas_.get()});
   tenants_->backups = backups_.get();
+  if (backup_bucket_) state_.bucket_failing = [this] { return backups_->bucket_failures() > 0; };
   auto when_run = [this](const backup_schedule& schedule) {
     const auto& last = schedule.last;
     if (audit_) audit_->record_done("BACKUP_SCHEDULED", "backup.create", schedule.user, last.backup_id.empty() ? "failed: " + last.error_code : "made: " + last.backup_id);

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "base/text_out.hpp"
+#include "tools/wagglectl/duration_option.hpp"
 #include "tools/wagglectl/json_access.hpp"
 
 namespace waggle::ctl {
@@ -35,7 +36,8 @@ void print_schedule(std::ostream& out, json_value root) {
 backup_schedule_command::backup_schedule_command(CLI::App& backup)
     : command_(backup.add_subcommand("schedule", "Show, set or remove the backup schedule")) {
   command_->fallthrough();
-  auto* hours = command_->add_option("--every-hours", every_hours_, "Hours between backups")->check(CLI::PositiveNumber);
+  auto* hours = command_->add_option("--every-hours", every_hours_, "Time between backups: hours, or a duration such as 7d")
+                    ->transform(as_hours())->check(CLI::PositiveNumber);
   auto* at = command_->add_option("--daily-at", daily_at_, "Back up daily, within 30 minutes after this time (UTC)")->type_name("HH:MM")->excludes(hours);
   auto* off = command_->add_flag("--off", off_, "Remove the schedule and keep existing backups")->excludes(hours)->excludes(at);
   command_->add_option("--format", format_, "Backup format: json is portable, native is faster")->check(CLI::IsMember({"json", "native"}))->excludes(off);

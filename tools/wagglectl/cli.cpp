@@ -12,6 +12,7 @@
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/completion.hpp"
 #include "tools/wagglectl/dry_run.hpp"
+#include "tools/wagglectl/duration_option.hpp"
 #include "tools/wagglectl/founding.hpp"
 #include "tools/wagglectl/help.hpp"
 #include "tools/wagglectl/migrate.hpp"
@@ -98,7 +99,8 @@ struct command_line {
         "Environment: WAGGLE_ENDPOINT, WAGGLE_TOKEN.");
     add_global();
     status = app.add_subcommand("status", "Show the node's health, version and totals");
-    status->add_option("--watch", watch_seconds, "Repeat at this interval, in seconds, until interrupted")->check(CLI::Range(1, 3600));
+    status->add_option("--watch", watch_seconds, "Repeat at this interval until interrupted: seconds, or a duration such as 1m")
+        ->transform(as_seconds())->check(CLI::Range(1, 3600));
     add_collections();
     add_import();
     add_search();
@@ -138,7 +140,8 @@ struct command_line {
         ->needs("--user");
     app.add_option("--ca-cert", global.ca_cert, "PEM file with the CA certificate to trust for HTTPS")->type_name("FILE");
     app.add_option("--output", output, "Output format (default table)")->check(CLI::IsMember({"table", "json"}));
-    app.add_option("--timeout", global.timeout_seconds, "Seconds to wait for a response (default 30)")->check(CLI::Range(1, 3600));
+    app.add_option("--timeout", global.timeout_seconds, "Time to wait for a response: seconds, or a duration such as 5m (default 30)")
+        ->transform(as_seconds())->check(CLI::Range(1, 3600));
     app.add_flag("--yes", global.yes, "Skip confirmation prompts");
     app.add_flag("--dry-run", global.dry_run, "Preview changes without making them; a command that cannot do so is refused");
   }
@@ -206,7 +209,8 @@ struct command_line {
     c->add_option("--function", key.functions, "Restrict the key to these comma-separated functions")->delimiter(',');
     c->add_option("--collection", key.collections, "Restrict the key to these comma-separated collections")->delimiter(',');
     c->add_option("--tenant", key.tenant, "Tenant that the key is bound to")->type_name("UUID");
-    c->add_option("--expires-in", key.expires_in_seconds, "Seconds until the key expires (default: never)")->check(CLI::PositiveNumber);
+    c->add_option("--expires-in", key.expires_in_seconds, "Lifetime of the key: seconds, or a duration such as 30d (default: never expires)")
+        ->transform(as_seconds())->check(CLI::PositiveNumber);
     c->add_option("--kind", key.kind, "Type of the key (default api)")->check(CLI::IsMember({"api", "mcp"}));
     keys_list = keys->add_subcommand("list", "List API keys without their secrets");
     keys_revoke = keys->add_subcommand("revoke", "Revoke a key immediately");
@@ -228,7 +232,8 @@ struct command_line {
     c->add_option("--tenant", hub_key.tenant, "Tenant that owns the key")->required()->type_name("UUID");
     c->add_option("--permission", hub_key.permissions, "Comma-separated HiveHub permissions (default READ_WRITE)")->delimiter(',');
     c->add_option("--function", hub_key.functions, "Restrict the key to these comma-separated functions")->delimiter(',');
-    c->add_option("--expires-in", hub_key.expires_in_seconds, "Seconds until the key expires (default: never)")->check(CLI::PositiveNumber);
+    c->add_option("--expires-in", hub_key.expires_in_seconds, "Lifetime of the key: seconds, or a duration such as 30d (default: never expires)")
+        ->transform(as_seconds())->check(CLI::PositiveNumber);
     hub_keys_list = keys->add_subcommand("list", "List API keys without their secrets");
     hub_keys_list->add_option("--tenant", hub_key.tenant, "List only this tenant's keys")->type_name("UUID");
     hub_keys_show = keys->add_subcommand("show", "Describe a key");

@@ -4,8 +4,10 @@
 
 #include "base/text_out.hpp"
 #include "net/peers/recovery.hpp"
+#include "tools/wagglectl/duration_option.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"
+#include "tools/wagglectl/node_names.hpp"
 #include "tools/wagglectl/unlock.hpp"
 
 namespace waggle::ctl {
@@ -27,12 +29,13 @@ cluster_commands::cluster_commands(CLI::App& app) : backups_(app) {
   token->fallthrough();
   token_ = token->add_subcommand("create", "Create a single-use join token");
   token_->fallthrough();
-  token_->add_option("--ttl", ttl_seconds_, "Seconds until the token expires")->check(CLI::Range(1, 7 * 86400))->capture_default_str();
+  token_->add_option("--ttl", ttl_seconds_, "Lifetime of the token: seconds, or a duration such as 1h")
+      ->transform(as_seconds())->check(CLI::Range(1, 7 * 86400))->capture_default_str();
   remove_ = app.add_subcommand("remove", "Remove a node from the cluster and keep its data directory");
-  remove_->add_option("node", node_, "Node number, as shown by `members`")->required();
+  remove_->add_option("node", node_, "Node name or number, as shown by `members`")->required();
   remove_->add_flag("--force", force_, "Remove the node even if it has a replication group's last good replica");
   failover_ = app.add_subcommand("failover", "Transfer leadership to a node");
-  failover_->add_option("--replica", node_, "Node number, as shown by `members`")->required();
+  failover_->add_option("--replica", node_, "Node name or number, as shown by `members`")->required();
   recover_ = app.add_subcommand("recover", "Turn a stopped node into a single-node cluster after permanent loss of quorum");
   recover_->add_option("--data-dir", data_dir_, "The node's data directory")->type_name("FILE")->required();
 }
@@ -92,21 +95,25 @@ outcome<exit_code> cluster_commands::create_token(command_context& context) cons
 }
 
 outcome<exit_code> cluster_commands::remove(command_context& context) const {
+  auto api = context.api();
+  const auto node = resolve_node(api, node_);
+  if (!node) return node.error();
   if (context.global.dry_run) {
     context.io.out << "would remove node " << printable(node_) << '\n';
     return exit_code::ok;
   }
   if (auto agreed = confirm(context.io, "Remove node " + printable(node_) + " from the cluster", context.global.yes); !agreed)
     return agreed.error();
-  auto api = context.api();
-  const auto root = api.del("/cluster/nodes/" + encode_segment(node_) + (force_ ? "?force=true" : ""));
+  const auto root = api.del("/cluster/nodes/" + encode_segment(*node) + (force_ ? "?force=true" : ""));
   return tell(context, root, "node " + printable(node_) + " was removed");
 }
 
 outcome<exit_code> cluster_commands::failover(command_context& context) const {
-  std::string body;
-  json_writer(body).begin_object().member("replica_id", node_).end_object();
   auto api = context.api();
+  const auto node = resolve_node(api, node_);
+  if (!node) return node.error();
+  std::string body;
+  json_writer(body).begin_object().member("replica_id", *node).end_object();
   const auto root = api.post("/cluster/failover", std::move(body));
   return tell(context, root, "node " + printable(node_) + " leads");
 }

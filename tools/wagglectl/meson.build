@@ -10,7 +10,7 @@ import_readers_dep = declare_dependency(link_with: import_readers_lib, include_d
 wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [
     'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
-    'dry_run.cpp', 'help.cpp', 'moves.cpp', 'tenancy.cpp', 'tenant_copies.cpp']),
+    'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'moves.cpp', 'node_names.cpp', 'tenancy.cpp', 'tenant_copies.cpp']),
   custom_target(kwargs: core_unit, output: 'shared_with_node.unity.cpp', input: ['completion.cpp', 'unlock.cpp']),
   custom_target(kwargs: async_unit, output: 'http_client.unity.cpp', input: ['http_client.cpp']),
   custom_target(kwargs: core_unit, output: 'import.unity.cpp', input: [

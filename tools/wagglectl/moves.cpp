@@ -6,6 +6,7 @@
 
 #include "base/text_out.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/node_names.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -18,7 +19,7 @@ std::string number_in(json_value value) {
 
 move_commands::move_commands(CLI::App& app) {
   drain_ = app.add_subcommand("drain", "Move leadership and replicas off a node, so that it can be stopped or removed");
-  drain_->add_option("node", node_, "Node number, as shown by `members`")->required();
+  drain_->add_option("node", node_, "Node name or number, as shown by `members`")->required();
   auto* undo = drain_->add_flag("--undo", undo_, "Allow the node to lead and receive replicas again");
   rebalance_ = app.add_subcommand("rebalance", "Distribute replicas evenly across the nodes");
   auto* status = rebalance_->add_flag("--status", status_, "Show the progress without starting a rebalance");
@@ -26,11 +27,11 @@ move_commands::move_commands(CLI::App& app) {
   rebalance_->add_flag("--resume", resume_, "Resume a paused rebalance")->excludes(status)->excludes(pause);
   move_ = app.add_subcommand("move", "Move a tenant to a node, which becomes its leader");
   move_->add_option("tenant", tenant_, "UUID of the tenant")->required()->type_name("UUID");
-  move_->add_option("--to", node_, "Number of the destination node")->required();
+  move_->add_option("--to", node_, "Name or number of the destination node")->required();
   move_->add_flag("--with-shard", with_shard_, "Move the tenant's whole replication group, including its other tenants");
-  move_->add_option("--replica", replica_, "With --with-shard, number of the node whose replica moves (default: the leader)");
+  move_->add_option("--replica", replica_, "With --with-shard, name or number of the node whose replica moves (default: the leader)");
   resync_ = app.add_subcommand("resync", "Rebuild a node's replicas from their leaders");
-  resync_->add_option("node", node_, "Node number, as shown by `members`")->required();
+  resync_->add_option("node", node_, "Node name or number, as shown by `members`")->required();
   resync_->add_option("--shard", shard_, "Rebuild only this replication group, as shown by `shards`");
   for (auto* command : {drain_, rebalance_, move_, resync_}) {
     auto* no_wait = command->add_flag("--no-wait", no_wait_, "Return once the job has started");
@@ -65,13 +66,16 @@ outcome<exit_code> move_commands::follow(command_context& context, const questio
 }
 
 outcome<exit_code> move_commands::drain(command_context& context) const {
+  auto api = context.api();
+  const auto node = resolve_node(api, node_);
+  if (!node) return node.error();
   const auto name = "node " + printable(node_);
-  const auto target = "/cluster/nodes/" + encode_segment(node_) + (undo_ ? "/undrain" : "/drain");
+  const auto target = "/cluster/nodes/" + encode_segment(*node) + (undo_ ? "/undrain" : "/drain");
   const auto left = [&](json_value root) -> std::string {
     if (undo_ || text_of(root["status"]) == "removable") return "";
     return name + " still leads, or has " + number_in(root["shards_to_move"]) + " shards to move";
   };
-  return follow(context, [&](node_api& api) { return api.post(target, "{}"); }, left,
+  return follow(context, [&](node_api& a) { return a.post(target, "{}"); }, left,
                 undo_ ? name + " may lead and take shards again" : name + " leads nothing and has nothing that others lack: it can be stopped or removed");
 }
 
@@ -116,12 +120,18 @@ outcome<exit_code> move_commands::rebalance(command_context& context) const {
 }
 
 outcome<exit_code> move_commands::move(command_context& context) const {
+  auto api = context.api();
+  const auto node = resolve_node(api, node_);
+  if (!node) return node.error();
   std::string body;
   json_writer w(body);
-  w.begin_object().member("to", node_).member("with_shard", with_shard_);
-  if (!replica_.empty()) w.member("replica", replica_);
+  w.begin_object().member("to", *node).member("with_shard", with_shard_);
+  if (!replica_.empty()) {
+    const auto replica = resolve_node(api, replica_);
+    if (!replica) return replica.error();
+    w.member("replica", *replica);
+  }
   w.end_object();
-  auto api = context.api();
   const auto begun = api.post("/cluster/tenants/" + encode_segment(tenant_) + "/move", std::move(body));
   if (!begun) return begun.error();
   const auto job = std::string(text_of((*begun)["job_id"]));
@@ -145,7 +155,9 @@ outcome<exit_code> move_commands::resync(command_context& context) const {
   if (!shard_.empty()) w.member("shard_id", shard_);
   w.end_object();
   auto api = context.api();
-  const auto begun = api.post("/cluster/replicas/" + encode_segment(node_) + "/resync", std::move(body));
+  const auto node = resolve_node(api, node_);
+  if (!node) return node.error();
+  const auto begun = api.post("/cluster/replicas/" + encode_segment(*node) + "/resync", std::move(body));
   if (!begun) return begun.error();
   const auto job = std::string(text_of((*begun)["job_id"]));
   const auto left = [](json_value root) -> std::string {

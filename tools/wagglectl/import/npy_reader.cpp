@@ -1,6 +1,7 @@
 #include "tools/wagglectl/import/npy_reader.hpp"
 
 #include <charconv>
+#include <cmath>
 #include <cstring>
 #include <limits>
 #include <optional>
@@ -9,6 +10,18 @@
 
 namespace waggle::ctl {
 namespace {
+
+/// IEEE 754 binary16. Every value is exact as a float.
+struct half_float {
+  std::uint16_t bits;
+  explicit operator float() const {
+    const int exponent = (bits >> 10) & 31;
+    const auto fraction = static_cast<float>(bits & 1023);
+    float magnitude = exponent == 0 ? std::ldexp(fraction, -24) : std::ldexp(1024 + fraction, exponent - 25);
+    if (exponent == 31) magnitude = fraction == 0 ? std::numeric_limits<float>::infinity() : std::numeric_limits<float>::quiet_NaN();
+    return bits >> 15 ? -magnitude : magnitude;
+  }
+};
 
 template <class T>
 void convert(const char* bytes, std::size_t n, float* out) {
@@ -28,7 +41,7 @@ constexpr dtype_row dtypes[] = {
     {"<f4", 4, convert<float>},         {"<f8", 8, convert<double>},        {"|u1", 1, convert<std::uint8_t>},
     {"|i1", 1, convert<std::int8_t>},   {"<u2", 2, convert<std::uint16_t>}, {"<i2", 2, convert<std::int16_t>},
     {"<u4", 4, convert<std::uint32_t>}, {"<i4", 4, convert<std::int32_t>},  {"<u8", 8, convert<std::uint64_t>},
-    {"<i8", 8, convert<std::int64_t>},
+    {"<i8", 8, convert<std::int64_t>},  {"<f2", 2, convert<half_float>},
 };
 
 failure damaged(std::string_view why) {

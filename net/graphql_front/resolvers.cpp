@@ -63,7 +63,7 @@ result<void> ask_search(const input& arguments, route_call& call) {
   json_writer w(call.body);
   w.begin_object().member("compact", true);
   copy(w, in, {{"vector", "vector"}, {"text", "query"}, {"limit", "limit"}, {"includeVectors", "include_vectors"}, {"filter", "filter"},
-               {"scoreThreshold", "threshold"}});
+               {"scoreThreshold", "threshold"}, {"offset", "offset"}});
   w.end_object();
   return {};
 }

@@ -78,6 +78,7 @@ input SearchInput {
   includeVectors: Boolean = false
   "Conditions on the payload: must, should, must_not" filter: JSON
   "Leaves out what scores lower" scoreThreshold: Float
+  "Results to skip" offset: Int
 }
 input CreateCollectionInput {
   name: String!

@@ -130,10 +130,10 @@ void note(handler_context& c, const message& told) {
 boost::asio::awaitable<reply> answer_live(const turn& t) {
   live_answer live(t, co_await boost::asio::this_coro::executor);
   const auto answer = co_await call_tool(t);
-  if (!answer && !live.is_stream()) co_return refused(t.asked.id, answer.error());
+  if (!answer && !live.is_stream()) co_return refused(t.asked.id, with_codes_of(t.rev.stateless(), answer.error()));
   auto result = answer ? *answer : std::string();
   if (answer && t.rev.stateless()) say_who_answers(t.c, result);
-  auto message = answer ? write_result(t.asked.id, result) : write_error(t.asked.id, answer.error());
+  auto message = answer ? write_result(t.asked.id, result) : write_error(t.asked.id, with_codes_of(t.rev.stateless(), answer.error()));
   if (live.is_stream()) co_return reply{live.last_event(message), 200, 0, {}, true};
   co_return reply{std::move(message), 200, 0, {}, false};
 }
@@ -164,12 +164,12 @@ boost::asio::awaitable<reply> answer_message(handler_context& c, json_value json
   if (takes_events && asked->method == "tools/call") co_return co_await answer_live(t);
   if (rev->stateless() && asked->method == "subscriptions/listen") {
     auto last = co_await listen(t);
-    if (!last) co_return refused(id, last.error());
+    if (!last) co_return refused(id, with_codes_of(true, last.error()));
     co_return reply{std::move(*last), 200, 0, {}, true};
   }
   std::string session;
   auto answer = co_await answer_method(t, session);
-  if (!answer) co_return refused(id, answer.error());
+  if (!answer) co_return refused(id, with_codes_of(rev->stateless(), answer.error()));
   if (rev->stateless()) say_who_answers(c, *answer);
   co_return reply{write_result(id, *answer), 200, 0, std::move(session), false};
 }
@@ -312,9 +312,7 @@ answer mcp_end_session(handler_context& c) {
 }
 
 http_response mcp_refusal(const failure& why, const http_request& request) {
-  auto e = mcp::error_of(why, request.correlation_id, "mcp");
-  // The stateless revision keeps that number for what it meant before.
-  if (e.code == mcp::rpc_code::not_authenticated && mcp::seems_stateless(request)) e.code = mcp::rpc_code::authentication_failed;
+  const auto e = mcp::with_codes_of(mcp::seems_stateless(request), mcp::error_of(why, request.correlation_id, "mcp"));
   auto response = error_response(why, request.correlation_id);
   response.body = mcp::write_error("", e);
   return response;

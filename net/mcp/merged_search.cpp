@@ -30,7 +30,9 @@ std::string arguments_for(const json_value& given, std::string_view collection, 
   json_writer w(out);
   w.begin_object().member_raw("query", given["query"].to_text()).member("collection", collection);
   w.key("collections").begin_array().value(collection).end_array();
-  w.member("max_results", limit).member("final_k", limit).member("similarity_threshold", 0.0);
+  w.member("max_results", limit).member("final_k", limit);
+  const auto threshold = given["similarity_threshold"];
+  w.member("similarity_threshold", threshold.is_number() ? threshold.as_double() : 0.0);
   if (const auto filter = given["filter"]; !filter.missing()) w.member_raw("filter", filter.to_text());
   w.end_object();
   return out;

@@ -87,7 +87,7 @@ bool write_rows(json_writer& w, std::string& out, const json_value& list, std::s
 std::optional<failure> whole_batch_failed(const json_value& answer) {
   std::uint64_t good = 0, bad = 0;
   answer["failed"].get_uint64(bad);
-  (answer["succeeded"].present() ? answer["succeeded"] : answer["count"]).get_uint64(good);
+  (answer["succeeded"].present() ? answer["succeeded"] : answer["successful_operations"]).get_uint64(good);
   if (good > 0 || bad == 0) return std::nullopt;
   std::string why;
   if (const auto errors = answer["errors"]; errors.is_array() && errors.size() > 0)
@@ -134,6 +134,13 @@ void write_picked(std::string& out, const json_value& object, std::string_view m
     value.append_text(out);
   });
   w.end_object();
+}
+
+std::vector<std::string> names_of(const argument& a) {
+  std::vector<std::string> names{std::string(a.name)};
+  if (!a.also.empty()) names.emplace_back(a.also);
+  if (std::ranges::count(collection_names, a.name) > 0) names.insert(names.end(), collection_names.begin(), collection_names.end());
+  return names;
 }
 
 json_value given(const argument& a, const json_value& arguments) {

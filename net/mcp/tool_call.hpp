@@ -16,6 +16,8 @@ struct route_request {
   std::vector<http_parameter> parameters;
 };
 
+/// The names under which `given` looks.
+std::vector<std::string> names_of(const argument& a);
 /// What was given for `a`, under any of its names; not present when nothing was.
 json_value given(const argument& a, const json_value& arguments);
 /// VALIDATION_ERROR that names the argument and says what would be right.

@@ -25,6 +25,7 @@ constexpr argument threshold{"similarity_threshold", is_number, "Leave out resul
 constexpr argument filter{"filter", is_object, R"(Conditions on the payload: {"must":[{"key":"kind","match":{"value":"a"}}]}; also should, must_not)"};
 constexpr argument with_vectors{"include_vectors", R"("type":"boolean","default":false)", "Also the vectors of the results"};
 constexpr argument max_results{"max_results", is_1_to_100, "How many results at most", false, "limit"};
+constexpr argument skipped{"offset", R"("type":"integer","minimum":0)", "How many results to skip, for the next page"};
 constexpr argument metadata{"metadata", is_object, "Anything else to keep with it; filters can ask for it"};
 constexpr argument expires_at{"expires_at", is_count, "When it ends by itself, in Unix milliseconds; never if left out"};
 
@@ -40,6 +41,8 @@ constexpr std::array found_answer{found_hits, found_total};
 // What batches answer.
 constexpr std::array batch_answer{
     output{"collection", is_words}, output{"success", is_flag}, output{"operation", is_words}, output{"count", is_count}, output{"failed", is_count},
+    output{"inserted", is_count}, output{"updated", is_count}, output{"deleted", is_count}, output{"total_operations", is_count},
+    output{"successful_operations", is_count}, output{"failed_operations", is_count}, output{"duration_ms", is_number},
     output{"errors", R"("type":"array","items":{"type":"string"})"},
     output{"results", R"("type":"array","items":{"type":"object"})", rows, "results", "index id client_id vector_ids status error error_type"}};
 
@@ -70,23 +73,24 @@ constexpr std::array cleanup_in{argument{"dry_run", R"("type":"boolean","default
 constexpr std::array cleanup_out{output{"deleted_count", is_count}, output{"collections", R"("type":"array","items":{"type":"string"})"}, output{"dry_run", is_flag}};
 
 constexpr std::array contextual_in{query, collection,
-    argument{"context_filters", is_object, R"(Payload members that raise what has them: {"kind":"a"})"},
-    argument{"context_weight", R"("type":"number","minimum":0,"maximum":1,"default":0.3)", "How much they count"},
-    argument{"context_reranking", is_flag, "Accepted; there is no model for it"},
-    argument{"max_results", is_1_to_100, "How many results at most"}, threshold, filter};
+    argument{"context_filters", is_object, R"(Payload members that every result must have: {"kind":"a"})"},
+    argument{"context_weight", R"("type":"number","minimum":0,"maximum":1)", "If given, context_filters exclude nothing and only raise scores by this weight"},
+    argument{"context_reranking", is_flag, "False: filter even if context_weight is given"},
+    argument{"max_results", is_1_to_100, "How many results at most"}, skipped, threshold, filter};
 
 constexpr std::array create_in{
     argument{"name", is_text, "Name of the new collection", true},
     argument{"dimension", R"("type":"integer","minimum":1,"maximum":65536)", "Numbers in each vector; for texts only, 512 is a good choice", true},
     argument{"metric", R"("type":"string","default":"cosine")", "cosine, euclidean or dot"},
     argument{"description", is_words, "What the collection is for"},
+    argument{"embedding_provider", is_words, "One of list_providers; the default if left out"},
     argument{"graph", R"("type":"object","properties":{"enabled":{"type":"boolean"}})", "Not available yet: leave it out"}};
 constexpr std::array create_out{output{"status", is_words, fixed, "\"created\""}, output{"name", is_words}, output{"dimension", is_count}, output{"metric", is_words}};
 constexpr std::array delete_collection_out{output{"status", is_words, fixed, "\"deleted\""}, output{"name", is_words, from_argument, "name"}};
 
 constexpr std::array delete_in{collection,
     argument{"vector_ids", R"("type":"array","items":{"type":["string","integer"]},"minItems":1)", "Ids of the vectors", true, "ids", "vector_id"}};
-constexpr std::array delete_out{output{"status", is_words, fixed, "\"deleted\""}, output{"collection", is_words}, output{"count", is_count}};
+constexpr std::array delete_out{output{"status", is_words, fixed, "\"deleted\""}, output{"collection", is_words}, output{"count", is_count, answer, "successful_operations"}};
 
 constexpr std::array embed_in{argument{"text", is_text, "The text", true}, argument{"model", is_words, "One of list_providers; the default if left out"}};
 constexpr std::array embed_out{output{"embedding", R"("type":"array","items":{"type":"number"})"}, output{"dimension", is_count}, output{"model", is_words}};
@@ -119,23 +123,23 @@ constexpr std::array providers_out{output{"providers", R"("type":"array","items"
 
 constexpr std::array many_in{query, argument{"collections", R"("type":"array","items":{"type":"string"},"minItems":1,"maxItems":100)", "Names of the collections", true},
     argument{"max_per_collection", R"("type":"integer","minimum":1,"maximum":100,"default":5)", "How many results of each collection at most"},
-    argument{"max_total_results", R"("type":"integer","minimum":1,"maximum":100,"default":20)", "How many results at most"}, threshold, filter};
+    argument{"max_total_results", R"("type":"integer","minimum":1,"maximum":100,"default":20)", "How many results at most"}, skipped, threshold, filter};
 
 constexpr std::array search_in{collection, argument{"query", is_text, "What to look for, in words; or give a vector"},
     argument{"vector", is_vector, "What to look for, as a vector of the collection's dimension"},
-    argument{"limit", is_1_to_100, "How many results at most"}, threshold, filter, with_vectors};
+    argument{"limit", is_1_to_100, "How many results at most"}, skipped, threshold, filter, with_vectors};
 constexpr std::array extra_in{query, collection,
     argument{"strategies", R"("type":"array","items":{"type":"string","enum":["basic","semantic","hybrid","intelligent"]},"minItems":1,"maxItems":4,"default":["basic","semantic"])",
              "Ways to search whose results are merged"},
-    argument{"max_results", is_1_to_100, "How many results at most"}, filter};
+    argument{"max_results", is_1_to_100, "How many results at most"}, threshold, filter};
 
 constexpr std::array hybrid_in{query, collection,
     argument{"query_sparse", R"("type":"object","properties":{"indices":{"type":"array"},"values":{"type":"array"}},"required":["indices","values"])", "A sparse vector instead of the query's words"},
-    argument{"alpha", R"("type":"number","minimum":0,"maximum":1,"default":0.7)", "Share of the vector's score, where algorithm is weighted"},
-    argument{"algorithm", R"("type":"string","enum":["rrf","weighted","alpha"],"default":"rrf")", "How the two lists become one"},
-    argument{"dense_k", R"("type":"integer","minimum":1,"maximum":1000,"default":20)", "Results of the vector search to look at"},
-    argument{"sparse_k", R"("type":"integer","minimum":1,"maximum":1000,"default":20)", "Results of the word search to look at"},
-    argument{"final_k", is_1_to_100, "How many results at most"}, filter, with_vectors};
+    argument{"alpha", R"("type":"number","minimum":0,"maximum":1)", "Weight of the vector search; the word search has the rest"},
+    argument{"algorithm", R"("type":"string","enum":["rrf","weighted","alpha"])", "How the two lists become one; weighted if alpha is given, else rrf"},
+    argument{"dense_k", R"("type":"integer","minimum":1,"maximum":1000)", "Results of the vector search to look at; enough for final_k if left out"},
+    argument{"sparse_k", R"("type":"integer","minimum":1,"maximum":1000)", "Results of the word search to look at; enough for final_k if left out"},
+    argument{"final_k", is_1_to_100, "How many results at most"}, skipped, threshold, filter, with_vectors};
 constexpr std::array hybrid_out{hits, total, output{"config", is_object, group, "", "alpha algorithm final_k=limit"}};
 
 constexpr std::array intelligent_in{query,
@@ -143,10 +147,10 @@ constexpr std::array intelligent_in{query,
     argument{"max_results", is_1_to_100, "How many results at most"},
     argument{"domain_expansion", R"("type":"boolean","default":true)", "Also look for single words of the query"}, threshold, filter};
 constexpr std::array intelligent_out{found_hits, found_total, output{"metadata", is_object}};  // which collections could not answer
-constexpr std::array semantic_in{query, collection, max_results, threshold, filter, with_vectors};
+constexpr std::array semantic_in{query, collection, max_results, skipped, threshold, filter, with_vectors};
 
 constexpr std::array update_in{collection, argument{"vector_id", is_id, "Id of the vector", true, "id"},
-    argument{"text", is_words, "Replaces the text, and the vector with it"}, argument{"vector", is_vector, "Replaces the vector"}, metadata};
+    argument{"text", is_words, "Replaces the text, and the vector with it"}, argument{"vector", is_vector, "Replaces the vector", false, "", "data"}, metadata};
 constexpr std::array update_out{output{"status", is_words, fixed, "\"updated\""}, output{"vector_id", is_words, answer, "id"}, output{"collection", is_words}};
 
 constexpr std::string_view once = R"("compact":true)";  // payloads and vectors under one name
@@ -157,7 +161,7 @@ constexpr std::array table{
     tool{"batch_search", "Search many times", "Up to 100 searches of one collection.", 'R', false, true, "POST", "/batch_search", batch_search_in, batch_search_out},
     tool{"batch_update", "Update vectors", "Replace text, vector or metadata of many vectors.", 'W', true, true, "POST", "/batch_update", update_many_in, batch_answer},
     tool{"cleanup_empty_collections", "Delete empty collections", "Delete all collections that hold nothing. Look first with dry_run.", 'C', true, true, "DELETE", "/collections/cleanup", cleanup_in, cleanup_out},
-    tool{"contextual_search", "Search in a context", "Search one collection by words, and raise what fits a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
+    tool{"contextual_search", "Search in a context", "Search one collection by words, among what fits a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
     tool{"create_collection", "Create a collection", "Create an empty collection.", 'C', false, true, "POST", "/collections", create_in, create_out},
     tool{"delete_collection", "Delete a collection", "Delete a collection and everything in it. There is no way back.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
     tool{"delete_vector", "Delete vectors", "Delete vectors of a collection by id.", 'D', true, true, "POST", "/batch_delete", delete_in, delete_out},

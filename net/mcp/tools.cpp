@@ -11,6 +11,7 @@
 #include "net/mcp/turn.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"
+#include "net/rest/request_shape.hpp"
 #include "net/rest/route_caller.hpp"
 
 namespace waggle::mcp {
@@ -22,6 +23,19 @@ const rest::route& route_of(const tool& t) {
     std::vector<rest::route> routes;
     for (const auto& one : tool_table()) routes.push_back({one.method, "/mcp", one.permission, one.name, nullptr, one.title, ""});
     return routes;
+  }();
+  return all[static_cast<std::size_t>(&t - tool_table().data())];
+}
+
+/// Only the arguments themselves: what is nested in them reaches the route, which checks it.
+const rest::request_shape& arguments_shape(const tool& t) {
+  static const auto all = [] {
+    std::vector<rest::request_shape> shapes;
+    for (const auto& one : tool_table()) {
+      shapes.push_back({one.permission, {}});
+      for (const auto& a : one.arguments) shapes.back().members.push_back({names_of(a)});
+    }
+    return shapes;
   }();
   return all[static_cast<std::size_t>(&t - tool_table().data())];
 }
@@ -52,6 +66,10 @@ result<void> check_rate(const rest::tenant_gates::passage& mine, const mcp_setti
 }
 
 boost::asio::awaitable<result<std::string>> run(rest::handler_context& c, const tool& t, json_value arguments) {
+  const auto renamed = rest::normalize_members(arguments, arguments_shape(t));
+  if (!renamed) co_return renamed.error();
+  json_parser renamed_parser;
+  if (*renamed) arguments = renamed_parser.parse(**renamed).value();
   if (auto fine = check_arguments(t, arguments); !fine) co_return fine.error();
   if (t.path.empty()) co_return co_await run_without_route(c, t, arguments);
   auto wanted = request_of(t, arguments);

@@ -1,9 +1,49 @@
 #include "net/rest/collection_request.hpp"
 
+#include <utility>
+
 #include "base/limits.hpp"
 #include "storage/index/encoding.hpp"
 
 namespace waggle::rest {
+namespace {
+
+struct vector_space {
+  std::optional<std::uint64_t> dimension;
+  std::optional<metric> measure;
+};
+
+/// Adds what `object` says. In `config`, Vectorizer's Go and C# SDKs send 0 or "" for what is not set, and C# sends the metric's number.
+result<void> read_vector_space(json_value object, bool sdk_config, vector_space& space) {
+  decoder fields(object);
+  if (const auto given = fields.member({"dimension", "size"}); given.present()) {
+    std::uint64_t dimension = 0;
+    if (!given.get_uint64(dimension) || (dimension < 1 && !sdk_config) || dimension > limits::dimension_max)
+      return failure(ec::invalid_dimension, "dimension must be an integer between 1 and 65536");
+    if (dimension != 0 && std::exchange(space.dimension, dimension).value_or(dimension) != dimension)
+      return failure::validation("dimension", "is given twice with different values; send one of them");
+  }
+  const aliases names{"metric", "similarity_metric", "distance"};
+  constexpr std::string_view numbered[] = {"cosine", "euclidean", "dot"};
+  std::uint64_t number = 0;
+  const bool is_numbered = sdk_config && fields.member(names).get_uint64(number) && number < std::size(numbered);
+  const auto text = is_numbered ? std::optional<std::string>(numbered[number]) : fields.optional_text(names);
+  if (fields.failed()) return fields.fault();
+  if (!text || (sdk_config && text->empty())) return {};
+  const auto measure = parse_metric(*text);
+  if (!measure) return failure::validation(fields.used(names), "must be cosine, euclidean or dot");
+  if (space.measure && space.measure != measure) return failure::validation("metric", "is given twice with different values; send one of them");
+  space.measure = measure;
+  return {};
+}
+
+}  // namespace
+
+result<void> check_replication_factor(std::uint64_t factor, const settings& node) {
+  if (factor <= node.cluster.replication_factor) return {};
+  return failure::validation("replication_factor", "must be at most " + std::to_string(node.cluster.replication_factor) +
+                                                       ": cluster.replication_factor sets the replicas of all collections");
+}
 
 void read_hnsw(decoder& fields, hnsw_params& p) {
   p.m = static_cast<std::uint32_t>(fields.integer({"m"}, p.m, 2, 128));
@@ -26,17 +66,16 @@ result<collection_config> read_config(json_value root, const collection_default_
   if (body.failed()) return body.fault();
   if (!name) return name.error();
   config.name = name->str();
-  std::uint64_t dimension = defaults.dimension;
-  if (const auto given = body.member({"dimension", "size"}); given.present()) {
-    if (!given.get_uint64(dimension) || dimension < 1 || dimension > limits::dimension_max)
-      return failure(ec::invalid_dimension, "dimension must be an integer between 1 and 65536");
+  vector_space space;
+  if (const auto vectors = body.object({"vectors"}); vectors.present()) {
+    if (auto read = read_vector_space(vectors, false, space); !read) return read.error();
+    if (!space.dimension) body.refuse("vectors", "must be {size, distance}; a named vector needs PUT /qdrant/collections/{name}");
   }
-  config.dimension = static_cast<std::uint32_t>(dimension);
-  const auto metric_text = body.optional_text({"metric", "similarity_metric", "distance"}).value_or(defaults.metric);
-  if (const auto m = parse_metric(metric_text))
-    config.measure = *m;
-  else
-    body.refuse(body.used({"metric", "similarity_metric", "distance"}), "must be cosine, euclidean or dot");
+  if (const auto nested = body.object({"config"}); nested.present())
+    if (auto read = read_vector_space(nested, true, space); !read) return read.error();
+  if (auto read = read_vector_space(root, false, space); !read) return read.error();
+  config.dimension = static_cast<std::uint32_t>(space.dimension.value_or(defaults.dimension));
+  config.measure = space.measure.value_or(parse_metric(defaults.metric).value_or(metric::cosine));
   config.description = read_description(body).value_or("");
   config.embedding_provider = body.optional_text({"embedding_provider"}).value_or(defaults.embedding_provider);
   config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};

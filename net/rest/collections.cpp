@@ -40,6 +40,7 @@ answer create_collection_route(handler_context& c) {
   if (!config) co_return config.error();
   if (auto known = c.db.providers().check(config->embedding_provider, config->dimension); !known)
     co_return known.error();
+  if (auto possible = check_replication_factor(config->replication_factor, c.config); !possible) co_return possible.error();
   auto made = co_await make_collection(c, std::move(*config));
   if (!made) co_return made.error();
   collection_summary summary;
@@ -80,7 +81,9 @@ answer update_collection(handler_context& c) {
   op.description = read_description(fields);
   if (const auto rf = fields.optional_integer({"replication_factor"}, 1, 16))
     op.replication_factor = static_cast<std::uint32_t>(*rf);
-  if (const auto hnsw = fields.object({"hnsw"}); hnsw.present()) {
+  if (op.replication_factor > config.replication_factor)
+    if (auto possible = check_replication_factor(*op.replication_factor, c.config); !possible) fields.refuse(possible.error());
+  if (const auto hnsw = fields.object({"hnsw", "hnsw_config"}); hnsw.present()) {
     decoder h(hnsw);
     if (const auto ef = h.optional_integer({"ef_search"}, 0, limits::ef_search_max))
       op.ef_search = static_cast<std::uint32_t>(*ef);
@@ -90,6 +93,12 @@ answer update_collection(handler_context& c) {
     fields.refuse("dimension", "can't be changed");
   if (const auto metric = fields.optional_text({"metric", "similarity_metric"}))
     if (parse_metric(*metric) != config.measure) fields.refuse("metric", "can't be changed");
+  if (const auto name = fields.optional_text({"new_name", "name"}); name && c.scope.bare_name(*name) != config.name && *name != c.scope.path_value(0))
+    fields.refuse(fields.used({"new_name", "name"}), "can't be changed here; use the rename route");
+  if (const auto provider = fields.optional_text({"embedding_provider"}); provider && *provider != config.embedding_provider)
+    fields.refuse("embedding_provider", "can't be changed");
+  if (const auto factor = fields.optional_integer({"write_consistency_factor"}); factor && *factor != config.write_consistency_factor)
+    fields.refuse("write_consistency_factor", "can't be changed; send write_concern with each write");
   if (fields.failed()) co_return fields.fault();
   auto wanted = command_of(c, std::move(op));
   auto done = co_await c.db.write(c.scope, config.name, std::move(wanted));

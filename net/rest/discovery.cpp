@@ -135,6 +135,27 @@ std::vector<scored> in_context(std::vector<scored> list, json_value context, dou
   return list;
 }
 
+/// A filter for the points that have every member of `context` and pass `also`. A list stands for any of its values.
+std::string filter_of_context(json_value context, json_value also) {
+  std::string text;
+  json_writer w(text);
+  w.begin_object().key("must").begin_array();
+  for (const auto member : context.as_object()) {
+    const json_value value(member.value);
+    w.begin_object();
+    if (value.is_null())
+      w.key("is_null").begin_object().member("key", member.key);
+    else if (value.is_number() && !value.is_integer())
+      w.member("key", member.key).key("range").begin_object().member_raw("gte", value.to_text()).member_raw("lte", value.to_text());
+    else
+      w.member("key", member.key).key("match").begin_object().member_raw(value.is_array() ? "any" : "value", value.to_text());
+    w.end_object().end_object();
+  }
+  if (!also.missing()) w.raw(also.to_text());
+  w.end_array().end_object();
+  return text;
+}
+
 void note_ignored(decoder& fields, si_meta& meta, std::initializer_list<std::string_view> names) {
   for (const auto name : names)
     if (const auto v = fields.member({name}); v.present() && !(v.is_bool() && !v.as_bool())) meta.ignored.emplace_back(name);
@@ -155,6 +176,7 @@ answer multi_collection_search(handler_context& c) {
   const auto total = fields.integer({"max_total_results", "limit", "k", "top_k"}, 20, 1, limit_max, true);
   if (fields.failed()) co_return fields.fault();
   if (!names) co_return names.error();
+  const auto offset = std::exchange(options.offset, 0);  // of the merged list
   std::vector<scored> all;
   std::size_t searched = 0;
   for (const auto& name : *names) {
@@ -164,6 +186,7 @@ answer multi_collection_search(handler_context& c) {
     std::move(found->begin(), found->end(), std::back_inserter(all));
   }
   sort_scored(all);
+  skip_first(all, offset);
   if (all.size() > total) all.erase(all.begin() + static_cast<std::ptrdiff_t>(total), all.end());
   si_meta meta;
   meta.metadata = "{\"collections_searched\":" + std::to_string(names->size()) + "}";
@@ -264,16 +287,15 @@ answer intelligent_search(handler_context& c) {
   if (pool.empty() && without.size() > 0 && without.size() == names.size()) co_return without.first();
   sort_scored(pool);
   constexpr std::size_t mmr_pool_max = 200;
-  if (pool.size() > mmr_pool_max) pool.erase(pool.begin() + mmr_pool_max, pool.end());
   if (mmr) {
-    auto work = c.db.compute(
-        c.scope, [&] { return result<std::vector<scored>>(diversify(std::move(pool), max_results, lambda)); });
+    // The results behind the diversified ones follow by score.
+    const auto best_end = pool.begin() + static_cast<std::ptrdiff_t>(std::min(pool.size(), mmr_pool_max));
+    auto work = c.db.compute(c.scope, [&] { return result<std::vector<scored>>(diversify({pool.begin(), best_end}, max_results, lambda)); });
     auto diverse = co_await std::move(work);
     if (!diverse) co_return diverse.error();
-    pool = std::move(*diverse);
-  } else if (pool.size() > max_results) {
-    pool.erase(pool.begin() + static_cast<std::ptrdiff_t>(max_results), pool.end());
+    std::ranges::move(*diverse, pool.begin());
   }
+  if (pool.size() > max_results) pool.erase(pool.begin() + static_cast<std::ptrdiff_t>(max_results), pool.end());
   meta.metadata.clear();
   json_writer w(meta.metadata);
   w.begin_object().member("collections_searched", names.size() - without.size()).member("queries", queries.size());
@@ -293,7 +315,7 @@ answer semantic_search(handler_context& c) {
   auto options = read_search_options(fields, c.config.limits.search_limit_max);
   options.limit = fields.integer({"max_results", "limit", "k", "top_k"}, 10, 1, c.config.limits.search_limit_max, true);
   si_meta meta;
-  note_ignored(fields, meta, {"semantic_reranking", "cross_encoder_reranking"});
+  note_ignored(fields, meta, {"semantic_reranking"});
   if (fields.failed()) co_return fields.fault();
   auto found = co_await search_one(c, *name, query, std::move(options));
   if (!found) co_return found.error();
@@ -315,13 +337,23 @@ answer contextual_search(handler_context& c) {
   auto options = read_search_options(fields, limit_max);
   const auto max_results = fields.integer({"max_results", "limit", "k", "top_k"}, 10, 1, limit_max, true);
   si_meta meta;
-  note_ignored(fields, meta, {"context_reranking"});
+  // Among points that all fit the context a weight would mean nothing, so a request with one asks to rank rather than to filter.
+  const bool ranks = fields.boolean({"context_reranking"}, true) && fields.member({"context_weight"}).present() && context.present();
+  if (ranks && options.offset > 0) fields.refuse("offset", "cannot be combined with context_weight; raise max_results instead");
   if (fields.failed()) co_return fields.fault();
-  // Context raises what fits it; it removes nothing. So look further than asked, then re-rank.
-  options.limit = std::min<std::size_t>(max_results * 4, limit_max);
+  json_parser parser;
+  if (!ranks && context.size() > 0) {
+    const auto json = parser.parse(filter_of_context(context, options.filter_json));
+    auto accept = json ? filter::parse(*json, &word_tokens) : json.error();
+    if (!accept) co_return failure::validation("context_filters", "must map payload keys to scalars or lists (" + accept.error().message + ")");
+    options.accept = std::move(*accept);
+    options.filter_json = *json;
+  }
+  // Ranking may raise what fits the context from further down.
+  options.limit = ranks ? std::min<std::size_t>(max_results * 4, limit_max) : max_results;
   auto found = co_await search_one(c, *name, query, std::move(options));
   if (!found) co_return found.error();
-  if (context.present()) {
+  if (ranks) {
     auto work = c.db.compute(c.scope, [&] { return result<std::vector<scored>>(in_context(*found, context, weight)); });
     found = co_await std::move(work);
     if (!found) co_return found.error();

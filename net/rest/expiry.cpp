@@ -1,4 +1,5 @@
 // When points end: by the age that their collection allows, or each at a time of its own (contract rest.md §3, §5).
+#include "net/rest/chunked_texts.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/point_request.hpp"
 #include "net/rest/write_support.hpp"
@@ -52,8 +53,13 @@ answer set_vector_expiry(handler_context& c) {
   const auto expires_ms = read_end(body->root(), "expires_at", expires_ms_max);
   if (!expires_ms) co_return expires_ms.error();
   if (auto known = all_know_newest_operations(c); !known) co_return known.error();
-  set_expiry_op op{id->str(), *expires_ms};
-  auto wanted = command_of(c, std::move(op));
+  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) co_return reader.error();
+  auto lookup = c.db.read_disk(c.scope, [&] { return expand_texts(**reader, std::span(&id->str(), 1)); });
+  const auto stored = co_await std::move(lookup);
+  if (!stored) co_return stored.error();
+  auto wanted = command_of(c);
+  for (const auto& one : *stored) wanted->ops.emplace_back(set_expiry_op{one, *expires_ms});
   const auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(wanted));
   if (!done) co_return done.error();
   if (const auto refused = first_failure(*done); refused && refused->code == ec::vector_not_found)

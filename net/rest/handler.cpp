@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "net/rest/request_shape.hpp"
+
 namespace waggle::rest {
 namespace {
 
@@ -35,8 +37,20 @@ result<body_json> body_json::parse(const http_request& request, bool optional) {
   return body;
 }
 
+result<body_json> body_json::parse(handler_context& c, bool optional) {
+  auto body = parse(c.http(), optional);
+  if (!body || !c.body_shape) return body;
+  const auto renamed = normalize_members(body->root_, *c.body_shape);
+  if (!renamed) return renamed.error();
+  if (!*renamed) return body;
+  const auto root = body->parser_->parse(**renamed);
+  if (!root) return root.error();
+  body->root_ = *root;
+  return body;
+}
+
 boost::asio::awaitable<result<body_json>> read_body(handler_context& c, bool optional) {
-  return c.db.take_in(c.scope, [&c, optional] { return body_json::parse(c.http(), optional); });
+  return c.db.take_in(c.scope, [&c, optional] { return body_json::parse(c, optional); });
 }
 
 result<body_json> read_body_of_anybody(const http_request& request, bool optional) {

@@ -21,6 +21,7 @@ namespace waggle::rest {
 
 class audit_trail;
 class route_caller;
+struct request_shape;
 struct tenant_services;
 class node_state;  // server-wide facts: start time, version, connections (net/rest/node_state.hpp)
 
@@ -36,6 +37,7 @@ struct handler_context {
   authenticator& door;
   const audit_trail* audit;  ///< none where nothing is recorded
   route_caller& routes;      ///< for handlers that speak another protocol
+  const request_shape* body_shape = nullptr;  ///< set by the pipeline; null = members are not checked
 
   http_request& http() { return scope.http(); }
 };
@@ -48,6 +50,8 @@ class body_json {
  public:
   /// An empty body counts as `{}` when `optional`. A member that is given twice at the top is refused.
   static result<body_json> parse(const http_request& request, bool optional = false);
+  /// The same, with the members normalized for the route (request_shape.hpp).
+  static result<body_json> parse(handler_context& c, bool optional = false);
   json_value root() const { return root_; }
 
  private:

@@ -134,6 +134,10 @@ answer batch_insert_texts(handler_context& c) {
     return result<void>();
   });
   if (const auto read = co_await std::move(reading); !read) co_return read.error();
+  const auto atomic = read_atomic(body->root());
+  if (!atomic) co_return atomic.error();
+  if (*atomic)
+    if (const auto whole = co_await check_atomic(c, answer); !whole) co_return whole.error();
   if (!items.empty()) {
     std::vector<text_item*> all;
     for (auto& item : items) all.push_back(&item);
@@ -171,11 +175,12 @@ namespace {
 struct vector_batch {
   std::string collection;
   std::vector<result<point>> points;
+  bool atomic = false;
 };
 
 /// `named`: the body says which collection; else the path.
 result<vector_batch> read_vector_batch(handler_context& c, bool named) {
-  const auto body = body_json::parse(c.http());
+  const auto body = body_json::parse(c);
   if (!body) return body.error();
   auto name = named ? collection_of(c, body->root()) : result<std::string>(c.scope.path_value(0));
   if (!name) return name.error();
@@ -183,7 +188,9 @@ result<vector_batch> read_vector_batch(handler_context& c, bool named) {
   const auto vectors = fields.array({"vectors", "points"});
   if (fields.failed()) return fields.fault();
   if (auto fits = batch_fits(c, vectors, "vectors"); !fits) return fits.error();
-  vector_batch batch{std::move(*name), {}};
+  const auto atomic = read_atomic(body->root());
+  if (!atomic) return atomic.error();
+  vector_batch batch{std::move(*name), {}, *atomic};
   for (const auto element : vectors.as_array()) {
     auto p = read_point(json_value(element), c.config.limits.payload_bytes_max);
     if (p && json_value(element)["id"].missing()) p->id = point_id::trusted(fresh_id(c, batch.points.size()), false);
@@ -221,6 +228,8 @@ answer insert_vector_batch(handler_context& c, bool named) {
     }
     answer.items.push_back(std::move(row));
   }
+  if (batch->atomic)
+    if (const auto whole = co_await check_atomic(c, answer); !whole) co_return whole.error();
   if (!op.points.empty()) {
     auto wanted = command_of(c, std::move(op));
     auto done = co_await insert_points(c, name, std::move(wanted));
@@ -247,7 +256,7 @@ answer insert_vectors_into(handler_context& c) { return insert_vector_batch(c, f
 answer upsert_points(handler_context& c) {
   const stopwatch watch;
   auto reading = c.db.take_in(c.scope, [&c]() -> result<std::vector<point>> {
-    const auto body = body_json::parse(c.http());
+    const auto body = body_json::parse(c);
     if (!body) return body.error();
     if (points_in(body->root()) > c.config.limits.batch_items_max) return failure::validation("points", "holds more than limits.max_batch items");
     return read_upsert(body->root(), c.config.limits.payload_bytes_max, [&c](std::size_t n) { return fresh_id(c, n); });

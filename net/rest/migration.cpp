@@ -70,7 +70,7 @@ result<http_response> job_answer(const result<migration_plan>& plan) {
 /// The plan that the body names.
 result<std::string> read_plan_id(handler_context& c) {
   if (!c.config.cluster.enabled) return failure(ec::cluster_mode_disabled);
-  auto body = body_json::parse(c.http());
+  auto body = body_json::parse(c);
   if (!body) return body.error();
   decoder d(body->root());
   auto id = d.text({"plan_id"});

@@ -18,6 +18,7 @@
 #include "net/rest/handlers.hpp"
 #include "net/rest/qdrant_handlers.hpp"
 #include "net/rest/route_place.hpp"
+#include "net/rest/route_shapes.hpp"
 #include "storage/apply/annex.hpp"
 
 namespace waggle::rest {
@@ -436,6 +437,11 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   auto& scope = context.scope;
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
+  if (const auto* shape = shape_of(to)) {
+    if (shape->body) context.body_shape = &*shape->body;
+    if (!context.http().parameters.empty() || !shape->reads_body)
+      if (const auto checked = co_await check_unread_input(context, *shape); !checked) co_return checked.error();
+  }
   auto answer = co_await to.handler(context);
   outcome.seen = scope.seen();
   if (const auto& seen = outcome.seen; seen.searches > 0)

@@ -32,6 +32,7 @@ result<std::vector<point>> read_upsert(json_value root, std::size_t payload_byte
   std::vector<point> points;
   decoder d(root);
   if (const auto batch = d.object({"batch"}); batch.present()) {
+    if (root["points"].size() > 0) return failure::validation("points", "cannot be combined with batch; send one of them");
     decoder b(batch);
     const auto ids = b.array({"ids"}), vectors = b.array({"vectors"});
     const auto payloads = b.member({"payloads"});

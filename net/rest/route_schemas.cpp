@@ -6,6 +6,12 @@
 namespace waggle::rest {
 namespace {
 
+// Requests are checked against these tables (request_shape.hpp): a member that a handler reads must be declared, with its aliases.
+#define WAGGLE_MATCHING " filter?: Filter, threshold|score_threshold|similarity_threshold?: number, params?: {ef|hnsw_ef?: integer, exact?: boolean},"
+#define WAGGLE_SHOWING " include_vectors|include_vector|with_vector|with_vectors?: boolean, include_metadata|include_payload|with_payload?: boolean, compact?: boolean"
+#define WAGGLE_SEARCHING " limit|k|top_k?: integer, offset?: integer," WAGGLE_MATCHING WAGGLE_SHOWING
+#define WAGGLE_CHANGING " vector|data|embedding?: [number], payload?: object, metadata?: object, text?: string, sparse?: SparseVector, if_version?: integer"
+
 // clang-format off
 constexpr named_schema named[] = {
     {"Error", "{error_type: string, code: string, error: string, message: string, status_code: integer, request_id: string, details?: object, retry_after_seconds?: integer}"},
@@ -16,18 +22,22 @@ constexpr named_schema named[] = {
      " normalization: {enabled: boolean, level: string}, hnsw: Hnsw, indexing_status: IndexingStatus, status: \"ready\" | \"indexing\" | \"degraded\","
      " replication_factor: integer, write_consistency_factor: integer, created_at: string, updated_at: string}"},
     {"CollectionSize", "{total: string, total_bytes: integer, index: string, index_bytes: integer, payload: string, payload_bytes: integer}"},
-    {"Hnsw", "{m?: integer, ef_construction?: integer, ef_search?: integer}"},
+    {"Hnsw", "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer}"},
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
-    {"NewCollection", "{name: string, dimension?: integer, metric?: \"cosine\" | \"euclidean\" | \"dot\", description?: string, embedding_provider?: string, hnsw?: Hnsw,"
+    {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\", description?: string, embedding_provider?: string,"
+     " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: VectorSpace, graph?: {enabled?: boolean},"
      " quantization?: {type: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
+    {"VectorSpace", "{dimension|size?: integer, metric|similarity_metric|distance?: string | integer}"},
     {"Snapshot", "{id: string, collection: string, created_at: string, size_bytes: integer, points: integer, status: string}"},
     // points
     {"Id", "string | integer"},
-    {"Vector", "{id: string, vector: [number], data: [number], payload: object | null, metadata: object | null, collection: string, version: integer}"},
-    {"NewVector", "{id?: Id, vector?: [number], embedding?: [number], payload?: object, metadata?: object, sparse?: SparseVector, expires_at?: integer | null}"},
+    {"Vector", "{id: string, vector: [number], data: [number], payload: object | null, metadata: object | null, collection: string, version: integer, chunk_ids?: [string]}"},
+    {"NewVector", "{id?: Id, vector|embedding|data?: [number], payload|metadata?: object | null, sparse?: SparseVector, expires_at?: integer | null}"},
     {"SparseVector", "{indices: [integer], values: [number]}"},
-    {"NewText", "{id?: Id, text: string, metadata?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}"},
-    {"ChangedVector", "{vector?: [number], data?: [number], payload?: object, metadata?: object, text?: string, if_version?: integer}"},
+    {"NewText", "{id|client_id?: Id, text: string, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}"},
+    {"ChangedVector", "{" WAGGLE_CHANGING "}"},
+    {"BatchOptions", "{atomic?: boolean}"},
+    {"Upsert", "{points?: [NewVector], batch?: {ids: [Id], vectors: [[number]], payloads?: [object | null]}}"},
     {"Upserted", "{status: string, operation_id: integer, inserted: integer, updated: integer, collection: string, result: {status: string, operation_id: integer}, time: number}"},
     {"Batch", "{collection: string, success: boolean, operation: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, total_operations: integer,"
      " successful_operations: integer, failed_operations: integer, duration_ms: number, errors: [string], results: [BatchItem]}"},
@@ -38,8 +48,8 @@ constexpr named_schema named[] = {
     {"Filter", "{must?: any, should?: any, must_not?: any, min_should?: {conditions: [object], min_count: integer}}"},
     {"Hit", "{id: string, score: number, vector?: [number], data?: [number], payload?: object | null, metadata?: object | null}"},
     {"Found", "{results: [Hit], total: integer, total_results: integer, limit: integer, collection: string, query_type: string, query?: string | null, duration_ms: number}"},
-    {"VectorSearch", "{vector: [number], limit?: integer, filter?: Filter, threshold?: number, include_vectors?: boolean, params?: {ef?: integer, exact?: boolean}}"},
-    {"TextSearch", "{query: string, limit?: integer, filter?: Filter, threshold?: number, include_vectors?: boolean}"},
+    {"VectorSearch", "{vector|query_vector|embedding: [number]," WAGGLE_SEARCHING "}"},
+    {"TextSearch", "{query|text: string, model?: string," WAGGLE_SEARCHING "}"},
     {"TextHit", "{id: string, score: number, content: string, metadata: object, collection: string, query_used?: string}"},
     {"TextsFound", "{results: [TextHit], total_results: integer, duration_ms: number, metadata: object, tool_metadata: {ignored_options: [string]}, api_version: string, timestamp: string}"},
     // identity
@@ -95,7 +105,7 @@ constexpr named_schema named[] = {
      " master_offset: integer, replica_offset: integer, lag_operations: integer, total_replicated: integer}"},
 };
 
-constexpr std::string_view text_batch = "{collection: string, texts: [NewText | string], auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}";
+constexpr std::string_view text_batch = "{collection: string, texts: [NewText | string], config?: BatchOptions, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}";
 
 constexpr route_schema schemas[] = {
     {"GET /", "{name: string, version: string, api: [string]}", "", ""},
@@ -117,7 +127,8 @@ constexpr route_schema schemas[] = {
     {"GET /collections/empty", "{collections: [string], count: integer, total: integer}", "", ""},
     {"DELETE /collections/cleanup", "{success: boolean, status: string, message: string, deleted_count: integer, removed: integer, collections: [string], dry_run: boolean}", "", "dry_run?: boolean"},
     {"GET /collections/{name}", "Collection", "", ""},
-    {"PUT /collections/{name}", "Collection", "{description?: string, hnsw?: {ef_search: integer}, replication_factor?: integer}", ""},
+    {"PUT /collections/{name}", "Collection", "{description?: string, hnsw|hnsw_config?: {ef_search: integer}, replication_factor?: integer,"
+     " name|new_name?: string, dimension?: integer, metric|similarity_metric?: string, embedding_provider?: string, write_consistency_factor?: integer}", ""},
     {"PATCH /collections/{name}", "Collection", "{owner_id: string}", ""},
     {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, progress: number}", "Hnsw", ""},
     {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
@@ -131,16 +142,16 @@ constexpr route_schema schemas[] = {
     {"POST /collections/{name}/snapshots/{id}/restore", "{collection: string, snapshot_id: string, status: string}", "", ""},
     // insert
     {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}",
-     "{collection: string, text: string, id?: Id, metadata?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}", ""},
+     "{collection: string, text: string, id|client_id?: Id, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}", ""},
     {"POST /insert_texts", "Batch", text_batch, ""},
     {"POST /batch_insert", "Batch", text_batch, ""},
-    {"POST /insert_vectors", "Batch", "{collection: string, vectors: [NewVector]}", ""},
-    {"POST /collections/{name}/vectors", "Batch", "{vectors: [NewVector]}", ""},
-    {"POST /collections/{name}/points", "Upserted", "{points: [{id: Id, vector: [number], payload?: object | null, expires_at?: integer | null}]}", ""},
-    {"PUT /collections/{name}/points", "Upserted", "{points: [{id: Id, vector: [number], payload?: object | null, expires_at?: integer | null}]}", ""},
+    {"POST /insert_vectors", "Batch", "{collection: string, vectors|points: [NewVector], config?: BatchOptions}", ""},
+    {"POST /collections/{name}/vectors", "Batch", "{vectors|points: [NewVector], config?: BatchOptions}", ""},
+    {"POST /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
+    {"PUT /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
     // vectors
     {"GET /collections/{name}/vectors", "{vectors: [{id: string, data: [number], payload: object | null, version: integer, vector?: [number], dimension?: integer}], total: integer, limit: integer, offset: integer, message: string, next_cursor?: string}", "",
-     "limit?: integer, offset?: integer, cursor?: string, filter?: string, include_vectors?: boolean"},
+     "limit?: integer, offset?: integer, cursor?: string, filter?: string, include_vectors?: boolean, min_score?: number"},
     {"GET /collections/{name}/vectors/{id}", "Vector", "", ""},
     {"PUT /collections/{name}/vectors/{id}", "Vector", "ChangedVector", ""},
     {"DELETE /collections/{name}/vectors/{id}", "Done", "", ""},
@@ -149,27 +160,31 @@ constexpr route_schema schemas[] = {
     {"POST /collections/{name}/vectors/copy", "Transferred", "{destination: string, ids: [Id]}", ""},
     {"POST /collections/{name}/vectors/delete_by_filter", "ByFilter", "{filter: Filter, dry_run?: boolean}", ""},
     {"POST /collections/{name}/vectors/bulk_update_metadata", "ByFilter", "{filter: Filter, patch: object, dry_run?: boolean}", ""},
-    {"POST /vector", "Vector", "{collection: string, id: Id}", ""},
-    {"POST /update", "Vector", "{collection: string, id: Id, vector?: [number], payload?: object, text?: string, if_version?: integer}", ""},
-    {"POST /delete", "Done", "{collection: string, id: Id}", ""},
-    {"POST /batch_update", "Batch", "{collection: string, updates: [{id: Id, vector?: [number], payload?: object, text?: string}]}", ""},
-    {"POST /batch_delete", "Batch", "{collection: string, ids: [Id]}", ""},
-    {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", "{text: string, model?: string}", ""},
+    {"POST /vector", "Vector", "{collection: string, id|vector_id: Id}", ""},
+    {"POST /update", "Vector", "{collection: string, id|vector_id: Id," WAGGLE_CHANGING "}", ""},
+    {"POST /delete", "Done", "{collection: string, id|vector_id: Id}", ""},
+    {"POST /batch_update", "Batch", "{collection: string, updates: [{id: Id," WAGGLE_CHANGING "}], config?: BatchOptions}", ""},
+    {"POST /batch_delete", "Batch", "{collection: string, ids|vector_ids: [Id], config?: BatchOptions}", ""},
+    {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", "{text: string, model?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean}}", ""},
     // search
-    {"POST /search", "Found", "{collection: string, vector: [number], limit?: integer, filter?: Filter, threshold?: number, include_vectors?: boolean}", ""},
+    {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: [number]," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},
     {"POST /collections/{name}/search/text", "Found", "TextSearch", ""},
-    {"POST /collections/{name}/search/file", "Found", "{file_path: string, limit?: integer, filter?: Filter, threshold?: number, include_vectors?: boolean}", ""},
-    {"POST /collections/{name}/hybrid_search", "Found", "{query?: string, vector?: [number], query_sparse?: SparseVector, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
-     " dense_k?: integer, sparse_k?: integer, final_k?: integer, limit?: integer, filter?: Filter}", ""},
-    {"POST /collections/{name}/explain", "{collection: string, k: integer, results: [Hit], trace: {visited_nodes: integer, ef_search: integer, total_ms: number}}", "{vector: [number], k?: integer, filter?: Filter}", ""},
+    {"POST /collections/{name}/search/file", "Found", "{file_path: string, within_file?: boolean," WAGGLE_SEARCHING "}", ""},
+    {"POST /collections/{name}/hybrid_search", "Found", "{query|text?: string, vector?: [number], query_sparse?: SparseVector, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
+     " dense_k?: integer, sparse_k?: integer, final_k?: integer," WAGGLE_SEARCHING "}", ""},
+    {"POST /collections/{name}/explain", "{collection: string, k: integer, results: [Hit], trace: {visited_nodes: integer, ef_search: integer, total_ms: number}}", "{vector: [number]," WAGGLE_MATCHING " k|limit|top_k?: integer, offset?: integer}", ""},
     {"POST /batch_search", "{collection: string, success: boolean, count: integer, succeeded: integer, failed: integer, total_queries: integer, successful_queries: integer, failed_queries: integer,"
      " duration_ms: number, errors: [string], results: [{index: integer, status: string, query?: string | null, results?: [Hit], total_results?: integer, error?: string}]}",
-     "{collection: string, queries: [{query?: string, vector?: [number], limit?: integer, filter?: Filter, threshold?: number}]}", ""},
-    {"POST /multi_collection_search", "TextsFound", "{query: string, collections: [string], max_per_collection?: integer, max_total_results?: integer, similarity_threshold?: number}", ""},
-    {"POST /intelligent_search", "TextsFound", "{query: string, collections?: [string], max_results?: integer, domain_expansion?: boolean, similarity_threshold?: number}", ""},
-    {"POST /semantic_search", "TextsFound", "{query: string, collection: string, max_results?: integer, similarity_threshold?: number}", ""},
-    {"POST /contextual_search", "TextsFound", "{query: string, collection: string, context_filters?: object, context_weight?: number, max_results?: integer}", ""},
+     "{collection: string, queries: [{query?: string, vector?: [number]," WAGGLE_SEARCHING "}]}", ""},
+    {"POST /multi_collection_search", "TextsFound", "{query: string, collections: [string], max_per_collection?: integer," WAGGLE_MATCHING
+     " max_total_results|limit|k|top_k?: integer, offset?: integer}", ""},
+    {"POST /intelligent_search", "TextsFound", "{query: string, collections?: [string], max_results|limit|k|top_k?: integer," WAGGLE_MATCHING
+     " domain_expansion?: boolean, mmr_enabled?: boolean, mmr_lambda?: number, technical_focus?: boolean}", ""},
+    {"POST /semantic_search", "TextsFound", "{query: string, collection: string, max_results|limit|k|top_k?: integer, offset?: integer," WAGGLE_MATCHING
+     " semantic_reranking?: boolean}", ""},
+    {"POST /contextual_search", "TextsFound", "{query: string, collection: string, context_filters?: object, context_weight?: number, context_reranking?: boolean," WAGGLE_MATCHING
+     " max_results|limit|k|top_k?: integer, offset?: integer}", ""},
     {"GET /slow_queries", "{entries: [{timestamp: string, collection: string, k: integer, duration_ms: number}], threshold_ms: integer, capacity: integer}", "", ""},
     {"POST /slow_queries/config", "{threshold_ms: integer, capacity: integer}", "{threshold_ms?: integer, capacity?: integer}", ""},
     // local identity
@@ -180,18 +195,19 @@ constexpr route_schema schemas[] = {
     {"POST /auth/introspect", "{active: boolean, scope?: string, sub?: string, exp?: integer, username?: string}", "{token: string}", ""},
     {"POST /auth/validate-password", "{valid: boolean, errors: [string], strength: integer, strength_label: string}", "{password: string, username?: string}", ""},
     {"POST /auth/keys", "{api_key: string, id: string, name: string, permissions: [string], scopes: any, allowed_functions: [string] | null, expires_at: integer | null, warning: string, tenant_id?: string}",
-     "{name: string, permissions?: [string], allowed_functions?: [string], scopes?: [{collection: string, permissions?: [string]}], expires_in?: integer, tenant_id?: string, kind?: string, rate_limits?: object}", ""},
+     "{name: string, permissions?: [string], allowed_functions?: [string], scopes?: [{collection: string, permissions?: [string]}], expires_in?: integer, tenant_id?: string, kind?: string,"
+     " rate_limits?: {requests_per_minute|per_minute?: integer, requests_per_hour|per_hour?: integer}}", ""},
     {"GET /auth/keys", "{keys: [Key]}", "", ""},
     {"GET /auth/keys/{id}/usage", "{key: Key, buckets: [{date: string, count: integer}], window_total: integer}", "", "window?: integer"},
-    {"PUT /auth/keys/{id}/permissions", "Key", "{permissions?: [string], allowed_functions?: [string] | null}", ""},
+    {"PUT /auth/keys/{id}/permissions", "Key", "{permissions?: [string], allowed_functions?: [string] | null, scopes?: [{collection: string, permissions?: [string]}] | null}", ""},
     {"DELETE /auth/keys/{id}", "Done", "", ""},
     {"POST /auth/keys/{id}/rotate", "{old_key_id: string, new_key_id: string, new_token: string, grace_until: integer}", "", ""},
     {"POST /auth/users", "User", "{username: string, password: string, roles?: [string], tenant_id?: string}", ""},
     {"GET /auth/users", "{users: [User]}", "", ""},
     {"DELETE /auth/users/{name}", "Done", "", ""},
-    {"PUT /auth/users/{name}/password", "Done", "{password: string, current_password?: string}", ""},
+    {"PUT /auth/users/{name}/password", "Done", "{password|new_password: string, current_password|old_password?: string}", ""},
     {"GET /auth/audit", "{entries: [AuditEntry], total: integer, complete?: boolean, next_cursor?: string}", "",
-     "from?: string, to?: string, actor?: string, action?: string, tenant_id?: string, limit?: integer, cursor?: string"},
+     "from|since?: string, to|until?: string, actor?: string, action?: string, tenant_id?: string, limit?: integer, cursor?: string"},
     // HiveHub and tenants
     {"GET /hub/backups", "{success: boolean, message: string, backups: [Backup]}", "", "user_id?: string"},
     {"POST /hub/backups", "OneBackup", "{user_id?: string, name: string, description?: string | null, collections?: [string] | null, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\", base_id?: string}", "", "OneJob"},
@@ -216,7 +232,7 @@ constexpr route_schema schemas[] = {
     {"GET /hub/usage/quota", "{success: boolean, message: string, quota: Quota}", "", ""},
     {"POST /hub/validate-key", "{valid: boolean, tenant_id: string | null, tenant_name: string, permissions: [string], allowed_functions: [string] | null, expires_at: string | null, validated_at: string}", "{key?: string}?", ""},
     {"POST /hub/events", "{accepted: integer, duplicates: integer, failed: [string]}", "{events: [{id: string, type: string, tenant_id?: string, key_id?: string, key_sha256?: string}]}", ""},
-    {"POST /hub/tenant/cleanup", "{tenant_id: string, collections_deleted: integer, vectors_deleted: integer, bytes_freed: integer, receipt: string, certificate: string, signature?: string, signed_by?: string, message: string}", "{tenant_id: string, confirm: boolean, delete_backups?: boolean}", ""},
+    {"POST /hub/tenant/cleanup", "{tenant_id: string, collections_deleted: integer, vectors_deleted: integer, bytes_freed: integer, receipt: string, certificate: string, signature?: string, signed_by?: string, message: string}", "{tenant_id: string, confirm: boolean, delete_backups?: boolean, mode?: string}", ""},
     {"GET /hub/tenant/{id}/stats", "{tenant_id: string, collection_count: integer, collections: [string], total_vectors: integer, storage_bytes: integer, state: string, leader: string, replicas: [string],"
      " quota: Quota, last_request_at: string | null}", "", ""},
     {"POST /hub/tenant/{id}/migrate", "{success: boolean, tenant_id: string, migration_type: string, target_tenant_id?: string, export_path?: string, node_id?: string, collections_migrated: integer,"
@@ -227,12 +243,12 @@ constexpr route_schema schemas[] = {
     {"POST /hub/tenant/{id}/resume", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/hibernate", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/wake", "TenantState", "", ""},
-    {"PUT /hub/tenant/{id}/quota", "Quota", "{limits: {vector_count?: integer, collection_count?: integer, storage_bytes?: integer, requests_per_month?: integer, requests_per_minute?: integer,"
+    {"PUT /hub/tenant/{id}/quota", "Quota", "{limits: {vector_count|VectorCount?: integer, collection_count|CollectionCount?: integer, storage_bytes|storage|StorageBytes?: integer, requests_per_month?: integer, requests_per_minute?: integer,"
      " requests_per_hour?: integer, requests_per_day?: integer}, expires_at?: string}", ""},
     {"GET /hub/tenant/{id}/ip_lists", "IpLists", "", ""},
     {"PUT /hub/tenant/{id}/ip_lists", "IpLists", "IpLists", ""},
     {"GET /hub/migration", "{collections: [object], total: integer, plan_id: string | null}", "", ""},
-    {"POST /hub/migration/plan", "object", "object", ""},
+    {"POST /hub/migration/plan", "object", "{default_owner: string, map?: {*: string}, dry_run?: boolean}", ""},
     {"POST /hub/migration/execute", "Migration", "{plan_id: string}", ""},
     {"POST /hub/migration/rollback", "Migration", "{plan_id: string}", ""},
     {"POST /hub/migration/finish", "Migration", "{plan_id: string}", ""},
@@ -330,6 +346,10 @@ constexpr route_schema schemas[] = {
     {"POST /qdrant/collections/{name}/snapshots/recover", "QdrantTrue", "{location: string, checksum?: string | null}", ""},
 };
 // clang-format on
+#undef WAGGLE_MATCHING
+#undef WAGGLE_SHOWING
+#undef WAGGLE_SEARCHING
+#undef WAGGLE_CHANGING
 
 }  // namespace
 

@@ -76,9 +76,13 @@ class reader {
       expect('}');
       return R"({"type":"object","additionalProperties":)" + value + "}";
     }
-    std::string required, properties;
+    std::string required, properties, other_names;
+    json_writer by_member(other_names);
     while (!failed_ && !take('}')) {
       const std::string name(word());
+      std::vector<std::string_view> others;
+      while (take('|')) others.push_back(word());
+      if (!others.empty()) by_member.member(name, others);
       if (!take('?')) required.append(required.empty() ? "" : ",").append("\"" + name + "\"");
       expect(':');
       properties.append(properties.empty() ? "" : ",").append("\"" + name + "\":").append(type());
@@ -86,6 +90,7 @@ class reader {
     }
     std::string out = R"({"type":"object")";
     if (!required.empty()) out += R"(,"required":[)" + required + "]";
+    if (!other_names.empty()) out += R"(,"x-aliases":{)" + other_names + "}";
     return out + R"(,"properties":{)" + properties + "}}";
   }
 

@@ -3,7 +3,7 @@
 //
 //   type    = one {"|" one}
 //   one     = string | integer | number | boolean | null | object | any | "word" | Name | [type] | {member, …} | {*: type}
-//   member  = name ["?"] ":" type                     `?`: may be missing
+//   member  = name {"|" alias} ["?"] ":" type         `?`: may be missing
 //
 // `Name` is a schema of the document. An object may have members that are not named.
 #include <string>

@@ -3,6 +3,7 @@
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_support.hpp"
 #include "net/rest/write_support.hpp"
+#include "storage/payload/filter_context.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
 
@@ -19,12 +20,9 @@ answer search_vector(handler_context& c, const std::string& name, json_value roo
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
   if (auto fine = check_vector((*reader)->record().config, vector); !fine) co_return fine.error();
+  bind_vector_name(options.accept, options.filter_json, (*reader)->record().notes);
   auto work = c.db.compute(c.scope, [&, reader = *reader]() -> result<std::string> {
-    vector_query q{.vector = vector, .limit = options.limit, .threshold = options.threshold};
-    if (options.accept) q.accept = &*options.accept;
-    q.ef = options.ef;
-    q.exact = options.exact;
-    q.vectors = options.show.vectors;
+    const auto q = vector_query_of(vector, options);
     const auto views = reader->views_to_search();
     auto hits = shard_view::search(views, q);
     if (!hits) return hits.error();
@@ -81,7 +79,7 @@ answer search_text(handler_context& c) {
 namespace {
 
 /// Points with that file_path, or all others that pass the request's filter.
-result<filter> filter_by_file(std::string_view file_path, bool others, const json_value& also) {
+result<filter> filter_by_file(std::string_view file_path, bool others, const json_value& also, std::string_view notes = {}) {
   std::string text;
   json_writer w(text);
   w.begin_object().key(others ? "must_not" : "should").begin_array();
@@ -92,7 +90,7 @@ result<filter> filter_by_file(std::string_view file_path, bool others, const jso
   w.end_object();
   json_parser parser;
   const auto root = parser.parse(text);
-  return root ? filter::parse(*root, &word_tokens) : root.error();
+  return root ? filter::parse(*root, &word_tokens, vector_name_in(notes)) : root.error();
 }
 
 /// The middle of the file's points; what has no direction there, has that of one of them.
@@ -115,13 +113,14 @@ answer search_by_file(handler_context& c) {
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto path = fields.text({"file_path"});
+  const bool within_file = fields.boolean({"within_file"}, false);
   const auto options = read_search_options(fields, c.config.limits.search_limit_max);
   if (fields.failed()) co_return fields.fault();
-  const auto own = filter_by_file(path, false, {}), others = filter_by_file(path, true, body->root()["filter"]);
-  if (!own) co_return own.error();
-  if (!others) co_return others.error();
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
+  const auto own = filter_by_file(path, false, {}), wanted = filter_by_file(path, !within_file, options.filter_json, (*reader)->record().notes);
+  if (!own) co_return own.error();
+  if (!wanted) co_return wanted.error();
   auto work = c.db.compute(c.scope, [&, reader = *reader]() -> result<std::string> {
     const auto views = reader->views_to_search();
     const auto& config = reader->record().config;
@@ -129,8 +128,8 @@ answer search_by_file(handler_context& c) {
     if (rows.empty()) return failure(ec::vector_not_found, "No vector has the file_path '" + path + "'");
     read_vectors(rows);
     const auto vector = middle_of(rows, config);
-    const vector_query q{.vector = vector, .limit = options.limit, .threshold = options.threshold, .accept = &*others, .ef = options.ef,
-                         .exact = options.exact};
+    auto q = vector_query_of(vector, options);
+    q.accept = &*wanted;
     auto hits = shard_view::search(views, q);
     if (!hits) return hits.error();
     c.scope.asked_for(options.limit);
@@ -153,22 +152,26 @@ answer search_hybrid(handler_context& c) {
   auto vector = fields.optional_floats({"vector"});
   q.sparse = read_query_sparse(fields);
   q.text = read_query_text(fields, {"query", "text"}, !vector || q.sparse.empty());
-  q.alpha = fields.optional_number({"alpha"}).value_or(0.7);
+  const auto alpha = fields.optional_number({"alpha"});
+  q.alpha = alpha.value_or(0.7);
   if (!(q.alpha >= 0 && q.alpha <= 1)) fields.refuse("alpha", "must be between 0 and 1");
-  const auto algorithm = fields.optional_text({"algorithm"}).value_or("rrf");
+  const auto algorithm = fields.optional_text({"algorithm"}).value_or(alpha ? "weighted" : "rrf");
   if (algorithm == "weighted" || algorithm == "alpha")
     q.algorithm = fusion_algorithm::weighted;
   else if (algorithm != "rrf")
     fields.refuse("algorithm", "must be rrf, weighted or alpha");
-  q.dense_k = fields.integer({"dense_k"}, 20, 1, limit_max, true);
-  q.sparse_k = fields.integer({"sparse_k"}, 20, 1, limit_max, true);
-  auto options = read_search_options(fields, limit_max);
-  q.limit = fields.integer({"final_k", "limit"}, 10, 1, limit_max, true);
-  q.accept = options.accept;
+  else if (alpha)
+    q.algorithm = fusion_algorithm::weighted_rrf;
+  q.dense_k = fields.integer({"dense_k"}, 0, 1, limit_max, true);
+  q.sparse_k = fields.integer({"sparse_k"}, 0, 1, limit_max, true);
+  q.options = read_search_options(fields, limit_max);
+  auto& options = q.options;
+  options.limit = fields.integer({"final_k"}, options.limit, 1, limit_max, true);
   if (fields.failed()) co_return fields.fault();
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
   const auto& config = (*reader)->record().config;
+  bind_vector_name(options.accept, options.filter_json, (*reader)->record().notes);
   if (vector) {
     if (auto fine = check_vector(config, *vector); !fine) co_return fine.error();
     q.vector = std::move(*vector);
@@ -184,9 +187,9 @@ answer search_hybrid(handler_context& c) {
   });
   auto hits = co_await std::move(work);
   if (!hits) co_return hits.error();
-  c.scope.asked_for(q.limit);
+  c.scope.asked_for(options.limit);
   c.scope.saw_results(hits->hits.size(), hits->explain.visited_nodes);
-  search_answer answer{.collection = config.name, .query_type = "hybrid", .query = q.text, .limit = q.limit, .extra = {}};
+  search_answer answer{.collection = config.name, .query_type = "hybrid", .query = q.text, .limit = options.limit, .extra = {}};
   json_writer extra(answer.extra);
   if (q.sparse.empty()) {
     extra.key("query_sparse").null();
@@ -207,15 +210,8 @@ struct batch_query {
   search_options options = {};
   std::optional<result<search_hits>> hits = std::nullopt;  ///< nothing yet
 
-  vector_query by_vector() const {
-    vector_query q{.vector = *vector, .limit = options.limit, .threshold = options.threshold};
-    if (options.accept) q.accept = &*options.accept;
-    q.ef = options.ef;
-    q.exact = options.exact;
-    q.vectors = options.show.vectors;
-    return q;
-  }
-  bool may_share() const { return !hits && vector && !options.accept; }
+  vector_query by_vector() const { return vector_query_of(*vector, options); }
+  bool may_share() const { return !hits && vector && !options.accept && options.offset == 0; }
 };
 
 batch_query read_batch_query(json_value element, const collection_config& config, std::size_t limit_max) {
@@ -298,6 +294,7 @@ answer batch_search(handler_context& c) {
   w.begin_array();
   for (auto& q : batch) {
     if (auto go_on = c.scope.reached(index, batch.size()); !go_on) co_return go_on.error();
+    bind_vector_name(q.options.accept, q.options.filter_json, (*reader)->record().notes);
     if (q.may_share()) co_await search_together(c, *reader, std::span(batch).subspan(index));
     if (!q.hits) q.hits = co_await search_alone(c, *reader, q);
     const auto& hits = *q.hits;
@@ -336,18 +333,16 @@ answer explain_search(handler_context& c) {
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto vector = fields.floats({"vector"});
-  const auto options = read_search_options(fields, c.config.limits.search_limit_max);
+  auto options = read_search_options(fields, c.config.limits.search_limit_max);
   if (fields.failed()) co_return fields.fault();
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
   const auto& config = (*reader)->record().config;
   if (auto fine = check_vector(config, vector); !fine) co_return fine.error();
+  bind_vector_name(options.accept, options.filter_json, (*reader)->record().notes);
   const system_clock clock;
   auto work = c.db.compute(c.scope, [&, r = *reader] {
-    vector_query q{.vector = vector, .limit = options.limit, .threshold = options.threshold};
-    if (options.accept) q.accept = &*options.accept;
-    q.ef = options.ef;
-    q.exact = options.exact;
+    auto q = vector_query_of(vector, options);
     q.time = &clock;
     q.vectors = false;
     const auto views = r->views_to_search();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/limits.hpp"
+#include "storage/payload/filter_context.hpp"
 #include "storage/text/analyzer.hpp"
 
 namespace waggle::rest {
@@ -13,6 +14,11 @@ result<std::optional<filter>> read_filter(json_value root) {
   auto parsed = filter::parse(json, &word_tokens);
   if (!parsed) return parsed.error();
   return std::optional<filter>(std::move(*parsed));
+}
+
+void bind_vector_name(std::optional<filter>& accept, json_value json, std::string_view notes) {
+  if (!accept || notes.empty()) return;
+  if (const auto name = vector_name_in(notes); !name.empty()) accept = filter::parse(json, &word_tokens, name).value();
 }
 
 std::string read_query_text(decoder& fields, aliases names, bool required) {
@@ -39,6 +45,8 @@ search_options read_search_options(decoder& fields, std::size_t limit_max) {
                            true);
   if (const auto t = fields.optional_number({"threshold", "score_threshold", "similarity_threshold"}))
     o.threshold = static_cast<float>(*t);
+  o.offset = fields.integer({"offset"}, 0, 0, limit_max);
+  o.filter_json = fields.root()["filter"];
   auto accept = read_filter(fields.root());
   if (!accept)
     fields.refuse(accept.error());

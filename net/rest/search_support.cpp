@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "net/rest/write_support.hpp"
 #include "storage/shard/stored_vectors.hpp"
@@ -10,6 +11,11 @@
 namespace waggle::rest {
 namespace {
 constexpr std::size_t answer_bytes_max = 256u << 20;
+}
+
+vector_query vector_query_of(std::span<const float> vector, const search_options& options) {
+  return {.vector = vector, .limit = options.limit, .threshold = options.threshold, .accept = options.accept ? &*options.accept : nullptr,
+          .ef = options.ef, .exact = options.exact, .vectors = options.show.vectors, .offset = options.offset};
 }
 
 result<void> answer_fits(std::size_t bytes) {
@@ -60,30 +66,30 @@ struct hybrid_lists {
   search_hits dense, sparse;
 };
 
-result<hybrid_lists> search_both(shard_view::views views, const hybrid_query& q) {
-  const auto* accept = q.accept ? &*q.accept : nullptr;
+result<hybrid_lists> search_both(shard_view::views views, const hybrid_query& q, std::size_t depth) {
+  const auto dense_k = q.dense_k != 0 ? q.dense_k : depth, sparse_k = q.sparse_k != 0 ? q.sparse_k : depth;
+  const auto* accept = q.options.accept ? &*q.options.accept : nullptr;
   const bool now_or_never = shard_view::line_of(views) != nullptr;
-  const vector_query near{.vector = q.vector, .limit = q.dense_k, .accept = accept, .vectors = now_or_never};
+  const vector_query near{.vector = q.vector, .limit = dense_k, .accept = accept, .ef = q.options.ef, .exact = q.options.exact, .vectors = now_or_never};
   if (!q.sparse.empty()) {
     auto dense = shard_view::search(views, near);
     if (!dense) return dense.error();
-    return hybrid_lists{std::move(*dense), shard_view::search_sparse(views, q.sparse, q.sparse_k, accept)};
+    return hybrid_lists{std::move(*dense), shard_view::search_sparse(views, q.sparse, sparse_k, accept)};
   }
   const auto phrases = phrases_in(q.text);
-  const auto limit = phrases.empty() ? q.sparse_k : std::max(q.sparse_k, phrase_rows_max);
+  const auto limit = phrases.empty() ? sparse_k : std::max(sparse_k, phrase_rows_max);
   auto words = shard_view::search_text(views, {.text = q.text, .limit = limit, .accept = accept, .vectors = now_or_never});
   // A phrase is asked of every result, also of those that are near.
   auto dense = phrases.empty() ? shard_view::search(views, near)
-                                : shard_view::nearest_of(views, words.hits, q.vector, q.dense_k);
+                                : shard_view::nearest_of(views, words.hits, q.vector, dense_k);
   if (!dense) return dense.error();
-  if (words.hits.size() > q.sparse_k) words.hits.resize(q.sparse_k);
+  if (words.hits.size() > sparse_k) words.hits.resize(sparse_k);
   return hybrid_lists{std::move(*dense), std::move(words)};
 }
 
-}  // namespace
-
-result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_query& q) {
-  const auto lists = search_both(views, q);
+/// The best `count` of the two lists, each searched to `depth`.
+result<search_hits> fuse_to_depth(shard_view::views views, const hybrid_query& q, std::size_t depth, std::size_t count) {
+  const auto lists = search_both(views, q, depth);
   if (!lists) return lists.error();
   // Ids point into rows that the hits keep alive.
   std::map<std::string_view, const search_hit*> rows;
@@ -98,14 +104,40 @@ result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_qu
   const auto dense_ranks = ranks(lists->dense), sparse_ranks = ranks(lists->sparse);
   search_hits fused;
   fused.explain = lists->dense.explain;
-  for (const auto& r : fuse_hybrid(q.algorithm, q.alpha, dense_ranks, sparse_ranks, q.limit)) {
+  for (const auto& r : fuse_hybrid(q.algorithm, q.alpha, dense_ranks, sparse_ranks, count)) {
+    if (q.options.threshold && r.score < *q.options.threshold) break;
     search_hit hit = *rows.at(r.key);
     hit.score = r.score;
     hit.distance = 0;
     fused.hits.push_back(std::move(hit));
   }
-  read_vectors(fused.hits);
   return fused;
+}
+
+}  // namespace
+
+// Deeper lists fuse into another order, so pages cut from lists of their own depth would overlap. All pages of one size are cut from one
+// sequence instead: the best of the first depth, then what each doubling of the depth adds.
+result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_query& q) {
+  constexpr std::size_t depth_min = 20;
+  const auto end = q.options.offset + q.options.limit;
+  auto depth = std::max(depth_min, q.options.limit);
+  auto page = fuse_to_depth(views, q, depth, std::min(depth, end));
+  if (!page) return page;
+  auto& hits = page->hits;
+  while (hits.size() == depth && depth < end) {
+    depth *= 2;
+    auto deeper = fuse_to_depth(views, q, depth, depth);
+    if (!deeper) return deeper;
+    std::set<std::string_view> taken;
+    for (const auto& hit : hits) taken.insert(hit.row.id);
+    for (auto& hit : deeper->hits)
+      if (hits.size() < std::min(depth, end) && !taken.contains(hit.row.id)) hits.push_back(std::move(hit));
+  }
+  skip_first(hits, q.options.offset);
+  std::ranges::sort(hits, {}, [](const search_hit& hit) { return std::pair(-hit.score, hit.row.id); });
+  read_vectors(hits);
+  return page;
 }
 
 boost::asio::awaitable<result<search_hits>> search_by_text(handler_context& c,
@@ -113,13 +145,16 @@ boost::asio::awaitable<result<search_hits>> search_by_text(handler_context& c,
                                                            std::string text, search_options options) {
   const auto& config = reader->record().config;
   c.scope.asked_for(options.limit);
+  bind_vector_name(options.accept, options.filter_json, reader->record().notes);
   if (config.embedding_provider == "bm25") {
     auto work = c.db.compute(c.scope, [reader, text = std::move(text), options = std::move(options)] {
-      text_query q{.text = text, .limit = options.limit, .threshold = options.threshold};
+      text_query q{.text = text, .limit = options.offset + options.limit, .threshold = options.threshold};
       if (options.accept) q.accept = &*options.accept;
       q.vectors = options.show.vectors;
       const auto views = reader->views();
-      return result<search_hits>(shard_view::search_text(views, q));
+      auto found = shard_view::search_text(views, q);
+      skip_first(found.hits, options.offset);
+      return result<search_hits>(std::move(found));
     });
     auto hits = co_await std::move(work);
     if (hits) c.scope.saw_results(hits->hits.size(), 0);
@@ -130,11 +165,7 @@ boost::asio::awaitable<result<search_hits>> search_by_text(handler_context& c,
   if (!vectors) co_return vectors.error();
   auto work = c.db.compute(
       c.scope, [reader, vector = std::move(vectors->front()), options = std::move(options)] {
-        vector_query q{.vector = vector, .limit = options.limit, .threshold = options.threshold};
-        if (options.accept) q.accept = &*options.accept;
-        q.ef = options.ef;
-        q.exact = options.exact;
-        q.vectors = options.show.vectors;
+        const auto q = vector_query_of(vector, options);
         const auto views = reader->views_to_search();
         return shard_view::search(views, q);
       });

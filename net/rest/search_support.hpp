@@ -1,5 +1,6 @@
 #pragma once
 // What the searching handlers share: text and hybrid searches over a collection's views, answers.
+#include <algorithm>
 #include <optional>
 
 #include "net/rest/handler.hpp"
@@ -32,14 +33,22 @@ result<std::string> write_search(const search_hits& hits, const search_answer& a
 /// `distances`: also the distance, for hits of a Euclidean vector search. `written` is what `w` writes to. Errors: as `answer_fits`.
 result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const result_options& show, bool distances);
 
+/// The result points into both arguments.
+vector_query vector_query_of(std::span<const float> vector, const search_options& options);
+
+template <class Hit>
+void skip_first(std::vector<Hit>& hits, std::size_t count) {
+  hits.erase(hits.begin(), hits.begin() + static_cast<std::ptrdiff_t>(std::min(count, hits.size())));
+}
+
 struct hybrid_query {
   std::vector<float> vector;
   std::string text;
   sparse_vector sparse;
   double alpha = 0.7;
   fusion_algorithm algorithm = fusion_algorithm::rrf;
-  std::size_t dense_k = 20, sparse_k = 20, limit = 10;
-  std::optional<filter> accept;
+  std::size_t dense_k = 0, sparse_k = 0;  ///< 0 = as deep as the page needs
+  search_options options;
 };
 /// Dense and sparse lists, fused by id. Any thread.
 result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_query& query);

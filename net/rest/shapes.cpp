@@ -104,7 +104,7 @@ void write_collection(json_writer& w, const collection_summary& c) {
   w.end_object();
 }
 
-void write_vector(json_writer& w, const point_record& p, std::string_view collection) {
+void write_vector(json_writer& w, const point_record& p, std::string_view collection, const std::vector<std::string>& chunk_ids) {
   const std::string_view payload = p.data.payload.empty() ? "{}" : std::string_view(p.data.payload);
   std::string floats;
   append_floats(floats, p.data.vector);
@@ -116,6 +116,7 @@ void write_vector(json_writer& w, const point_record& p, std::string_view collec
     for (const auto i : p.data.sparse.indices) w.value(i);
     w.end_array().member("values", std::span<const float>(p.data.sparse.values)).end_object();
   }
+  if (!chunk_ids.empty()) w.member("chunk_ids", chunk_ids);
   w.member("collection", collection).member("version", p.seq.value).end_object();
 }
 
@@ -145,7 +146,7 @@ std::string write_batch(const batch_answer& a) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("collection", a.collection).member("success", failed == 0).member("operation", a.operation);
-  w.member("count", a.items.size() - failed).member(a.done_member, a.done).member("failed", failed);
+  w.member("count", a.items.size()).member(a.done_member, a.done).member("failed", failed);
   w.member("total_operations", a.items.size()).member("successful_operations", a.items.size() - failed);
   w.member("failed_operations", failed).member("duration_ms", a.duration_ms);
   w.key("errors").begin_array();

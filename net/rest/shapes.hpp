@@ -24,7 +24,7 @@ void write_collection_members(json_writer& w, const collection_summary& c);
 void write_collection(json_writer& w, const collection_summary& c);
 
 /// V. `version` is the point's sequence number.
-void write_vector(json_writer& w, const point_record& p, std::string_view collection);
+void write_vector(json_writer& w, const point_record& p, std::string_view collection, const std::vector<std::string>& chunk_ids = {});
 
 /// One result row, from wherever it came.
 struct result_row {

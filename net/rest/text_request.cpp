@@ -4,6 +4,7 @@
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "net/rest/point_request.hpp"
+#include "net/rest/text_chunks.hpp"
 #include "storage/text/chunking.hpp"
 
 namespace waggle::rest {
@@ -34,7 +35,7 @@ std::string text_payload(const text_item& item) {
   return payload;
 }
 
-std::string chunk_payload(const text_item& item, std::string_view chunk, std::size_t n) {
+std::string chunk_payload(const text_item& item, std::string_view chunk, std::size_t n, std::optional<std::size_t> overlap) {
   std::string payload = "{\"content\":";
   append_json_string(payload, chunk);
   payload += ",\"file_path\":";
@@ -43,7 +44,8 @@ std::string chunk_payload(const text_item& item, std::string_view chunk, std::si
   append_number(payload, static_cast<std::uint64_t>(n));
   payload += ",\"parent_id\":";
   append_json_string(payload, item.id);
-  append_members(payload, item.metadata, {"content", "file_path", "chunk_index", "parent_id"});
+  if (overlap) payload += ",\"overlap_bytes\":" + std::to_string(*overlap);
+  append_members(payload, item.metadata, {"content", "file_path", "chunk_index", "parent_id", "overlap_bytes"});
   payload += '}';
   return payload;
 }
@@ -112,9 +114,10 @@ result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_
   for (const auto chunk : chunks) bytes += chunk.size();
   if (bytes > room) return failure(ec::payload_too_large, "The chunks, each with its metadata, are more than one write may have");
   room -= bytes;
+  const auto overlaps = overlap_bounds(chunks);
   std::size_t n = 0;
   for (const auto chunk : chunks) {
-    if (auto kept = keep(item.id + "#" + std::to_string(n), chunk_payload(item, chunk, n)); !kept) return kept;
+    if (auto kept = keep(item.id + "#" + std::to_string(n), chunk_payload(item, chunk, n, overlaps[n])); !kept) return kept;
     ++n;
   }
   return {};

@@ -1,6 +1,9 @@
 // Points from one collection into another (contract rest.md §5).
+#include <algorithm>
 #include <map>
+#include <set>
 
+#include "net/rest/chunked_texts.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/write_support.hpp"
@@ -12,16 +15,18 @@ struct transfer_wish {
   std::shared_ptr<const collection_reader> from;
   std::vector<std::string> ids;
   bool remove = false;
+  bool repeated = false;  ///< the outcome is that of an earlier try, so the destination may have newer data
 };
 using codes = std::vector<ec>;  ///< by id
 
 /// Both are in one group: one entry.
-database::reply<codes> in_one_entry(handler_context& c, const transfer_wish& wish) {
+database::reply<codes> in_one_entry(handler_context& c, transfer_wish& wish) {
   operation copy = copy_points_op{wish.from->record().id, shard_id{}, wish.ids, wish.remove};
   auto command = command_of(c, std::move(copy));
   command->source_shards = wish.from->record().config.shard_count;
   const auto done = co_await insert_points(c, wish.destination, std::move(command));
   if (!done) co_return done.error();
+  wish.repeated = done->repeated;
   codes all;
   for (const auto& item : done->items) all.push_back(item.code);
   co_return all;
@@ -77,7 +82,7 @@ database::reply<void> remove_arrived(handler_context& c, const transfer_wish& wi
 }
 
 /// One of them is spread over groups: a point is read, written, and then deleted unless it has changed.
-database::reply<codes> step_by_step(handler_context& c, const transfer_wish& wish) {
+database::reply<codes> step_by_step(handler_context& c, transfer_wish& wish) {
   const auto read = co_await read_points(c, *wish.from, wish.ids);
   if (!read) co_return read.error();
   auto command = command_of(c, upsert_points_op{});
@@ -90,6 +95,7 @@ database::reply<codes> step_by_step(handler_context& c, const transfer_wish& wis
   }
   const auto done = co_await insert_points(c, wish.destination, std::move(command));
   if (!done) co_return done.error();
+  wish.repeated = done->repeated;
   if (!c.scope.request_key().empty()) written = done->ids;
   std::map<std::string, ec> by_id;
   for (std::size_t i = 0; i < written.size() && i < done->items.size(); ++i) by_id.emplace(written[i], done->items[i].code);
@@ -98,6 +104,63 @@ database::reply<codes> step_by_step(handler_context& c, const transfer_wish& wis
   codes all;
   for (const auto& id : wish.ids) all.push_back(by_id.contains(id) ? by_id[id] : ec::vector_not_found);
   co_return all;
+}
+
+/// What a requested id stands for.
+struct transfer_item {
+  std::size_t first = 0, count = 1;  ///< its points among those that are transferred
+  delete_points_op replaced;         ///< what the destination has under this id and the transfer does not overwrite
+};
+
+/// Appends the stored points of `ids` to `wish.ids`. Blocking.
+result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>& ids, const collection_reader& to, transfer_wish& wish) {
+  auto texts = texts_among(*wish.from, ids);
+  if (!texts) return texts.error();
+  auto old_texts = to.chunk_ids(ids);
+  if (!old_texts) return old_texts.error();
+  for (const auto& [id, chunks] : *old_texts) {
+    // A retried move finds its text only at the destination, and has to name as many points as its first outcome has items.
+    const auto point = wish.from->get(id);
+    if (!point) return point.error();
+    if (!*point) texts->try_emplace(id, chunks);
+  }
+  std::vector<transfer_item> items;
+  std::set<std::string> planned;
+  for (const auto& id : ids) {
+    const auto text = texts->find(id);
+    const auto points = text == texts->end() ? std::span(&id, 1) : std::span<const std::string>(text->second);
+    auto& item = items.emplace_back(transfer_item{wish.ids.size(), points.size(), {}});
+    wish.ids.insert(wish.ids.end(), points.begin(), points.end());
+    if (text == texts->end() && !old_texts->contains(id)) continue;
+    if (!planned.insert(id).second) return failure::validation("ids", "names the chunked text '" + id + "' more than once");
+    auto& old = (*old_texts)[id];
+    old.push_back(id);
+    const std::set<std::string_view> overwritten(points.begin(), points.end());
+    std::erase_if(old, [&](const std::string& one) { return overwritten.contains(one); });
+    const auto read = to.get_each(old, [&item](const std::string& one, std::optional<point_record>& found) {
+      if (!found) return true;
+      item.replaced.ids.push_back(one);
+      item.replaced.only_versions.push_back(found->seq);
+      return true;
+    });
+    if (!read) return read.error();
+  }
+  return items;
+}
+
+/// One code per item. What an item replaces is deleted only after it has arrived, and only if it is unchanged.
+database::reply<codes> finish_transfer(handler_context& c, const transfer_wish& wish, const std::vector<transfer_item>& items, const codes& by_point) {
+  codes by_item;
+  auto removal = std::make_shared<write_command>();
+  for (const auto& item : items) {
+    auto code = ec::ok;
+    for (auto i = item.first; i < item.first + item.count && code == ec::ok; ++i) code = i < by_point.size() ? by_point[i] : ec::precondition_failed;
+    by_item.push_back(code);
+    if (code == ec::ok && !wish.repeated && !item.replaced.ids.empty()) removal->ops.emplace_back(item.replaced);
+  }
+  if (!removal->ops.empty())
+    if (const auto removed = co_await c.db.write(c.scope, wish.destination, std::move(removal)); !removed) co_return removed.error();
+  co_return by_item;
 }
 
 answer transfer(handler_context& c, bool remove) {
@@ -115,11 +178,15 @@ answer transfer(handler_context& c, bool remove) {
   if (!to) co_return to.error();
   if ((*from)->record().id == (*to)->record().id)
     co_return failure::validation("destination", "must be another collection");
+  std::vector<std::string> ids;
   for (const auto element : list.as_array()) {
     auto id = read_id(json_value(element), "ids");
     if (!id) co_return id.error();
-    wish.ids.push_back(id->str());
+    ids.push_back(id->str());
   }
+  auto planning = c.db.read_disk(c.scope, [&] { return plan_transfer(ids, **to, wish); });
+  const auto items = co_await std::move(planning);
+  if (!items) co_return items.error();
   const bool at_home = !(*from)->record().spread && !(*to)->record().spread;
   auto work = at_home ? in_one_entry(c, wish) : step_by_step(c, wish);
   auto done = co_await std::move(work);
@@ -128,7 +195,8 @@ answer transfer(handler_context& c, bool remove) {
     if (to && (*to)->record().spread) done = co_await step_by_step(c, wish);  // since just now
   }
   if (!done) co_return done.error();
-  const auto& ids = wish.ids;
+  done = co_await finish_transfer(c, wish, *items, *done);
+  if (!done) co_return done.error();
   std::string rows;
   json_writer w(rows);
   std::size_t moved = 0;

@@ -7,6 +7,7 @@
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_request.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/payload/filter_context.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
 
@@ -31,13 +32,13 @@ result<std::string> id_of(const collection_record& record, std::string_view curs
   return text->substr(sign_bytes);
 }
 
-result<std::optional<filter>> filter_of(const http_request& http) {
+result<std::optional<filter>> filter_of(const http_request& http, std::string_view notes = {}) {
   const auto text = http.parameter("filter");
   if (!text) return std::optional<filter>();
   json_parser parser;
   const auto json = parser.parse(*text);
   if (!json) return failure::validation("filter", "must be JSON");
-  auto parsed = filter::parse(*json, &word_tokens);
+  auto parsed = filter::parse(*json, &word_tokens, vector_name_in(notes));
   if (!parsed) return parsed.error();
   return std::optional<filter>(std::move(*parsed));
 }
@@ -84,13 +85,14 @@ answer list_vectors(handler_context& c) {
   constexpr std::uint64_t skipped_max = std::uint64_t{1} << 40;  // more points than a node holds
   const auto skipped = std::min(*offset, skipped_max);
   const bool with_vectors = c.http().parameter("include_vectors") != "false";
-  const auto accept = filter_of(c.http());
+  auto accept = filter_of(c.http());
   if (!accept) co_return accept.error();
   constexpr std::size_t filtered_skipped_max = 100'000;
   if (*accept && skipped > filtered_skipped_max) co_return failure::validation("offset", "must be at most 100000 with a filter; go on by cursor");
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), accept->has_value());
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
+  if (!record.notes.empty()) accept = filter_of(c.http(), record.notes).value();
   const auto after = id_of(record, c.http().parameter("cursor").value_or(""));
   if (!after) co_return after.error();
   result<point_page> page = point_page();

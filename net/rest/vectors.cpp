@@ -1,9 +1,12 @@
 // Reading, changing and deleting single points and batches of them (contract rest.md §5).
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <map>
 
 #include "base/limits.hpp"
+#include "net/rest/chunked_texts.hpp"
+#include "net/rest/growth.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_support.hpp"
 #include "net/rest/shapes.hpp"
@@ -23,10 +26,6 @@ result<std::string> id_in_path(const std::string& text) {
 failure no_such_point(const std::string& id) {
   return failure(ec::vector_not_found, "Vector '" + id + "' not found");
 }
-/// Of a text that was cut there are only the parts.
-failure only_parts(const std::string& id) {
-  return failure(ec::vector_not_found, "Vector '" + id + "' not found: this text is kept in parts, '" + id + "#0', '" + id + "#1' and so on");
-}
 
 /// Why the write of this one point was refused, if it was.
 std::optional<failure> point_failure(const write_outcome& outcome, const std::string& id) {
@@ -38,25 +37,27 @@ std::optional<failure> point_failure(const write_outcome& outcome, const std::st
 answer read_one(handler_context& c, const std::string& name, const std::string& id) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) co_return reader.error();
-  auto work = c.db.read_disk(c.scope, [r = *reader, id]() -> result<std::optional<point_record>> {
+  std::vector<std::string> chunk_ids;
+  auto work = c.db.read_disk(c.scope, [r = *reader, id, &chunk_ids]() -> result<std::optional<point_record>> {
     auto found = r->get(id);
     if (!found || *found) return found;
-    const auto part = r->get(id + "#0");
-    return part && *part ? only_parts(id) : no_such_point(id);
+    const auto chunks = r->chunks(id);
+    if (!chunks) return chunks.error();
+    if (chunks->empty()) return no_such_point(id);
+    for (const auto& chunk : *chunks) chunk_ids.push_back(chunk.data.id.str());
+    return std::optional(join_chunks(id, *chunks));
   });
   auto found = co_await std::move(work);
   if (!found) co_return found.error();
   std::string out;
   json_writer w(out);
-  write_vector(w, **found, name);
+  write_vector(w, **found, name, chunk_ids);
   co_return json_response(std::move(out));
 }
 
 answer delete_one(handler_context& c, const std::string& name, const std::string& id) {
-  delete_points_op op;
-  op.ids.push_back(id);
-  auto wanted = command_of(c, std::move(op));
-  auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  std::vector<std::string> ids(1, id);
+  auto done = co_await delete_by_ids(c, name, std::move(ids));
   if (!done) co_return done.error();
   if (auto failed = point_failure(*done, id)) co_return *failed;
   std::string out;
@@ -85,8 +86,44 @@ result<std::string> with_text(std::string_view payload, std::string_view text, s
   return merge_set(payload, *patch, payload_max);
 }
 
-boost::asio::awaitable<result<update_point_op>> read_update(handler_context& c, const collection_reader& reader,
-                                                            std::string id, json_value json) {
+/// A point that was read may be sent back with its sparse vector, but no update changes that.
+database::reply<void> check_same_sparse(handler_context& c, const collection_reader& reader, const std::string& id, const sparse_vector& sparse) {
+  return c.db.read_disk(c.scope, [&]() -> result<void> {
+    const auto stored = get_point_or_text(reader, id);
+    if (!stored) return stored.error();
+    if (*stored && (*stored)->data.sparse != sparse) return failure::validation("sparse", "cannot be updated; insert the point again");
+    return {};
+  });
+}
+
+database::reply<chunks_by_text> find_texts(handler_context& c, const collection_reader& reader, std::span<const std::string> ids) {
+  return c.db.read_disk(c.scope, [&reader, ids] { return texts_among(reader, ids); });
+}
+
+/// What the operations of an update add to a write.
+struct update_size {
+  std::size_t items = 0, bytes = 0;
+};
+update_size size_of_update(const std::vector<operation>& ops) {
+  update_size size;
+  for (const auto& op : ops) {
+    if (const auto* update = std::get_if<update_point_op>(&op)) {
+      ++size.items;
+      size.bytes += (update->payload ? update->payload->size() : 0) + (update->vector ? update->vector->size() * sizeof(float) : 0);
+      continue;
+    }
+    for (const auto& p : std::get<replace_text_op>(op).points) ++size.items, size.bytes += logical_bytes(p);
+  }
+  return size;
+}
+
+/// A text that is cut again may have more chunks than before, so it is written as an insert.
+database::reply<write_outcome> write_updates(handler_context& c, const std::string& name, std::shared_ptr<write_command> command) {
+  if (std::ranges::any_of(command->ops, holds_one_of<replace_text_op>)) return insert_points(c, name, std::move(command));
+  return c.db.write(c.scope, name, std::move(command));
+}
+
+database::reply<std::vector<operation>> read_update(handler_context& c, const collection_reader& reader, std::string id, bool chunked, json_value json) {
   decoder d(json);
   update_point_op op;
   op.id = std::move(id);
@@ -95,7 +132,13 @@ boost::asio::awaitable<result<update_point_op>> read_update(handler_context& c, 
   if (d.member({"payload", "metadata"}).present()) op.payload = d.payload({"payload", "metadata"}, payload_max);
   op.if_version = d.optional_integer({"if_version"});
   const auto text = d.optional_text({"text"});
+  const auto sparse = d.sparse({"sparse"});
   if (d.failed()) co_return d.fault();
+  if (!sparse.empty())
+    if (const auto same = co_await check_same_sparse(c, reader, op.id, sparse); !same) co_return same.error();
+  if (chunked && op.vector)
+    if (auto fine = check_vector(reader.record().config, *op.vector); !fine) co_return fine.error();
+  if (chunked) co_return co_await plan_text_update(c, reader, op, text);
   // A payload is all of it; metadata is what is kept beside the text, which stays.
   if (!text && json["payload"].missing() && op.payload && json["metadata"]["content"].missing()) {
     const auto old = co_await payload_to_merge(c, reader, op);
@@ -123,16 +166,22 @@ boost::asio::awaitable<result<update_point_op>> read_update(handler_context& c, 
   }
   if (op.vector)
     if (auto fine = check_vector(reader.record().config, *op.vector); !fine) co_return fine.error();
-  co_return op;
+  std::vector<operation> ops;
+  ops.emplace_back(std::move(op));
+  co_return ops;
 }
 
 answer update_one(handler_context& c, const std::string& name, const std::string& id, json_value json) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) co_return reader.error();
-  auto op = co_await read_update(c, **reader, id, json);
-  if (!op) co_return op.error();
-  auto wanted = command_of(c, std::move(*op));
-  auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  const std::span ids(&id, 1);
+  const auto texts = co_await find_texts(c, **reader, ids);
+  if (!texts) co_return texts.error();
+  auto ops = co_await read_update(c, **reader, id, !texts->empty(), json);
+  if (!ops) co_return ops.error();
+  auto wanted = command_of(c);
+  wanted->ops = std::move(*ops);
+  auto done = co_await write_updates(c, name, std::move(wanted));
   if (!done) co_return done.error();
   if (auto failed = point_failure(*done, id)) co_return *failed;
   co_return co_await read_one(c, name, id);
@@ -209,6 +258,14 @@ answer batch_update(handler_context& c) {
   if (auto fits = batch_fits(c, updates, "updates"); !fits) co_return fits.error();
   auto reader = co_await c.db.open(c.scope, *name, false);
   if (!reader) co_return reader.error();
+  const auto atomic = read_atomic(body->root());
+  if (!atomic) co_return atomic.error();
+  if (*atomic && updates.size() > 1) co_return failure(ec::not_implemented, "config.atomic: each update succeeds or fails alone; remove it and check each item's status");
+  std::vector<std::string> ids;
+  for (const auto element : updates.as_array())
+    if (const auto id = read_id(json_value(element)["id"], "id")) ids.push_back(id->str());
+  const auto texts = co_await find_texts(c, **reader, ids);
+  if (!texts) co_return texts.error();
   batch_answer answer{*name, "update", "updated", 0, 0, {}};
   auto command = command_of(c);
   std::vector<std::size_t> rows;
@@ -222,20 +279,21 @@ answer batch_update(handler_context& c) {
       set_error(row, d.fault());
     } else {
       row.id = id->str();
-      auto op = co_await read_update(c, **reader, id->str(), json_value(element));
-      if (!op) {
-        set_error(row, op.error());
+      auto ops = co_await read_update(c, **reader, id->str(), texts->contains(row.id), json_value(element));
+      if (!ops) {
+        set_error(row, ops.error());
       } else {
-        bytes += (op->payload ? op->payload->size() : 0) + (op->vector ? op->vector->size() * sizeof(float) : 0);
+        const auto size = size_of_update(*ops);
+        bytes += size.bytes;
         if (bytes > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
-        rows.push_back(row.index);
-        command->ops.push_back(std::move(*op));
+        rows.insert(rows.end(), size.items, row.index);
+        std::ranges::move(*ops, std::back_inserter(command->ops));
       }
     }
     answer.items.push_back(std::move(row));
   }
   if (!rows.empty()) {
-    auto done = co_await c.db.write(c.scope, *name, std::move(command));
+    auto done = co_await write_updates(c, *name, std::move(command));
     if (!done) co_return done.error();
     for (std::size_t i = 0; i < rows.size() && i < done->items.size(); ++i) {
       if (done->items[i].code != ec::ok)
@@ -273,8 +331,11 @@ answer batch_delete(handler_context& c) {
     }
     answer.items.push_back(std::move(row));
   }
-  auto wanted = command_of(c, std::move(op));
-  auto done = co_await c.db.write(c.scope, *name, std::move(wanted));
+  const auto atomic = read_atomic(body->root());
+  if (!atomic) co_return atomic.error();
+  if (*atomic)
+    if (const auto whole = co_await check_atomic(c, answer); !whole) co_return whole.error();
+  auto done = co_await delete_by_ids(c, *name, std::move(op.ids));
   if (!done) co_return done.error();
   for (std::size_t i = 0; i < rows.size() && i < done->items.size(); ++i)
     if (done->items[i].code != ec::ok) set_error(answer.items[rows[i]], failure(done->items[i].code));
@@ -303,6 +364,7 @@ boost::asio::awaitable<result<matched_points>> match(handler_context& c, const s
     co_return failure::validation("filter", "must hold at least one condition");
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
+  bind_vector_name(*accept, root["filter"], (*reader)->record().notes);
   auto work = c.db.compute(c.scope, [reader = *reader, accept = **accept, check]() -> result<matched_points> {
     matched_points m;
     const auto views = reader->views();
@@ -407,13 +469,20 @@ answer embed_text(handler_context& c) {
   decoder fields(body->root());
   const auto text = fields.text({"text"});
   const auto model = fields.optional_text({"model"}).value_or(c.config.collections.embedding_provider);
+  const auto asked = fields.optional_integer({"dimension"}, 1, limits::dimension_max);
+  const auto nested = body->root()["parameters"]["normalize"];
+  const bool normalize = fields.boolean({"normalize"}, nested.is_bool() && nested.as_bool());
   if (fields.failed()) co_return fields.fault();
   if (text.empty()) co_return failure::validation("text", "must not be empty");
   auto dimension = c.db.providers().dimension(model, c.config.collections.dimension);
   if (!dimension) co_return dimension.error();
   std::vector<std::string> texts(1, text);
-  auto vectors = co_await c.db.embed(c.scope, model, std::move(texts), *dimension);
+  auto vectors = co_await c.db.embed(c.scope, model, std::move(texts), asked.value_or(*dimension));
   if (!vectors) co_return vectors.error();
+  double squares = 0;
+  for (const double x : vectors->front()) squares += x * x;
+  if (normalize && squares > 0)
+    for (auto& x : vectors->front()) x = static_cast<float>(x / std::sqrt(squares));
   std::string out;
   json_writer(out).begin_object().member("embedding", std::span<const float>(vectors->front())).member("text", text)
       .member("dimension", vectors->front().size()).member("model", model).end_object();

@@ -92,6 +92,21 @@ result<void> batch_fits(handler_context& c, json_value list, std::string_view fi
   return failure::validation(field, "holds more than " + std::to_string(c.config.limits.batch_items_max) + " items");
 }
 
+result<bool> read_atomic(json_value root) {
+  const auto atomic = root["config"]["atomic"];
+  if (!atomic.missing() && !atomic.is_bool()) return failure::validation("config.atomic", "must be true or false");
+  return atomic.is_bool() && atomic.as_bool();
+}
+
+database::reply<void> check_atomic(handler_context& c, const batch_answer& batch) {
+  for (const auto& item : batch.items)
+    if (item.code != ec::ok) co_return failure::validation("config.atomic", "nothing was written, because item " + std::to_string(item.index) + " is invalid: " + item.error);
+  const auto reader = co_await c.db.open(c.scope, batch.collection, false);
+  if (batch.items.size() > 1 && reader && (*reader)->record().spread)
+    co_return failure(ec::not_implemented, "config.atomic: the shards of distributed collection '" + batch.collection + "' commit separately; remove it and check each item's status");
+  co_return result<void>();
+}
+
 result<void> all_know_newest_operations(const handler_context& c, std::uint32_t since) {
   if (!c.node.members || c.node.members->who_lacks(since) == 0) return {};
   return failure(ec::conflict, "Some node of the cluster runs an earlier version, which does not know this");

@@ -31,6 +31,10 @@ boost::asio::awaitable<result<collection_config>> config_or_defaults(handler_con
 /// Dimension (400 DIMENSION_MISMATCH with details{expected,actual}) and, for cosine, a length that is not zero.
 result<void> check_vector(const collection_config& config, const std::vector<float>& vector);
 result<void> batch_fits(handler_context& c, json_value list, std::string_view field);
+/// `config.atomic` of a batch: all of its items are written, or none.
+result<bool> read_atomic(json_value root);
+/// Before an atomic batch is written: refuses it if an item is invalid, or if the write could reach only some shards.
+database::reply<void> check_atomic(handler_context& c, const batch_answer& batch);
 
 /// CONFLICT while a node of the cluster runs a version that can't apply the log's newest operations, known `since` (peer_wire::speaks).
 result<void> all_know_newest_operations(const handler_context& c, std::uint32_t since = 4);

@@ -29,6 +29,7 @@ using ranked_list = std::span<const ranked<Key>>;
 enum class fusion_algorithm : std::uint8_t {
   rrf,
   weighted,  ///< the contract's names "weighted" and "alpha"
+  weighted_rrf,  ///< equals rrf at alpha 0.5
 };
 
 namespace fusion_detail {
@@ -72,14 +73,16 @@ inline double finite(float score) {
 }  // namespace fusion_detail
 
 /// Reciprocal rank fusion (Cormack, Clarke, Büttcher 2009): Σ over lists of 1 / (60 + rank), rank from 1.
+/// With `weights`, each list's weight replaces the 1.
 template <class Key>
-std::vector<ranked<Key>> fuse_rrf(std::span<const ranked_list<Key>> lists, std::size_t limit) {
+std::vector<ranked<Key>> fuse_rrf(std::span<const ranked_list<Key>> lists, std::size_t limit,
+                                  std::span<const double> weights = {}) {
   std::vector<fusion_detail::contribution<Key>> parts;
   for (std::uint32_t l = 0; l < lists.size(); ++l) {
     std::uint32_t rank = 0;
     for (const auto& item : lists[l]) {
       ++rank;
-      parts.push_back({&item.key, l, rank, 1 / (rrf_constant + rank)});
+      parts.push_back({&item.key, l, rank, (l < weights.size() ? weights[l] : 1) / (rrf_constant + rank)});
     }
   }
   return fusion_detail::sum_up(std::move(parts), limit);
@@ -113,6 +116,7 @@ std::vector<ranked<Key>> fuse_hybrid(fusion_algorithm algorithm, double alpha, c
                                      const std::vector<ranked<Key>>& sparse, std::size_t limit) {
   const std::array<ranked_list<Key>, 2> lists{dense, sparse};
   if (algorithm == fusion_algorithm::rrf) return fuse_rrf<Key>(lists, limit);
+  if (algorithm == fusion_algorithm::weighted_rrf) return fuse_rrf<Key>(lists, limit, std::array{2 * alpha, 2 * (1 - alpha)});
   const std::array<double, 2> weights{alpha, 1 - alpha};
   return fuse_weighted<Key>(lists, weights, limit);
 }

@@ -1,0 +1,161 @@
+#include "net/rest/chunked_texts.hpp"
+
+#include <algorithm>
+
+#include "net/rest/text_request.hpp"
+#include "net/rest/write_support.hpp"
+#include "storage/payload/payload.hpp"
+
+namespace waggle::rest {
+namespace {
+
+using chunk_records = std::vector<point_record>;
+
+std::string content_in(std::string_view payload) {
+  const auto content = text_content(payload);
+  return content ? content->value_or("") : "";
+}
+
+/// Each chunk is written only while it has the version that was read.
+result<std::vector<operation>> replace_metadata(const chunk_records& chunks, const update_point_op& update,
+                                                std::size_t payload_bytes_max) {
+  const auto whole = join_chunks(update.id, chunks);
+  if (update.if_version && *update.if_version != whole.seq.value) return failure(ec::precondition_failed);
+  if (update.vector && *update.vector != whole.data.vector)
+    return failure::validation("vector", "text '" + update.id + "' has one vector per chunk; update a chunk such as '" +
+                                             chunks.front().data.id.str() + "', or send text");
+  if (const auto content = content_in(update.payload.value_or(""));
+      !content.empty() && content != content_in(whole.data.payload))
+    return failure::validation("content", "text '" + update.id + "' is stored in chunks; send new content as text");
+  const auto metadata = with_chunk_members("", update.payload.value_or(""));
+  std::vector<operation> ops;
+  std::size_t bytes = 0;
+  for (const auto& chunk : chunks) {
+    auto payload = update.payload ? with_chunk_members(chunk.data.payload, metadata) : chunk.data.payload;
+    bytes += payload.size();
+    if (payload.size() > payload_bytes_max || bytes > limits::log_entry_bytes_max)
+      return failure(ec::payload_too_large, "The metadata is too large to store in each chunk of '" + update.id + "'");
+    ops.emplace_back(update_point_op{chunk.data.id.str(), std::nullopt, std::move(payload), chunk.seq.value});
+  }
+  return ops;
+}
+
+/// The chunk size is not stored. The longest chunk shows it closely enough to keep within a model's input limit.
+std::size_t chunk_size_of(const chunk_records& chunks) {
+  constexpr auto step = limits::chunk_bytes_min;
+  std::size_t longest = 1;
+  for (const auto& chunk : chunks) longest = std::max(longest, content_in(chunk.data.payload).size());
+  return std::min((longest + step - 1) / step * step, limits::chunk_bytes_max);
+}
+
+/// The points have no vectors yet, unless the update brings one: then the text is stored whole.
+result<std::vector<operation>> replace_content(const chunk_records& chunks, const update_point_op& update,
+                                               const std::string& text, std::size_t payload_bytes_max) {
+  if (update.if_version)
+    return failure::validation("if_version",
+                               "cannot guard a new text for '" + update.id + "', which is stored in chunks; remove it");
+  const auto& first = chunks.front().data;
+  text_item item;
+  item.id = update.id;
+  item.text = text;
+  item.metadata = with_chunk_members("", update.payload.value_or(first.payload));
+  json_parser parser;
+  if (const auto merged = parser.parse(with_chunk_members(first.payload, item.metadata));
+      merged && (*merged)["file_path"].is_string())
+    item.file_path = (*merged)["file_path"].as_string();
+  item.expires_ms = first.expires_ms;
+  item.auto_chunk = !update.vector;
+  item.chunk_size = chunk_size_of(chunks);
+  item.chunk_overlap = item.chunk_size * text_options().chunk_overlap / text_options().chunk_size;
+  auto room = limits::log_entry_bytes_max;
+  if (auto cut = cut_text(item, payload_bytes_max, room); !cut) return cut.error();
+  if (update.vector) item.points.front().vector = *update.vector;
+  std::vector<operation> ops;
+  ops.emplace_back(replace_text_op{update.id, std::move(item.points)});
+  return ops;
+}
+
+}  // namespace
+
+result<chunks_by_text> texts_among(const collection_reader& reader, std::span<const std::string> ids) {
+  auto texts = reader.chunk_ids(ids);
+  if (!texts) return texts;
+  std::vector<std::string> found;
+  for (const auto& [id, chunks] : *texts) found.push_back(id);
+  const auto read = reader.get_each(found, [&texts](const std::string& id, std::optional<point_record>& point) {
+    if (point) texts->erase(id);
+    return true;
+  });
+  if (!read) return read.error();
+  return texts;
+}
+
+result<std::vector<std::string>> expand_texts(const collection_reader& reader, std::span<const std::string> ids) {
+  auto texts = texts_among(reader, ids);
+  if (!texts) return texts.error();
+  std::vector<std::string> stored;
+  for (const auto& id : ids) {
+    if (const auto text = texts->find(id); text != texts->end())
+      std::ranges::move(std::exchange(text->second, {}), std::back_inserter(stored));  // a repeated text counts once
+    else
+      stored.push_back(id);
+  }
+  return stored;
+}
+
+result<std::optional<point_record>> get_point_or_text(const collection_reader& reader, const std::string& id) {
+  auto found = reader.get(id);
+  if (!found || *found) return found;
+  const auto chunks = reader.chunks(id);
+  if (!chunks) return chunks.error();
+  if (chunks->empty()) return found;
+  return std::optional(join_chunks(id, *chunks));
+}
+
+database::reply<write_outcome> delete_by_ids(handler_context& c, std::string collection, std::vector<std::string> ids) {
+  const auto reader = co_await c.db.open(c.scope, collection, false);
+  // A retry gets its first outcome even when the collection is gone by now.
+  if (!reader && reader.error().code != ec::collection_not_found) co_return reader.error();
+  result<chunks_by_text> texts = chunks_by_text();
+  if (reader) {
+    auto lookup = c.db.read_disk(c.scope, [&] { return (*reader)->chunk_ids(ids); });
+    texts = co_await std::move(lookup);
+    if (!texts) co_return texts.error();
+  }
+  // One chunk supplies the text's item, and an empty replacement, which has no items, removes whatever else there is by
+  // then. So the outcome also fits a retry, which finds no chunks any more.
+  for (auto& id : ids)
+    if (const auto text = texts->find(id); text != texts->end()) id = text->second.front();
+  auto command = command_of(c, delete_points_op{std::move(ids), {}});
+  for (const auto& text : *texts) command->ops.emplace_back(replace_text_op{text.first, {}});
+  co_return co_await c.db.write(c.scope, std::move(collection), std::move(command));
+}
+
+database::reply<std::vector<operation>> plan_text_update(handler_context& c, const collection_reader& reader,
+                                                         const update_point_op& update,
+                                                         const std::optional<std::string>& text) {
+  std::vector<std::string> contents;
+  auto planning = c.db.read_disk(c.scope, [&]() -> result<std::vector<operation>> {
+    const auto chunks = reader.chunks(update.id);
+    if (!chunks) return chunks.error();
+    if (chunks->empty()) return failure(ec::vector_not_found, "Vector '" + update.id + "' not found");
+    if (!text) return replace_metadata(*chunks, update, c.config.limits.payload_bytes_max);
+    auto planned = replace_content(*chunks, update, *text, c.config.limits.payload_bytes_max);
+    if (planned && !update.vector)
+      for (const auto& p : std::get<replace_text_op>(planned->front()).points)
+        contents.push_back(content_in(p.payload));
+    return planned;
+  });
+  auto ops = co_await std::move(planning);
+  if (!ops || contents.empty()) co_return ops;
+  const auto& config = reader.record().config;
+  if (contents.size() * config.dimension * sizeof(float) > limits::log_entry_bytes_max)
+    co_return failure(ec::payload_too_large, "The vectors of text '" + update.id + "' exceed 256 MiB; split the text");
+  auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(contents), config.dimension);
+  if (!vectors) co_return vectors.error();
+  auto& points = std::get<replace_text_op>(ops->front()).points;
+  for (std::size_t i = 0; i < points.size(); ++i) points[i].vector = std::move((*vectors)[i]);
+  co_return ops;
+}
+
+}  // namespace waggle::rest

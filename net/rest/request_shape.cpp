@@ -1,0 +1,203 @@
+#include "net/rest/request_shape.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "base/text_out.hpp"
+#include "base/time_slice.hpp"
+#include "net/rest/member_names.hpp"
+
+namespace waggle::rest {
+namespace {
+
+const declared_member* find_declared(const request_shape& shape, std::string_view name) {
+  for (const auto& member : shape.members)
+    for (const auto& declared : member.names)
+      if (declared == name) return &member;
+  return nullptr;
+}
+
+/// What a name that the shape does not declare may stand for.
+struct interpretation {
+  const declared_member* same = nullptr;
+  std::string_view same_name;
+  const declared_member* similar = nullptr;     ///< one typo away
+  const member_meaning* significant = nullptr;  ///< set when ignoring the name would give a wrong result
+  bool respelled = false;                       ///< `same` differs only in case and separators
+};
+
+interpretation interpret_name(std::string_view name, const request_shape& shape) {
+  constexpr std::size_t typo_letters_min = 5;  // shorter names are one edit away from too many words
+  const auto folded = fold_member_name(name);
+  interpretation found;
+  for (const auto& member : shape.members) {
+    for (const auto& declared : member.names) {
+      const auto candidate = fold_member_name(declared);
+      if (candidate == folded) return {.same = &member, .same_name = declared, .respelled = true};
+      if (candidate.size() >= typo_letters_min && within_one_edit(folded, candidate)) found.similar = &member;
+    }
+  }
+  const auto* meaning = meaning_of(folded);
+  if (meaning == nullptr) return found;
+  if (meaning->significant_in.find(shape.permission) != std::string_view::npos) found.significant = meaning;
+  for (const auto synonym : meaning->names) {
+    found.same = find_declared(shape, synonym);
+    found.same_name = synonym;
+    if (found.same != nullptr) break;
+  }
+  return found;
+}
+
+/// Clients send such values for options that their user did not set. In a delete, `ids: []` or `limit: 0` is no such
+/// value: it asks to delete nothing.
+bool asks_for_nothing(json_value value, const interpretation& name, char permission) {
+  if (value.is_null()) return true;
+  if (value.is_bool()) return value.as_bool() == (name.significant != nullptr && name.significant->default_is_true);
+  if (value.is_string()) return value.as_string().empty();
+  return permission != 'D' && (value.is_number() ? value.as_double() == 0 : value.size() == 0);
+}
+
+failure unsupported_member(std::string_view name, const member_meaning& meaning) {
+  return failure::validation(name, "is not supported here; " + std::string(meaning.remedy));
+}
+
+failure misspelled_member(std::string_view name, const declared_member& meant) {
+  return failure::validation(name, "is unknown; did you mean '" + meant.names.front() + "'?");
+}
+
+class member_normalizer {
+ public:
+  result<void> check(json_value json, const request_shape& shape) {
+    if (json.is_object()) return check_object(json, shape);
+    if (!json.is_array()) return {};
+    for (const auto item : json.as_array()) {
+      end_slice_if_over();
+      if (!item.is_object()) continue;
+      if (auto checked = check_object(json_value(item), shape); !checked) return checked;
+    }
+    return {};
+  }
+
+  [[nodiscard]] bool renames() const { return !new_names_.empty(); }
+
+  void write(json_writer& out, json_value json, const request_shape& shape) const {
+    if (json.is_object()) {
+      write_object(out, json, shape);
+    } else if (json.is_array()) {
+      out.begin_array();
+      for (const auto item : json.as_array()) write(out, json_value(item), shape);
+      out.end_array();
+    } else {
+      out.raw(json.to_text());
+    }
+  }
+
+ private:
+  using given_members = std::map<const declared_member*, simdjson::dom::key_value_pair>;
+
+  result<void> check_object(json_value object, const request_shape& shape) {
+    bool all_declared = true;
+    for (const auto field : object.as_object()) {
+      const auto* member = find_declared(shape, field.key);
+      all_declared = all_declared && member != nullptr;
+      if (member == nullptr || !member->nested) continue;
+      if (auto checked = check(json_value(field.value), *member->nested); !checked) return checked;
+    }
+    return all_declared ? result<void>() : check_undeclared(object, shape);
+  }
+
+  result<void> check_undeclared(json_value object, const request_shape& shape) {
+    given_members given;
+    for (const auto field : object.as_object()) {
+      const auto* member = find_declared(shape, field.key);
+      if (member != nullptr && !given.emplace(member, field).second && given.at(member).value.is_null())
+        given.at(member) = field;
+    }
+    for (const auto field : object.as_object()) {
+      end_slice_if_over();
+      if (find_declared(shape, field.key) != nullptr) continue;
+      if (auto resolved = resolve(field, shape, given); !resolved) return resolved;
+    }
+    return {};
+  }
+
+  result<void> resolve(simdjson::dom::key_value_pair field, const request_shape& shape, given_members& given) {
+    const json_value value(field.value);
+    const auto name = interpret_name(field.key, shape);
+    const bool unset = asks_for_nothing(value, name, shape.permission);
+    if (name.same == nullptr) {
+      if (name.significant != nullptr) return unset ? result<void>() : unsupported_member(field.key, *name.significant);
+      if (name.similar == nullptr || value.is_null() || given.contains(name.similar)) return {};
+      return misspelled_member(field.key, *name.similar);
+    }
+    if (unset && !name.respelled && !value.is_bool() && !value.is_number()) return {};
+    const auto other = given.find(name.same);
+    if (other != given.end() && !other->second.value.is_null()) {
+      const bool matters = !unset && (name.respelled || name.significant != nullptr);
+      if (!matters || value.to_text() == json_value(other->second.value).to_text()) return {};
+      return failure::validation(field.key, "contradicts '" + std::string(other->second.key) + "'; send one of them");
+    }
+    if (other != given.end()) new_names_[other->second.key.data()] = {};
+    given.insert_or_assign(name.same, field);
+    new_names_[field.key.data()] = name.same_name;
+    return name.same->nested ? check(value, *name.same->nested) : result<void>();
+  }
+
+  void write_object(json_writer& out, json_value object, const request_shape& shape) const {
+    end_slice_if_over();
+    out.begin_object();
+    for (const auto field : object.as_object()) {
+      const auto renamed = new_names_.find(field.key.data());
+      const auto name = renamed == new_names_.end() ? field.key : renamed->second;
+      if (name.empty()) continue;
+      const auto* member = find_declared(shape, name);
+      if (member != nullptr && member->nested)
+        write(out.key(name), json_value(field.value), *member->nested);
+      else
+        out.member_raw(name, json_value(field.value).to_text());
+    }
+    out.end_object();
+  }
+
+  /// By the address of the key in the parsed document. An empty name drops the member.
+  std::map<const char*, std::string_view> new_names_;
+};
+
+std::optional<bool> parse_flag(std::string_view text) {
+  if (text == "true" || text == "True" || text == "1") return true;
+  if (text == "false" || text == "False" || text == "0") return false;
+  return std::nullopt;
+}
+
+}  // namespace
+
+result<std::optional<std::string>> normalize_members(json_value json, const request_shape& shape) {
+  member_normalizer normalizer;
+  if (auto checked = normalizer.check(json, shape); !checked) return checked.error();
+  std::optional<std::string> text;
+  if (normalizer.renames()) {
+    json_writer out(text.emplace());
+    normalizer.write(out, json, shape);
+  }
+  return text;
+}
+
+result<void> check_parameter(std::string_view name, std::string& value, const request_shape& shape) {
+  const auto flag = parse_flag(value);
+  if (const auto* member = find_declared(shape, name)) {
+    if (!member->is_boolean) return {};
+    if (!flag) return failure::validation(name, "must be true or false");
+    value = *flag ? "true" : "false";
+    return {};
+  }
+  if (value.empty() && shape.permission == 'R') return {};
+  const auto found = interpret_name(name, shape);
+  if (found.same != nullptr && (found.respelled || found.significant != nullptr))
+    return misspelled_member(name, *found.same);
+  if (found.significant == nullptr)
+    return found.similar == nullptr ? result<void>() : misspelled_member(name, *found.similar);
+  if (flag == found.significant->default_is_true && (value != "0" || shape.permission == 'R')) return {};
+  return failure::validation(name, "is not a query parameter of this route; send it in the body if the route takes it");
+}
+
+}  // namespace waggle::rest

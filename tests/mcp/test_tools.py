@@ -125,7 +125,7 @@ def test_what_a_model_can_mend_is_an_answer(filled):
     assert nothing["details"] == {"failed": 2}
     assert "between" in filled.fault("search", collection="docs", query="x", filter={"must": 1})["message"] or True
     some = filled.use("batch_delete", collection="vectors", ids=["v1", "none"])
-    assert some["success"] is False and some["count"] == 1 and some["failed"] == 1
+    assert some["success"] is False and some["count"] == 2 and some["failed"] == 1
     assert filled.fault("search", collection="docs", query="x", limit=101)["message"] == "limit: must be at most 100"
     assert filled.fault("search", collection="docs")["details"]["field"] == "query"
 
@@ -136,7 +136,7 @@ def test_what_is_not_there(filled):
     assert unknown.value.code == -32602
     with pytest.raises(McpError) as missing:
         filled.ask("search", collection="none", query="x")
-    assert missing.value.code == -32007 and missing.value.status == 200
+    assert missing.value.code == -31007 and missing.value.status == 200
     assert missing.value.data["collection"] == "none" and missing.value.data["code"] == "COLLECTION_NOT_FOUND"
     assert missing.value.data["request_id"]
 

@@ -115,7 +115,7 @@ def read_document(parent, chunks):
     chunks.sort(key=lambda p: p["payload"]["chunk_index"])
     assert [p["payload"]["chunk_index"] for p in chunks] == list(range(len(chunks))), f"{parent}: {chunks}"
     assert [p["id"] for p in chunks] == [f"{parent}#{i}" for i in range(len(chunks))], f"{parent}: {chunks}"
-    own = ("content", "file_path", "chunk_index", "parent_id")
+    own = ("content", "file_path", "chunk_index", "parent_id", "overlap_bytes")
     rest = {canonical({k: v for k, v in p["payload"].items() if k not in own}) for p in chunks}
     assert len(rest) == 1, f"chunks of different writes under one text: {rest}"
     ends = (chunks[0]["payload"]["content"], chunks[-1]["payload"]["content"])

@@ -118,7 +118,9 @@ void replica::begin_core() {
     return state_machine::make_durable(kv, group, log_index(upto));
   };
   storage_ = std::make_unique<rocks_raft_storage>(node_.kv, group_, storage_executor(), std::move(durable));
-  core_ = std::make_unique<raft_core>(options_of(node_, group_), *storage_, transport_, node_.time);
+  auto options = options_of(node_, group_);
+  options.without = world_.disabled_safeguard();
+  core_ = std::make_unique<raft_core>(std::move(options), *storage_, transport_, node_.time);
   core_->set_apply([this](std::uint64_t index, std::string_view data) {
     if (index > status_.applied) to_apply_.push_back({log_index(index), std::string(data)});
   });

@@ -41,6 +41,8 @@ class replica_world {
   virtual std::function<void(call)> way_back() = 0;
   /// Shards and catalogs that are in memory take what changed; `done` when all have, at once if there are none.
   virtual void tell(applied_batch& changes, call done) = 0;
+  /// Only the simulator's mutants name one.
+  virtual raft_safeguard disabled_safeguard() const { return raft_safeguard::none; }
 
  protected:
   ~replica_world() = default;
@@ -107,6 +109,7 @@ class replica {
   void tell_and_answer(applied_batch batch);
   void rest();
   void tick();
+  std::int64_t beat_us() const;
   bool is_quiet() const;
   void tick_later();
 

@@ -9,11 +9,14 @@
 namespace waggle {
 namespace {
 constexpr std::int64_t tick_us = 100'000, lagging_us_max = 3'000'000;
-
-/// Of whole ticks; at the same ones for all groups of a node, whenever each has spoken last.
-std::int64_t beat_us(const group_services& node) { return tick_us * std::max<std::int64_t>(1, std::int64_t{1000} * node.place.heartbeat_ms / tick_us); }
-bool is_time_to_beat(const group_services& node) { return node.time.steady_us() % beat_us(node) < tick_us; }
 }  // namespace
+
+/// Of whole ticks; at the same ones for all groups of a node, whenever each has spoken last. Less than a tick only where the lease needs it.
+std::int64_t replica::beat_us() const {
+  auto us = std::max(tick_us, std::int64_t{1000} * node_.place.heartbeat_ms);
+  if (core_) us = std::min(us, std::int64_t{1000} * core_->heartbeat_ms_max());
+  return us < tick_us ? us : us - us % tick_us;
+}
 
 void replica::forget(log_index upto, told answer) {
   if (!core_) return answer(refused_write(failed_by_));
@@ -73,7 +76,7 @@ void replica::tick() {
   const bool state_wanted = node_.peers && node_.peers->wants_state(group_);
   if (core_)
     drive([&] {
-      is_time_to_beat(node_) ? core_->beat() : core_->tick();
+      node_.time.steady_us() % beat_us() < tick_us ? core_->beat() : core_->tick();
       status_.disk_full = disk_.full();
       go_on_forgetting();
       watch_.end_waits(node_.time.steady_us());
@@ -87,14 +90,14 @@ void replica::tick() {
 /// Nothing was written since the last tick, and no election can be due before the next heartbeat.
 bool replica::is_quiet() const {
   return core_ && core_->last_index() == ticked_index_ && core_->commit_index() == ticked_index_ && forgetting_.empty() &&
-         node_.time.steady_us() + beat_us(node_) - core_->caught_up_us() < std::int64_t{1000} * node_.place.election_timeout_ms;
+         node_.time.steady_us() + beat_us() - core_->caught_up_us() < std::int64_t{1000} * node_.place.election_timeout_ms;
 }
 
 /// All groups of a node at the same moment: so their heartbeats travel together. One that is quiet needs no ticks between them.
 void replica::tick_later() {
   dozes_ = is_quiet();
   if (core_) ticked_index_ = core_->last_index();
-  const auto every_us = dozes_ ? beat_us(node_) : tick_us;
+  const auto every_us = dozes_ ? beat_us() : std::min(tick_us, beat_us());
   world_.after(std::chrono::microseconds(every_us - node_.time.steady_us() % every_us), [this, number = ++ticks_planned_] {
     if (number != ticks_planned_) return;
     dozes_ = false;

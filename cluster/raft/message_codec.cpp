@@ -34,7 +34,7 @@ bool read_flag(byte_reader& in) {
 }  // namespace
 
 bool encode_raft_message(const raft_message& message, std::string_view sender_address, std::int64_t stamp_us,
-                         std::string& text, std::optional<std::uint64_t> follower_us) {
+                         std::string& text, std::optional<std::uint64_t> follower_us, std::uint16_t promise_ms) {
   byte_writer out(text);
   out.fixed(message_version);
   out.fixed(static_cast<std::uint8_t>(message.type));
@@ -42,6 +42,7 @@ bool encode_raft_message(const raft_message& message, std::string_view sender_ad
   if (follower_us) {
     sender.push_back('\0');
     byte_writer(sender).fixed(*follower_us);
+    if (promise_ms != 0) byte_writer(sender).fixed(promise_ms);
   }
   out.text(sender);
   switch (message.type) {
@@ -124,6 +125,8 @@ bool decoded_raft_message::decode(std::uint64_t sender, std::string_view bytes) 
     byte_reader behind(std::string_view(address_).substr(end + 1));
     const auto moment = behind.fixed<std::uint64_t>();
     if (behind.ok()) follower_us_ = moment;
+    const auto promise = behind.fixed<std::uint16_t>();
+    if (behind.ok()) promise_ms_ = promise;
   }
   message_.server_id = sender;
   message_.server_address = address_.c_str();

@@ -11,7 +11,8 @@
 // A stamp is the leader's steady clock in microseconds, negative when no quorum has confirmed it for an election timeout; the result
 // brings back the newest one that its sender has seen, without the sign.
 // Append entries and its result also carry a moment by the follower's clock (8 bytes), behind the address and a zero byte: older nodes
-// read an address up to there.
+// read an address up to there. In a result, the milliseconds for which the follower withholds its vote follow (2 bytes); release 0.1.0
+// neither writes nor reads them.
 // There is no install snapshot: a peer that needs one is brought up to date outside of raft.
 #include <optional>
 #include <string>
@@ -23,7 +24,7 @@ namespace waggle {
 
 /// False for a message that has no form here.
 bool encode_raft_message(const raft_message& message, std::string_view sender_address, std::int64_t stamp_us,
-                         std::string& out, std::optional<std::uint64_t> follower_us = {});
+                         std::string& out, std::optional<std::uint64_t> follower_us = {}, std::uint16_t promise_ms = 0);
 
 /// A decoded message; its entries' memory is given to C-raft by `release_entries`, or freed.
 class decoded_raft_message {
@@ -39,6 +40,7 @@ class decoded_raft_message {
   const raft_message& message() const { return message_; }
   std::int64_t stamp_us() const { return stamp_us_; }  ///< 0: it carries none
   std::optional<std::uint64_t> follower_us() const { return follower_us_; }  ///< none: from an older node
+  std::optional<std::uint16_t> promise_ms() const { return promise_ms_; }    ///< likewise
   /// C-raft's receive callback owns the entries from now on.
   void release_entries() { entries_ = nullptr; }
 
@@ -48,6 +50,7 @@ class decoded_raft_message {
   std::string address_;
   std::int64_t stamp_us_ = 0;
   std::optional<std::uint64_t> follower_us_;
+  std::optional<std::uint16_t> promise_ms_;
   raft_entry* entries_ = nullptr;
 };
 

@@ -98,6 +98,9 @@ void raft_core::impl::settle() {
     } else if (leads() && !lead.early.empty() && has_stored_own_entry()) {
       const auto answer = lead.early.extract(lead.early.begin());
       static_cast<void>(hear(answer.key(), answer.mapped()));
+    } else if (early_invitation && appends.empty()) {
+      const auto [leader, text] = *std::exchange(early_invitation, std::nullopt);
+      static_cast<void>(hear(leader, text));
     } else {
       break;
     }
@@ -171,7 +174,7 @@ result<void> raft_core::impl::begin(raft_storage_listener* self) {
   storage.attach(self);
   const bool joining = loaded.empty() && opts.joins;
   if (!loaded.empty()) {
-    votes_from_us = time.steady_us() + opts.election_timeout_ms * 1000;
+    votes_from_us = time.steady_us() + std::int64_t{1000} * std::max(opts.election_timeout_ms, promise_ms_max);
   } else if (!joining) {
     if (auto begun = bootstrap(); begun.has_error()) return begun;
   }
@@ -275,7 +278,7 @@ void raft_core::tick() {
   auto& self = *impl_;
   if (!self.running) return;
   self.take_turn_to_campaign();
-  self.enter([&] { self.on_tick(&self.io); });
+  self.enter([&] { self.run_timers(); });
   // C-raft looks whether to take a snapshot only when something commits. A log that is too big while nothing does (or
   // that refuses proposals) gets a barrier to commit.
   if (!self.leads() || !self.to_be_trimmed() || self.snapshot || !self.appends.empty()) return;

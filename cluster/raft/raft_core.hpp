@@ -33,6 +33,9 @@
 
 namespace waggle {
 
+/// A rule that the simulator can switch off, to show that it finds the resulting fault. A node keeps all of them.
+enum class raft_safeguard : std::uint8_t { none, store_before_campaign, promised_lease, one_vote_per_term };
+
 struct raft_options {
   std::uint64_t self_id = 1;      ///< > 0, unique in the group
   std::string address = "local";  ///< of this node, kept in the group's configuration; not empty
@@ -47,6 +50,7 @@ struct raft_options {
   /// Above this the log is trimmed to half of it, as far as set_applied allows; at twice this, proposals are refused.
   std::size_t log_memory_bytes_max = limits::raft_log_memory_bytes_max;
   std::uint64_t seed = 1;  ///< of election timeouts
+  raft_safeguard without = raft_safeguard::none;
 };
 
 class raft_core final : public raft_storage_listener {
@@ -124,6 +128,8 @@ class raft_core final : public raft_storage_listener {
   std::int64_t confirmed_us() const;
   /// Nobody else can lead before that, by this core's steady clock: no need to ask. 0: no such promise.
   std::int64_t lease_until_us() const;
+  /// A leader keeps its lease, and its followers, if it calls beat() at least this often. Voters' timeouts may be shorter than its own.
+  int heartbeat_ms_max() const;
   /// When all that is committed by now was all there was to commit, as its leader said: by this core's steady clock. 0: never.
   std::int64_t caught_up_us() const;
   /// How far a member's log is known to be the leader's; 0: not known, or this core doesn't lead.

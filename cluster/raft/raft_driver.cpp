@@ -9,6 +9,19 @@
 #include "cluster/raft/message_codec.hpp"
 
 namespace waggle {
+namespace {
+/// C-raft leaves a barrier, and the end of a configuration, uninitialized: those bytes may be a piece of any tenant's data.
+void clear_padding(int type, const raft_buffer& entry) {
+  if (type == RAFT_COMMAND) return;
+  auto* bytes = static_cast<char*>(entry.base);
+  std::size_t used = 0;
+  if (type == RAFT_CHANGE) {
+    used = 1 + 8;  // version and count; then each id, address with its zero byte, and role
+    for (const auto& member : decode_members({bytes, entry.len})) used += 8 + member.address.size() + 1 + 1;
+  }
+  if (used < entry.len) std::memset(bytes + used, 0, entry.len - used);
+}
+}  // namespace
 
 raft_buffer copy_buffer(std::string_view data) {
   raft_buffer buffer{raft_malloc(std::max<std::size_t>(data.size(), 1)), data.size()};
@@ -31,6 +44,7 @@ result<std::string> encode_members(const std::vector<raft_member>& members) {
   const bool ok = to_craft(members, configuration) && !members.empty() && raft_configuration_encode(&configuration, &encoded) == 0;
   raft_configuration_close(&configuration);
   if (!ok) return failure::internal("raft: the bootstrap configuration is not valid");
+  clear_padding(RAFT_CHANGE, encoded);
   std::string text(static_cast<const char*>(encoded.base), encoded.len);
   raft_free(encoded.base);
   return text;
@@ -186,6 +200,7 @@ void raft_core::impl::append(raft_io_append* request, const raft_entry* entries,
   const auto first = window.last_index() + 1;
   for (unsigned i = 0; i < n; ++i) {
     const auto& buffer = entries[i].buf;
+    clear_padding(entries[i].type, buffer);
     views[i] = {entries[i].term,
                 static_cast<raft_record_type>(entries[i].type),
                 {static_cast<const char*>(buffer.base), buffer.len}};
@@ -197,9 +212,16 @@ void raft_core::impl::append(raft_io_append* request, const raft_entry* entries,
 }
 
 int raft_core::impl::send(raft_io_send* request, const raft_message& message) {
-  if (pending_failure) {
-    sent.push_back(request);
+  // TimeoutNow has no callback, and its request is freed with the transfer.
+  const auto accepted = [&] {
+    if (request->cb) sent.push_back(request);
     return 0;
+  };
+  // An append that completes after the leader was given up is answered to nobody.
+  if (pending_failure || message.server_id == 0) return accepted();
+  if (message.type == RAFT_IO_TIMEOUT_NOW && !may_invite(message.server_id)) {
+    request->data = nullptr;  // C-raft takes it for unsent, and tries again when the successor has stored more
+    return accepted();
   }
   std::string bytes;
   auto said = message;
@@ -214,10 +236,10 @@ int raft_core::impl::send(raft_io_send* request, const raft_message& message) {
   if (auto& r = said.request_vote_result; said.type == RAFT_IO_REQUEST_VOTE_RESULT && !r.vote_granted) r.term = std::max(r.term, raft.current_term);
   // A part says nothing about how far the log is committed, so it has no date.
   const auto follower_us = said.type == RAFT_IO_APPEND_ENTRIES && cut_to_part(said) ? 0 : follower_clock_for(said);
-  if (!encode_raft_message(said, opts.address, stamp_for(said), bytes, follower_us)) return RAFT_NOCONNECTION;
+  const auto promised = static_cast<std::uint16_t>(said.type == RAFT_IO_APPEND_ENTRIES_RESULT ? promise_ms() : 0);
+  if (!encode_raft_message(said, opts.address, stamp_for(said), bytes, follower_us, promised)) return RAFT_NOCONNECTION;
   transport.send(message.server_id, std::move(bytes));
-  sent.push_back(request);
-  return 0;
+  return accepted();
 }
 
 int raft_core::impl::plan_snapshot(raft_buffer** buffers, unsigned* n) {

@@ -9,10 +9,18 @@
 #include "cluster/raft/craft.hpp"
 #include "cluster/raft/log_window.hpp"
 #include "cluster/raft/raft_core.hpp"
+#include "storage/kv/function_ref.hpp"
 
 namespace waggle {
 
 class decoded_raft_message;
+
+/// How fast a clock runs at least, by another one.
+inline constexpr std::int64_t clock_percent_min = 80;
+/// A follower promises its leader to vote for nobody else for a while. Both bounds are part of the protocol. The lower one is the
+/// shortest election timeout of release 0.1.0, which states no promise. A restarted node waits out the upper one, because it does
+/// not know what its timeout was before.
+inline constexpr int promise_ms_min = 50, promise_ms_max = 1000;
 
 /// Copies into memory that C-raft may free.
 raft_buffer copy_buffer(std::string_view data);
@@ -42,6 +50,7 @@ struct raft_core::impl {
     std::int64_t stamp_us = 0;   ///< what it answers
     std::int64_t came_us = 0;
     std::uint64_t clock_us = 0;  ///< the peer's, when it was sent; 0: an older node, which does not tell
+    int promise_ms = 0;          ///< counted from stamp_us
   };
   /// Of the term in which this core leads.
   struct leadership {
@@ -113,6 +122,7 @@ struct raft_core::impl {
   const std::uint64_t clock_begins;  ///< others are told its clock plus this, which no other life has
   std::uint64_t invited_to = 0;     ///< the term in which a leader has asked this core to campaign
   std::int64_t votes_from_us = 0;   ///< a life before this one may have promised its vote until then
+  std::optional<std::pair<std::uint64_t, std::string>> early_invitation;  ///< sender and TimeoutNow; waits for the appends
   std::deque<std::function<void()>> due;  ///< told to the owner when C-raft has returned
 
   impl(options o, raft_storage& s, raft_transport& t, const clock& c)
@@ -152,12 +162,16 @@ struct raft_core::impl {
   result<void> hear(std::uint64_t peer, std::string_view text);
   bool has_stored_own_entry() const { return window.term_of(raft.last_stored) == raft.current_term; }
   bool may_hear(std::uint64_t peer, const decoded_raft_message& message);
+  bool can_store(const raft_append_entries& sent_entries) const;
   void give_up_silent_leader();
   void take_turn_to_campaign();
   bool cut_to_part(raft_message& entries);
   void continue_behind_copy(std::uint64_t peer, std::uint64_t last);
   /// `hears`: a member that will have taken this core for the leader, if what is about to be said counts.
   std::int64_t confirmed_us(std::uint64_t hears = 0) const;
+  /// The latest moment that a quorum of voters reaches; 0 when this core does not lead.
+  std::int64_t reached_by_quorum(function_ref<std::int64_t(std::uint64_t)> moment_of) const;
+  std::uint64_t matched(std::uint64_t member) const;
   std::int64_t stamp_for(const raft_message& message) const;
   std::optional<std::uint64_t> follower_clock_for(const raft_message& message) const;
   void date_commit(const decoded_raft_message& received);
@@ -169,7 +183,18 @@ struct raft_core::impl {
   void append_barrier();
   void tell_behind();
   result<void> change(const std::function<int(raft_change*, raft_change_cb)>& begin, changed_fn done);
+  // raft_elections.cpp
+  bool must_store_first() const;
+  void run_timers();
+  bool may_vote(const raft_request_vote& request) const;
+  /// The voter with the longest stored log, and among those the last to answer; 0: there is none.
+  std::uint64_t best_successor() const;
+  bool may_invite(std::uint64_t successor) const;
+  void end_earlier_transfer();
+  answer answer_of(std::uint64_t member) const;
 
+  bool keeps(raft_safeguard rule) const { return opts.without != rule; }
+  int promise_ms() const { return std::min(opts.election_timeout_ms, promise_ms_max); }
   bool leads() const { return running && raft.state == RAFT_LEADER; }
   /// The state machine holds everything up to here, given that C-raft has delivered everything up to `delivered`.
   std::uint64_t held_by_state_machine(std::uint64_t delivered) const {

@@ -16,8 +16,6 @@
 
 namespace waggle {
 namespace {
-/// How fast a clock runs at least, by another one.
-constexpr std::int64_t clock_percent_min = 80;
 constexpr int probe_state = 0;     ///< PROGRESS__PROBE
 constexpr int pipeline_state = 1;  ///< PROGRESS__PIPELINE
 constexpr int snapshot_state = 2;  ///< PROGRESS__SNAPSHOT
@@ -34,6 +32,8 @@ result<void> raft_core::impl::hear(std::uint64_t peer, std::string_view text) {
   } else if (decoded.message().type == RAFT_IO_APPEND_ENTRIES_RESULT) {
     // Lost, it would hold up everything until the next heartbeat: C-raft says nothing more to a peer of which it knows nothing.
     lead.early.insert_or_assign(peer, text);
+  } else if (decoded.message().type == RAFT_IO_TIMEOUT_NOW) {
+    early_invitation.emplace(peer, text);  // the leader sends it only once
   }
   return {};
 }
@@ -42,27 +42,41 @@ bool raft_core::impl::may_hear(std::uint64_t peer, const decoded_raft_message& r
   const auto& message = received.message();
   if (message.type == RAFT_IO_APPEND_ENTRIES) {
     const auto& m = message.append_entries;
+    // A stamp that is echoed is a promise, and only a message that reaches C-raft restarts the election timer.
+    if (!can_store(m)) return false;
     const auto stamp_us = std::abs(received.stamp_us());
     const bool newer = heard_leader.leader != peer || heard_leader.term != m.term || heard_leader.stamp_us < stamp_us;
     if (newer && m.term >= raft.current_term) {
       heard_leader = {peer, m.term, stamp_us};
       date_commit(received);
     }
-    // Who applies more slowly than he is sent to must not hold it all in memory. It is sent again.
-    if (m.n_entries > 0 && window.bytes() > 2 * opts.log_memory_bytes_max && held_by_state_machine(raft.last_applied) < raft.last_applied)
-      return false;
   } else if (message.type == RAFT_IO_APPEND_ENTRIES_RESULT && leads()) {
     const auto& m = message.append_entries_result;
     if (auto& last = lead.heard[peer]; m.term == lead.term && last.stamp_us < received.stamp_us())
-      last = {received.stamp_us(), time.steady_us(), received.follower_us().value_or(0)};
+      last = {received.stamp_us(), time.steady_us(), received.follower_us().value_or(0), received.promise_ms().value_or(promise_ms_min)};
     if (m.rejected > 0) continue_behind_copy(peer, m.last_log_index);
     return m.rejected > 0 || has_stored_own_entry();
   } else if (message.type == RAFT_IO_REQUEST_VOTE) {
     give_up_silent_leader();
-    return message.request_vote.disrupt_leader || time.steady_us() >= votes_from_us;
+    return may_vote(message.request_vote);
   } else if (message.type == RAFT_IO_TIMEOUT_NOW) {
+    if (must_store_first()) return false;
     invited_to = message.timeout_now.term + 1;
   }
+  return true;
+}
+
+/// What is refused here is sent again.
+bool raft_core::impl::can_store(const raft_append_entries& sent_entries) const {
+  const auto& m = sent_entries;
+  // Who applies more slowly than he is sent to must not hold it all in memory.
+  if (m.n_entries > 0 && window.bytes() > 2 * opts.log_memory_bytes_max && held_by_state_machine(raft.last_applied) < raft.last_applied)
+    return false;
+  // No truncation under an append. If a later leader brought the same entry back, C-raft would count it as stored twice, and free
+  // the wrong copy.
+  if (appends.empty() || m.term < raft.current_term) return true;
+  for (unsigned i = 0; i < m.n_entries; ++i)
+    if (const auto own = window.term_of(m.prev_log_index + 1 + i); own != 0 && own != m.entries[i].term) return false;
   return true;
 }
 
@@ -158,6 +172,7 @@ void raft_core::impl::date_commit(const decoded_raft_message& received) {
 }
 
 void raft_core::impl::begin_term() {
+  end_earlier_transfer();
   lead = {};
   lead.term = raft.current_term;
   // A lone voter has nobody else's entries, and needs no answers.
@@ -211,6 +226,7 @@ void raft_core::impl::undo_members(std::uint64_t from) {
   raft_configuration_close(&raft.configuration);
   to_craft(made_members.empty() ? std::vector<raft_member>() : made_members.rbegin()->second, raft.configuration);
   raft.configuration_index = made_members.empty() ? 0 : made_members.rbegin()->first;
+  find_uncommitted_members();
 }
 
 /// C-raft takes what it finds in its log for committed.
@@ -268,7 +284,7 @@ result<void> raft_core::transfer(std::uint64_t to) {
   auto* request = new ::raft_transfer_request{};
   int code = 0;
   self.enter([&] {
-    code = raft_transfer(&self.raft, request, to, [](struct raft_transfer* over) { delete over; });
+    code = raft_transfer(&self.raft, request, to != 0 ? to : self.best_successor(), [](struct raft_transfer* over) { delete over; });
     if (code == 0) self.lead.given_away = true;
   });
   if (code == 0) return {};
@@ -326,25 +342,20 @@ bool raft_core::settled() const {
 std::int64_t raft_core::confirmed_us() const { return impl_->confirmed_us(); }
 
 std::int64_t raft_core::impl::confirmed_us(std::uint64_t hears) const {
+  return reached_by_quorum([&](std::uint64_t voter) { return voter == hears ? time.steady_us() : answer_of(voter).stamp_us; });
+}
+
+std::int64_t raft_core::impl::reached_by_quorum(function_ref<std::int64_t(std::uint64_t)> moment_of) const {
   if (!leads() || lead.term != raft.current_term) return 0;
   std::vector<std::int64_t> voters;
   for (unsigned i = 0; i < raft.configuration.n; ++i) {
     const auto& server = raft.configuration.servers[i];
-    if (server.role != RAFT_VOTER) continue;
-    const auto heard = lead.heard.find(server.id);
-    voters.push_back(server.id == opts.self_id || server.id == hears ? time.steady_us() : heard == lead.heard.end() ? 0 : heard->second.stamp_us);
+    if (server.role == RAFT_VOTER) voters.push_back(moment_of(server.id));
   }
   if (voters.empty()) return 0;
   const auto quorum = voters.begin() + static_cast<std::ptrdiff_t>(voters.size() / 2);
   std::nth_element(voters.begin(), quorum, voters.end(), std::greater<>());
   return *quorum;
-}
-
-std::int64_t raft_core::lease_until_us() const {
-  const auto& self = *impl_;
-  const auto confirmed = confirmed_us();
-  if (confirmed == 0 || self.lead.given_away) return 0;
-  return confirmed + std::int64_t{self.opts.election_timeout_ms} * 10 * clock_percent_min;
 }
 
 std::int64_t raft_core::caught_up_us() const {
@@ -354,9 +365,10 @@ std::int64_t raft_core::caught_up_us() const {
   return self.raft.commit_index >= self.known.index ? self.known.at_us : 0;
 }
 
-std::uint64_t raft_core::matched(std::uint64_t member) const {
-  const auto& raft = impl_->raft;
-  if (!impl_->leads()) return 0;
+std::uint64_t raft_core::matched(std::uint64_t member) const { return impl_->matched(member); }
+
+std::uint64_t raft_core::impl::matched(std::uint64_t member) const {
+  if (!leads()) return 0;
   for (unsigned i = 0; i < raft.configuration.n; ++i)
     if (raft.configuration.servers[i].id == member) return raft.leader_state.progress[i].match_index;
   return 0;

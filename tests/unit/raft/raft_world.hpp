@@ -9,6 +9,7 @@
 
 #include "cluster/raft/raft_core.hpp"
 #include "memory_storage.hpp"
+#include "tests/support/raft_release_form.hpp"
 
 namespace waggle::test {
 
@@ -49,6 +50,8 @@ struct peer final : raft_transport {
   std::map<std::uint64_t, std::string> open;
   std::uint64_t applied = 0;
   bool joins = false;
+  bool disk_stalls = false, ticks = true;
+  int election_timeout_ms = raft_options().election_timeout_ms;  ///< of its next start
   std::size_t log_memory_bytes_max = limits::raft_log_memory_bytes_max;
   std::set<std::uint64_t> behind;  ///< peers that need more than the log
   std::unique_ptr<raft_core> core;
@@ -90,8 +93,8 @@ struct world {
     check_leases();
     time.now_ms += 20;
     for (auto& p : peers) {
-      if (p->disk.waiting() && (!lossy || random() % 2)) p->disk.complete();
-      if (time.now_ms % 100 == 0) p->core->tick();
+      if (p->disk.waiting() && !p->disk_stalls && (!lossy || random() % 2)) p->disk.complete();
+      if (p->ticks && time.now_ms % 100 == 0) p->core->tick();
     }
     deliver(lossy);
   }
@@ -112,6 +115,7 @@ struct world {
   std::uint64_t isolated = 0;
   std::uint64_t steps_max = 0;    ///< that a letter takes
   std::set<std::uint64_t> older;  ///< nodes that know the first form of messages only
+  std::set<std::uint64_t> promise_nothing;  ///< nodes that answer as release 0.1.0 does
   std::function<bool(std::uint64_t from, std::uint64_t to)> lets = [](auto, auto) { return true; };
   std::map<std::uint64_t, std::string> truth;  ///< what any core applied, by index
   std::map<std::uint64_t, std::string> acked;
@@ -130,12 +134,14 @@ inline std::string in_first_form(const std::string& message) {
 
 inline void peer::send(std::uint64_t to, std::string message) {
   if (in.older.contains(id) || in.older.contains(to)) message = in_first_form(message);
+  if (in.promise_nothing.contains(id)) message = without_promise(message);
   in.mail.push_back({id, to, std::move(message), in.steps_max == 0 ? 0 : in.random() % (in.steps_max + 1)});
 }
 
 inline void peer::start() {
   raft_options opts{.self_id = id, .address = "node-" + std::to_string(id), .seed = in.random()};
   opts.joins = joins;
+  opts.election_timeout_ms = election_timeout_ms;
   opts.log_memory_bytes_max = log_memory_bytes_max;
   for (std::uint64_t i = 1; i <= 3; ++i) opts.bootstrap.push_back({i, "node-" + std::to_string(i), raft_role::voter});
   core = std::make_unique<raft_core>(opts, disk, *this, time);

@@ -1,0 +1,235 @@
+// The rules that C-raft 0.15 lacks for votes, campaigns, truncation and leases. Some tests play a node's peers
+// themselves.
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+
+#include "cluster/raft/message_codec.hpp"
+#include "raft_world.hpp"
+
+using namespace waggle;
+using test::peer;
+using test::world;
+
+namespace {
+
+void run(world& w, int ms) {
+  for (const auto end = w.time.now_ms + ms; w.time.now_ms < end;) w.step(false);
+}
+
+void run_until(world& w, const std::function<bool()>& done) {
+  for (int i = 0; i < 2000 && !done(); ++i) w.step(false);
+  REQUIRE(done());
+}
+
+/// Makes node 1 the leader.
+peer& lead(world& w) {
+  auto& first = *w.peers[0];
+  run_until(w, [&] { return w.leader() && w.leader()->core->settled(); });
+  run(w, 500);
+  if (w.leader() != &first) REQUIRE(w.leader()->core->transfer(1).has_value());
+  run_until(w, [&] { return first.core->settled(); });
+  run(w, 500);
+  return first;
+}
+
+void restart(peer& node, int election_timeout_ms) {
+  node.election_timeout_ms = election_timeout_ms;
+  node.crash(9);
+}
+
+void tell(peer& node, std::uint64_t from, const raft_message& message, std::int64_t stamp_us = 0) {
+  std::string bytes;
+  REQUIRE(encode_raft_message(message, "node-" + std::to_string(from), stamp_us, bytes));
+  REQUIRE(node.core->on_message(from, bytes).has_value());
+}
+
+/// One command of `entry_term`.
+void append(peer& node, std::uint64_t from, raft_append_entries head, raft_term entry_term, std::string data,
+            std::int64_t stamp_us = 1) {
+  raft_entry entry{entry_term, RAFT_COMMAND, {data.data(), data.size()}, nullptr};
+  head.entries = &entry;
+  head.n_entries = 1;
+  tell(node, from, {.type = RAFT_IO_APPEND_ENTRIES, .append_entries = head}, stamp_us);
+}
+
+/// What `read` finds in the undelivered messages of one type.
+template <class Read>
+std::vector<std::uint64_t> posted(const world& w, int type, Read read) {
+  std::vector<std::uint64_t> found;
+  for (const auto& letter : w.mail) {
+    decoded_raft_message decoded;
+    REQUIRE(decoded.decode(letter.from, letter.bytes));
+    if (decoded.message().type == type) found.push_back(static_cast<std::uint64_t>(read(decoded)));
+  }
+  return found;
+}
+
+bool is_posted(const world& w, int type) {
+  return !posted(w, type, [](const auto&) { return 0; }).empty();
+}
+
+/// Node 1 loses its quorum while a transfer to node 2 is open.
+peer& step_down_during_transfer(world& w) {
+  auto& old = lead(w);
+  w.lets = [](auto, auto) { return false; };
+  REQUIRE(old.core->transfer(2).has_value());
+  tell(old, 3, {.type = RAFT_IO_APPEND_ENTRIES_RESULT, .append_entries_result = {old.core->term() + 1, 1, 1}});
+  REQUIRE_FALSE(old.core->is_leader());
+  w.mail.clear();
+  return old;
+}
+
+}  // namespace
+
+TEST_CASE("raft safety: a node that is storing a membership change does not lose it to a campaign") {
+  world w(1);
+  auto& old = lead(w);
+  auto& slow = *w.peers[1];
+  slow.disk_stalls = true;
+  w.add();
+  REQUIRE(old.core->add_member(4, "node-4", [](const result<void>&) {}).has_value());
+  run(w, 200);
+  REQUIRE(old.core->members_committed());
+
+  SUBCASE("the leader waits with TimeoutNow") {
+    REQUIRE(old.core->transfer(slow.id).has_value());
+    CHECK_FALSE(is_posted(w, RAFT_IO_TIMEOUT_NOW));
+    run(w, 200);
+  }
+  SUBCASE("a leader of release 0.1.0 does not wait") {
+    w.isolated = old.id;
+    const auto term = old.core->term();
+    tell(slow, old.id, {.type = RAFT_IO_TIMEOUT_NOW, .timeout_now = {term, old.core->last_index(), term}});
+    old.core->stop();
+    run(w, 200);
+  }
+  SUBCASE("its election timeout passes") {
+    w.isolated = old.id;
+    w.peers[2]->ticks = false;
+    run(w, 4000);
+    CHECK(slow.core->leader_id() == 0);
+  }
+  const auto stored_ms = w.time.now_ms;
+  slow.disk_stalls = false;
+  run_until(w, [&] { return slow.core->settled(); });
+  CHECK(slow.core->members().size() == 4);
+  if (w.peers[2]->ticks) CHECK(w.time.now_ms - stored_ms < 500);  // a transfer waits for no timeout
+}
+
+TEST_CASE("raft safety: a transfer without a target goes to the voter that has stored most") {
+  world w(2);
+  auto& old = lead(w);
+  w.peers[1]->disk_stalls = true;
+  REQUIRE(old.propose({"x"}).has_value());
+  run(w, 200);
+  REQUIRE(old.core->transfer(0).has_value());
+  run(w, 500);
+  CHECK(w.peers[2]->core->settled());
+}
+
+TEST_CASE("raft safety: the target of a transfer gets no second vote in a term") {
+  world w(3);
+  auto& old = step_down_during_transfer(w);
+  const auto term = old.core->term() + 1;
+  for (const raft_id candidate : {3, 2, 3}) {
+    w.mail.clear();
+    tell(old, candidate,
+         {.type = RAFT_IO_REQUEST_VOTE,
+          .request_vote = {term, candidate, old.core->last_index(), term - 1, true, false}});
+    const auto votes = posted(w, RAFT_IO_REQUEST_VOTE_RESULT,
+                              [](const auto& m) { return m.message().request_vote_result.vote_granted; });
+    CHECK(std::ranges::count(votes, 1U) == (candidate == 3 ? 1 : 0));
+  }
+}
+
+TEST_CASE("raft safety: a leader that is re-elected during its own transfer begins its term with a barrier") {
+  world w(4);
+  auto& old = step_down_during_transfer(w);
+  const auto term = old.core->term(), last = old.core->last_index();
+  tell(old, 3, {.type = RAFT_IO_APPEND_ENTRIES, .append_entries = {term, last, term - 1, last}});
+  tell(old, 3, {.type = RAFT_IO_TIMEOUT_NOW, .timeout_now = {term, last, term - 1}});
+  w.lets = [](auto, auto) { return true; };
+  run(w, 400);
+  REQUIRE(old.core->is_leader());
+  CHECK(old.core->commit_index() == last + 1);
+}
+
+TEST_CASE("raft safety: barriers and configurations hold nothing of the heap") {
+  raft_heap dirty{nullptr, [](void*, std::size_t n) { return std::memset(std::malloc(n), 0xA5, n); },
+                  [](void*, void* p) { std::free(p); },
+                  [](void*, std::size_t count, std::size_t n) { return std::calloc(count, n); },
+                  [](void*, void* p, std::size_t n) { return std::realloc(p, n); }};
+  raft_heap_set(&dirty);
+  const std::shared_ptr<void> restore(nullptr, [](void*) { raft_heap_set_default(); });
+  world w(5);
+  auto& leader = lead(w);
+  REQUIRE(leader.core->remove_member(3, [](const result<void>&) {}).has_value());
+  run(w, 200);
+  REQUIRE(leader.disk.disk.entries.size() >= 3);
+  for (const auto& entry : leader.disk.disk.entries) CHECK(entry.data.find('\xA5') == std::string::npos);
+}
+
+TEST_CASE("raft safety: a lease ends before a new leader begins, whatever the election timeouts are") {
+  world w(6);
+  int follower_ms = 200;
+  SUBCASE("the followers' are shorter") {}
+  SUBCASE("the followers run release 0.1.0") { w.promise_nothing = {2, 3}; }
+  SUBCASE("the followers restart with shorter ones") { follower_ms = 6000; }
+  for (auto& node : w.peers) restart(*node, node->id == 1 ? 6000 : follower_ms);
+  auto& old = lead(w);
+  run_until(w, [&] { return old.has_lease(); });
+  w.isolated = old.id;
+  if (follower_ms != 200)
+    for (const auto i : {1, 2}) restart(*w.peers[i], 200);
+  run_until(w, [&] { return w.leader() && w.leader()->core->settled(); });
+  CHECK_FALSE(old.has_lease());
+}
+
+TEST_CASE("raft safety: a leader keeps its lease among followers of release 0.1.0 by more heartbeats") {
+  world w(7);
+  auto& leader = lead(w);
+  CHECK(leader.core->heartbeat_ms_max() == 500);
+  w.promise_nothing = {2, 3};
+  for (int i = 0; i < 10; ++i) {
+    w.time.now_ms += 1;
+    leader.core->beat();
+    w.deliver(false);
+    w.deliver(false);
+    w.time.now_ms += leader.core->heartbeat_ms_max();
+    CHECK(leader.has_lease());
+  }
+}
+
+TEST_CASE("raft safety: the stamp of a message that is dropped for memory is not echoed") {
+  world w(8);
+  auto& node = *w.peers[0];
+  node.log_memory_bytes_max = 1000;
+  node.crash(0);
+  append(node, 2, {2, 1, 1, 1}, 2, std::string(3000, 'x'), 100);
+  append(node, 2, {2, 2, 2, 1}, 2, "dropped", 200);
+  REQUIRE(node.core->last_index() == 2);
+  node.disk.complete_all();
+  CHECK(posted(w, RAFT_IO_APPEND_ENTRIES_RESULT, [](const auto& m) { return m.stamp_us(); }) ==
+        std::vector<std::uint64_t>{100});
+}
+
+TEST_CASE("raft safety: an entry that is replaced and comes back while it is being stored counts once") {
+  world w(9);
+  auto& node = *w.peers[0];
+  append(node, 2, {2, 1, 1, 1}, 2, "first");
+  append(node, 3, {3, 1, 1, 1}, 3, "rival");
+  append(node, 2, {4, 1, 1, 1}, 2, "first");
+  append(node, 2, {4, 2, 2, 1}, 4, "not yet stored");
+  while (node.disk.waiting() > 1) node.disk.complete();
+  const auto acknowledged = [&w] {
+    return posted(w, RAFT_IO_APPEND_ENTRIES_RESULT,
+                  [](const auto& m) { return m.message().append_entries_result.last_log_index; })
+        .back();
+  };
+  CHECK(acknowledged() <= node.disk.disk.entries.size());
+  node.disk.complete();
+  CHECK(acknowledged() == 3);
+}

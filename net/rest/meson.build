@@ -1,7 +1,8 @@
 # Reading request bodies needs no node: a library of its own, for tests and fuzzers.
 rest_requests_lib = static_library('waggle_rest_requests',
   custom_target(kwargs: core_unit, output: 'rest_requests.unity.cpp', input: [
-    'collection_request.cpp', 'decoder.cpp', 'point_request.cpp', 'search_request.cpp', 'text_request.cpp']),
+    'collection_request.cpp', 'decoder.cpp', 'member_names.cpp', 'point_request.cpp', 'request_shape.cpp',
+    'search_request.cpp', 'text_chunks.cpp', 'text_request.cpp']),
   include_directories: root_inc, dependencies: [base_dep, payload_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [base_dep, payload_dep, text_dep])
 rest_deps = [rest_requests_dep, graphql_dep, audit_dep, bridge_dep, peers_dep, identity_dep, net_config_dep,
@@ -13,10 +14,10 @@ rest_lib = static_library('waggle_rest',
     'tenant_metrics.cpp', 'tenant_services.cpp', 'work_metrics.cpp']),
   custom_target(kwargs: async_unit, output: 'points.unity.cpp', input: [
     'collections.cpp', 'expiry.cpp', 'insert.cpp', 'shapes.cpp', 'vector_pages.cpp', 'vectors.cpp',
-    'write_support.cpp']),
+    'write_support.cpp', 'chunked_texts.cpp']),
   custom_target(kwargs: async_unit, output: 'search.unity.cpp', input: [
     'discovery.cpp', 'growth.cpp', 'openapi.cpp', 'route_schemas.cpp', 'schema_notation.cpp', 'search.cpp',
-    'search_support.cpp']),
+    'search_support.cpp', 'route_shapes.cpp']),
   custom_target(kwargs: async_unit, output: 'tenant_admin.unity.cpp', input: [
     'auth_addresses.cpp', 'auth_keys.cpp', 'auth_sessions.cpp', 'auth_users.cpp', 'auth_wire.cpp', 'keys.cpp',
     'migration.cpp', 'tenants.cpp', 'transfer.cpp', 'usage.cpp', 'usage_shapes.cpp']),

@@ -43,7 +43,13 @@ def test_every_protocol_reads_it(deployment, name):
 
 def test_the_content_is_exact_even_if_it_repeats_itself(single):
     name, draw = single.create(dimension=16), random.Random(7)
-    for pieces in (["a"], ["la "], ["a", " "], ["蜂", "蜜。", "é", "\n"], prose("w", 900).replace(" ", " ,").split(",")):
+    for pieces in (
+        ["a"],
+        ["la "],
+        ["a", " "],
+        ["蜂", "蜜。", "é", "\n"],
+        prose("w", 900).replace(" ", " ,").split(","),
+    ):
         for size, overlap in ((64, 0), (64, 63), (200, 7), (2048, 256), (1500, 700)):
             text = "".join(draw.choices(pieces, k=2500))
             assert len(insert(single, name, text, chunk_size=size, chunk_overlap=overlap)) > 1
@@ -102,7 +108,11 @@ def test_a_new_text_replaces_all_chunks(deployment, name):
 
 
 def test_what_cannot_apply_to_chunks_is_refused(deployment, name):
-    updates = {"vector": {"vector": [1] * 16}, "content": {"payload": {"content": "x"}}, "if_version": {"text": "x", "if_version": 1}}
+    updates = {
+        "vector": {"vector": [1] * 16},
+        "content": {"payload": {"content": "x"}},
+        "if_version": {"text": "x", "if_version": 1},
+    }
     for field, update in updates.items():
         refused = deployment.client.put(f"/collections/{name}/vectors/doc", update)
         assert refused.status == 400 and refused.error["details"]["field"] == field
@@ -130,6 +140,10 @@ def test_a_transfer_replaces_what_the_destination_has_under_the_id(deployment, n
 
 def test_a_copy_between_different_shard_counts_reports_the_right_ids(single):
     source, destination = single.create(shards=5), single.create(shards=1)
-    single.client.ok("PUT", f"/collections/{source}/points", {"points": [{"id": n, "vector": [1, n]} for n in range(10)]})
-    done = single.client.ok("POST", f"/collections/{source}/vectors/copy", {"destination": destination, "ids": list(range(20))})
+    single.client.ok(
+        "PUT", f"/collections/{source}/points", {"points": [{"id": n, "vector": [1, n]} for n in range(10)]}
+    )
+    done = single.client.ok(
+        "POST", f"/collections/{source}/vectors/copy", {"destination": destination, "ids": list(range(20))}
+    )
     assert [item["status"] for item in done["results"]] == ["ok"] * 10 + ["missing_in_src"] * 10

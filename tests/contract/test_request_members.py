@@ -13,7 +13,10 @@ POINT = {"id": "new", "vector": [1, 1]}
 @pytest.fixture
 def name(single):
     name = single.create(shards=1)
-    points = [{"id": who, "vector": [1, n], "payload": {"owner": who, "content": "honey", "file_path": who}} for n, who in enumerate(["bob", "ann"])]
+    points = [
+        {"id": who, "vector": [1, n], "payload": {"owner": who, "content": "honey", "file_path": who}}
+        for n, who in enumerate(["bob", "ann"])
+    ]
     single.client.ok("PUT", f"/collections/{name}/points", {"points": points})
     return name
 
@@ -31,7 +34,9 @@ def refused_field(response):
 def test_a_dry_run_in_any_spelling_changes_nothing(single, name, spelling):
     before = single.points(name)
     for route, more in (("bulk_update_metadata", {"patch": {"a": 1}}), ("delete_by_filter", {"dry_run": None})):
-        done = single.client.ok("POST", f"/collections/{name}/vectors/{route}", {"filter": OF_ANN, **more, spelling: True})
+        done = single.client.ok(
+            "POST", f"/collections/{name}/vectors/{route}", {"filter": OF_ANN, **more, spelling: True}
+        )
         assert done["matched"] == 1 and single.points(name) == before
     empty = single.create()
     assert Mcp(single.client).use("cleanup_empty_collections", **{spelling: True})["deleted_count"] == 0
@@ -42,7 +47,11 @@ def test_every_route_that_writes_has_a_dry_run_or_refuses_it(single):
     checked = 0
     for template, operations in single.client.ok("GET", "/openapi.json")["paths"].items():
         for method, operation in operations.items():
-            if method == "get" or operation["x-waggle-permission"] in "PAR" or template.startswith(("/qdrant", "/hub/events")):
+            if (
+                method == "get"
+                or operation["x-waggle-permission"] in "PAR"
+                or template.startswith(("/qdrant", "/hub/events"))
+            ):
                 continue
             path = re.sub(r"\{\w+\}", "none", template)
             response = single.client.request(method.upper(), path + "?dryRun=true")
@@ -61,9 +70,13 @@ def test_a_filter_under_another_name_filters(single, name):
     for member in ("where", "filters", "query_filter", "Filter"):
         query = {"vector": [1, 0], member: OF_ANN}
         assert ids(client.ok("POST", f"/collections/{name}/search", query)) == ["ann"]
-        assert ids(client.ok("POST", "/batch_search", {"collection": name, "queries": [query]})["results"][0]) == ["ann"]
+        assert ids(client.ok("POST", "/batch_search", {"collection": name, "queries": [query]})["results"][0]) == [
+            "ann"
+        ]
         assert ids(Mcp(client).use("search", collection=name, **query)) == ["ann"]
-        assert ids(client.ok("POST", "/semantic_search", {"collection": name, "query": "honey", member: OF_ANN})) == ["ann"]
+        assert ids(client.ok("POST", "/semantic_search", {"collection": name, "query": "honey", member: OF_ANN})) == [
+            "ann"
+        ]
     foreign = client.post(f"/collections/{name}/search", {"vector": [1, 0], "where": {"owner": "ann"}})
     assert refused_field(foreign).startswith("filter")
 
@@ -133,7 +146,14 @@ def test_a_collection_gets_the_dimension_and_metric_asked_for(single, settings):
 
 def test_harmless_members_and_unset_options_stay_accepted(single, name):
     client = single.client
-    unset = {"namespace": "", "where": {}, "cross_encoder_reranking": False, "group_by": None, "nprobe": 8, "trace": "x"}
+    unset = {
+        "namespace": "",
+        "where": {},
+        "cross_encoder_reranking": False,
+        "group_by": None,
+        "nprobe": 8,
+        "trace": "x",
+    }
     assert len(client.ok("POST", f"/collections/{name}/search?wait=true", {"vector": [1, 0], **unset})["results"]) == 2
     point = client.ok("GET", f"/collections/{name}/vectors/ann")
     client.ok("PUT", f"/collections/{name}/vectors/ann", point)
@@ -159,7 +179,9 @@ def test_context_filters_filter_unless_they_have_a_weight(single, name):
 
 
 def test_a_search_within_a_file(single, name):
-    assert ids(single.client.ok("POST", f"/collections/{name}/search/file", {"file_path": "ann", "within_file": True})) == ["ann"]
+    assert ids(
+        single.client.ok("POST", f"/collections/{name}/search/file", {"file_path": "ann", "within_file": True})
+    ) == ["ann"]
 
 
 def test_embed_takes_a_dimension(single):

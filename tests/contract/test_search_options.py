@@ -14,7 +14,14 @@ HYBRID = {"query": "honey", "vector": [1, 0]}
 def name(deployment):
     """Points with many equal scores, whose vectors and texts rank independently."""
     name, draw = deployment.create(), random.Random(3)
-    points = [{"id": n, "vector": [9, draw.randrange(20)], "payload": {"content": "honey" + " wax" * draw.randrange(1, 20), "file_path": "a"}} for n in range(COUNT)]
+    points = [
+        {
+            "id": n,
+            "vector": [9, draw.randrange(20)],
+            "payload": {"content": "honey" + " wax" * draw.randrange(1, 20), "file_path": "a"},
+        }
+        for n in range(COUNT)
+    ]
     deployment.client.ok("PUT", f"/collections/{name}/points", {"points": points})
     return name
 
@@ -50,11 +57,17 @@ def test_pages_in_batches_and_other_protocols(deployment, name):
     client = deployment.client
 
     def in_a_batch(**page):
-        return client.ok("POST", "/batch_search", {"collection": name, "queries": [{"vector": [1, 0], **page}] * 2})["results"][1]["results"]
+        return client.ok("POST", "/batch_search", {"collection": name, "queries": [{"vector": [1, 0], **page}] * 2})[
+            "results"
+        ][1]["results"]
 
     def by_graphql(**page):
         variables = {"in": {"collection": name, "vector": [1, 0], **page}}
-        return client.ok("POST", "/graphql", {"query": "query($in: SearchInput!) { search(input: $in) { id } }", "variables": variables})["data"]["search"]
+        return client.ok(
+            "POST",
+            "/graphql",
+            {"query": "query($in: SearchInput!) { search(input: $in) { id } }", "variables": variables},
+        )["data"]["search"]
 
     check_pages(in_a_batch)
     check_pages(by_graphql)

@@ -13,7 +13,11 @@ STATUS = {
 
 
 def fill(client):
-    client.ok("POST", "/collections", {"name": "docs", "dimension": 2, "metric": "euclidean", "hnsw": {"m": 4, "ef_construction": 8}})
+    client.ok(
+        "POST",
+        "/collections",
+        {"name": "docs", "dimension": 2, "metric": "euclidean", "hnsw": {"m": 4, "ef_construction": 8}},
+    )
     for first in range(0, 9000, 1000):
         points = [{"id": n, "vector": [n % 97, n // 97]} for n in range(first, first + 1000)]
         client.ok("PUT", "/collections/docs/points", {"points": points})

@@ -5,6 +5,7 @@
 
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
+#include "net/qdrant/members.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/shard_config.hpp"
 
@@ -13,18 +14,124 @@ namespace {
 
 /// Kept and shown again: they tune what works otherwise here.
 constexpr std::array<std::string_view, 4> kept = {"hnsw_config", "optimizers_config", "wal_config", "on_disk_payload"};
+constexpr std::string_view immutable = "cannot be changed; create a new collection with this value";
+
+/// `m` and `ef_construct` of an hnsw_config in the place of what `graph` has.
+result<void> read_graph(const json_value& hnsw, hnsw_params& graph) {
+  if (hnsw.missing()) return {};
+  rest::decoder d(hnsw);
+  graph.m = static_cast<std::uint32_t>(d.integer({"m"}, graph.m, 2, 128, true));
+  graph.ef_construction = static_cast<std::uint32_t>(d.integer({"ef_construct"}, graph.ef_construction, 4, 4096, true));
+  return d.failed() ? result<void>(d.fault()) : result<void>();
+}
+
+/// What a quantization_config, or "Disabled", asks for, in the place of `quantization`.
+result<void> read_quantization(const json_value& asked, std::string& quantization) {
+  if (asked.missing()) return {};
+  const auto scalar = asked["scalar"], binary = asked["binary"];
+  if (asked.is_string() && asked.as_string() == "Disabled") {
+    quantization = "none";
+  } else if (asked["product"].is_object()) {
+    quantization = "pq";
+  } else if (const auto encoding = binary["encoding"]; !encoding.missing() && (!encoding.is_string() || encoding.as_string() != "one_bit")) {
+    return unsupported("quantization_config.binary.encoding", "two_bits and one_and_half_bits are not supported; use one_bit");
+  } else if (!asked["turbo"].missing()) {
+    return failure::validation("quantization_config.turbo", "is not supported; use scalar, product or binary");
+  } else if (binary.is_object()) {
+    quantization = "binary";
+  } else if (scalar["type"].is_string() && scalar["type"].as_string() == "int8") {
+    quantization = "sq8";
+  } else {
+    return failure::validation("quantization_config", "must be {\"scalar\":{\"type\":\"int8\"}}, {\"product\":{}} or {\"binary\":{}}");
+  }
+  return {};
+}
+
+/// The settings of a collection. Clients put them at the top of the body, in `config`, or in the `params` of either.
+class collection_body {
+ public:
+  explicit collection_body(const json_value& body) : places_{body["config"], body["config"]["params"], body, body["params"]} {}
+
+  json_value operator[](std::string_view name) const { return place_of(name)[name]; }
+  /// Faults go to `faults`.
+  std::optional<std::uint64_t> number(std::string_view name, std::uint64_t most, rest::decoder& faults) const {
+    if ((*this)[name].missing()) return std::nullopt;
+    rest::decoder d(place_of(name));
+    const auto value = d.optional_integer({name}, 1, most);
+    if (d.failed()) faults.refuse(d.fault());
+    return value;
+  }
+
+  /// The checks that creation and update have in common.
+  result<void> check() const {
+    for (const auto& place : places_) {
+      if (!place.is_object()) continue;
+      if (auto checked = check_members(place, request_kind::write); !checked) return checked;
+      rest::decoder d(place);
+      for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata", "params"}) static_cast<void>(d.object({object}));
+      static_cast<void>(d.optional_boolean({"on_disk_payload"}));
+      if (d.optional_text({"sharding_method"}).value_or("auto") != "auto") d.refuse("sharding_method", "must be auto; custom sharding is not supported");
+      if (place["sparse_vectors"].size() > 0) d.refuse(unsupported("sparse_vectors", "named sparse vectors are not supported; use one dense vector"));
+      // Its limits have no effect in Qdrant either until it is enabled.
+      if (const auto strict = d.object({"strict_mode_config"})["enabled"]; !strict.missing() && (!strict.is_bool() || strict.as_bool()))
+        d.refuse(unsupported("strict_mode_config.enabled", "strict mode is not enforced; set it to false and use tenant quotas"));
+      if (d.failed()) return d.fault();
+    }
+    return {};
+  }
+
+ private:
+  json_value place_of(std::string_view name) const {
+    const auto found = std::ranges::find_if(places_, [name](const json_value& place) { return !place[name].missing(); });
+    return found == places_.end() ? json_value() : *found;
+  }
+  std::array<json_value, 4> places_;
+};
+
+/// A vector's own index settings override the collection's. float16 only trades precision for memory, so float32 serves it.
+result<void> read_vector_storage(const json_value& params, hnsw_params& graph, std::string& quantization) {
+  if (!params["multivector_config"].missing()) return failure::validation("vectors.multivector_config", "multivectors are not supported; remove it");
+  rest::decoder d(params);
+  const auto datatype = d.optional_text({"datatype"}).value_or("float32");
+  if (d.failed()) return d.fault();
+  if (datatype == "uint8") return unsupported("vectors.datatype", "uint8 is not supported; use float32 with scalar quantization");
+  if (datatype != "float32" && datatype != "float16") return failure::validation("vectors.datatype", "must be float32 or float16");
+  if (auto read = read_graph(params["hnsw_config"], graph); !read) return read;
+  return read_quantization(params["quantization_config"], quantization);
+}
+
+result<void> read_vector_change(const json_value& params, const collection_config& config, collection_change& change) {
+  if (!params.is_object()) return failure::validation("vectors", R"(must map the vector's name, or "", to an object)");
+  rest::decoder d(params);
+  if (d.optional_integer({"size"}).value_or(config.dimension) != config.dimension) d.refuse("vectors.size", immutable);
+  if (const auto distance = d.optional_text({"distance"}); distance && rest::parse_metric(*distance) != config.measure) d.refuse("vectors.distance", immutable);
+  static_cast<void>(d.optional_boolean({"on_disk"}));
+  if (d.failed()) return d.fault();
+  for (const std::string name : {"hnsw_config", "on_disk"})
+    if (!params[name].missing()) change.params["vectors." + name] = params[name];
+  return read_vector_storage(params, change.graph, change.quantization);
+}
+
+result<void> read_vector_changes(const json_value& vectors, const collection_config& config, const vector_name& name, collection_change& change) {
+  if (vectors.missing()) return {};
+  if (!vectors.is_object() || vectors["size"].is_number()) return read_vector_change(vectors, config, change);
+  for (const auto member : vectors.as_object()) {
+    if (member.key != name) return unknown_vector("vectors", member.key, name);
+    if (auto read = read_vector_change(json_value(member.value), config, change); !read) return read;
+  }
+  return {};
+}
 
 result<void> read_vector_params(const json_value& params, wanted_collection& wanted) {
   rest::decoder d(params);
-  if (!params["multivector_config"].missing()) return failure(ec::validation_error, "Several vectors for one point are not available");
   wanted.config.dimension = static_cast<std::uint32_t>(d.integer({"size"}, 0, 1, limits::dimension_max));
   const auto distance = d.text({"distance"});
   if (d.failed()) return d.fault();
   if (wanted.config.dimension == 0) return failure::validation("vectors.size", "is required");
   const auto measure = rest::parse_metric(distance);
-  if (!measure) return failure::validation("vectors.distance", "must be Cosine, Euclid or Dot");
+  if (!measure) return failure::validation("vectors.distance", "must be Cosine, Euclid or Dot; Manhattan is not supported");
   wanted.config.measure = *measure;
-  if (auto read = read_quantization(params["quantization_config"], wanted.config.quantization); !read) return read.error();
+  if (auto read = read_vector_storage(params, wanted.config.hnsw, wanted.config.quantization); !read) return read.error();
   for (const auto name : {"hnsw_config", "on_disk", "datatype"})
     if (!params[name].missing()) wanted.notes.params[std::string("vectors.") + name] = params[name].to_text();
   return {};
@@ -57,12 +164,32 @@ std::string with_asked(const std::string& own, const std::map<std::string, std::
   return merged ? std::move(*merged) : own;
 }
 
+/// A vector's setting as it is in force. The graph may have been changed since, and release 0.1.0 noted settings that it did not apply.
+std::string shown_vector_setting(std::string_view name, const std::string& noted, const hnsw_params& graph) {
+  if (name == "datatype" && noted == R"("uint8")") return R"("float32")";
+  json_parser parser;
+  const auto root = parser.parse(noted);
+  if (name != "hnsw_config" || !root || !root->is_object()) return noted;
+  std::string out;
+  json_writer w(out);
+  w.begin_object();
+  for (const auto member : root->as_object()) {
+    if (member.key == "m" || member.key == "ef_construct")
+      w.member(member.key, member.key == "m" ? graph.m : graph.ef_construction);
+    else
+      w.member_raw(member.key, json_value(member.value).to_text());
+  }
+  w.end_object();
+  return out;
+}
+
 void write_vectors(json_writer& w, const collection_config& config, const collection_notes& notes) {
   const auto write = [&] {
     const auto distance = config.measure == metric::euclidean ? "Euclid" : config.measure == metric::dot ? "Dot" : "Cosine";
     w.begin_object().member("size", config.dimension).member("distance", distance);
     for (const auto name : {"hnsw_config", "on_disk", "datatype"})
-      if (const auto kept = notes.params.find(std::string("vectors.") + name); kept != notes.params.end()) w.member_raw(name, kept->second);
+      if (const auto kept = notes.params.find(std::string("vectors.") + name); kept != notes.params.end())
+        w.member_raw(name, shown_vector_setting(name, kept->second, config.hnsw));
     w.end_object();
   };
   w.key("vectors");
@@ -102,60 +229,55 @@ void write_config(json_writer& w, const collection_config& config, const collect
 
 }  // namespace
 
-result<void> read_graph(const json_value& hnsw, hnsw_params& graph) {
-  if (hnsw.missing()) return {};
-  rest::decoder d(hnsw);
-  graph.m = static_cast<std::uint32_t>(d.integer({"m"}, graph.m, 2, 128, true));
-  graph.ef_construction = static_cast<std::uint32_t>(d.integer({"ef_construct"}, graph.ef_construction, 4, 4096, true));
-  return d.failed() ? result<void>(d.fault()) : result<void>();
-}
-
-result<void> read_quantization(const json_value& asked, std::string& quantization) {
-  if (asked.missing()) return {};
-  const auto scalar = asked["scalar"], binary = asked["binary"];
-  if (asked.is_string() && asked.as_string() == "Disabled") {
-    quantization = "none";
-  } else if (asked["product"].is_object()) {
-    quantization = "pq";
-  } else if (binary["encoding"].is_string() && binary["encoding"].as_string() != "one_bit") {
-    return failure(ec::not_implemented, "Of quantization there are scalar, product, and binary with one bit");
-  } else if (binary.is_object()) {
-    quantization = "binary";
-  } else if (scalar["type"].is_string() && scalar["type"].as_string() == "int8") {
-    quantization = "sq8";
-  } else {
-    return failure::validation("quantization_config", "must be {\"scalar\":{\"type\":\"int8\"}}, {\"product\":{}} or {\"binary\":{}}");
-  }
-  return {};
-}
-
-result<wanted_collection> read_collection(json_value body, std::string name, const collection_default_settings& defaults) {
-  if (const auto config = body["config"]; config.is_object()) body = config;
+result<wanted_collection> read_collection(json_value json, std::string name, const collection_default_settings& defaults) {
+  const collection_body body(json);
+  if (auto checked = body.check(); !checked) return checked.error();
   wanted_collection wanted;
   auto& config = wanted.config;
   config.name = std::move(name);
   config.embedding_provider = defaults.embedding_provider;
   config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};
-  const auto params = body["params"];
-  const auto vectors = body["vectors"].missing() ? params["vectors"] : body["vectors"];
   config.quantization = defaults.quantization;
   if (auto read = read_quantization(body["quantization_config"], config.quantization); !read) return read.error();
-  if (auto read = read_vector_config(vectors, wanted); !read) return read.error();
   if (auto read = read_graph(body["hnsw_config"], config.hnsw); !read) return read.error();
-  rest::decoder d(body);
-  if (const auto sparse = body["sparse_vectors"]; sparse.is_object() && sparse.size() > 0)
-    return failure(ec::not_implemented, "Named sparse vectors are not available yet");
-  if (const auto method = d.optional_text({"sharding_method"}); method && *method != "auto") d.refuse("sharding_method", "must be auto");
-  config.shard_count = static_cast<std::uint32_t>(d.integer({"shard_number"}, 1, 1, 64));
-  config.replication_factor = static_cast<std::uint32_t>(d.integer({"replication_factor"}, 1, 1, 16));
-  config.write_consistency_factor = static_cast<std::uint32_t>(d.integer({"write_consistency_factor"}, 1, 1, 16));
-  static_cast<void>(d.optional_boolean({"on_disk_payload"}));
-  for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata"}) static_cast<void>(d.object({object}));
+  if (auto read = read_vector_config(body["vectors"], wanted); !read) return read.error();
+  rest::decoder d(json);
+  config.shard_count = static_cast<std::uint32_t>(body.number("shard_number", 64, d).value_or(1));
+  config.replication_factor = static_cast<std::uint32_t>(body.number("replication_factor", 16, d).value_or(1));
+  config.write_consistency_factor = static_cast<std::uint32_t>(body.number("write_consistency_factor", 16, d).value_or(1));
   if (d.failed()) return d.fault();
   for (const auto member : kept)
     if (!body[member].missing()) wanted.notes.params[std::string(member)] = body[member].to_text();
   if (!body["metadata"].missing()) wanted.notes.metadata = body["metadata"].to_text();
   return wanted;
+}
+
+result<collection_change> read_change(const json_value& json, const collection_config& config, const vector_name& name) {
+  const collection_body body(json);
+  if (auto checked = body.check(); !checked) return checked.error();
+  rest::decoder d(json);
+  collection_change change{config.hnsw, config.quantization, body.number("replication_factor", 16, d), {}, body["metadata"]};
+  if (const auto factor = body.number("write_consistency_factor", 16, d); factor && *factor != config.write_consistency_factor)
+    d.refuse(unsupported("params.write_consistency_factor", "cannot be changed; pass write_concern with each write"));
+  if (d.failed()) return d.fault();
+  if (auto read = read_graph(body["hnsw_config"], change.graph); !read) return read.error();
+  if (auto read = read_quantization(body["quantization_config"], change.quantization); !read) return read.error();
+  if (auto read = read_vector_changes(body["vectors"], config, name, change); !read) return read.error();
+  for (const auto member : kept)
+    if (!body[member].missing()) change.params[std::string(member)] = body[member];
+  return change;
+}
+
+result<void> collection_change::merge_into(collection_notes& notes) const {
+  const auto merge = [](std::string& noted, const json_value& patch) -> result<void> {
+    auto merged = patch.is_object() ? merge_patch(noted.starts_with('{') ? noted : "", patch) : result<std::string>(patch.to_text());
+    if (!merged) return merged.error();
+    noted = std::move(*merged);
+    return {};
+  };
+  for (const auto& [name, patch] : params)
+    if (auto merged = merge(notes.params[name], patch); !merged) return merged;
+  return metadata.missing() ? result<void>() : merge(notes.metadata, metadata);
 }
 
 std::string write_collection_info(const collection_summary& summary, const collection_notes& notes, const collection_state& state) {

@@ -15,11 +15,18 @@ struct wanted_collection {
 /// The body of PUT /collections/{name}: as it is, or below `config`, or its vectors below `config.params`.
 result<wanted_collection> read_collection(json_value body, std::string name, const collection_default_settings& defaults);
 
-/// `m` and `ef_construct` of an hnsw_config in the place of what `graph` has.
-result<void> read_graph(const json_value& hnsw, hnsw_params& graph);
+/// What PATCH /collections/{name} asks for.
+struct collection_change {
+  hnsw_params graph;
+  std::string quantization;
+  std::optional<std::uint64_t> replication_factor;
+  std::map<std::string, json_value> params;  ///< to merge into those of the notes
+  json_value metadata;
 
-/// What a quantization_config, or "Disabled", asks for, in the place of `quantization`.
-result<void> read_quantization(const json_value& asked, std::string& quantization);
+  result<void> merge_into(collection_notes& notes) const;
+};
+/// Validates the whole body, as it is or below `config`. The result refers to it.
+result<collection_change> read_change(const json_value& body, const collection_config& config, const vector_name& name);
 
 /// What is known of a collection beside its records.
 struct collection_state {

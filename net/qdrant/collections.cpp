@@ -6,7 +6,6 @@
 #include "net/qdrant/shard_questions.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/write_support.hpp"
-#include "storage/payload/payload.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -35,7 +34,7 @@ answer list_collections(handler_context& c) {
 answer create_collection(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
   auto name = collection_name::parse(c.scope.bare_name(c.scope.path_value(0)));
   if (!name) co_return name.error();
   auto wanted = read_collection(body->root(), name->str(), c.config.collections);
@@ -55,7 +54,7 @@ answer show_collection(handler_context& c) {
   if (!reader) co_return reader.error();
   auto notes = notes_of((*reader)->record());
   if (!notes) co_return notes.error();
-  auto reading = c.db.read_disk(c.scope, [r = *reader] { return r->summary(); });
+  auto reading = c.db.summarize(c.scope, *reader);
   auto summary = co_await std::move(reading);
   if (!summary) co_return summary.error();
   auto counting = c.db.compute(c.scope, [&]() -> result<collection_state> {
@@ -77,35 +76,27 @@ answer change_collection(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   const auto root = body->root();
-  if (auto timed = take_timeout(c, root); !timed) co_return timed.error();
-  rest::decoder fields(root);
-  for (const auto object : {"hnsw_config", "optimizers_config", "params", "metadata"}) static_cast<void>(fields.object({object}));
-  if (fields.failed()) co_return fields.fault();
-  rest::decoder params(root["params"].missing() ? root : root["params"]);
-  const auto factor = params.optional_integer({"replication_factor"}, 1, 16);
-  if (params.failed()) co_return params.fault();
-  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
-  if (!reader) co_return reader.error();
-  auto graph = (*reader)->record().config.hnsw;
-  if (auto read = read_graph(root["hnsw_config"], graph); !read) co_return read.error();
-  auto quantization = (*reader)->record().config.quantization;
-  if (auto read = read_quantization(root["quantization_config"], quantization); !read) co_return read.error();
-  if (graph != (*reader)->record().config.hnsw) {
+  if (auto taken = take_options(c, request_kind::write, root); !taken) co_return taken.error();
+  const auto in = co_await open(c, false);
+  if (!in) co_return in.error();
+  const auto wanted = read_change(root, in->config(), in->vector);
+  if (!wanted) co_return wanted.error();
+  if (wanted->graph != in->config().hnsw) {
     if (auto may = rest::all_know_newest_operations(c); !may) co_return may.error();
-    auto command = rest::command_of(c, set_index_op{graph});
+    auto command = rest::command_of(c, set_index_op{wanted->graph});
     if (!command->request_key.empty()) command->request_key += "\ngraph";
     const auto changed = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
     if (!changed) co_return changed.error();
   }
-  if (quantization != (*reader)->record().config.quantization) {
+  if (wanted->quantization != in->config().quantization) {
     constexpr std::uint32_t known_since = 6;  // peer_wire::speaks
     if (auto may = rest::all_know_newest_operations(c, known_since); !may) co_return may.error();
-    auto command = rest::command_of(c, set_encoding_op{quantization});
+    auto command = rest::command_of(c, set_encoding_op{wanted->quantization});
     if (!command->request_key.empty()) command->request_key += "\nencoding";
     const auto changed = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
     if (!changed) co_return changed.error();
   }
-  if (factor) {
+  if (const auto factor = wanted->replication_factor) {
     update_collection_op op;
     op.replication_factor = static_cast<std::uint32_t>(*factor);
     auto command = rest::command_of(c, std::move(op));
@@ -113,26 +104,17 @@ answer change_collection(handler_context& c) {
     auto changed = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
     if (!changed) co_return changed.error();
   }
-  std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
-    for (const std::string name : {"hnsw_config", "optimizers_config"}) {
-      if (root[name].missing()) continue;
-      auto merged = merge_patch(notes.params[name], root[name]);
-      if (!merged) return merged.error();
-      notes.params[name] = std::move(*merged);
-    }
-    if (root["metadata"].missing()) return {};
-    auto merged = merge_patch(notes.metadata, root["metadata"]);
-    if (!merged) return merged.error();
-    notes.metadata = std::move(*merged);
-    return {};
-  };
-  const bool noted = !root["hnsw_config"].missing() || !root["optimizers_config"].missing() || !root["metadata"].missing();
-  if (noted)
+  std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) { return wanted->merge_into(notes); };
+  if (!wanted->params.empty() || !wanted->metadata.missing())
     if (const auto changed = co_await change_notes(c, std::move(change)); !changed) co_return changed.error();
   co_return enveloped(c.http(), "true");
 }
 
 answer delete_collection(handler_context& c) {
+  // The route takes no body, but one with a filter or a dry run must not cost the whole collection.
+  const auto body = co_await rest::read_body(c, true);
+  const auto options = body && body->root().is_object() ? body->root() : json_value();
+  if (auto taken = take_options(c, request_kind::write, options); !taken) co_return taken.error();
   auto wanted = rest::command_of(c, delete_collection_op{});
   const auto gone = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(wanted));
   if (!gone && gone.error().code != ec::collection_not_found) co_return gone.error();

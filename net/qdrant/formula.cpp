@@ -8,7 +8,6 @@
 
 #include "storage/payload/filter.hpp"
 #include "storage/payload/path.hpp"
-#include "storage/text/analyzer.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -40,7 +39,7 @@ namespace {
 
 class formula_reader {
  public:
-  explicit formula_reader(const json_value& defaults) : defaults_(defaults) {}
+  formula_reader(const json_value& defaults, const filter_context& filters) : defaults_(defaults), filters_(filters) {}
 
   result<expression> read(const json_value& json) {
     if (++count_ > expressions_max) return bad("has too many expressions");
@@ -98,6 +97,7 @@ class formula_reader {
   result<expression> read_pair(act what, const json_value& left, const json_value& right, const json_value& otherwise) {
     expression e;
     e.what = what;
+    if (!otherwise.missing() && !otherwise.is_number()) return bad("by_zero_default must be a number");
     if (otherwise.is_number()) e.otherwise = otherwise.as_double();
     auto first = add(std::move(e), left);
     return first ? add(std::move(*first), right) : first;
@@ -114,7 +114,7 @@ class formula_reader {
     json_parser parser;
     const auto root = parser.parse("{\"must\":[" + json.to_text() + "]}");
     if (!root) return root.error();
-    auto holds = filter::parse(*root, &word_tokens);
+    auto holds = filter::parse(*root, filters_);
     if (!holds) return holds.error();
     expression e;
     e.what = act::condition;
@@ -123,6 +123,7 @@ class formula_reader {
   }
 
   json_value defaults_;
+  const filter_context& filters_;
   std::size_t count_ = 0;
 };
 
@@ -196,10 +197,10 @@ class calculator {
 
 }  // namespace
 
-result<formula> formula::parse(const json_value& query) {
+result<formula> formula::parse(const json_value& query, const filter_context& filters) {
   const auto defaults = query["defaults"];
   if (!defaults.missing() && !defaults.is_object()) return failure::validation("defaults", "must be an object");
-  auto root = formula_reader(defaults).read(query["formula"]);
+  auto root = formula_reader(defaults, filters).read(query["formula"]);
   if (!root) return root.error();
   formula f;
   f.root_ = std::make_shared<const expression>(std::move(*root));

@@ -53,6 +53,7 @@ result<grouping> grouping::parse(const json_value& body) {
   const auto text = d.text({"group_by"});
   const auto size = d.integer({"group_size"}, 3, 1, 1000);
   if (body["with_lookup"].present() && !body["with_lookup"].missing()) return failure(ec::not_implemented, "with_lookup is not available");
+  if (d.integer({"offset"}, 0, 0, points_max) != 0) d.refuse("offset", "is not supported for groups; raise `limit` instead");
   if (d.failed()) return d.fault();
   auto key = payload_path::parse(text, "group_by");
   if (!key) return key.error();

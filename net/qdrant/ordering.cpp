@@ -1,5 +1,6 @@
 #include "net/qdrant/ordering.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 #include "base/text_out.hpp"
@@ -57,15 +58,20 @@ result<ordering> ordering::parse(const json_value& json) {
 }
 
 std::optional<long double> ordering::value(std::string_view payload) const {
-  if (payload.empty()) return std::nullopt;
+  const auto all = values(payload);
+  return all.empty() ? std::nullopt : std::optional(all.front());
+}
+
+std::vector<long double> ordering::values(std::string_view payload) const {
+  if (payload.empty()) return {};
   json_parser parser;
   const auto root = parser.parse(payload);
-  if (!root) return std::nullopt;
-  std::optional<long double> best;
+  if (!root) return {};
+  std::vector<long double> all;
   const auto take = [&](const json_value& v) {
     const auto n = number_of(v);
     if (!n || (start_from && before(*n, *start_from))) return;
-    if (!best || before(*n, *best)) best = n;
+    all.push_back(*n);
   };
   key.any(*root, [&](const json_value& v) {
     take(v);
@@ -73,7 +79,9 @@ std::optional<long double> ordering::value(std::string_view payload) const {
       for (const auto element : v.as_array()) take(json_value(element));
     return false;
   });
-  return best;
+  std::ranges::sort(all, [this](long double a, long double b) { return before(a, b); });
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  return all;
 }
 
 std::string order_text(long double value) {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "net/rest/decoder.hpp"
 #include "storage/payload/path.hpp"
@@ -21,6 +22,8 @@ struct ordering {
   std::string text;  ///< the JSON that it was read from
 
   static result<ordering> parse(const json_value& json);
+  /// The payload's distinct values from `start_from` on, in this order.
+  std::vector<long double> values(std::string_view payload) const;
   /// The payload's value that decides; none: the point has no place in this order.
   std::optional<long double> value(std::string_view payload) const;
   bool before(long double a, long double b) const { return descending ? a > b : a < b; }

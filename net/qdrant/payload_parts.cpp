@@ -144,7 +144,9 @@ payload_selection read_payload_selection(rest::decoder& fields, bool otherwise) 
     s.whole = asked.as_bool();
   else if (asked.is_array())
     s.only = take(asked);
-  else if (asked["include"].present())
+  else if (!asked["include"].missing() && asked["exclude"].size() > 0)
+    fields.refuse("with_payload", "has both include and exclude; send one of them");
+  else if (!asked["include"].missing())
     s.only = take(asked["include"]);
   else if (asked["exclude"].present())
     s.whole = true, s.without = take(asked["exclude"]);

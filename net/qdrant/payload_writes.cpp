@@ -2,9 +2,11 @@
 // while that is still there; else it is made again.
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <span>
 
 #include "net/qdrant/write_bodies.hpp"
+#include "net/rest/chunked_texts.hpp"
 #include "net/rest/write_support.hpp"
 #include "storage/payload/payload.hpp"
 
@@ -14,13 +16,24 @@ namespace {
 using change = std::function<result<std::string>(std::string_view payload)>;
 constexpr int tries_max = 16;
 
+/// Replaces each chunked text in `ids` by its chunks, and returns those.
+result<std::set<std::string>> expand_to_chunks(const collection_reader& reader, std::vector<std::string>& ids) {
+  auto expanded = rest::expand_texts(reader, ids);
+  if (!expanded) return expanded.error();
+  std::set<std::string> chunks(expanded->begin(), expanded->end());
+  for (const auto& id : ids) chunks.erase(id);
+  ids = std::move(*expanded);
+  return chunks;
+}
+
 /// Writes that change what is there now, as many as fit into one entry of the log.
 struct piece {
   std::vector<update_point_op> ops;
   std::size_t looked_at = 0;  ///< ids
 };
-/// A point that a list names has to be there.
-result<piece> change_next(const collection_reader& reader, std::span<const std::string> ids, bool listed, const change& changed) {
+/// A point that a list names has to be there. `chunks` keep the members that tie them to their text.
+result<piece> change_next(const collection_reader& reader, std::span<const std::string> ids, bool listed, const std::set<std::string>& chunks,
+                          const change& changed) {
   constexpr std::size_t points_max = 500, bytes_max = 32u << 20;
   piece next;
   std::size_t bytes = 0;
@@ -30,6 +43,7 @@ result<piece> change_next(const collection_reader& reader, std::span<const std::
     if (!old) return true;
     auto payload = changed(old->data.payload);
     if (!payload) return payload.error();
+    if (chunks.contains(id)) *payload = rest::with_chunk_members(old->data.payload, *payload);
     bytes += payload->size();
     next.ops.push_back({id, std::nullopt, std::move(*payload), old->seq.value});
     return bytes < bytes_max;
@@ -57,15 +71,21 @@ reply<std::uint64_t> write_piece(handler_context& c, std::vector<update_point_op
   co_return rest::operation_id(c);
 }
 
-answer change_payloads(handler_context& c, const json_value& body, change changed) {
-  if (auto timed = take_timeout(c, body); !timed) co_return timed.error();
-  auto wanted = read_target(c, body);
-  if (!wanted) co_return wanted.error();
-  const bool listed = !wanted->by_filter;
-  auto in = co_await open(c, wanted->by_filter);
+answer change_payloads(handler_context& c, request_kind kind, const json_value& body, change changed) {
+  if (auto taken = take_options(c, kind, body); !taken) co_return taken.error();
+  const bool listed = body["filter"].missing();
+  auto in = co_await open(c, !listed);
   if (!in) co_return in.error();
+  auto wanted = read_target(c, body, *in);
+  if (!wanted) co_return wanted.error();
   auto found = co_await find_points(c, *in, std::move(*wanted));
   if (!found) co_return found.error();
+  result<std::set<std::string>> chunks = std::set<std::string>();
+  if (listed) {
+    auto expanding = c.db.read_disk(c.scope, [&] { return expand_to_chunks(*in->reader, found->ids); });
+    chunks = co_await std::move(expanding);
+    if (!chunks) co_return chunks.error();
+  }
   // Repeated, a filter may find other points; to change them again changes nothing.
   const std::string request_key(listed ? c.scope.request_key() : std::string_view());
   std::vector<std::string> ids = std::move(found->ids), again;
@@ -75,7 +95,7 @@ answer change_payloads(handler_context& c, const json_value& body, change change
     if (tries == tries_max) co_return failure(ec::conflict, "The points keep changing");
     for (std::span<const std::string> rest(ids); !rest.empty();) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
-      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in->reader, rest, listed && tries == 0, changed); });
+      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in->reader, rest, listed && tries == 0, *chunks, changed); });
       auto next = co_await std::move(work);
       if (!next) co_return next.error();
       rest = rest.subspan(next->looked_at);
@@ -100,7 +120,7 @@ answer set_payload(handler_context& c) {
   if (!part) co_return part.error();
   const auto bytes_max = c.config.limits.payload_bytes_max;
   change changed = [&](std::string_view old) { return qdrant::set_payload(old, part->key, part->payload, bytes_max); };
-  co_return co_await change_payloads(c, body->root(), std::move(changed));
+  co_return co_await change_payloads(c, request_kind::set_payload, body->root(), std::move(changed));
 }
 
 answer overwrite_payload(handler_context& c) {
@@ -109,7 +129,7 @@ answer overwrite_payload(handler_context& c) {
   const auto payload = read_whole_payload(c, body->root());
   if (!payload) co_return payload.error();
   change changed = [&](std::string_view) { return payload; };
-  co_return co_await change_payloads(c, body->root(), std::move(changed));
+  co_return co_await change_payloads(c, request_kind::overwrite_payload, body->root(), std::move(changed));
 }
 
 answer delete_payload(handler_context& c) {
@@ -118,14 +138,14 @@ answer delete_payload(handler_context& c) {
   const auto keys = read_keys(body->root()["keys"], "keys");
   if (!keys) co_return keys.error();
   change changed = [&](std::string_view old) { return erase_keys(old, *keys); };
-  co_return co_await change_payloads(c, body->root(), std::move(changed));
+  co_return co_await change_payloads(c, request_kind::delete_payload, body->root(), std::move(changed));
 }
 
 answer clear_payload(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   change changed = [](std::string_view) { return result<std::string>(std::string()); };
-  co_return co_await change_payloads(c, body->root(), std::move(changed));
+  co_return co_await change_payloads(c, request_kind::clear_payload, body->root(), std::move(changed));
 }
 
 }  // namespace waggle::qdrant

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "net/qdrant/members.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::qdrant {
@@ -20,6 +21,17 @@ void append_unit(std::string& out, std::span<const float> vector) {
   append_floats(out, unit);
 }
 
+/// Refuses the kinds of vector that Qdrant has besides an array of numbers.
+result<void> check_dense(const json_value& json, std::string_view field) {
+  if (json.is_array() && json.size() > 0 && json_value(*json.as_array().begin()).is_array())
+    return unsupported(field, "multivectors are not supported; send one array of numbers");
+  if (json["indices"].present() && json["values"].present())
+    return unsupported(field, "sparse vectors (indices, values) are not supported; send an array of numbers");
+  if (json["model"].is_string())
+    return unsupported(field, "inference from a text, image or object with a model is not supported; send an array of numbers");
+  return {};
+}
+
 result<point> read_one(const json_value& json, const vector_name& name, std::size_t payload_bytes_max) {
   rest::decoder d(json);
   point p;
@@ -28,7 +40,7 @@ result<point> read_one(const json_value& json, const vector_name& name, std::siz
   p.payload = d.payload({"payload"}, payload_bytes_max);
   if (d.failed()) return d.fault();
   p.id = std::move(*id);
-  auto vector = read_vector(json["vector"], name, "vector");
+  auto vector = read_point_vector(json, name);
   if (!vector) return vector.error();
   p.vector = std::move(*vector);
   return p;
@@ -41,7 +53,12 @@ result<std::vector<point>> read_batch(const json_value& batch, const vector_name
   const auto payloads = d.member({"payloads"});
   if (payloads.present() && (!payloads.is_array() || payloads.size() != ids.size())) d.refuse("batch.payloads", "must be an array, as long as ids");
   if (d.failed()) return d.fault();
+  if (auto checked = check_members(batch, request_kind::point_columns); !checked) return checked.error();
   const auto given = batch["vectors"];
+  if (given.is_array() && given.size() > 0 && !name.empty()) return unknown_vector("batch.vectors", "", name);
+  if (given.is_object())
+    for (const auto member : given.as_object())
+      if (member.key != name) return unknown_vector("batch.vectors", member.key, name);
   const auto vectors = given.is_object() ? given[name] : given;
   if (!vectors.is_array() || vectors.size() != ids.size()) return failure::validation("batch.vectors", "must be an array, as long as ids");
   std::vector<point> points;
@@ -68,18 +85,29 @@ result<std::vector<point>> read_batch(const json_value& batch, const vector_name
 
 }  // namespace
 
-selection read_selection(rest::decoder& fields, bool with_payload, bool with_vector) {
+failure unknown_vector(std::string_view field, std::string_view asked, const vector_name& name) {
+  const auto known = name.empty() ? std::string("has no name") : "is named `" + name + "`";
+  return failure::validation(field, "Not existing vector name error: " + std::string(asked) + "; the collection's vector " + known);
+}
+
+selection read_selection(rest::decoder& fields, const vector_name& name, bool with_payload) {
   selection s;
   s.payload = read_payload_selection(fields, with_payload);
   const auto vector = fields.member({"with_vector", "with_vectors"});
-  s.vector = with_vector;
   if (vector.is_bool()) {
     s.vector = vector.as_bool();
   } else if (vector.is_array()) {
     s.vector = true;
     s.vector_names.emplace();
-    for (const auto name : vector.as_array())
-      if (json_value(name).is_string()) s.vector_names->emplace_back(json_value(name).as_string());
+    for (const auto element : vector.as_array()) {
+      const json_value asked(element);
+      if (!asked.is_string())
+        fields.refuse("with_vector", "must be true, false or a list of names");
+      else if (asked.as_string() != name)
+        fields.refuse(unknown_vector("with_vector", asked.as_string(), name));
+      if (fields.failed()) break;
+      s.vector_names->assign(1, name);
+    }
   } else if (vector.present()) {
     fields.refuse("with_vector", "must be true, false or a list of names");
   }
@@ -87,23 +115,31 @@ selection read_selection(rest::decoder& fields, bool with_payload, bool with_vec
 }
 
 result<std::vector<float>> read_vector(const json_value& json, const vector_name& name, std::string_view field) {
+  if (auto dense = check_dense(json, field); !dense) return dense.error();
   std::vector<float> vector;
   if (!json.is_object()) {
     if (!json.present()) return failure::validation(field, "is required");
-    if (json.is_array() && json.size() > 0 && json_value(*json.as_array().begin()).is_array())
-      return failure(ec::not_implemented, "Several vectors for one point are not available");
     if (auto read = read_floats(json, field, vector); !read) return read.error();
     return vector;
   }
   for (const auto member : json.as_object()) {
-    if (member.key != name) return failure::validation(field, "Not existing vector name error: " + std::string(member.key));
+    if (member.key != name) return unknown_vector(field, member.key, name);
+    if (auto dense = check_dense(json_value(member.value), field); !dense) return dense.error();
     if (auto read = read_floats(json_value(member.value), field, vector); !read) return read.error();
   }
-  if (vector.empty()) return failure::validation(field, "names no vector");
+  if (vector.empty()) return failure::validation(field, "is empty; a point without a vector is not supported");
   return vector;
 }
 
+result<std::vector<float>> read_point_vector(const json_value& point, const vector_name& name) {
+  if (auto checked = check_members(point, request_kind::point); !checked) return checked.error();
+  const auto vector = point["vector"];
+  if (vector.is_array() && !name.empty()) return unknown_vector("vector", "", name);
+  return read_vector(vector, name, "vector");
+}
+
 result<std::vector<point>> read_points(json_value root, const vector_name& name, std::size_t payload_bytes_max) {
+  if (!root["batch"].missing() && root["points"].size() > 0) return failure::validation("points", "cannot be combined with `batch`; send one of them");
   rest::decoder d(root);
   if (const auto batch = d.object({"batch"}); batch.present()) return read_batch(batch, name, payload_bytes_max);
   const auto list = d.array({"points"});

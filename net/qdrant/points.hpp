@@ -18,13 +18,18 @@ struct selection {
   bool vector = false;
   std::optional<std::vector<std::string>> vector_names;  ///< of a list; the collection has one at most
 };
-selection read_selection(rest::decoder& fields, bool with_payload, bool with_vector = false);
 
 /// How the collection's vector is called; "" = it has no name.
 using vector_name = std::string;
+/// The collection's vector is called `name`, and `field` asks for another one.
+failure unknown_vector(std::string_view field, std::string_view asked, const vector_name& name);
+
+selection read_selection(rest::decoder& fields, const vector_name& name, bool with_payload);
 
 /// A vector as `[…]`, or as {"name": […]} under the collection's own name.
 result<std::vector<float>> read_vector(const json_value& json, const vector_name& name, std::string_view field);
+/// The `vector` of a point that is written. A named vector must come with its name.
+result<std::vector<float>> read_point_vector(const json_value& point, const vector_name& name);
 /// {points: […]} or {batch: {ids, vectors, payloads?}}, validated as a whole.
 result<std::vector<point>> read_points(json_value root, const vector_name& name, std::size_t payload_bytes_max);
 

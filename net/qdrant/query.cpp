@@ -1,7 +1,6 @@
 #include "net/qdrant/query.hpp"
 
 #include "base/limits.hpp"
-#include "storage/text/analyzer.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -10,29 +9,56 @@ using kind = query_step::kind;
 
 failure later(std::string_view what) { return failure(ec::not_implemented, std::string(what) + " queries are not available"); }
 
+/// Of two queries in one object, one would be ignored.
+result<void> check_single_query(const json_value& query) {
+  std::string_view first;
+  for (const auto* name : {"nearest", "recommend", "discover", "context", "relevance_feedback", "fusion", "rrf", "order_by", "sample", "formula"}) {
+    if (query[name].missing()) continue;
+    // `rrf` gives the parameters of that fusion.
+    if (first == "fusion" && query[first].is_string() && query[first].as_string() == name) continue;
+    if (!first.empty()) return failure::validation("query", "has both " + std::string(first) + " and " + name + "; move one into a prefetch");
+    first = name;
+  }
+  return {};
+}
+
+/// Refuses what the step's query has no use for.
+result<void> check_step(const query_step& step) {
+  if (step.what == kind::by_id && !step.prefetch.empty())
+    return failure::validation("prefetch", R"(needs a query that merges its results, such as {"fusion": "rrf"})");
+  if (step.threshold && (step.what == kind::by_id || step.what == kind::order || step.what == kind::sample))
+    return failure::validation("score_threshold", "needs a query that computes scores; remove it");
+  return {};
+}
+
 class reader {
  public:
-  explicit reader(const vector_name& name) : name_(name) {}
+  explicit reader(const filter_context& collection) : collection_(collection), name_(collection.vector_name) {}
 
   result<query_request> read(const json_value& body, query_form form) {
+    if (auto checked = check_members(body, kind_of(form)); !checked) return checked.error();
     query_request request;
     rest::decoder d(body);
     request.offset = d.integer({"offset"}, 0, 0, points_max);
-    request.show = read_selection(d, false);
+    request.show = read_selection(d, name_, false);
     if (d.failed()) return d.fault();
-    auto root = read_step(body, form, "", filter(), request.offset);
+    auto root = read_step(body, form, "", filter());
     if (!root) return root.error();
     request.root = std::move(*root);
+    // A random sample has no pages: an offset would only shorten it.
+    if (request.root.what == kind::sample && request.root.prefetch.empty()) request.offset = 0;
     return request;
   }
 
  private:
   /// `outer`: the filters around it, as JSON conditions; `inherited`: the same, read.
-  result<query_step> read_step(const json_value& json, query_form form, std::string outer, const filter& inherited, std::size_t offset = 0) {
+  result<query_step> read_step(const json_value& json, query_form form, std::string outer, const filter& inherited) {
     if (++steps_ > query_steps_max) return failure::validation("prefetch", "holds too many queries");
+    for (const auto& part : {json["params"], json["lookup_from"], json["query"], json["query"]["recommend"]})
+      if (auto checked = check_members(part, request_kind::nested); !checked) return checked.error();
     rest::decoder d(json);
     query_step step;
-    step.limit = d.integer({"limit"}, limits::search_limit_default, 1, points_max) + offset;
+    step.limit = d.integer({"limit"}, limits::search_limit_default, 1, points_max);
     if (const auto t = d.optional_number({"score_threshold"})) step.threshold = static_cast<float>(*t);
     step.using_name = d.optional_text({"using"}).value_or("");
     if (const auto from = d.object({"lookup_from"}); from.present()) {
@@ -52,6 +78,7 @@ class reader {
     if (auto accepted = read_filter(json["filter"], outer, step.accept); !accepted) return accepted.error();
     if (auto found = read_prefetch(json["prefetch"], outer, step); !found) return found.error();
     if (auto asked = read_question(json, form, step); !asked) return asked.error();
+    if (auto checked = check_step(step); !checked) return checked.error();
     return step;
   }
 
@@ -62,11 +89,11 @@ class reader {
     // Each step with a filter of its own reads all of those around it again.
     if (filter_bytes_ += outer.size(); filter_bytes_ > filter_bytes_max) return failure::validation("filter", "is repeated by too many queries");
     // Faults name their place in the filter as it was sent.
-    if (auto alone = filter::parse(json, &word_tokens); !alone) return alone.error();
+    if (auto alone = filter::parse(json, collection_); !alone) return alone.error();
     json_parser parser;
     const auto root = parser.parse("{\"must\":[" + outer + "]}");
     if (!root) return root.error();
-    auto both = filter::parse(*root, &word_tokens);
+    auto both = filter::parse(*root, collection_);
     if (!both) return both.error();
     accept = std::move(*both);
     return {};
@@ -81,6 +108,7 @@ class reader {
     return {};
   }
   result<void> add_prefetch(const json_value& json, const std::string& outer, query_step& step) {
+    if (auto checked = check_members(json, request_kind::prefetch); !checked) return checked;
     auto inner = read_step(json, query_form::query, outer, step.accept);
     if (!inner) return inner.error();
     step.prefetch.push_back(std::move(*inner));
@@ -99,13 +127,14 @@ class reader {
     }
     const auto query = json["query"];
     if (query.missing()) return {};
-    const bool plain = !query.is_object() || query["indices"].present();
+    const bool plain = !query.is_object() || query["indices"].present() || query["model"].present();
     return plain ? read_nearest(query, "query", step) : read_named_query(query, step);
   }
 
   result<void> read_named_query(const json_value& query, query_step& step) {
-    if (const auto near = query["nearest"]; near.present())
-      return query["mmr"].missing() ? read_nearest(near, "query.nearest", step) : result<void>(later("MMR"));
+    if (auto single = check_single_query(query); !single) return single;
+    if (!query["mmr"].missing()) return unsupported("query.mmr", "MMR is not supported; remove it to get the nearest points");
+    if (const auto near = query["nearest"]; near.present()) return read_nearest(near, "query.nearest", step);
     if (const auto r = query["recommend"]; r.present()) return read_recommend(r, step);
     for (const auto name : {"discover", "context", "relevance_feedback"})
       if (query[name].present()) return later(name);
@@ -124,7 +153,7 @@ class reader {
     }
     if (!query["formula"].present()) return failure::validation("query", "is none of the known queries");
     if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a formula scores what others have found");
-    auto read = formula::parse(query);
+    auto read = formula::parse(query, collection_);
     if (!read) return read.error();
     step.what = kind::formula;
     step.score = std::move(*read);
@@ -136,7 +165,7 @@ class reader {
     step.what = kind::rrf;
     if (const auto rrf = query["rrf"]; rrf.present()) {
       rest::decoder d(rrf);
-      if (rrf["weights"].present()) return failure(ec::not_implemented, "Weights of a fusion are not available");
+      if (!rrf["weights"].missing()) return unsupported("query.rrf.weights", "weighted fusion is not supported; weight the scores in a formula");
       step.rrf_k = static_cast<double>(d.integer({"k"}, 2, 1, 1'000'000));
       return d.failed() ? result<void>(d.fault()) : result<void>();
     }
@@ -176,7 +205,6 @@ class reader {
       if (!id) return id.error();
       e.id = std::move(*id);
     } else {
-      if (json["indices"].present()) return failure(ec::not_implemented, "Sparse vectors are not available here");
       auto vector = read_vector(json, name_, field);
       if (!vector) return vector.error();
       e.vector = std::move(*vector);
@@ -186,6 +214,7 @@ class reader {
   }
 
   static constexpr std::size_t filter_bytes_max = 16u << 20;
+  const filter_context& collection_;
   const vector_name& name_;
   std::size_t steps_ = 0;
   std::size_t filter_bytes_ = 0;
@@ -193,7 +222,12 @@ class reader {
 
 }  // namespace
 
-result<query_request> read_query(const json_value& body, query_form form, const vector_name& name) { return reader(name).read(body, form); }
+request_kind kind_of(query_form form) {
+  if (form == query_form::query) return request_kind::query;
+  return form == query_form::search ? request_kind::search : request_kind::recommend;
+}
+
+result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection) { return reader(collection).read(body, form); }
 
 void each_step(query_step& step, const std::function<void(query_step&)>& f) {
   for (auto& inner : step.prefetch) each_step(inner, f);

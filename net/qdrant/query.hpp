@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "net/qdrant/formula.hpp"
+#include "net/qdrant/members.hpp"
 #include "net/qdrant/ordering.hpp"
 #include "net/qdrant/points.hpp"
 #include "storage/payload/filter.hpp"
@@ -52,9 +53,10 @@ struct query_request {
   selection show;
 };
 
-/// Bodies of `…/search`, `…/recommend` and `…/query`. `name`: of the collection's vector.
+/// Bodies of `…/search`, `…/recommend` and `…/query`.
 enum class query_form { search, recommend, query };
-result<query_request> read_query(const json_value& body, query_form form, const vector_name& name);
+request_kind kind_of(query_form form);
+result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection);
 
 /// Calls `f` with each step, the innermost first.
 void each_step(query_step& step, const std::function<void(query_step&)>& f);

@@ -52,6 +52,17 @@ std::vector<float> average_of(const query_step& step, metric measure) {
   return target;
 }
 
+std::vector<float> query_vector_of(const query_step& step, metric measure) {
+  return step.what == kind::nearest ? step.positive.front().vector : average_of(step, measure);
+}
+
+/// As in Qdrant, a score that equals the threshold passes after a fusion or a formula, but not in a vector search.
+bool passes_threshold(const query_step& step, float score, bool distances) {
+  if (!step.threshold) return true;
+  if (score == *step.threshold) return !step.needs_vectors();
+  return distances ? score < *step.threshold : score > *step.threshold;
+}
+
 /// Scores become their places between three standard deviations below the mean and three above it.
 void normalize(std::vector<scored_point>& list) {
   const auto n = static_cast<double>(list.size());
@@ -84,8 +95,8 @@ result<query_run::list> query_run::run(const query_step& step) {
   switch (step.what) {
     case kind::nearest:
     case kind::average: {
-      const auto vector = step.what == kind::nearest ? step.positive.front().vector : average_of(step, measure_);
-      if (step.prefetch.empty()) return nearest(step, vector);
+      if (step.prefetch.empty()) return nearest(step, 0);
+      const auto vector = query_vector_of(step, measure_);
       const prepared_query query(measure_, vector);
       const auto score = [&](const candidate& c) -> result<float> { return shown_score(measure_, distance_to(query, c.row)); };
       return rescored(step, score, distances);
@@ -120,21 +131,37 @@ result<query_run::list> query_run::run(const query_step& step) {
     std::stable_sort(placed.begin(), placed.end(), [&](const auto& a, const auto& b) { return step.order->before(a.first, b.first); });
     all.clear();
     for (auto& [value, p] : placed) all.push_back(std::move(p));
-  } else {
-    std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return place_of(a.row) < place_of(b.row); });
   }
   if (all.size() > step.limit) all.resize(step.limit);
   return all;
 }
 
-result<query_run::list> query_run::nearest(const query_step& step, const std::vector<float>& vector) {
+result<query_run::list> query_run::page(const query_step& step, std::size_t offset) {
+  if (offset == 0) return run(step);
+  if (step.prefetch.empty() && (step.what == kind::nearest || step.what == kind::average)) return nearest(step, offset);
+  // The other queries sort a set of points that depends on neither the offset nor the limit.
+  auto from_start = step;
+  from_start.limit += offset;
+  auto found = run(from_start);
+  if (found) found->erase(found->begin(), found->begin() + static_cast<std::ptrdiff_t>(std::min(offset, found->size())));
+  return found;
+}
+
+result<query_run::list> query_run::nearest(const query_step& step, std::size_t offset) {
   const bool distances = measure_ == metric::euclidean;
-  vector_query q{.vector = vector, .limit = step.limit + step.positive.size() + step.negative.size()};
+  const auto vector = query_vector_of(step, measure_);
+  std::vector<std::string_view> examples;
+  for (const auto* side : {&step.positive, &step.negative})
+    for (const auto& e : *side)
+      if (e.id && !step.lookup_from) examples.push_back(e.id->str());
+  vector_query q{.vector = vector, .limit = step.limit};
+  q.offset = offset;
+  q.exclude = examples;
   q.accept = &step.accept;
   q.ef = step.ef;
   q.exact = step.exact;
   q.vectors = vectors_ && shard_view::line_of(shards_);
-  // A distance has several that round to the same score: the threshold itself is applied by `cut`.
+  // A distance has several that round to the same score: the threshold itself is applied below.
   if (step.threshold && !distances) q.threshold = step.threshold;
   auto hits = shard_view::search(shards_, q);
   if (!hits) return hits.error();
@@ -142,17 +169,17 @@ result<query_run::list> query_run::nearest(const query_step& step, const std::ve
   list found;
   found.reserve(hits->hits.size());
   for (auto& hit : hits->hits) {
-    if (is_example(step, hit.row.id)) continue;
     const float score = distances ? std::min(hit.distance, std::numeric_limits<float>::max()) : hit.score;
+    if (!passes_threshold(step, score, distances)) continue;
     found.push_back({std::move(static_cast<found_row&>(hit)), score, std::nullopt});
   }
-  cut(found, step, distances);
+  // Ties stay in the order by which the shards cut the page.
+  if (distances) std::ranges::stable_sort(found, {}, &scored_point::score);
   return found;
 }
 
 void query_run::cut(list& found, const query_step& step, bool distances) const {
-  if (step.threshold)
-    std::erase_if(found, [&](const auto& p) { return distances ? p.score > *step.threshold : p.score < *step.threshold; });
+  std::erase_if(found, [&](const auto& p) { return !passes_threshold(step, p.score, distances); });
   std::sort(found.begin(), found.end(), [distances](const auto& a, const auto& b) {
     if (a.score != b.score) return distances ? a.score < b.score : a.score > b.score;
     return place_of(a.row) < place_of(b.row);

@@ -18,6 +18,8 @@ class query_run {
   query_run(shard_view::views shards, bool vectors) : shards_(shards), measure_(shards.front()->measure()), vectors_(vectors) {}
   /// Best first: the greatest score, or the least distance. Every example has its vector.
   result<std::vector<scored_point>> run(const query_step& step);
+  /// The `step.limit` points after the first `offset`. The pages of one query do not overlap.
+  result<std::vector<scored_point>> page(const query_step& step, std::size_t offset);
 
   std::uint64_t visited_nodes() const { return visited_nodes_; }
 
@@ -25,7 +27,7 @@ class query_run {
   using list = std::vector<scored_point>;
   struct candidate;
 
-  result<list> nearest(const query_step& step, const std::vector<float>& vector);
+  result<list> nearest(const query_step& step, std::size_t offset);
   result<list> rescored(const query_step& step, const std::function<result<float>(const candidate&)>& score, bool distances);
   result<list> fused(const query_step& step);
   result<list> best_score(const query_step& step);

@@ -6,6 +6,8 @@
 #include "net/qdrant/envelope.hpp"
 #include "net/qdrant/groups.hpp"
 #include "net/qdrant/query_run.hpp"
+#include "net/qdrant/uuid_ids.hpp"
+#include "net/rest/chunked_texts.hpp"
 #include "net/rest/write_support.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -30,16 +32,22 @@ void write_list(json_writer& w, const std::vector<scored_point>& points, const o
   w.end_array();
 }
 
-failure no_vector_called(const std::string& name) { return failure::validation("using", "Not existing vector name error: " + name); }
-
 /// Vectors of the points that the examples name, from one collection.
 result<void> look_up(const collection_reader& reader, const std::vector<example*>& examples) {
   std::vector<std::string> ids;
   for (const auto* e : examples) ids.push_back(e->id->str());
+  const auto stored = stored_ids(reader, ids);
+  if (!stored) return stored.error();
+  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = (*stored)[i].front();
   auto next = examples.begin();
-  return reader.get_each(ids, [&next](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+  return reader.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+    if (!found) {
+      auto text = rest::get_point_or_text(reader, id);
+      if (!text) return text.error();
+      found = std::move(*text);
+    }
     if (!found) return failure(ec::vector_not_found, "No point with id " + id + " found");
-    (*next++)->vector = std::move(found->data.vector);
+    **next++ = {std::move(found->data.id), std::move(found->data.vector)};
     return true;
   });
 }
@@ -52,7 +60,11 @@ reply<void> resolve(handler_context& c, const open_collection& in, std::vector<q
   result<void> fine;
   for (auto& q : queries)
     each_step(q.root, [&](query_step& step) {
-      if (!step.using_name.empty() && step.using_name != in.vector) fine = no_vector_called(step.using_name);
+      if (!step.using_name.empty() && step.using_name != in.vector) fine = unknown_vector("using", step.using_name, in.vector);
+      if (step.lookup_from == in.config().name || step.lookup_from == c.scope.path_value(0)) {
+        if (!step.lookup_name.empty() && step.lookup_name != in.vector) fine = unknown_vector("lookup_from.vector", step.lookup_name, in.vector);
+        step.lookup_from.reset();
+      }
       for (auto* list : {&step.positive, &step.negative})
         for (auto& e : *list) {
           all.push_back(&e);
@@ -71,7 +83,7 @@ reply<void> resolve(handler_context& c, const open_collection& in, std::vector<q
       auto other = co_await open(c, from, false);
       if (!other) co_return other.error();
       const auto asked = vector_names.find(from);
-      if (asked != vector_names.end() && asked->second != other->vector) co_return no_vector_called(asked->second);
+      if (asked != vector_names.end() && asked->second != other->vector) co_return unknown_vector("lookup_from.vector", asked->second, other->vector);
       reader = other->reader;
     }
     auto work = c.db.read_disk(c.scope, [&reader, &examples] { return look_up(*reader, examples); });
@@ -79,7 +91,7 @@ reply<void> resolve(handler_context& c, const open_collection& in, std::vector<q
     if (!done) co_return done.error();
   }
   for (const auto* e : all)
-    if (auto fits = rest::check_vector(in.config(), e->vector); !fits) co_return fits.error();
+    if (auto fits = in.check_dimension(e->vector); !fits) co_return fits.error();
   co_return result<void>();
 }
 
@@ -113,9 +125,8 @@ reply<std::vector<std::string>> run_all(handler_context& c, const open_collectio
     auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
       const auto views = in.reader->views_to_search();
       query_run run(views, q.show.vector);
-      auto found = run.run(q.root);
+      auto found = run.page(q.root, q.offset);
       if (!found) return found.error();
-      found->erase(found->begin(), found->begin() + static_cast<std::ptrdiff_t>(std::min(q.offset, found->size())));
       if (answered + weight_of(*found, in, q.show) > answer_bytes_max) return too_large();
       if (q.show.vector) read_vectors(*found);
       std::string out;
@@ -132,11 +143,12 @@ reply<std::vector<std::string>> run_all(handler_context& c, const open_collectio
   co_return answers;
 }
 
-database::reply<std::vector<query_request>> read_queries(handler_context& c, std::vector<json_value> list, query_form form, const vector_name& name) {
-  return c.db.take_in(c.scope, [list = std::move(list), form, &name]() -> result<std::vector<query_request>> {
+database::reply<std::vector<query_request>> read_queries(handler_context& c, std::vector<json_value> list, query_form form, const open_collection& in) {
+  return c.db.take_in(c.scope, [list = std::move(list), form, &in]() -> result<std::vector<query_request>> {
+    const auto filters = in.filters();
     std::vector<query_request> queries;
     for (const auto& json : list) {
-      auto asked = read_query(json, form, name);
+      auto asked = read_query(json, form, filters);
       if (!asked) return asked.error();
       queries.push_back(std::move(*asked));
     }
@@ -147,10 +159,10 @@ database::reply<std::vector<query_request>> read_queries(handler_context& c, std
 answer one(handler_context& c, query_form form) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, kind_of(form), body->root()); !taken) co_return taken.error();
   auto in = co_await open(c, true);
   if (!in) co_return in.error();
-  auto reading = read_queries(c, {body->root()}, form, in->vector);
+  auto reading = read_queries(c, {body->root()}, form, *in);
   auto queries = co_await std::move(reading);
   if (!queries) co_return queries.error();
   auto texts = co_await run_all(c, *in, std::move(*queries), form == query_form::query ? write_points : write_list);
@@ -165,12 +177,12 @@ answer many(handler_context& c, query_form form) {
   const auto list = fields.array({"searches"});
   if (fields.failed()) co_return fields.fault();
   if (list.size() > limits::batch_search_queries_max) co_return failure::validation("searches", "holds more than 100 queries");
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, request_kind::nested, body->root()); !taken) co_return taken.error();
   auto in = co_await open(c, true);
   if (!in) co_return in.error();
   std::vector<json_value> searches;
   for (const auto element : list.as_array()) searches.emplace_back(element);
-  auto reading = read_queries(c, std::move(searches), form, in->vector);
+  auto reading = read_queries(c, std::move(searches), form, *in);
   auto queries = co_await std::move(reading);
   if (!queries) co_return queries.error();
   auto texts = co_await run_all(c, *in, std::move(*queries), form == query_form::query ? write_points : write_list);
@@ -186,12 +198,12 @@ answer many(handler_context& c, query_form form) {
 answer in_groups(handler_context& c, query_form form) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, kind_of(form), body->root()); !taken) co_return taken.error();
   auto in = co_await open(c, true);
   if (!in) co_return in.error();
   auto wanted = grouping::parse(body->root());
   if (!wanted) co_return wanted.error();
-  auto reading = read_queries(c, {body->root()}, form, in->vector);
+  auto reading = read_queries(c, {body->root()}, form, *in);
   auto queries = co_await std::move(reading);
   if (!queries) co_return queries.error();
   auto resolved = co_await resolve(c, *in, *queries);

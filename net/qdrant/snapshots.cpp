@@ -45,6 +45,7 @@ answer list_snapshots(handler_context& c) {
 }
 
 answer create_snapshot(handler_context& c) {
+  if (auto taken = take_options(c, request_kind::write); !taken) co_return taken.error();
   std::vector<std::string> below{"snapshot"};
   const auto native = co_await ask_native(c, "POST", std::move(below));
   if (!native) co_return native.error();
@@ -57,11 +58,13 @@ answer create_snapshot(handler_context& c) {
 answer recover_snapshot(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
   rest::decoder fields(body->root());
   auto location = fields.text({"location"});
   if (location.find_first_of("/\\:") != location.npos) fields.refuse("location", "must be the name of a snapshot of this collection");
   if (!body->root()["checksum"].missing()) fields.refuse("checksum", "can't be compared: snapshots here have none");
+  if (fields.optional_text({"priority"}) == "replica")
+    fields.refuse(unsupported("priority", "`replica` is not supported: a snapshot replaces the data of every replica; use `snapshot`"));
   if (fields.failed()) co_return fields.fault();
   std::vector<std::string> below{"snapshots", std::move(location), "restore"};
   const auto native = co_await ask_native(c, "POST", std::move(below));

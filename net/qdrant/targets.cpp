@@ -1,18 +1,20 @@
 #include "net/qdrant/targets.hpp"
 
-#include "net/rest/search_request.hpp"
+#include <set>
+
+#include "net/qdrant/uuid_ids.hpp"
 
 namespace waggle::qdrant {
 
-result<target> target::parse(const json_value& body) {
+result<target> target::parse(const json_value& body, const open_collection& in) {
   target t;
   const auto points = body["points"];
   t.by_filter = !body["filter"].missing();
   if (t.by_filter == !points.missing()) return failure::validation("points", "must be a list of ids, or else `filter` be given");
   if (t.by_filter) {
-    auto accept = rest::read_filter(body);
+    auto accept = in.read_filter(body);
     if (!accept) return accept.error();
-    t.accept = accept->value_or(filter());
+    t.accept = std::move(*accept);
     return t;
   }
   if (!points.is_array()) return failure::validation("points", "must be an array of ids");
@@ -25,7 +27,19 @@ result<target> target::parse(const json_value& body) {
 }
 
 reply<target_points> find_points(handler_context& c, const open_collection& in, target wanted) {
-  if (!wanted.by_filter) co_return target_points{std::move(wanted.ids), {}};
+  if (!wanted.by_filter) {
+    auto finding = c.db.read_disk(c.scope, [&]() -> result<target_points> {
+      const auto stored = stored_ids(*in.reader, wanted.ids);
+      if (!stored) return stored.error();
+      target_points found;
+      std::set<std::string_view> seen;
+      for (const auto& spellings : *stored)
+        for (const auto& id : spellings)
+          if (seen.insert(id).second) found.ids.push_back(id);
+      return found;
+    });
+    co_return co_await std::move(finding);
+  }
   auto work = c.db.compute(c.scope, [&]() -> result<target_points> {
     target_points found;
     const auto views = in.reader->views();

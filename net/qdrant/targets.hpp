@@ -15,11 +15,11 @@ struct target {
   filter accept;
 
   /// A body that says neither is refused, and so is one that says both.
-  static result<target> parse(const json_value& body);
+  static result<target> parse(const json_value& body, const open_collection& in);
 };
 
 struct target_points {
-  std::vector<std::string> ids;
+  std::vector<std::string> ids;  ///< as stored, each once
   std::vector<seq_no> versions;  ///< that the filter matched; none for a list
 };
 reply<target_points> find_points(handler_context& c, const open_collection& in, target wanted);

@@ -1,4 +1,5 @@
 // Several writes in one request: each is its own route's work, as that route's caller, once all of them are well-formed.
+#include "net/qdrant/uuid_ids.hpp"
 #include "net/qdrant/write_bodies.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/route_caller.hpp"
@@ -9,17 +10,18 @@ namespace {
 struct operation_route {
   std::string_view name, method;
   std::vector<std::string> below;  ///< …/points
+  request_kind kind;
 };
 const std::vector<operation_route>& operation_routes() {
   static const std::vector<operation_route> routes = {
-      {"upsert", "PUT", {}},
-      {"delete", "POST", {"delete"}},
-      {"set_payload", "POST", {"payload"}},
-      {"overwrite_payload", "PUT", {"payload"}},
-      {"delete_payload", "POST", {"payload", "delete"}},
-      {"clear_payload", "POST", {"payload", "clear"}},
-      {"update_vectors", "PUT", {"vectors"}},
-      {"delete_vectors", "POST", {"vectors", "delete"}},
+      {"upsert", "PUT", {}, request_kind::upsert},
+      {"delete", "POST", {"delete"}, request_kind::delete_points},
+      {"set_payload", "POST", {"payload"}, request_kind::set_payload},
+      {"overwrite_payload", "PUT", {"payload"}, request_kind::overwrite_payload},
+      {"delete_payload", "POST", {"payload", "delete"}, request_kind::delete_payload},
+      {"clear_payload", "POST", {"payload", "clear"}, request_kind::clear_payload},
+      {"update_vectors", "PUT", {"vectors"}, request_kind::write},
+      {"delete_vectors", "POST", {"vectors", "delete"}, request_kind::write},
   };
   return routes;
 }
@@ -31,6 +33,7 @@ struct batched {
 };
 
 result<batched> read_operation(const json_value& json) {
+  if (auto checked = check_members(json, request_kind::write); !checked) return checked.error();
   batched found;
   for (const auto& route : operation_routes())
     if (const auto body = json[route.name]; body.present()) {
@@ -46,14 +49,15 @@ result<batched> read_operation(const json_value& json) {
 result<void> check(const handler_context& c, batched& one, const open_collection& in) {
   const auto fine = [](const auto& read) { return read ? result<void>() : result<void>(read.error()); };
   const auto name = one.to->name;
-  if (name == "delete_vectors") return failure(ec::not_implemented, "A point without its vector is not available");
+  if (name == "delete_vectors") return unsupported(name, "a point without a vector is not supported; delete the point instead");
+  if (auto checked = check_members(one.body, one.to->kind); !checked) return checked;
   if (name == "upsert") {
     auto points = read_upsert(c, one.body, in);
     if (points) one.points = std::move(*points);
     return fine(points);
   }
   if (name == "update_vectors") return fine(read_vectors(c, one.body, in));
-  if (const auto whom = read_target(c, one.body); !whom) return whom.error();
+  if (const auto whom = read_target(c, one.body, in); !whom) return whom.error();
   if (name == "set_payload") return fine(read_payload_part(one.body));
   if (name == "overwrite_payload") return fine(read_whole_payload(c, one.body));
   if (name == "delete_payload") return fine(read_keys(one.body["keys"], "keys"));
@@ -61,11 +65,11 @@ result<void> check(const handler_context& c, batched& one, const open_collection
 }
 
 /// Those that come before anything may make room for them.
-std::vector<const point*> first_points(const std::vector<batched>& operations) {
-  std::vector<const point*> points;
-  for (const auto& one : operations) {
+std::vector<point*> first_points(std::vector<batched>& operations) {
+  std::vector<point*> points;
+  for (auto& one : operations) {
     if (one.to->name != "upsert" && one.to->name != "update_vectors") break;
-    for (const auto& p : one.points) points.push_back(&p);
+    for (auto& p : one.points) points.push_back(&p);
   }
   return points;
 }
@@ -75,7 +79,7 @@ std::vector<const point*> first_points(const std::vector<batched>& operations) {
 answer update_batch(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
   rest::decoder fields(body->root());
   const auto list = fields.array({"operations"});
   if (fields.failed()) co_return fields.fault();
@@ -97,7 +101,10 @@ answer update_batch(handler_context& c) {
   // Nothing is done of what the key may not do whole.
   for (const auto& one : operations)
     if (auto may = c.routes.admit(*c.who, *rest::match_route(one.to->method, segments_of(one)).found); !may) co_return may.error();
-  if (const auto room = co_await rest::check_room_for(c, first_points(operations), in->reader); !room) co_return room.error();
+  const auto first = first_points(operations);
+  if (const auto assigned = co_await assign_stored_ids(c, *in, first); !assigned) co_return assigned.error();
+  std::vector<const point*> coming(first.begin(), first.end());
+  if (const auto room = co_await rest::check_room_for(c, std::move(coming), in->reader); !room) co_return room.error();
   std::string out;
   json_writer w(out);
   w.begin_array();

@@ -11,8 +11,8 @@ result<void> refuse_later(const json_value& body) {
   if (!body["public_key"].missing())
     return failure(ec::unsupported_provider, "Encryption of payloads is not available", R"({"requested":"public_key","available":[]})");
   const auto mode = body["update_mode"];
-  if (!body["update_filter"].missing() || (mode.is_string() && mode.as_string() != "upsert"))
-    return failure(ec::not_implemented, "Conditional upserts are not available");
+  if (mode.is_string() && mode.as_string() != "upsert")
+    return unsupported("update_mode", "insert_only and update_only are not supported; use upsert");
   if (!mode.missing() && !mode.is_string()) return failure::validation("update_mode", "must be a string");
   return {};
 }
@@ -30,7 +30,7 @@ result<std::vector<point>> read_upsert(const handler_context& c, const json_valu
   auto points = read_points(body, in.vector, c.config.limits.payload_bytes_max);
   if (!points) return points;
   for (const auto& p : *points)
-    if (auto fine = rest::check_vector(in.config(), p.vector); !fine) return fine.error();
+    if (auto fine = in.check_dimension(p.vector); !fine) return fine.error();
   return points;
 }
 
@@ -44,16 +44,17 @@ result<std::vector<update_point_op>> read_vectors(const handler_context& c, cons
     const json_value one(element);
     auto id = rest::read_id(one["id"], "id");
     if (!id) return id.error();
-    auto vector = read_vector(one["vector"], in.vector, "vector");
+    if (one["payload"].size() > 0) return failure::validation("payload", "would be ignored in an update of vectors; upsert the point instead");
+    auto vector = read_point_vector(one, in.vector);
     if (!vector) return vector.error();
-    if (auto fine = rest::check_vector(in.config(), *vector); !fine) return fine.error();
+    if (auto fine = in.check_dimension(*vector); !fine) return fine.error();
     ops.push_back({id->str(), std::move(*vector), std::nullopt, std::nullopt});
   }
   return ops;
 }
 
-result<target> read_target(const handler_context& c, const json_value& body) {
-  auto wanted = target::parse(body);
+result<target> read_target(const handler_context& c, const json_value& body, const open_collection& in) {
+  auto wanted = target::parse(body, in);
   if (!wanted) return wanted;
   if (auto fine = fits(c, wanted->ids.size()); !fine) return fine.error();
   return wanted;

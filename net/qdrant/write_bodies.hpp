@@ -13,7 +13,7 @@ namespace waggle::qdrant {
 result<std::vector<point>> read_upsert(const handler_context& c, const json_value& body, const open_collection& in);
 result<std::vector<update_point_op>> read_vectors(const handler_context& c, const json_value& body, const open_collection& in);
 /// {points} or {filter}
-result<target> read_target(const handler_context& c, const json_value& body);
+result<target> read_target(const handler_context& c, const json_value& body, const open_collection& in);
 
 struct payload_part {
   json_value payload;  ///< an object

@@ -1,7 +1,9 @@
 // Points written, deleted and given other vectors.
 #include <algorithm>
 
+#include "net/qdrant/uuid_ids.hpp"
 #include "net/qdrant/write_bodies.hpp"
+#include "net/rest/chunked_texts.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/rest/write_support.hpp"
@@ -16,36 +18,73 @@ result<void> may_call(handler_context& c, std::string_view method, std::vector<s
   return c.routes.admit(*c.who, *rest::match_route(method, segments).found);
 }
 
+/// One update for each stored spelling of an id. A chunked text has no single vector to replace.
+result<std::vector<update_point_op>> updates_of_stored_points(const collection_reader& reader, const std::vector<update_point_op>& asked) {
+  std::vector<std::string> ids;
+  for (const auto& op : asked) ids.push_back(op.id);
+  const auto stored = stored_ids(reader, ids);
+  if (!stored) return stored.error();
+  std::vector<update_point_op> ops;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    ids[i] = (*stored)[i].front();
+    for (const auto& id : (*stored)[i]) ops.emplace_back(asked[i]).id = id;
+  }
+  const auto texts = rest::texts_among(reader, ids);
+  if (!texts) return texts.error();
+  if (texts->empty()) return ops;
+  return failure::validation("points", "'" + texts->begin()->first + "' is a chunked text with one vector per chunk; update the chunks by their ids");
+}
+
 }  // namespace
 
 answer upsert(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, request_kind::upsert, body->root()); !taken) co_return taken.error();
   auto in = co_await open(c, false);
   if (!in) co_return in.error();
   auto reading = c.db.take_in(c.scope, [&] { return read_upsert(c, body->root(), *in); });
   auto points = co_await std::move(reading);
   if (!points) co_return points.error();
   if (points->empty()) co_return written(c, body->root(), 0);
+  std::vector<point*> all;
+  for (auto& p : *points) all.push_back(&p);
+  auto superseded = co_await assign_stored_ids(c, *in, std::move(all));
+  if (!superseded) co_return superseded.error();
   auto wanted = rest::command_of(c, upsert_points_op{std::move(*points)});
   auto done = co_await rest::insert_points(c, c.scope.path_value(0), std::move(wanted));
   if (!done) co_return done.error();
   if (auto failed = rest::first_failure(*done)) co_return *failed;
+  // Only now, because they may be in other shards: a refused upsert must delete nothing.
+  if (!superseded->empty()) {
+    auto command = rest::command_of(c, delete_points_op{std::move(*superseded), {}});
+    if (!command->request_key.empty()) command->request_key += "\nsuperseded";
+    const auto deleted = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
+    if (!deleted) co_return deleted.error();
+    if (auto failed = rest::first_refusal(*deleted)) co_return *failed;
+  }
   co_return written(c, body->root(), rest::operation_id(c));
 }
 
 answer delete_points(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
-  auto wanted = read_target(c, body->root());
-  if (!wanted) co_return wanted.error();
-  const bool by_filter = wanted->by_filter;
+  if (auto taken = take_options(c, request_kind::delete_points, body->root()); !taken) co_return taken.error();
+  const bool by_filter = !body->root()["filter"].missing();
   if (by_filter)
     if (auto may = may_call(c, "POST", {"collections", "x", "vectors", "delete_by_filter"}); !may) co_return may.error();
   auto in = co_await open(c, by_filter);
   if (!in) co_return in.error();
+  auto wanted = read_target(c, body->root(), *in);
+  if (!wanted) co_return wanted.error();
+  if (!by_filter) {
+    auto found = co_await find_points(c, *in, std::move(*wanted));
+    if (!found) co_return found.error();
+    const auto done = co_await rest::delete_by_ids(c, c.scope.path_value(0), std::move(found->ids));
+    if (!done) co_return done.error();
+    if (auto failed = rest::first_refusal(*done)) co_return *failed;
+    co_return written(c, body->root(), rest::operation_id(c));
+  }
   constexpr int tries_max = 16;
   for (int tries = 0; tries < tries_max; ++tries) {
     auto found = co_await find_points(c, *in, *wanted);
@@ -68,10 +107,13 @@ answer delete_points(handler_context& c) {
 answer update_vectors(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto timed = take_timeout(c, body->root()); !timed) co_return timed.error();
+  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
   auto in = co_await open(c, false);
   if (!in) co_return in.error();
-  auto ops = read_vectors(c, body->root(), *in);
+  const auto asked = read_vectors(c, body->root(), *in);
+  if (!asked) co_return asked.error();
+  auto finding = c.db.read_disk(c.scope, [&] { return updates_of_stored_points(*in->reader, *asked); });
+  auto ops = co_await std::move(finding);
   if (!ops) co_return ops.error();
   auto command = rest::command_of(c);
   std::vector<std::string> ids;

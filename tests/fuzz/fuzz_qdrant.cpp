@@ -4,6 +4,7 @@
 #include <string>
 
 #include "fuzz.hpp"
+#include "net/qdrant/filter_dialect.hpp"
 #include "net/qdrant/payload_parts.hpp"
 #include "net/qdrant/query.hpp"
 #include "storage/payload/payload.hpp"
@@ -64,14 +65,16 @@ void check_points(const json_value& root, const std::string& name) {
 }
 
 void check_query(const json_value& root, qdrant::query_form form, const std::string& name) {
-  auto request = qdrant::read_query(root, form, name);
+  auto collection = qdrant::qdrant_filter_context("");
+  collection.vector_name = name;
+  auto request = qdrant::read_query(root, form, collection);
   if (!request) return;
   std::size_t steps = 0;
   const point sampled{point_id::from_integer(7), {1, 2}, std::string(sample), {}};
   const auto row = qdrant::row_of(sampled, seq_no(1));
   qdrant::each_step(request->root, [&](qdrant::query_step& step) {
     ++steps;
-    require(step.limit >= 1 && step.limit <= 2 * qdrant::points_max, "limits are bounded");
+    require(step.limit >= 1 && step.limit <= qdrant::points_max, "limits are bounded");
     require(!step.needs_vectors() || !step.positive.empty() || !step.negative.empty(), "there is something to look near");
     step.accept.matches(row.id, row.payload, false);
     const std::optional<float> scores[] = {0.5f, std::nullopt};

@@ -41,7 +41,7 @@ def test_vectors_are_as_written_where_length_counts(qdrant):
     {}, {"points": 1}, {"points": [{"vector": [1, 0]}]}, {"points": [{"id": 1}]}, {"points": [{"id": -1, "vector": [1, 0]}]},
     {"points": [{"id": 1.5, "vector": [1, 0]}]}, {"points": [{"id": 1, "vector": ["a", 0]}]}, {"points": [{"id": 1, "vector": [1, 1e99]}]},
     {"points": [{"id": 1, "vector": [1, 0], "payload": 7}]}, {"batch": {"ids": [1], "vectors": []}},
-    {"batch": {"ids": [1], "vectors": [[1, 0]], "payloads": []}}, {"points": [{"id": 1, "vector": [1, 0]}, {"id": 2, "vector": [0, 0]}]},
+    {"batch": {"ids": [1], "vectors": [[1, 0]], "payloads": []}}, {"points": [{"id": 1, "vector": [1, 0]}, {"id": 2, "vector": [0, None]}]},
 ])
 def test_one_bad_point_and_none_is_written(docs, body):
     docs.refused("PUT", "/collections/docs/points", body)

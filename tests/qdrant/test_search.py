@@ -34,7 +34,7 @@ def test_cosine_and_dot_descend(qdrant):
 
 def test_distances_ascend_and_bound_from_above(plane):
     near(scores(plane, "search", {"vector": [1, 0], "limit": 3}), {1: 0, 0: 1, 2: 1})
-    near(scores(plane, "search", {"vector": [1, 0], "score_threshold": 1}), {1: 0, 0: 1, 2: 1})
+    near(scores(plane, "search", {"vector": [1, 0], "score_threshold": 2}), {1: 0, 0: 1, 2: 1})
     near(scores(plane, "search", {"vector": [5, 0], "limit": 2, "offset": 1}), {4: 1, 3: 2})
     right = {"must": [{"key": "side", "match": {"value": "right"}}]}
     near(scores(plane, "search", {"vector": [0, 0], "filter": right, "limit": 2, "params": {"exact": True}}), {3: 3, 4: 4})

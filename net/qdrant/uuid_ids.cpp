@@ -1,0 +1,99 @@
+#include "net/qdrant/uuid_ids.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+
+#include "net/rest/chunked_texts.hpp"
+#include "storage/payload/uuid.hpp"
+
+namespace waggle::qdrant {
+namespace {
+
+/// By canonical UUID. The order of the spellings is fixed, so that concurrent upserts choose the same one.
+using spellings_by_uuid = std::map<std::string, std::vector<std::string>>;
+
+/// Adds each form in lowercase and in uppercase, and `id` itself, which may mix the cases.
+void add_spellings(const std::string& id, spellings_by_uuid& all) {
+  const auto uuid = canonical_uuid(id);
+  if (!uuid) return;
+  auto& spellings = all[*uuid];
+  const auto add = [&](const std::string& one) {
+    if (std::ranges::find(spellings, one) == spellings.end()) spellings.push_back(one);
+  };
+  auto upper = *uuid;
+  for (char& c : upper) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  for (auto form : {*uuid, upper}) {
+    add(form);
+    add("{" + form + "}");
+    add("urn:uuid:" + form);
+    std::erase(form, '-');
+    add(form);
+  }
+  add(id);
+}
+
+/// Those of `wanted` that are the id of a point.
+result<spellings_by_uuid> spellings_of_points(const collection_reader& reader, const spellings_by_uuid& wanted) {
+  std::vector<std::string> ids;
+  for (const auto& [uuid, spellings] : wanted) ids.insert(ids.end(), spellings.begin(), spellings.end());
+  spellings_by_uuid stored;
+  const auto read = reader.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) {
+    if (found) stored[canonical_uuid(id).value_or(id)].push_back(id);
+    return true;
+  });
+  if (!read) return read.error();
+  return stored;
+}
+
+}  // namespace
+
+result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader& reader,
+                                                         const std::vector<std::string>& ids) {
+  spellings_by_uuid wanted;
+  for (const auto& id : ids) add_spellings(id, wanted);
+  auto stored = spellings_of_points(reader, wanted);
+  if (!stored) return stored.error();
+  std::vector<std::string> absent;
+  for (const auto& [uuid, spellings] : wanted)
+    if (!stored->contains(uuid)) absent.insert(absent.end(), spellings.begin(), spellings.end());
+  const auto texts = rest::texts_among(reader, absent);
+  if (!texts) return texts.error();
+  for (const auto& [id, chunks] : *texts) (*stored)[canonical_uuid(id).value_or(id)].push_back(id);
+
+  std::vector<std::vector<std::string>> all;
+  for (const auto& id : ids) {
+    const auto found = stored->find(canonical_uuid(id).value_or(id));
+    auto& spellings = all.emplace_back(found == stored->end() ? std::vector{id} : found->second);
+    if (const auto exact = std::ranges::find(spellings, id); exact != spellings.end())
+      std::iter_swap(spellings.begin(), exact);
+  }
+  return all;
+}
+
+reply<std::vector<std::string>> assign_stored_ids(handler_context& c, const open_collection& in,
+                                                  std::vector<point*> points) {
+  std::erase_if(points, [](const point* p) { return !canonical_uuid(p->id.str()); });
+  if (points.empty()) co_return std::vector<std::string>();
+  // A node of release 0.1.0 finds a point only by the spelling that the client wrote.
+  const bool canonical = all_nodes_know_dialect(c);
+  auto work = c.db.read_disk(c.scope, [&]() -> result<std::vector<std::string>> {
+    spellings_by_uuid wanted;
+    for (const auto* p : points) add_spellings(p->id.str(), wanted);
+    auto stored = spellings_of_points(*in.reader, wanted);
+    if (!stored) return stored.error();
+    for (auto* p : points) {
+      const auto uuid = canonical_uuid(p->id.str()).value_or("");
+      auto& spellings = (*stored)[uuid];
+      if (spellings.empty()) spellings.push_back(canonical ? uuid : p->id.str());
+      p->id = point_id::trusted(spellings.front(), false);
+    }
+    std::vector<std::string> superseded;
+    for (const auto& [uuid, spellings] : *stored)
+      superseded.insert(superseded.end(), spellings.begin() + 1, spellings.end());
+    return superseded;
+  });
+  co_return co_await std::move(work);
+}
+
+}  // namespace waggle::qdrant

@@ -1,0 +1,21 @@
+#pragma once
+// All spellings of a UUID name one point on these routes, while the store compares ids byte by byte (ADR 0053).
+// Functions that take a reader read the disk: call them through `database::read_disk`.
+#include <string>
+#include <vector>
+
+#include "net/qdrant/envelope.hpp"
+
+namespace waggle::qdrant {
+
+/// For each id, the spellings under which a point or chunked text is stored; the requested one comes first if it is
+/// among them. An id that is no UUID, or is not stored, stands for itself.
+result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader& reader,
+                                                         const std::vector<std::string>& ids);
+
+/// Gives each point with a UUID the id to upsert it under: a stored spelling, or else the canonical one. Returns the
+/// other stored spellings, which the upsert supersedes.
+reply<std::vector<std::string>> assign_stored_ids(handler_context& c, const open_collection& in,
+                                                  std::vector<point*> points);
+
+}  // namespace waggle::qdrant

@@ -108,6 +108,15 @@ def test_qdrants_reads(twins):
     twins("PUT", "/qdrant/collections/@/index", {"field_name": "colour", "field_schema": "keyword"})
     told = twins.client.ok("GET", "/qdrant/collections/far_off")["result"]
     assert (told["points_count"], told["payload_schema"]["colour"]["points"]) == (399, 399)
+    # The spellings of a UUID hash to different shards.
+    uuid = "a50e8400-e29b-41d4-a716-4466554400ff"
+    twins("POST", "/collections/@/points", {"points": [{"id": one, "vector": NEAR} for one in (uuid.upper(), uuid.replace("-", ""))]})
+    twins("PUT", "/qdrant/collections/@/points", {"points": [{"id": uuid, "vector": NEAR, "payload": {"n": [-1, -2]}}]})
+    assert len(ask("points", {"ids": [uuid, uuid.upper()]})) == 1 and ask("points/count", {}) == {"count": 400}
+    assert [one["order_value"] for one in ask("points/scroll", {"order_by": "n", "limit": 3})["points"]] == [-2, -1, 1]
+    ask("points/query", {"query": uuid, "limit": 4, "offset": 4})
+    twins("POST", "/qdrant/collections/@/points/delete", {"points": [uuid]})
+    assert ask("points/count", {}) == {"count": 399}
 
 
 def test_remote_shards_use_the_qdrant_dialect_and_snapshots_restore_it(twins):

@@ -108,7 +108,8 @@ EXAMPLES = {
 
 # The other members and enum values that work.
 WORKS = {
-    "CreateCollection": "shard_number sharding_method write_consistency_factor hnsw_config quantization_config metadata",
+    "CreateCollection": "shard_number sharding_method write_consistency_factor hnsw_config "
+    "quantization_config metadata",
     "UpdateCollection": "vectors params hnsw_config quantization_config metadata",
     "VectorParams": "hnsw_config quantization_config datatype",
     "VectorParamsDiff": "hnsw_config quantization_config",

@@ -73,10 +73,18 @@ def found(qdrant, condition, names=COLLECTIONS):
     return sorted(first)
 
 
-@pytest.mark.parametrize("kind, text, wanted", [
-    ("text", "lebee", [1]), ("text", "bumblebees", []), ("text", "clover visit", []), ("text", "_", [5]),
-    ("phrase", "sit the clo", [1]), ("phrase", "it budget", []), ("text_any", "IT\u2003cens", [2, 5]),
-])
+@pytest.mark.parametrize(
+    "kind, text, wanted",
+    [
+        ("text", "lebee", [1]),
+        ("text", "bumblebees", []),
+        ("text", "clover visit", []),
+        ("text", "_", [5]),
+        ("phrase", "sit the clo", [1]),
+        ("phrase", "it budget", []),
+        ("text_any", "IT\u2003cens", [2, 5]),
+    ],
+)
 def test_text_without_a_text_index_is_a_substring(qdrant, kind, text, wanted):
     assert found(qdrant, match(**{kind: text})) == wanted
     declare(qdrant, "t", "keyword")
@@ -86,47 +94,53 @@ def test_text_without_a_text_index_is_a_substring(qdrant, kind, text, wanted):
 PREFIX, THE = {"tokenizer": "prefix"}, {"stopwords": {"custom": ["The"]}}
 
 
-@pytest.mark.parametrize("options, kind, cases", [
-    ({}, "text", {"census": [5], "CLOVER visit": [1], "bumble": [], "łódź": [4], "creme": [], "_": []}),
-    ({}, "text", {"lid red": [6], "lid clover": []}),
-    ({}, "text_any", {"csv budget bumble": [2, 5]}),
-    ({}, "phrase", {"hive census": [5], "census hive": [], "wax thermal": []}),
-    ({"tokenizer": "whitespace"}, "text", {"HIVE_census.csv": [5], "census": [], "budget!": []}),
-    ({"tokenizer": "multilingual"}, "text", {"蜂蜜": [8], "Census": [5]}),
-    (PREFIX, "text", {"bu": [1, 2], "b bum bumble clo": [1], "bud bum": [], "bees": [], "ships": []}),
-    (PREFIX, "text_any", {"bua bud buz sh": [2, 3]}),
-    (PREFIX, "phrase", {"the clo": [1], "th clover": []}),
-    (PREFIX | {"min_token_len": 2, "max_token_len": 4}, "text", {"b": [], "brûlure": [4], "brûx": []}),
-    (PREFIX | THE, "text", {"the": [6]}),
-    ({"lowercase": False}, "text", {"IT": [2], "it": [3]}),
-    ({"ascii_folding": True}, "text", {"creme lodz": [4], "shíp": [3]}),
-    ({"min_token_len": 3, "max_token_len": 6}, "text", {"it": [], "bumblebees": [], "brûlée": [4], "xy wax": [6]}),
-    (THE, "text", {"the": [], "the budget": [2]}),
-    (THE, "phrase", {"visit clover": [1], "visit the clover": [1]}),
-    ({"stemmer": {"type": "snowball", "language": "english"}}, "text", {"visiting bumblebee": [1]}),
-    ({"stemmer": {"type": "snowball", "language": "de"}}, "text", {"Haus": [7]}),
-    ({"stemmer": {"type": "none"}, "stopwords": None, "on_disk": True}, "text", {"visiting": [], "csv": [5]}),
-])
+@pytest.mark.parametrize(
+    "options, kind, cases",
+    [
+        ({}, "text", {"census": [5], "CLOVER visit": [1], "bumble": [], "łódź": [4], "creme": [], "_": []}),
+        ({}, "text", {"lid red": [6], "lid clover": []}),
+        ({}, "text_any", {"csv budget bumble": [2, 5]}),
+        ({}, "phrase", {"hive census": [5], "census hive": [], "wax thermal": []}),
+        ({"tokenizer": "whitespace"}, "text", {"HIVE_census.csv": [5], "census": [], "budget!": []}),
+        ({"tokenizer": "multilingual"}, "text", {"蜂蜜": [8], "Census": [5]}),
+        (PREFIX, "text", {"bu": [1, 2], "b bum bumble clo": [1], "bud bum": [], "bees": [], "ships": []}),
+        (PREFIX, "text_any", {"bua bud buz sh": [2, 3]}),
+        (PREFIX, "phrase", {"the clo": [1], "th clover": []}),
+        (PREFIX | {"min_token_len": 2, "max_token_len": 4}, "text", {"b": [], "brûlure": [4], "brûx": []}),
+        (PREFIX | THE, "text", {"the": [6]}),
+        ({"lowercase": False}, "text", {"IT": [2], "it": [3]}),
+        ({"ascii_folding": True}, "text", {"creme lodz": [4], "shíp": [3]}),
+        ({"min_token_len": 3, "max_token_len": 6}, "text", {"it": [], "bumblebees": [], "brûlée": [4], "xy wax": [6]}),
+        (THE, "text", {"the": [], "the budget": [2]}),
+        (THE, "phrase", {"visit clover": [1], "visit the clover": [1]}),
+        ({"stemmer": {"type": "snowball", "language": "english"}}, "text", {"visiting bumblebee": [1]}),
+        ({"stemmer": {"type": "snowball", "language": "de"}}, "text", {"Haus": [7]}),
+        ({"stemmer": {"type": "none"}, "stopwords": None, "on_disk": True}, "text", {"visiting": [], "csv": [5]}),
+    ],
+)
 def test_text_index_options(qdrant, options, kind, cases):
     declare(qdrant, "t", {"type": "text", **options})
     assert {text: found(qdrant, match(**{kind: text})) for text in cases} == cases
 
 
-@pytest.mark.parametrize("options, member, status", [
-    ({"tokenizer": "ngram"}, "tokenizer", 400),
-    ({"lowercase": "no"}, "lowercase", 400),
-    ({"min_token_len": -1}, "min_token_len", 400),
-    ({"min_token_len": 5, "max_token_len": 4}, "max_token_len", 400),
-    ({"stemmer": "english"}, "stemmer.type", 400),
-    ({"stemmer": {"type": "snowball", "language": "elvish"}}, "stemmer.language", 400),
-    ({"stopwords": ["a"]}, "stopwords", 400),
-    ({"stopwords": {"custom": [1]}}, "stopwords.custom", 400),
-    ({"stopwords": "english"}, "stopwords", 501),
-    ({"stopwords": {"languages": ["german"]}}, "stopwords", 501),
-    ({"tokenizer": "multilingual", "lowercase": False}, "lowercase", 501),
-    ({"type": "keyword", "lowercase": True}, "lowercase", 400),
-    ({"type": "integer", "lookup": False, "range": False}, "lookup", 400),
-])
+@pytest.mark.parametrize(
+    "options, member, status",
+    [
+        ({"tokenizer": "ngram"}, "tokenizer", 400),
+        ({"lowercase": "no"}, "lowercase", 400),
+        ({"min_token_len": -1}, "min_token_len", 400),
+        ({"min_token_len": 5, "max_token_len": 4}, "max_token_len", 400),
+        ({"stemmer": "english"}, "stemmer.type", 400),
+        ({"stemmer": {"type": "snowball", "language": "elvish"}}, "stemmer.language", 400),
+        ({"stopwords": ["a"]}, "stopwords", 400),
+        ({"stopwords": {"custom": [1]}}, "stopwords.custom", 400),
+        ({"stopwords": "english"}, "stopwords", 501),
+        ({"stopwords": {"languages": ["german"]}}, "stopwords", 501),
+        ({"tokenizer": "multilingual", "lowercase": False}, "lowercase", 501),
+        ({"type": "keyword", "lowercase": True}, "lowercase", 400),
+        ({"type": "integer", "lookup": False, "range": False}, "lookup", 400),
+    ],
+)
 def test_other_options_are_refused_by_name(qdrant, options, member, status):
     answer = qdrant.request("PUT", INDEX, {"field_name": "t", "field_schema": {"type": "text", **options}})
     assert answer.status == status and f"field_schema.{member}:" in answer.json()["status"]["error"]
@@ -138,7 +152,9 @@ def test_one_filter_follows_each_declaration_and_keeps_its_native_meaning(qdrant
     for schema, wanted in (("keyword", [1, 3]), ("text", [2, 3]), ({"type": "text", "lowercase": False}, [3])):
         declare(qdrant, "t", schema)
         assert found(qdrant, condition) == wanted
-        native = qdrant.client.ok("POST", "/collections/sealed/search", {"vector": [0, 1], "filter": {"must": [condition]}})
+        native = qdrant.client.ok(
+            "POST", "/collections/sealed/search", {"vector": [0, 1], "filter": {"must": [condition]}}
+        )
         assert [int(hit["id"]) for hit in native["results"]] == [2, 3]
 
 
@@ -208,7 +224,7 @@ def test_a_snapshot_restores_its_indexes(node, shards):
     qdrant.ok("POST", "/collections/docs/points/delete", {"points": [1]})
     node.restart()
     qdrant = Qdrant(node.client())
-    assert found(qdrant, match(text="BU"), names) == []
+    assert qdrant.ids("scroll", {"filter": {"must": [match(text="BU")]}}) == []
 
     qdrant.ok("PUT", "/collections/docs/snapshots/recover", {"location": indexed["name"]})
     assert schemas(qdrant, "docs") == before

@@ -6,7 +6,8 @@ http_reading_lib = static_library('waggle_http_reading',
 http_reading_dep = declare_dependency(link_with: http_reading_lib, dependencies: [base_dep, asio_dep, zlib_dep, threads_dep])
 net_http_deps = [http_reading_dep, base_dep, net_auth_dep, net_metrics_dep, asio_ssl_dep, threads_dep]
 net_http_lib = static_library('waggle_net_http',
-  custom_target(kwargs: async_unit, output: 'client.unity.cpp', input: ['client.cpp', 'liveness_server.cpp']),
+  custom_target(kwargs: async_unit, output: 'client.unity.cpp', input: [
+    'client.cpp', 'https_proxy.cpp', 'liveness_server.cpp', 'name_lookup.cpp']),
   custom_target(kwargs: hot_unit, output: 'server.unity.cpp', input: [
     'error_body.cpp', 'exchange.cpp', 'response_writer.cpp', 'server.cpp', 'session.cpp', 'site_policy.cpp',
     'streamed_body.cpp', 'tls.cpp']),

@@ -20,7 +20,7 @@ rest_lib = static_library('waggle_rest',
     'search_support.cpp', 'route_shapes.cpp']),
   custom_target(kwargs: async_unit, output: 'tenant_admin.unity.cpp', input: [
     'auth_addresses.cpp', 'auth_keys.cpp', 'auth_sessions.cpp', 'auth_users.cpp', 'auth_wire.cpp', 'keys.cpp',
-    'migration.cpp', 'tenants.cpp', 'transfer.cpp', 'usage.cpp', 'usage_shapes.cpp']),
+    'migration.cpp', 'new_owner.cpp', 'tenants.cpp', 'transfer.cpp', 'usage.cpp', 'usage_shapes.cpp']),
   custom_target(kwargs: async_unit, output: 'cluster_admin.unity.cpp', input: [
     'audit.cpp', 'cluster.cpp', 'encryption.cpp', 'node_lines.cpp', 'nodes.cpp', 'replication.cpp',
     'shard_moves.cpp']),

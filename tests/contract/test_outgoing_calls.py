@@ -12,6 +12,7 @@ import ssl
 import subprocess
 
 import pytest
+
 from node import built
 from scripted_http import IRREGULAR, ScriptedServer, eventually, response
 
@@ -39,7 +40,9 @@ def certificate(tmp_path_factory):
     path = tmp_path_factory.mktemp("tls") / "service.pem"
     command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=service"
     command += " -addext subjectAltName=IP:127.0.0.1,DNS:service.test,DNS:*.service.test"
-    subprocess.run([*command.split(), "-keyout", path.with_suffix(".key"), "-out", path], check=True, capture_output=True)
+    subprocess.run(
+        [*command.split(), "-keyout", path.with_suffix(".key"), "-out", path], check=True, capture_output=True
+    )
     return path
 
 
@@ -93,7 +96,9 @@ def start(make_node, tmp_path, environment, service):
 def wagglectl(environment):
     def run(*arguments):
         command = [built("tools/wagglectl/wagglectl"), *arguments]
-        return subprocess.run(command, env=os.environ | environment, capture_output=True, text=True, timeout=15, check=False)
+        return subprocess.run(
+            command, env=os.environ | environment, capture_output=True, text=True, timeout=15, check=False
+        )
 
     return run
 

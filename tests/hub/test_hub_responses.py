@@ -5,6 +5,7 @@ import time
 import uuid
 
 import pytest
+
 from cluster_world import INBOUND_SECRET, World
 from mock_hub import MockHub
 from node import NodeFailed
@@ -90,7 +91,9 @@ def test_a_duplicate_that_crosses_the_next_request_is_recognised_by_its_id(hub, 
 def test_an_unsolicited_response_on_an_idle_connection(hub, start):
     world = start()
     assert tenant_of_new_key(world, "acme") == "acme"
-    hub.requests[-1].socket.sendall(response({"valid": True, "tenant_id": world.users["acme"], "permissions": ["Admin"]}))
+    hub.requests[-1].socket.sendall(
+        response({"valid": True, "tenant_id": world.users["acme"], "permissions": ["Admin"]})
+    )
     assert_in_step(world)
 
 

@@ -27,7 +27,7 @@ class Request:
 
 
 class ScriptedServer(http.server.ThreadingHTTPServer):
-    """`answer(request)` gives the response. `once(bytes)`, if set, turns the next one into a list of separate writes."""
+    """`answer(request)` gives the response. `once(bytes)`, if set, turns the next one into a list of writes."""
 
     def __init__(self, answer, tls=None):
         super().__init__(("127.0.0.1", 0), _Handler)

@@ -20,7 +20,8 @@ std::string home_in_user_database(const std::string& user) {
 }
 }  // namespace
 
-result<std::string> expand_home(const std::string& path, const std::vector<std::pair<std::string, std::string>>& environment) {
+result<std::string> expand_home(const std::string& path,
+                                const std::vector<std::pair<std::string, std::string>>& environment) {
   std::error_code ignored;
   if (!path.starts_with('~') || std::filesystem::exists(path, ignored)) return path;
   const auto slash = std::min(path.find('/'), path.size());
@@ -30,7 +31,8 @@ result<std::string> expand_home(const std::string& path, const std::vector<std::
     if (user.empty() && name == "HOME") home = value;
   if (home.empty()) home = home_in_user_database(user);
   if (home.empty())
-    return failure(ec::validation_error, "no home directory is known for '" + path.substr(0, slash) + "'; use an absolute path");
+    return failure(ec::validation_error,
+                   "no home directory is known for '" + path.substr(0, slash) + "'; use an absolute path");
   return home + path.substr(slash);
 }
 

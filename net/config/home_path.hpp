@@ -10,6 +10,7 @@ namespace waggle {
 
 /// Replaces a leading `~` or `~user` with that home directory. A path that exists as written stays as it is: release
 /// 0.1.0 stored data under a directory named `~`, and such a node must not come up empty.
-result<std::string> expand_home(const std::string& path, const std::vector<std::pair<std::string, std::string>>& environment);
+result<std::string> expand_home(const std::string& path,
+                                const std::vector<std::pair<std::string, std::string>>& environment);
 
 }  // namespace waggle

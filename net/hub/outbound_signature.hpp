@@ -12,12 +12,19 @@
 namespace waggle {
 
 /// The headers for one attempt, since a nonce is accepted only once. None without a secret.
-inline std::vector<std::pair<std::string, std::string>> outbound_signature(std::string_view secret_base64, std::string_view method, std::string_view target, std::string_view body) {
+inline std::vector<std::pair<std::string, std::string>> outbound_signature(std::string_view secret_base64,
+                                                                           std::string_view method,
+                                                                           std::string_view target,
+                                                                           std::string_view body) {
   const auto secret = read_signing_secret(secret_base64);
   if (!secret) return {};
   const auto timestamp = std::to_string(system_clock().unix_ms() / 1000);
   const auto nonce = random_alphanumeric(32);
-  const signed_request request{.method = method, .path = target.substr(0, target.find('?')), .body = body, .timestamp = timestamp, .nonce = nonce};
+  const signed_request request{.method = method,
+                               .path = target.substr(0, target.find('?')),
+                               .body = body,
+                               .timestamp = timestamp,
+                               .nonce = nonce};
   return {{"x-hivehub-signature", hmac_sha256_hex(*secret, canonical_text(signature_version::v1, request))},
           {"x-hivehub-timestamp", timestamp},
           {"x-hivehub-nonce", nonce}};

@@ -44,7 +44,8 @@ bool missing_wals::add_placeholder(const rocksdb::Status& refusal) {
   // The manifest lists closed WALs only. If none follows this one, the active WAL is lost as well.
   std::vector<std::string> names;
   const auto follows = [number](const auto& name) { return name.ends_with(".log") && leading_number(name) > number; };
-  if (!target()->GetChildren(directory_, {}, &names, nullptr).ok() || std::ranges::none_of(names, follows)) return false;
+  if (!target()->GetChildren(directory_, {}, &names, nullptr).ok() || std::ranges::none_of(names, follows))
+    return false;
   const std::lock_guard lock(mutex_);
   return placeholders_.insert(wal_file_name(number)).second;
 }

@@ -76,7 +76,14 @@ def test_protection_that_cannot_be_given_is_refused(check, key):
     check(f"{key}: true")  # Without HiveHub there is nothing to protect.
 
 
-@pytest.mark.parametrize(("text", "reason"), [("hidden", "(line 1)"), ("[other]\na=hidden", "no profile [default]"), ("[default]\na=hidden", "needs aws_access_key_id")])
+@pytest.mark.parametrize(
+    ("text", "reason"),
+    [
+        ("hidden", "(line 1)"),
+        ("[other]\na=hidden", "no profile [default]"),
+        ("[default]\na=hidden", "needs aws_access_key_id"),
+    ],
+)
 def test_a_bad_credentials_file(check, tmp_path, text, reason):
     write(tmp_path / "keys", text)
     shown = check("backup.s3: {endpoint: 'http://127.0.0.1:1', bucket: b, credentials_file: keys}", code=78)

@@ -53,11 +53,14 @@ def test_batches_are_limited_by_count_and_bytes(client, server):
     assert "dimensions" not in server.calls[0]["body"]
 
 
-@pytest.mark.parametrize(("status", "body", "logged"), [
-    (400, {"error": {"message": f"too many tokens for {KEY}"}}, "too many tokens for ***"),
-    (413, b"body too large", "body too large"),
-    (422, {"error": "batch too large", "input": "private words"}, "batch too large"),
-])
+@pytest.mark.parametrize(
+    ("status", "body", "logged"),
+    [
+        (400, {"error": {"message": f"too many tokens for {KEY}"}}, "too many tokens for ***"),
+        (413, b"body too large", "body too large"),
+        (422, {"error": "batch too large", "input": "private words"}, "batch too large"),
+    ],
+)
 def test_rejected_input_is_the_callers_error(running, client, server, status, body, logged):
     server.script.append((status, body))
     answer = insert(client, ["private words"])

@@ -34,7 +34,7 @@ def run():
             self.end_headers()
             self.wfile.write(json.dumps({"nodes": NODES, "status": "removable", "state": "completed"}).encode())
 
-        do_GET = do_PUT = do_POST = do_DELETE = record  # noqa: N815
+        do_GET = do_PUT = do_POST = do_DELETE = record
 
     def command(line):
         changes.clear()
@@ -46,7 +46,18 @@ def run():
         server.shutdown()
 
 
-@pytest.mark.parametrize("line", ["remove {}", "failover --replica {}", "drain {}", "drain {} --undo", "resync {}", f"move {TENANT} --to {{}}", f"move {TENANT} --to 1 --with-shard --replica {{}}"])
+@pytest.mark.parametrize(
+    "line",
+    [
+        "remove {}",
+        "failover --replica {}",
+        "drain {}",
+        "drain {} --undo",
+        "resync {}",
+        f"move {TENANT} --to {{}}",
+        f"move {TENANT} --to 1 --with-shard --replica {{}}",
+    ],
+)
 def test_a_name_stands_for_its_number(run, line):
     done, changes = run(line.format("birch"))
     assert (done.returncode, len(changes)) == (0, 1), done.stderr
@@ -61,26 +72,32 @@ def test_digits_are_always_a_number(run):
     assert run("remove 1")[1] == [("DELETE", "/cluster/nodes/1", b"")]
 
 
-@pytest.mark.parametrize(("line", "member", "value"), [
-    ("token create --ttl 2h", "ttl_seconds", 7200),
-    ("token create --ttl 1h30m5s", "ttl_seconds", 5405),
-    ("--timeout 2m token create --ttl 90", "ttl_seconds", 90),
-    ("keys create ci --expires-in 30d", "expires_in", 30 * 86400),
-    ("backup schedule --every-hours 1w", "every_hours", 168),
-])
+@pytest.mark.parametrize(
+    ("line", "member", "value"),
+    [
+        ("token create --ttl 2h", "ttl_seconds", 7200),
+        ("token create --ttl 1h30m5s", "ttl_seconds", 5405),
+        ("--timeout 2m token create --ttl 90", "ttl_seconds", 90),
+        ("keys create ci --expires-in 30d", "expires_in", 30 * 86400),
+        ("backup schedule --every-hours 1w", "every_hours", 168),
+    ],
+)
 def test_durations(run, line, member, value):
     done, changes = run(line)
     assert [json.loads(body)[member] for _, _, body in changes] == [value], done.stderr
 
 
-@pytest.mark.parametrize(("line", "message"), [
-    ("token create --ttl 8d", "691200 not in range"),
-    ("status --watch 2h", "7200 not in range"),
-    ("token create --ttl 1h30", "not a duration"),
-    ("token create --ttl 99999999999999999w", "not a duration"),
-    (f"hub keys create ci --tenant {TENANT} --expires-in 1M", "not a duration"),
-    ("backup schedule --every-hours 90m", "not a whole number of hours"),
-])
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("token create --ttl 8d", "691200 not in range"),
+        ("status --watch 2h", "7200 not in range"),
+        ("token create --ttl 1h30", "not a duration"),
+        ("token create --ttl 99999999999999999w", "not a duration"),
+        (f"hub keys create ci --tenant {TENANT} --expires-in 1M", "not a duration"),
+        ("backup schedule --every-hours 90m", "not a whole number of hours"),
+    ],
+)
 def test_bad_durations(run, line, message):
     done, changes = run(line)
     assert (done.returncode, changes) == (2, [])

@@ -30,7 +30,7 @@ def test_each_attempt_is_signed(make_node, tmp_path):
             seen.append((self.command, self.path.partition("?")[0], self.headers, body))
             self.send_error(503)
 
-        do_GET = do_POST = record  # noqa: N815
+        do_GET = do_POST = record
 
     with http.server.HTTPServer(("127.0.0.1", 0), Unavailable) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
@@ -42,7 +42,14 @@ def test_each_attempt_is_signed(make_node, tmp_path):
         }
         node = make_node({"hub.enabled": "true", "hub.retries": 1}, environment).start()
         node.client(headers={"Authorization": "Bearer hh_live_" + "a" * 32}).get("/collections")
-        command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{node.port}", "hub", "keys", "list"]
+        command = [
+            built("tools/wagglectl/wagglectl"),
+            "--endpoint",
+            f"http://127.0.0.1:{node.port}",
+            "hub",
+            "keys",
+            "list",
+        ]
         subprocess.run(command, env={**os.environ, **environment}, cwd=tmp_path, check=False)
         server.shutdown()
     assert [method for method, *_ in seen] == ["POST", "POST", "GET"]

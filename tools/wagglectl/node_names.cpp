@@ -20,8 +20,11 @@ outcome<std::string> resolve_node(node_api& api, const std::string& name_or_numb
   }
   if (matches == 1) return numbers;
   const auto name = "'" + printable(name_or_number) + "'";
-  if (matches == 0) return command_failure(exit_code::not_found, "No node is named " + name, "`wagglectl members` lists the names and numbers");
-  return command_failure(exit_code::usage, "Several nodes are named " + name + ": " + printable(numbers), "give the node's number");
+  if (matches == 0)
+    return command_failure(exit_code::not_found, "No node is named " + name,
+                           "`wagglectl members` lists the names and numbers");
+  return command_failure(exit_code::usage, "Several nodes are named " + name + ": " + printable(numbers),
+                         "give the node's number");
 }
 
 }  // namespace waggle::ctl

@@ -1,7 +1,5 @@
 #include "net/objects/bucket.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -11,6 +9,7 @@
 
 #include "base/crypto.hpp"
 #include "base/log.hpp"
+#include "net/http/content_md5.hpp"
 #include "net/objects/request_signature.hpp"
 
 namespace waggle {
@@ -64,14 +63,6 @@ bool is_ip_literal(const std::string& host) {
   boost::asio::ip::make_address(host, error);
   return !error;
 }
-
-/// Empty where OpenSSL is configured without MD5.
-std::string md5_base64(std::string_view bytes) {
-  unsigned char digest[EVP_MAX_MD_SIZE], text[2 * EVP_MAX_MD_SIZE];
-  unsigned size = 0;
-  if (EVP_Digest(bytes.data(), bytes.size(), digest, &size, EVP_md5(), nullptr) != 1) return {};
-  return std::string(text, text + EVP_EncodeBlock(text, digest, static_cast<int>(size)));
-}
 }  // namespace
 
 bucket::bucket(const bucket_settings& config, credentials_source credentials, const clock& time, metric_registry& metrics)
@@ -82,7 +73,7 @@ bucket::bucket(const bucket_settings& config, credentials_source credentials, co
       sent_(metrics.counter("waggle_bucket_sent_bytes_total", "Bytes of objects that the bucket of backups has taken")) {}
 
 bucket::part bucket::make_part(std::string bytes) {
-  auto sha256 = sha256_hex(bytes), md5 = md5_base64(bytes);
+  auto sha256 = sha256_hex(bytes), md5 = content_md5(bytes);
   return {std::move(bytes), std::move(sha256), std::move(md5)};
 }
 

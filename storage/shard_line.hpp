@@ -6,6 +6,7 @@
 
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "storage/types.hpp"
 
 namespace waggle {
 
@@ -26,6 +27,8 @@ class shard_line {
   explicit shard_line(std::uint32_t shards) : shards_(shards) {}
   virtual ~shard_line() = default;
 
+  /// The collection, with shard 0, if the line serves searches.
+  virtual shard_key collection() const { return {}; }
   /// All at once; the answers in their order, or the first failure. NO_QUORUM: nobody answers for a shard.
   virtual result<std::vector<std::string>> ask(shard_topic topic, std::vector<question> questions) const = 0;
   /// Each shard the same.

@@ -37,6 +37,8 @@ class shard_lines::request_line final : public shard_line {
   request_line(shard_lines& lines, request_scope& scope, const collection_record& of)
       : shard_line(of.config.shard_count), lines_(lines), scope_(scope), of_(of) {}
 
+  shard_key collection() const override { return {of_.owner, of_.id, shard_id(0)}; }
+
   result<std::vector<std::string>> ask(shard_topic topic, std::vector<question> questions) const override {
     const auto age_ms = scope_.only_reads() ? allowed_age_ms(scope_.http()) : std::optional<std::int64_t>();
     if (!age_ms) return age_ms.error();

@@ -1,6 +1,7 @@
 // HNSW by Malkov & Yashunin (arXiv 1603.09320): rows are inserted one by one, each is linked to near rows in different
 // directions. Levels are built from the top: the graph of a level is where the next one begins. Two passes over level 0 follow (ADR 0049):
 // rows choose their links again, now that all are there, and those that a narrow walk does not find get a link from where it ends.
+// Large groups of identical rows take no part in this, and are attached at the end (ADR 0052).
 #include "storage/index/graph_build.hpp"
 
 #include <algorithm>
@@ -13,6 +14,7 @@
 
 #include "base/limits.hpp"
 #include "base/time_slice.hpp"
+#include "storage/index/duplicate_rows.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/vector_codes.hpp"
 
@@ -32,6 +34,7 @@ class graph_builder {
  public:
   graph_builder(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel)
       : block_(block),
+        duplicates_(block),
         m_(params.m),
         ef_(std::max<std::size_t>(params.ef_construction, params.m)),
         cancel_(cancel),
@@ -39,6 +42,7 @@ class graph_builder {
         level0_(block.count * stride_, no_row),
         offsets_(block.count + 1, 0) {
     block_.codes = nullptr;
+    if (duplicates_.rows() + 2 > block.count) duplicates_ = {};  // there would be no graph to attach them to
     if (block.measure == metric::dot) measure_lengths();
     draw_levels();
     upper_.resize(std::size_t{offsets_.back()} * m_, no_row);
@@ -58,17 +62,19 @@ class graph_builder {
     }
     choose_codes();
     std::vector<bool> linked(block_.count, false);
-    if (earlier) take_over(*earlier, linked);
+    if (earlier) take_over(without_duplicates(*earlier), linked);
     // Rows of upper levels know one another; but not those of an earlier graph, which won't look for them.
     for (std::size_t i = earlier ? 0 : done; i < order_.size() && !cancelled(); ++i)
       if (!linked[order_[i]]) insert(order_[i], 0);
-    if (new_one_of * static_cast<std::size_t>(std::ranges::count(linked, false)) >= block_.count) {
+    if (new_one_of * (order_.size() - static_cast<std::size_t>(std::ranges::count(linked, true))) >= order_.size()) {
       link_again();
       linked.assign(block_.count, false);
     }
     for (std::uint32_t row = 0; row < block_.count && !cancelled(); ++row)
-      if (!linked[row]) make_findable(row);
-    return !cancelled() && reach_all();
+      if (!linked[row] && !duplicates_.contains(row)) make_findable(row);
+    if (cancelled() || !reach_all()) return false;
+    for (const auto& group : duplicates_.groups()) attach(group);
+    return true;
   }
 
   graph_data result() && {
@@ -101,11 +107,12 @@ class graph_builder {
     for (std::size_t r = 0; r < block_.count; ++r) {
       end_slice_if_over();
       const double u = (static_cast<double>(random() >> 11) + 1) * 0x1p-53;
-      const auto level = static_cast<std::uint32_t>(-std::log(u) * per_level);
+      const auto level = duplicates_.contains(static_cast<std::uint32_t>(r)) ? 0 : static_cast<std::uint32_t>(-std::log(u) * per_level);
       offsets_[r + 1] = offsets_[r] + std::min(level, graph_view::levels_max - 1);
     }
     order_.resize(block_.count);
     std::iota(order_.begin(), order_.end(), 0u);
+    std::erase_if(order_, [this](auto row) { return duplicates_.contains(row); });
     for (std::size_t i = order_.size(); i > 1; --i) std::swap(order_[i - 1], order_[random() % i]);
     std::stable_sort(order_.begin(), order_.end(), [&](auto a, auto b) { return level_of(a) > level_of(b); });
   }
@@ -114,6 +121,24 @@ class graph_builder {
   void choose_codes() {
     if (block_.dimension > vector_codes::dimension_max) return;
     if (keep_order(codes_.emplace(block_), view_, block_)) block_.codes = &*codes_;
+  }
+
+  earlier_graph without_duplicates(earlier_graph earlier) const {
+    std::ranges::replace_if(earlier.rows, [this](auto row) { return duplicates_.contains(row); }, no_row);
+    return earlier;
+  }
+
+  /// Chains identical rows behind the nearest rows that have room, for readers that look for them in the graph.
+  void attach(std::span<const std::uint32_t> group) {
+    end_slice_if_over();
+    const prepared_query query = query_of(group.front());
+    const auto nearest = walk_graph(view_, exact_distances(block_, query), ef_, {}, scratch_).nearest;
+    for (std::size_t i = 1; i < group.size(); ++i) *list_of(group[i - 1]) = group[i];
+    std::size_t links = 0;
+    for (const neighbor& n : nearest)
+      if (links < m_ && link_if_room(n.row, group.front(), stride_)) ++links;
+    // Where no list has room, the chain is spliced into a link.
+    *list_of(group.back()) = links != 0 ? nearest.front().row : std::exchange(list_of(nearest.front().row)[stride_ - 1], group.front());
   }
 
   /// A link to a row that is gone goes to the nearest of that row's neighbours instead. A row that has lost most of them is not `linked`.
@@ -163,6 +188,7 @@ class graph_builder {
     for (std::uint32_t row = 0; row < block_.count; ++row) {
       if (cancelled()) return;
       end_slice_if_over();
+      if (duplicates_.contains(row)) continue;
       gather_around(row);
       pick(row, own, slack_again);
       std::ranges::transform(picked_, &picks[row * own], &neighbor::row);
@@ -350,6 +376,7 @@ class graph_builder {
   }
 
   vector_block block_;
+  duplicate_rows duplicates_;
   const std::uint32_t m_;
   const std::size_t ef_;
   const std::atomic<bool>& cancel_;

@@ -2,8 +2,44 @@
 
 #include <algorithm>
 #include <cassert>
+#include <cmath>
 
 namespace waggle {
+namespace {
+
+class hiding_distances final : public row_distances {
+ public:
+  hiding_distances(const row_distances& all, row_predicate hidden) : all_(all), hidden_(hidden) {}
+  void distances_to(const std::uint32_t* rows, std::size_t count, float* out) const override { distances_before(rows, count, {}, out); }
+  void prefetch(const std::uint32_t* rows, std::size_t count) const override { all_.prefetch(rows, count); }
+  void distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next, float* out) const override {
+    all_.distances_before(rows, count, next, out);
+    for (std::size_t i = 0; i < count; ++i)
+      if (hidden_(rows[i])) out[i] = std::numeric_limits<float>::infinity();
+  }
+  std::optional<float> origin() const override { return all_.origin(); }
+
+ private:
+  const row_distances& all_;
+  row_predicate hidden_;
+};
+
+/// `walk_graph` without the hidden rows.
+walk_result walk_visible(const graph_view& graph, const row_distances& distances, const walk_bounds& bounds, const row_filter& accept, search_scratch& scratch) {
+  if (!bounds.hidden) return walk_graph(graph, distances, bounds, accept, scratch);
+  const auto stats = walk_graph(graph, hiding_distances(distances, bounds.hidden), bounds, accept, scratch).stats;
+  std::erase_if(scratch.nearest, [&](const neighbor& n) { return bounds.hidden(n.row); });
+  return {scratch.nearest, stats};
+}
+
+bool ends_in_plateau(const row_distances& distances, std::span<const neighbor> nearest) {
+  constexpr float rise_max = 0.02f;
+  if (nearest.empty()) return false;
+  const float last = nearest.back().distance;
+  return last - nearest[nearest.size() / 2].distance <= rise_max * std::fabs(last - distances.origin().value_or(0));
+}
+
+}  // namespace
 
 search_stats search_graph(const graph_view& graph, const vector_block& block, const prepared_query& query,
                           const walk_bounds& bounds, const row_filter& accept, top_k& out, search_scratch& scratch) {
@@ -16,17 +52,21 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
   search_stats by_codes;
   if (block.codes) {
     const auto estimates = block.codes->distances_from(query);
-    const auto [nearest, stats] = walk_graph(graph, *estimates, within, accept, scratch);
+    const auto [nearest, stats] = walk_visible(graph, *estimates, within, accept, scratch);
     by_codes = stats;
     if (stats.gave_up) return by_codes;  // nobody reads vectors for a walk that is of no use
     top_k best(out.k());
     by_codes.distances += rescore(block, query, *estimates, nearest, best);
     if (!too_coarse(*block.codes, *estimates, nearest, best)) {
       for (const neighbor& n : best.sorted()) out.push(n);
+      // Rough codes scatter the distances of near-duplicates.
+      by_codes.plateau = block.codes->reach() > 1 || ends_in_plateau(*estimates, nearest);
       return by_codes;
     }
   }
-  auto [nearest, stats] = walk_graph(graph, exact_distances(block, query), within, accept, scratch);
+  const exact_distances exact(block, query);
+  auto [nearest, stats] = walk_visible(graph, exact, within, accept, scratch);
+  stats.plateau = block.codes || ends_in_plateau(exact, nearest);
   for (const neighbor& n : nearest) out.push(n);
   stats.distances += by_codes.distances;
   stats.visited_nodes += by_codes.visited_nodes;

@@ -64,6 +64,7 @@ struct search_stats {
   std::size_t visited_nodes = 0;  ///< rows whose neighbours were looked at
   std::size_t distances = 0;      ///< distances computed
   bool gave_up = false;           ///< it took too long, or began among rows that are refused: there may be nearer ones than it has found
+  bool plateau = false;           ///< of `search_graph`: the far half of the candidates is about equally far, as near-duplicates are
 };
 
 /// How far a search goes.
@@ -76,6 +77,8 @@ struct walk_bounds {
   bool through_refused = false;  ///< measure accepted rows only: where few are accepted
   /// So many of the nearest matter: the walk ends early when what is left is far behind them. 0: it doesn't.
   std::size_t wanted = 0;
+  /// For `search_graph`: rows that count as infinitely far, so that they displace no candidate and are not returned.
+  row_predicate hidden;
 
   walk_bounds(std::size_t rows) : ef(rows) {}
   walk_bounds(std::size_t rows, std::size_t distances) : ef(rows), distances_max(distances) {}

@@ -9,6 +9,7 @@
 #include "base/log.hpp"
 #include "base/time_slice.hpp"
 #include "storage/index/binary_codes.hpp"
+#include "storage/index/checked_graph.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/index/vector_codes.hpp"
@@ -211,6 +212,13 @@ class segment_checker {
   const std::uint64_t rows_;
 };
 
+void segment::check_graph() {
+  if (!graph_) return;
+  duplicate_rows duplicates(vectors_);
+  duplicates.sort_groups([this](std::uint32_t a, std::uint32_t b) { return row(a).id < row(b).id; });
+  checked_ = std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates));
+}
+
 void segment::leave_on_disk(const std::string& path) {
   // Without codes each search looks at too many floats to read them all.
   if (vectors_as_ == encoding::none || !file_.shows_file() || !codes_) return;
@@ -252,6 +260,7 @@ segment_bytes segment::bytes() const {
   out.payload = payload_bytes_.size();
   out.index = file_.bytes().size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + values_->bytes() +
               (text_ ? text_->notes_bytes() : 0) + (sparse_ ? sparse_->bytes() : 0);
+  if (checked_) out.index += checked_->duplicates().bytes();
   if (packed_) out.index = out.index - links().size() + packed_->bytes();
   return out;
 }
@@ -273,6 +282,7 @@ result<std::shared_ptr<segment>> open_segment(const std::string& path, const sha
   opened->values_.emplace(static_cast<std::uint32_t>(opened->rows()),
                           [s = opened.get()](std::uint32_t row) { return s->row(row).payload; },
                           opened->payload_bytes_.size() + opened->rows() * values_per_row_bytes);
+  opened->check_graph();
   opened->leave_on_disk(path);
   if (const auto locked = locks_segments ? opened->lock() : result<void>(); !locked)
     log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});

@@ -22,6 +22,8 @@
 
 namespace waggle {
 
+class checked_graph;
+
 /// Bytes of a segment that are or may be in memory, by what they serve.
 struct segment_bytes {
   std::uint64_t vectors = 0;
@@ -41,6 +43,8 @@ class segment final : public row_source {
   vector_block vectors() const { return vectors_; }
   /// Null when the segment is scanned exactly.
   const graph_view* graph() const { return graph_ ? &*graph_ : nullptr; }
+  /// The graph as searches use it; null without one. Its groups of duplicates are in the order of their ids.
+  const checked_graph* checked() const { return checked_.get(); }
   /// Null when no row has text.
   const postings_view* text() const { return text_ ? &*text_ : nullptr; }
   /// Null when no row has a sparse vector.
@@ -60,6 +64,7 @@ class segment final : public row_source {
   friend class segment_checker;
   segment(mapped_file file, segment_layout layout, encoding vectors_as)
       : file_(std::move(file)), layout_(std::move(layout)), vectors_as_(vectors_as) {}
+  void check_graph();
   void leave_on_disk(const std::string& path);
   /// All but the vectors that are left on disk.
   result<void> lock() const;
@@ -80,6 +85,7 @@ class segment final : public row_source {
   std::optional<packed_links> packed_;  ///< of links that are left on disk with the vectors
   std::optional<value_index> values_;
   std::unique_ptr<row_codes> codes_;  ///< only beside a graph, where they keep the order
+  std::shared_ptr<const checked_graph> checked_;
   encoding vectors_as_;
   std::optional<stored_rows> stored_;  ///< of vectors that are not to be in memory
 };

@@ -89,4 +89,27 @@ std::vector<search_hit> ranking::take(bool vectors) {
   return hits;
 }
 
+result<search_hits> shard_view::nearest_of(views shards, std::span<const search_hit> found,
+                                           std::span<const float> vector, std::size_t limit) {
+  search_hits out;
+  if (shards.empty()) return out;
+  if (shards.front()->dimension() != vector.size()) return failure(ec::dimension_mismatch);
+  const auto measure = shards.front()->measure();
+  const prepared_query prepared(measure, vector);
+  out.hits.assign(found.begin(), found.end());
+  read_vectors(out.hits);
+  for (auto& hit : out.hits) {
+    vector_block one{.data = hit.row.vector.data(), .count = 1, .dimension = vector.size(), .measure = measure};
+    if (measure == metric::cosine) one.inverse_norms = &hit.row.inverse_norm;
+    float distance = 0;
+    distances_to(one, prepared, nullptr, 1, &distance);
+    hit.score = ranking::score(measure, distance);
+    hit.distance = measure == metric::euclidean ? euclidean_distance(distance) : 0;
+  }
+  out.explain.distances = out.hits.size();
+  std::ranges::sort(out.hits, hit_precedes);
+  if (out.hits.size() > limit) out.hits.erase(out.hits.begin() + static_cast<std::ptrdiff_t>(limit), out.hits.end());
+  return out;
+}
+
 }  // namespace waggle

@@ -36,6 +36,9 @@ struct searched_part {
   }
 };
 
+/// The order of all results: by score descending, ties by id bytes ascending.
+inline bool hit_precedes(const search_hit& a, const search_hit& b) { return a.score != b.score ? a.score > b.score : a.row.id < b.row.id; }
+
 /// Parts without a live row are left out. `accept`: the user's filter, or null.
 std::vector<searched_part> parts_of(std::span<const shard_view* const> shards, const filter* accept);
 

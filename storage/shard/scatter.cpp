@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/work_limit.hpp"
+#include "storage/shard/paging.hpp"
+#include "storage/shard/ranking.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
@@ -100,7 +102,7 @@ void add_hits(byte_reader& r, search_hits& to) {
 search_hits best_of(const shard_line& line, const std::string& text, std::size_t limit) {
   search_hits all;
   gather(line, shard_topic::rows, text, [&all](byte_reader& r) { add_hits(r, all); });
-  std::ranges::sort(all.hits, [](const search_hit& a, const search_hit& b) { return a.score != b.score ? a.score > b.score : a.row.id < b.row.id; });
+  std::ranges::sort(all.hits, hit_precedes);
   if (all.hits.size() > limit) all.hits.resize(limit);
   return all;
 }
@@ -119,7 +121,7 @@ result<search_hits> search_here(shard_view::views shards, const question& q, byt
   }
   const system_clock time;
   const auto* accept = q.accept.matches_all() ? nullptr : &q.accept;
-  return shard_view::search(shards, {values, q.limit, q.threshold, accept, r.varint(), r.varint() != 0, r.varint() != 0 ? &time : nullptr, q.vectors});
+  return search_unpaged(shards, {values, q.limit, q.threshold, accept, r.varint(), r.varint() != 0, r.varint() != 0 ? &time : nullptr, q.vectors});
 }
 }  // namespace
 

@@ -145,6 +145,7 @@ class shard_view {
   std::size_t ef_search() const;
   /// Null when the collection says how wide its walks are.
   ef_choice* choice() const { return lessons_.choice.get(); }
+  recall_sampler* sampler() const { return lessons_.sampler; }
   seq_no as_of() const { return as_of_; }
   std::size_t live_count() const { return live_.rows; }
   const totals& live() const { return live_; }
@@ -154,7 +155,7 @@ class shard_view {
 
   /// Nearest rows. With or without a filter and however many rows are deleted: exactly min(limit, matches) hits.
   /// Which rows: approximate where a segment has a graph, unless the query is `exact`; order and scores are exact always.
-  /// Errors: dimension_mismatch.
+  /// Only the first form takes `offset` and `exclude`. Errors: dimension_mismatch.
   static result<search_hits> search(views shards, const vector_query& query);
   result<search_hits> search(const vector_query& query) const;
   /// The same for each of `queries`, which have no filter, offset or excluded ids, by one pass over all rows: exact.

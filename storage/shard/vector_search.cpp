@@ -21,16 +21,14 @@
 #include <optional>
 
 #include "base/limits.hpp"
-#include "storage/index/graph_search.hpp"
+#include "storage/index/checked_graph.hpp"
 #include "storage/index/row_sketch.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/match_scan.hpp"
 #include "storage/shard/memory_lists.hpp"
+#include "storage/shard/paging.hpp"
 #include "storage/shard/ranking.hpp"
-#include "storage/shard/recall_sampler.hpp"
-#include "storage/shard/scatter.hpp"
 #include "storage/shard/search_plan.hpp"
-#include "storage/shard/stored_vectors.hpp"
 #include "storage/text/row_set.hpp"
 
 namespace waggle {
@@ -80,7 +78,9 @@ class vector_search {
         prepared_(shards.front()->measure(), query.vector),
         accept_(query.accept, explain_.filter_evaluations),
         ranking_(shards.front()->measure(), query.limit, query.threshold, parts_),
-        ef_(std::min(query.ef != 0 ? query.ef : shards.front()->ef_search(), limits::ef_search_max)) {}
+        asked_ef_(std::min(query.ef != 0 ? query.ef : shards.front()->ef_search(), limits::ef_search_max)),
+        tuned_(query.ef != 0 || shards.front()->choice() || asked_ef_ < hnsw_params{}.ef_search),
+        exact_(query.exact || (prepared_.measure() != metric::euclidean && std::ranges::all_of(query.vector, [](float v) { return v == 0; }))) {}
 
   search_hits run() {
     const stopwatch total(query_.time);
@@ -105,7 +105,7 @@ class vector_search {
   search_hits finish() {
     search_hits out;
     out.hits = ranking_.take(query_.vectors);
-    explain_.ef = ef_;
+    explain_.ef = asked_ef_;
     for (std::size_t p = 0; p < explain_.runs.size(); ++p) explain_.runs[p].matches = count_matches(parts_[p]);
     out.explain = explain_;
     return out;
@@ -124,9 +124,11 @@ class vector_search {
     const auto sample = accept_.accepts_all() ? matching_sample{1, 1} : take_sample(parts_[p]);
     explain_.filter_us += sampling.us();
     const auto* file = parts_[p].rows().file();
-    const auto* graph = file && !query_.exact ? file->graph() : nullptr;
+    const auto* graph = file && !exact_ ? file->checked() : nullptr;
+    ef_ = graph ? graph->ef_for(asked_ef_, tuned_) : 0;
+    if (ef_ == checked_graph::must_scan) ef_ = 0;
     excerpt_ = graph && matches_known(parts_[p]) ? parts_[p].rows().excerpts()->find(parts_[p].selected) : nullptr;
-    const auto bounds = graph ? bounds_for(parts_[p], sample) : walk_bounds(0);
+    const auto bounds = ef_ != 0 ? bounds_for(parts_[p], sample) : walk_bounds(0);
     bool walked = false;
     if (bounds.ef != 0) {
       const stopwatch walking(query_.time);
@@ -197,7 +199,7 @@ class vector_search {
   /// As many rows are looked for as without a filter; between them lie others.
   matches_to_search matches_in(const searched_part& part) const {
     const auto block = part.rows().stretch_at(0).block;
-    const auto wanted = std::max(ef_, std::min(query_.limit, part.live()));
+    const auto wanted = std::max({ef_, asked_ef_, std::min(query_.limit, part.live())});
     if (!block.codes) return {part.count(), live_matches(part), wanted, block.dimension * sizeof(float)};
     return {part.count(), live_matches(part), block.codes->reach() * wanted, block.codes->row_bytes(), block.codes->sketch_row_bytes(), excerpt_ != nullptr};
   }
@@ -212,7 +214,7 @@ class vector_search {
   }
 
   /// False: the part must be scanned. Nothing was offered then.
-  bool walk(std::uint32_t p, const graph_view& graph, walk_bounds bounds) {
+  bool walk(std::uint32_t p, const checked_graph& graph, walk_bounds bounds) {
     const auto& part = parts_[p];
     const auto s = part.rows().stretch_at(0);
     const auto visible = [&](std::uint32_t row) { return s.visible(row, part.as_of); };
@@ -222,14 +224,30 @@ class vector_search {
     static thread_local search_scratch scratch;
     // A filter that is asked afterwards may refuse most.
     bounds.wanted = accept_.accepts_all() || matches_only ? std::min(bounds.ef, query_.limit) : bounds.ef;
-    top_k nearest(std::min(bounds.ef, bounds.wanted + ties_seen));
-    const auto stats = search_graph(graph, s.block, prepared_, bounds, accept, nearest, scratch);
+    static thread_local std::vector<neighbor> nearest;
+    const auto stats = graph.search(prepared_, bounds, tuned_, accept, std::min(bounds.ef, bounds.wanted + ties_seen), nearest, scratch);
     explain_.visited_nodes += stats.visited_nodes;
     explain_.distances += stats.distances;
     ++explain_.graphs_walked;
-    if (!stats.gave_up && offer_walked(p, nearest.sorted())) return true;
-    ++explain_.walks_abandoned;
-    return false;
+    if (stats.gave_up || !offer_walked(p, nearest)) {
+      ++explain_.walks_abandoned;
+      return false;
+    }
+    for (const auto& group : graph.duplicates().groups()) offer_identical(p, s.block, group);
+    return true;
+  }
+
+  /// `rows` have one vector and are in the order of their ids, so only the first matches can be hits.
+  void offer_identical(std::uint32_t p, const vector_block& block, std::span<const std::uint32_t> rows) {
+    float distance = 0;
+    distances_to(block, prepared_, rows.data(), 1, &distance);
+    ++explain_.distances;
+    if (!ranking_.wants(distance)) return;
+    for (std::size_t i = 0, offered = 0; i < rows.size() && offered < query_.limit; ++i) {
+      if (!parts_[p].visible(rows[i]) || !accept_(parts_[p], rows[i])) continue;
+      ranking_.offer(p, rows[i], distance);
+      ++offered;
+    }
   }
 
   /// False when the walk found fewer rows than the part owes.
@@ -273,7 +291,9 @@ class vector_search {
   void scan_selected(std::uint32_t p) {
     const auto& part = parts_[p];
     const auto block = part.rows().stretch_at(0).block;
-    if (!query_.exact && block.codes && (matches_known(part) || is_thinned(part)) && live_matches(part) >= std::max(coded_rows_min, 4 * query_.limit))
+    // Rough codes may be the reason why a graph finds too little.
+    const bool usable = !exact_ && block.codes && (ef_ != 0 || block.codes->reach() == 1);
+    if (usable && (matches_known(part) || is_thinned(part)) && live_matches(part) >= std::max(coded_rows_min, 4 * query_.limit))
       if (scan_by_codes(p, block)) return;
     const auto offer = [&](std::span<const std::uint32_t> rows, const float* distances) {
       for (std::size_t i = 0; i < rows.size(); ++i)
@@ -304,7 +324,13 @@ class vector_search {
       const bool are_all = candidates.size() < kept;
       kept *= coded_rows_again;
       if (!are_all && too_coarse(*block.codes, *coded, candidates, nearest)) continue;
-      for (const auto& n : nearest.sorted()) ranking_.offer(p, n.row, n.distance);
+      const auto& graph = *parts_[p].rows().file()->checked();
+      const auto is_duplicate = [&](const neighbor& n) { return graph.duplicates().contains(n.row); };
+      if (reach > 1 && (std::ranges::any_of(candidates, is_duplicate) || graph.is_crowded(prepared_, candidates))) return false;
+      const auto sorted = nearest.sorted();
+      std::vector<neighbor> best(sorted.begin(), sorted.end());
+      explain_.distances += complete_ties(block, prepared_, candidates, query_.limit, best);
+      for (const auto& n : best) ranking_.offer(p, n.row, n.distance);
       return true;
     }
     return false;
@@ -383,7 +409,10 @@ class vector_search {
   search_explain explain_;
   row_acceptor accept_;
   ranking ranking_;
-  std::size_t ef_;
+  const std::size_t asked_ef_;
+  const bool tuned_;    ///< the user or the recall sampler has chosen `asked_ef_`
+  const bool exact_;    ///< also for a zero query, with which all rows tie
+  std::size_t ef_ = 0;  ///< for the current part; 0: no graph is used
   std::shared_ptr<const sketch_excerpt> excerpt_;  ///< of its matches, or null
 };
 
@@ -412,12 +441,7 @@ std::vector<const shard_view*> plain(shard_view::views shards) {
 
 std::size_t shard_view::ef_search() const { return lessons_.choice ? lessons_.choice->ef() : ef_search_; }
 
-result<search_hits> shard_view::search(views shards, const vector_query& query) {
-  if (const auto* line = line_of(shards)) return scatter::search(*line, query);
-  auto hits = search_alone(shards, query);
-  if (hits && !shards.empty() && shards.front()->lessons_.sampler) shards.front()->lessons_.sampler->saw(shards, query, *hits);
-  return hits;
-}
+result<search_hits> shard_view::search(views shards, const vector_query& query) { return search_page(shards, query); }
 
 result<search_hits> shard_view::search_alone(views shards, const vector_query& query) {
   return search_views(plain(shards), query);
@@ -447,31 +471,6 @@ std::size_t shard_view::together_max(views shards) {
     }
   }
   return std::clamp<std::size_t>(floats_together / floats, 1, searches_together);
-}
-
-result<search_hits> shard_view::nearest_of(views shards, std::span<const search_hit> found,
-                                           std::span<const float> vector, std::size_t limit) {
-  search_hits out;
-  if (shards.empty()) return out;
-  if (shards.front()->dimension() != vector.size()) return failure(ec::dimension_mismatch);
-  const auto measure = shards.front()->measure();
-  const prepared_query prepared(measure, vector);
-  out.hits.assign(found.begin(), found.end());
-  read_vectors(out.hits);
-  for (auto& hit : out.hits) {
-    vector_block one{.data = hit.row.vector.data(), .count = 1, .dimension = vector.size(), .measure = measure};
-    if (measure == metric::cosine) one.inverse_norms = &hit.row.inverse_norm;
-    float distance = 0;
-    distances_to(one, prepared, nullptr, 1, &distance);
-    hit.score = ranking::score(measure, distance);
-    hit.distance = measure == metric::euclidean ? euclidean_distance(distance) : 0;
-  }
-  out.explain.distances = out.hits.size();
-  std::sort(out.hits.begin(), out.hits.end(), [](const search_hit& a, const search_hit& b) {
-    return a.score != b.score ? a.score > b.score : a.row.id < b.row.id;
-  });
-  if (out.hits.size() > limit) out.hits.erase(out.hits.begin() + static_cast<std::ptrdiff_t>(limit), out.hits.end());
-  return out;
 }
 
 result<search_hits> shard_view::search(const vector_query& query) const {

@@ -1,0 +1,105 @@
+// The checks of each search. The constructor is in graph_calibration.cpp.
+#include "storage/index/checked_graph.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "base/limits.hpp"
+#include "base/work_limit.hpp"
+
+namespace waggle {
+namespace {
+
+// Rows are near-duplicates if their separation is below this share of that from the query,
+constexpr float crowd_of_query = 0.1F;
+// or below this share of that of unrelated rows, where codes and dot products no longer tell them apart.
+constexpr float crowd_of_spread = 0.01F;
+// With fewer dimensions the rows nearest to any distant query lie close together, and a graph finds them all the same.
+constexpr std::size_t crowd_dimension_min = 8;
+constexpr std::size_t crowd_candidates_min = 16;
+constexpr std::size_t widening = 4;
+constexpr std::size_t rows_per_ef = 16;
+
+}  // namespace
+
+std::size_t checked_graph::ef_max() const { return std::min(limits::ef_search_max, graph_.count / rows_per_ef); }
+
+float checked_graph::affinity(const prepared_query& query, std::uint32_t row) const {
+  float distance = 0;
+  distances_to(block_, query, &row, 1, &distance);
+  const bool dot = block_.measure == metric::dot;
+  const float length = dot ? std::sqrt(best_kernels().dot(query.data(), query.data(), query.dimension())) : 1;
+  return std::isfinite(distance / length) ? -distance / length : 0;
+}
+
+float checked_graph::separation(const float* a, const float* b) const {
+  static const kernels& k = best_kernels();
+  const auto n = block_.dimension;
+  if (block_.measure != metric::cosine) return k.l2_squared(a, b, n);
+  const float cosine = k.dot(a, b, n) / std::sqrt(k.dot(a, a, n)) / std::sqrt(k.dot(b, b, n));
+  return std::isfinite(cosine) ? std::max(0.0F, 2 - 2 * cosine) : 2;
+}
+
+bool checked_graph::is_crowded(const prepared_query& query, std::span<const neighbor> candidates) const {
+  const auto size = candidates.size();
+  if (size < crowd_candidates_min || block_.dimension < crowd_dimension_min) return false;
+  const std::array rows{candidates[size / 2].row, candidates[size * 3 / 4].row, candidates.back().row};
+  std::vector<float> from_disk(block_.reader ? rows.size() * block_.dimension : 0);
+  if (block_.reader) block_.reader->read(block_, rows.data(), rows.size(), from_disk.data());
+  const auto floats = [&](std::size_t i) {
+    return block_.reader ? &from_disk[i * block_.dimension] : block_.row(rows[i]);
+  };
+  const bool dot = block_.measure == metric::dot;
+  // The length of a query does not matter to dot, so neither does its place.
+  const float from_query = dot ? 0 : separation(query.data(), floats(1));
+  const float near = std::max(crowd_of_query * from_query, block_.codes || dot ? crowd_of_spread * spread_ : 0);
+  return separation(floats(0), floats(1)) < near || separation(floats(1), floats(2)) < near;
+}
+
+search_stats checked_graph::search(const prepared_query& query, walk_bounds bounds, bool tuned,
+                                   const row_filter& accept, std::size_t count, std::vector<neighbor>& out,
+                                   search_scratch& scratch) const {
+  const auto hidden = [this, also = bounds.hidden](std::uint32_t row) {
+    return duplicates_.contains(row) || (also && also(row));
+  };
+  if (duplicates_.rows() != 0) bounds.hidden = row_predicate(hidden);
+  search_stats total;
+  while (true) {
+    top_k nearest(count);
+    const auto stats = search_graph(graph_, block_, query, bounds, accept, nearest, scratch);
+    total.distances += stats.distances;
+    total.visited_nodes += stats.visited_nodes;
+    if (stats.gave_up || nearest.size() == 0) break;
+    auto needed = stats.plateau && is_crowded(query, scratch.nearest) ? widening * bounds.ef : bounds.ef;
+    if (const auto unlike = unlike_rows_.applied_to(needed, tuned);
+        unlike > needed && affinity(query, scratch.in_sight[0].row) < unlike_below_) {
+      needed = unlike;
+    }
+    if (needed == bounds.ef) {
+      const auto sorted = nearest.sorted();
+      out.assign(sorted.begin(), sorted.end());
+      total.distances += complete_ties(block_, query, scratch.nearest, bounds.wanted, out);
+      return total;
+    }
+    if (needed > ef_max()) break;
+    bounds.ef = needed;
+    work_limit::check();
+  }
+  total.gave_up = true;
+  return total;
+}
+
+std::size_t complete_ties(const vector_block& block, const prepared_query& query, std::span<const neighbor> candidates,
+                          std::size_t wanted, std::vector<neighbor>& sorted) {
+  if (wanted == 0 || sorted.size() <= wanted || sorted[wanted - 1].distance != sorted.back().distance) return 0;
+  std::vector<std::uint32_t> rows(candidates.size());
+  std::ranges::transform(candidates, rows.begin(), &neighbor::row);
+  top_k all(rows.size());
+  scan_rows(block, query, rows, all);
+  const auto nearest = all.sorted();
+  sorted.assign(nearest.begin(), nearest.end());
+  return rows.size();
+}
+
+}  // namespace waggle

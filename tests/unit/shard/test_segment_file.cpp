@@ -7,6 +7,7 @@
 
 #include "base/codec.hpp"
 #include "shard_world.hpp"
+#include "storage/index/checked_graph.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/text/word_lists.hpp"
 #include "tests/support/segment_file_bytes.hpp"
@@ -133,7 +134,8 @@ TEST_CASE("a segment file gives back what was written") {
         // In memory, not in the file.
         const auto* codes = (*opened)->vectors().codes;
         const auto made = (codes ? codes->bytes() : 0) + ((*opened)->text() ? (*opened)->text()->notes_bytes() : 0) +
-                          ((*opened)->sparse() ? (*opened)->sparse()->bytes() : 0);
+                          ((*opened)->sparse() ? (*opened)->sparse()->bytes() : 0) +
+                          ((*opened)->checked() ? (*opened)->checked()->duplicates().bytes() : 0);
         CHECK(parts.vectors + parts.payload + parts.index == bytes.size() + made);
         CHECK(written(s, directory.path() + "/again") == bytes);
       }

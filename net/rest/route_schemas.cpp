@@ -7,7 +7,7 @@ namespace waggle::rest {
 namespace {
 
 // Requests are checked against these tables (request_shape.hpp): a member that a handler reads must be declared, with its aliases.
-#define WAGGLE_MATCHING " filter?: Filter, threshold|score_threshold|similarity_threshold?: number, params?: {ef|hnsw_ef?: integer, exact?: boolean},"
+#define WAGGLE_MATCHING " filter?: Filter, threshold|score_threshold|similarity_threshold?: number, params?: {ef|hnsw_ef?: integer, exact?: boolean}, exact?: boolean,"
 #define WAGGLE_SHOWING " include_vectors|include_vector|with_vector|with_vectors?: boolean, include_metadata|include_payload|with_payload?: boolean, compact?: boolean"
 #define WAGGLE_SEARCHING " limit|k|top_k?: integer, offset?: integer," WAGGLE_MATCHING WAGGLE_SHOWING
 #define WAGGLE_CHANGING " vector|data|embedding?: [number], payload?: object, metadata?: object, text?: string, sparse?: SparseVector, if_version?: integer"

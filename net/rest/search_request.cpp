@@ -52,10 +52,11 @@ search_options read_search_options(decoder& fields, std::size_t limit_max) {
     fields.refuse(accept.error());
   else
     o.accept = std::move(*accept);
+  o.exact = fields.boolean({"exact"}, false);
   if (const auto params = fields.object({"params"}); params.present()) {
     decoder p(params);
     o.ef = p.integer({"ef", "hnsw_ef"}, 0, 0, limits::ef_search_max, true);
-    o.exact = p.boolean({"exact"}, false);
+    o.exact = p.boolean({"exact"}, o.exact);
     if (p.failed()) fields.refuse(p.fault());
   }
   o.show.metadata = fields.boolean({"include_metadata", "include_payload", "with_payload"}, true);

@@ -127,7 +127,7 @@ result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config,
   if (auto taken = take("check_quota", config.check_quota_path, "POST", made->check_quota_path_); !taken) return taken.error();
   if (auto taken = take("report_usage", config.report_usage_path, "POST", made->report_usage_path_); !taken) return taken.error();
   if (names_collection(made->report_usage_path_) && !config.usage_per_collection)
-    return failure::validation("hub.paths.report_usage", "has {collection_id}, which needs hub.usage.style: per_collection");
+    log_event(log_level::warn, "hub", "{collection_id} in hub.paths.report_usage is not filled in; set hub.usage.style to per_collection");
   if (auto taken = take("ship_logs", config.ship_logs_path, "POST", made->ship_logs_path_); !taken) return taken.error();
   if (auto taken = take("create_collection", config.create_collection_path, "POST", made->create_collection_path_); !taken)
     return taken.error();
@@ -352,7 +352,9 @@ boost::asio::awaitable<std::optional<growth_opinion>> hub_client::check_quota(te
 
 boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, std::string body,
                                                                std::string idempotency_key, collection_uuid_bytes collection) {
-  auto url = url_of(with_collection(with_user(report_usage_path_, user), collection));
+  const bool at_collection = config_.usage_per_collection && names_collection(report_usage_path_);
+  const auto path = with_user(report_usage_path_, user);
+  auto url = url_of(at_collection ? with_collection(path, collection) : path);
   if (!url) co_return url.error();
   http_client_request request;
   request.url = std::move(*url);
@@ -368,7 +370,7 @@ boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, st
   auto called = co_await report_line_.call(std::move(request), std::move(read));
   reports_.counter({status}).add();
   // A deleted collection would hold up the tenant's other reports for ever. These are totals, so a later report makes up for it.
-  if (called && unknown && names_collection(report_usage_path_)) {
+  if (called && unknown && at_collection) {
     log_event(log_level::warn, "usage", "HiveHub does not know the collection; its usage report is skipped",
               {{"tenant", to_string(user)}, {"collection_id", format_uuid(collection)}});
     co_return called;

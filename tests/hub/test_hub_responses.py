@@ -8,7 +8,6 @@ import pytest
 
 from cluster_world import INBOUND_SECRET, World
 from mock_hub import MockHub
-from node import NodeFailed
 from scripted_http import IRREGULAR, ScriptedServer, eventually, response
 
 SHORT_TTLS = {"hub.cache.api_key_ttl_seconds": "1", "hub.cache.quota_ttl_seconds": "1"}
@@ -230,5 +229,5 @@ def test_usage_is_reported_at_the_path_of_each_collection(hub, start, answer):
 
 
 def test_a_collection_in_the_usage_path_needs_reports_per_collection(start):
-    with pytest.raises(NodeFailed, match="per_collection"):
-        start({"hub.paths.report_usage": "POST /usage/{collection_id}"})
+    node = start({"hub.paths.report_usage": "POST /usage/{collection_id}"}).node
+    assert any("set hub.usage.style to per_collection" in event["message"] for event in node.log_events())

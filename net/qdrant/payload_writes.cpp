@@ -16,12 +16,33 @@ namespace {
 using change = std::function<result<std::string>(std::string_view payload)>;
 constexpr int tries_max = 16;
 
+/// The content of a chunked text is spread over its chunks, so a payload write cannot change it. An overwrite may omit it.
+result<void> check_content_kept(const collection_reader& reader, const std::string& id, request_kind kind, const change& changed) {
+  const auto chunks = reader.chunks(id);
+  if (!chunks) return chunks.error();
+  if (chunks->empty()) return {};
+  const auto content_of = [](std::string_view payload) {
+    const auto content = text_content(payload);
+    return content ? content->value_or("") : "";
+  };
+  const auto& before = chunks->front().data.payload;
+  const auto after = changed(before);
+  if (!after) return after.error();
+  const auto content = content_of(*after);
+  if (content == content_of(before) || (content.empty() && kind == request_kind::overwrite_payload)) return {};
+  if (content == content_of(rest::join_chunks(id, *chunks).data.payload)) return {};
+  return failure::validation("content", "text '" + id + "' is stored in chunks; insert the text again or delete it");
+}
+
 /// Replaces each chunked text in `ids` by its chunks, and returns those.
-result<std::set<std::string>> expand_to_chunks(const collection_reader& reader, std::vector<std::string>& ids) {
+result<std::set<std::string>> expand_to_chunks(const collection_reader& reader, std::vector<std::string>& ids, request_kind kind, const change& changed) {
   auto expanded = rest::expand_texts(reader, ids);
   if (!expanded) return expanded.error();
   std::set<std::string> chunks(expanded->begin(), expanded->end());
-  for (const auto& id : ids) chunks.erase(id);
+  for (const auto& id : ids) {
+    if (chunks.erase(id) != 0) continue;
+    if (auto kept = check_content_kept(reader, id, kind, changed); !kept) return kept.error();
+  }
   ids = std::move(*expanded);
   return chunks;
 }
@@ -82,7 +103,7 @@ answer change_payloads(handler_context& c, request_kind kind, const json_value& 
   if (!found) co_return found.error();
   result<std::set<std::string>> chunks = std::set<std::string>();
   if (listed) {
-    auto expanding = c.db.read_disk(c.scope, [&] { return expand_to_chunks(*in->reader, found->ids); });
+    auto expanding = c.db.read_disk(c.scope, [&] { return expand_to_chunks(*in->reader, found->ids, kind, changed); });
     chunks = co_await std::move(expanding);
     if (!chunks) co_return chunks.error();
   }

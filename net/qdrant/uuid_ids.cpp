@@ -5,6 +5,7 @@
 #include <map>
 
 #include "net/rest/chunked_texts.hpp"
+#include "net/rest/write_support.hpp"
 #include "storage/payload/uuid.hpp"
 
 namespace waggle::qdrant {
@@ -46,6 +47,13 @@ result<spellings_by_uuid> spellings_of_points(const collection_reader& reader, c
   return stored;
 }
 
+/// No other spelling would find a point that is stored under such a UUID.
+bool has_mixed_case(std::string_view uuid) {
+  const auto digits = uuid.substr(uuid.rfind(':') + 1);
+  return digits.find_first_of("abcdef") != std::string_view::npos &&
+         digits.find_first_of("ABCDEF") != std::string_view::npos;
+}
+
 }  // namespace
 
 result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader& reader,
@@ -76,24 +84,44 @@ reply<std::vector<std::string>> assign_stored_ids(handler_context& c, const open
   std::erase_if(points, [](const point* p) { return !canonical_uuid(p->id.str()); });
   if (points.empty()) co_return std::vector<std::string>();
   // A node of release 0.1.0 finds a point only by the spelling that the client wrote.
-  const bool canonical = all_nodes_know_dialect(c);
+  const bool may_respell = all_nodes_know_dialect(c);
   auto work = c.db.read_disk(c.scope, [&]() -> result<std::vector<std::string>> {
     spellings_by_uuid wanted;
     for (const auto* p : points) add_spellings(p->id.str(), wanted);
     auto stored = spellings_of_points(*in.reader, wanted);
     if (!stored) return stored.error();
+    std::vector<std::string> uuids;
     for (auto* p : points) {
-      const auto uuid = canonical_uuid(p->id.str()).value_or("");
+      const auto& asked = uuids.emplace_back(p->id.str());
+      const auto uuid = canonical_uuid(asked).value_or("");
       auto& spellings = (*stored)[uuid];
-      if (spellings.empty()) spellings.push_back(canonical ? uuid : p->id.str());
+      if (spellings.empty()) spellings.push_back(may_respell && has_mixed_case(asked) ? uuid : asked);
       p->id = point_id::trusted(spellings.front(), false);
     }
-    std::vector<std::string> superseded;
-    for (const auto& [uuid, spellings] : *stored)
-      superseded.insert(superseded.end(), spellings.begin() + 1, spellings.end());
-    return superseded;
+    return uuids;
   });
   co_return co_await std::move(work);
+}
+
+reply<void> delete_duplicates(handler_context& c, const open_collection& in, const std::vector<std::string>& uuids) {
+  if (uuids.empty()) co_return result<void>();
+  auto finding = c.db.read_disk(c.scope, [&] {
+    spellings_by_uuid wanted;
+    for (const auto& id : uuids) add_spellings(id, wanted);
+    return spellings_of_points(*in.reader, wanted);
+  });
+  const auto stored = co_await std::move(finding);
+  if (!stored) co_return stored.error();
+  delete_points_op duplicates;
+  for (const auto& [uuid, spellings] : *stored)
+    duplicates.ids.insert(duplicates.ids.end(), spellings.begin() + 1, spellings.end());
+  if (duplicates.ids.empty()) co_return result<void>();
+  auto command = rest::command_of(c, std::move(duplicates));
+  if (!command->request_key.empty()) command->request_key += "\nduplicates";
+  const auto deleted = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
+  if (!deleted) co_return deleted.error();
+  if (auto refused = rest::first_refusal(*deleted)) co_return *refused;
+  co_return result<void>();
 }
 
 }  // namespace waggle::qdrant

@@ -13,9 +13,13 @@ namespace waggle::qdrant {
 result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader& reader,
                                                          const std::vector<std::string>& ids);
 
-/// Gives each point with a UUID the id to upsert it under: a stored spelling, or else the canonical one. Returns the
-/// other stored spellings, which the upsert supersedes.
+/// Gives each point with a UUID the id to upsert it under: a stored spelling, or else its own. Returns the UUIDs as the
+/// client spelled them.
 reply<std::vector<std::string>> assign_stored_ids(handler_context& c, const open_collection& in,
                                                   std::vector<point*> points);
+
+/// Leaves one point for each of `uuids`. Called after an upsert, so that a refused one deletes nothing, and so that one
+/// of two concurrent upserts under different spellings sees both.
+reply<void> delete_duplicates(handler_context& c, const open_collection& in, const std::vector<std::string>& uuids);
 
 }  // namespace waggle::qdrant

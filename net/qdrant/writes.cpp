@@ -49,20 +49,13 @@ answer upsert(handler_context& c) {
   if (points->empty()) co_return written(c, body->root(), 0);
   std::vector<point*> all;
   for (auto& p : *points) all.push_back(&p);
-  auto superseded = co_await assign_stored_ids(c, *in, std::move(all));
-  if (!superseded) co_return superseded.error();
+  const auto uuids = co_await assign_stored_ids(c, *in, std::move(all));
+  if (!uuids) co_return uuids.error();
   auto wanted = rest::command_of(c, upsert_points_op{std::move(*points)});
   auto done = co_await rest::insert_points(c, c.scope.path_value(0), std::move(wanted));
   if (!done) co_return done.error();
   if (auto failed = rest::first_failure(*done)) co_return *failed;
-  // Only now, because they may be in other shards: a refused upsert must delete nothing.
-  if (!superseded->empty()) {
-    auto command = rest::command_of(c, delete_points_op{std::move(*superseded), {}});
-    if (!command->request_key.empty()) command->request_key += "\nsuperseded";
-    const auto deleted = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
-    if (!deleted) co_return deleted.error();
-    if (auto failed = rest::first_refusal(*deleted)) co_return *failed;
-  }
+  if (const auto merged = co_await delete_duplicates(c, *in, *uuids); !merged) co_return merged.error();
   co_return written(c, body->root(), rest::operation_id(c));
 }
 

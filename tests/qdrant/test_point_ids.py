@@ -1,6 +1,10 @@
 """An id reaches its point in any spelling of a UUID, and a chunked text by the id it was inserted with."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
+
+from qdrant_routes import Qdrant
 
 POINTS = "/collections/docs/points"
 UUID = "a50e8400-e29b-41d4-a716-4466554400ff"
@@ -30,6 +34,25 @@ def test_all_spellings_are_one_point(docs):
     docs.ok("PUT", POINTS, {"batch": {"ids": [SIMPLE], "vectors": [[2, 0]]}})
     docs.ok("POST", f"{POINTS}/batch", {"operations": [{"upsert": {"points": [{"id": MIXED, "vector": [3, 0]}]}}]})
     assert docs.ids("scroll", {}) == [UUID]
+
+
+@pytest.mark.parametrize("written", [SIMPLE, UUID.upper()])
+def test_a_new_point_keeps_its_spelling_for_the_native_routes(docs, written):
+    docs.upsert((written, [1, 0]))
+    docs.upsert((UUID, [2, 0]))
+    assert docs.ids("scroll", {}) == [written]
+    assert docs.client.ok("GET", f"/collections/docs/vectors/{written}")["id"] == written
+
+
+def test_concurrent_upserts_under_different_spellings_leave_one_point(docs, module_node):
+    def write(form):
+        client = Qdrant(module_node.client())
+        for n in range(20):
+            client.upsert((form.replace("8400", f"{n:04}"), [1, 0]))
+
+    with ThreadPoolExecutor(len(FORMS)) as pool:
+        list(pool.map(write, FORMS))
+    assert docs.ok("POST", f"{POINTS}/count", {}) == {"count": 20}
 
 
 def test_other_ids_are_compared_exactly(docs):
@@ -77,6 +100,9 @@ def test_a_chunked_text(docs, stored, asked):
     docs.ok("PUT", f"{POINTS}/payload", {"payload": {"seen": True}, "points": [asked]})
     assert docs.ok("POST", f"{POINTS}/count", {"filter": {"must": {"key": "seen", "match": {"value": True}}}}) == chunks
     assert payloads(docs, asked)[0]["content"] == docs.ok("GET", f"{POINTS}/{asked}")["payload"]["content"] == text
+    docs.ok("POST", f"{POINTS}/payload", {"payload": {"content": text}, "points": [asked]})
+    docs.refused("POST", f"{POINTS}/payload", {"payload": {"content": "new"}, "points": [asked]})
+    docs.refused("POST", f"{POINTS}/payload/delete", {"keys": ["content"], "points": [asked]})
     docs.refused("PUT", f"{POINTS}/vectors", {"points": [{"id": asked, "vector": [3, 0]}]})
     docs.ok("POST", f"{POINTS}/delete", {"points": [asked]})
     assert docs.ids("scroll", {}) == []

@@ -1,11 +1,12 @@
 #include "net/qdrant/members.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <initializer_list>
 #include <string>
 #include <unordered_map>
 #include <vector>
+
+#include "net/rest/member_names.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -96,36 +97,20 @@ std::vector<member_rule> make_member_rules() {
   };
 }
 
-/// Makes snake_case, kebab-case and camelCase equal.
-std::string fold_member_name(std::string_view name) {
-  std::string folded;
-  for (const unsigned char c : name)
-    if (c != '_' && c != '-' && c != ' ') folded += static_cast<char>(std::tolower(c));
-  return folded;
-}
-
-/// One letter is added, missing, replaced, or swapped with the next.
-bool is_typo_of(std::string_view typed, std::string_view word) {
-  while (!typed.empty() && word.starts_with(typed.front())) typed.remove_prefix(1), word.remove_prefix(1);
-  while (!typed.empty() && word.ends_with(typed.back())) typed.remove_suffix(1), word.remove_suffix(1);
-  if (typed.size() == 2 && word.size() == 2) return typed[0] == word[1] && typed[1] == word[0];
-  return typed.size() <= 1 && word.size() <= 1;
-}
-
 const member_rule* find_member_rule(std::string_view name) {
   static const auto rules = make_member_rules();
   static const auto by_name = [] {
     std::unordered_map<std::string, const member_rule*> index;
     for (const auto& rule : rules) {
-      index[fold_member_name(rule.name)] = &rule;
-      for (const auto synonym : rule.synonyms) index[fold_member_name(synonym)] = &rule;
+      index[rest::fold_member_name(rule.name)] = &rule;
+      for (const auto synonym : rule.synonyms) index[rest::fold_member_name(synonym)] = &rule;
     }
     return index;
   }();
   constexpr std::size_t longest_name = 32;
   if (name.size() > longest_name) return nullptr;
-  const auto folded = fold_member_name(name);
-  const auto found = by_name.find(is_typo_of(folded, "filter") ? "filter" : folded);
+  const auto folded = rest::fold_member_name(name);
+  const auto found = by_name.find(rest::within_one_edit(folded, "filter") ? "filter" : folded);
   return found == by_name.end() ? nullptr : found->second;
 }
 

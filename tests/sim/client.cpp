@@ -75,7 +75,8 @@ void clients::begin(const group_layout& layout, std::function<void()> done) {
   create(0, std::move(done));
 }
 
-void clients::work(int count, std::int64_t operations) {
+void clients::work(int count, std::int64_t operations, std::int64_t pause_us_max) {
+  pause_us_max_ = pause_us_max;
   left_ = operations;
   at_work_ = count;
   for (int i = 0; i < count; ++i) next();
@@ -88,7 +89,7 @@ void clients::next() {
   }
   --left_;
   auto q = make(tenants_[static_cast<std::size_t>(time_.between(0, static_cast<std::int64_t>(tenants_.size()) - 1))]);
-  q->then = [this](const write_outcome*) { time_.after(time_.between(0, 3'000), [this] { next(); }); };
+  q->then = [this](const write_outcome*) { time_.after(time_.between(0, pause_us_max_), [this] { next(); }); };
   const auto dice = time_.between(0, 99);
   if (dice < 50) {
     q->value = to_string(q->who) + "/" + std::to_string(++values_);

@@ -16,7 +16,7 @@ class clients {
   /// Each tenant gets its collection.
   void begin(const group_layout& layout, std::function<void()> done);
   /// So many go to work until `operations` are done in all.
-  void work(int count, std::int64_t operations);
+  void work(int count, std::int64_t operations, std::int64_t pause_us_max);
   /// One write of each tenant, which must succeed.
   void finish(std::function<void()> done);
 
@@ -46,7 +46,7 @@ class clients {
   const mover& homes_;
   const mutant with_;
   std::vector<tenant_id> tenants_;
-  std::int64_t left_ = 0, done_ = 0, unanswered_ = 0;
+  std::int64_t pause_us_max_ = 0, left_ = 0, done_ = 0, unanswered_ = 0;
   int at_work_ = 0;
   std::uint64_t values_ = 0, history_ = 14695981039346656037u;
 };

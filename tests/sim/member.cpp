@@ -6,6 +6,7 @@
 #include "base/checksum.hpp"
 #include "net/peers/copied_state.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "tests/support/raft_release_form.hpp"
 
 namespace waggle::sim {
 namespace {
@@ -13,8 +14,8 @@ namespace {
 constexpr collection_id shared_collection{1};
 }  // namespace
 
-member::member(timeline& time, network& net, truth& log, const group_layout& layout, std::uint64_t id, std::filesystem::path root, bool joins, bool disk_lies)
-    : time_(time), net_(net), log_(log), layout_(layout), id_(id), joins_(joins), clock_(time), disk_(time, std::move(root), disk_lies) {
+member::member(timeline& time, network& net, truth& log, const group_layout& layout, std::uint64_t id, std::filesystem::path root, member_options options)
+    : time_(time), net_(net), log_(log), layout_(layout), id_(id), options_(options), clock_(time), disk_(time, std::move(root), options.disk_lies) {
   for (const auto group : layout.used) groups_[group];
   net.add(*this);
 }
@@ -38,7 +39,11 @@ void member::start() {
   accounts_ = std::make_unique<account_board>();
   services_.reset(new group_services{*kv_, clock_, disk_.directory(), *accounts_});
   services_->peers = this;
-  services_->place = {id_, joins_};
+  services_->place = {id_, options_.joins};
+  if (options_.mixed) {
+    services_->place.election_timeout_ms = static_cast<int>(time_.chance(35) ? time_.between(1'500, 3'000) : time_.between(300, 1'000));
+    promises_ = time_.chance(85);
+  }
   told_at_us_.clear();
   telling_ = 0;
   shown_.clear();
@@ -135,7 +140,7 @@ void member::later(std::int64_t us, std::function<void()> what) {
 
 /// A crash may come before the work, or between it and the news of it.
 result<void> member::run(call work, call done) {
-  const auto takes = time_.chance(2) ? time_.between(1'000, 60'000) : time_.between(30, 1'500);
+  const auto takes = disk_is_slow() ? time_.between(100'000, 900'000) : time_.chance(2) ? time_.between(1'000, 60'000) : time_.between(30, 1'500);
   later(takes, [this, work = std::move(work), done = std::move(done)] {
     work();
     later(time_.chance(3) ? time_.between(1'000, 50'000) : time_.between(1, 50), done);
@@ -194,6 +199,8 @@ std::string member::digest() const {
 // ---- the other members --------------------------------------------------------------------------------------------------
 
 void member::send(std::uint64_t peer, group_id group, std::string raft_message) {
+  net_.checks().check_message(group, id_, peer, raft_message);
+  if (!promises_) raft_message = test::without_promise(raft_message);
   auto messages = std::make_shared<const std::vector<std::string>>(1, std::move(raft_message));
   net_.send(id_, peer, [group, said = peer_said{id_, std::move(messages)}](member& to) { (void)to.part(group).hear(said); });
 }
@@ -287,8 +294,9 @@ void network::send(std::uint64_t from, std::uint64_t to, std::function<void(memb
   if (!target || cuts_.contains({from, to})) return;
   if (from != 0 && time_.chance(loss_percent_)) return;
   const int copies = from != 0 && time_.chance(1) ? 2 : 1;
+  const auto held_us = from == 0 || time_.now_us() >= stalls_from_us_ ? std::max<std::int64_t>(0, stalls_until_us_ - time_.now_us()) : 0;
   for (int i = 0; i < copies; ++i)
-    time_.after(delay_us(), [target, what] {
+    time_.after(held_us + delay_us(), [target, what] {
       if (target->alive()) target->later(0, [target, what] { what(*target); });
     });
 }

@@ -6,6 +6,7 @@
 
 #include "actors/protocol/peer_network.hpp"
 #include "actors/replication/replica.hpp"
+#include "consensus_checks.hpp"
 #include "disk.hpp"
 #include "truth.hpp"
 
@@ -40,14 +41,24 @@ struct crossing {
   group_id from, to;
 };
 
+struct member_options {
+  bool joins = false;
+  bool disk_lies = false;
+  bool mixed = false;  ///< each start draws an election timeout, and whether to answer as release 0.1.0 does
+  raft_safeguard without = raft_safeguard::none;
+};
+
 class member final : private replica_world, private peer_network {
  public:
-  member(timeline& time, network& net, truth& log, const group_layout& layout, std::uint64_t id, std::filesystem::path root, bool joins, bool disk_lies);
+  member(timeline& time, network& net, truth& log, const group_layout& layout, std::uint64_t id, std::filesystem::path root, member_options options);
 
   void start();
   void die(bool without_power);
   /// Stands still, as after SIGSTOP: what comes meanwhile waits.
   void pause(std::int64_t us) { paused_until_us_ = std::max(paused_until_us_, time_.now_us() + us); }
+  /// For so long, each job of the disk takes hundreds of milliseconds.
+  void slow_disk(std::int64_t us) { slow_until_us_ = time_.now_us() + us; }
+  bool disk_is_slow() const { return time_.now_us() < slow_until_us_; }
   disk& its_disk() { return disk_; }
 
   /// Does it now, or when the node goes on; never if it dies before.
@@ -72,6 +83,7 @@ class member final : private replica_world, private peer_network {
   void after(std::chrono::microseconds pause, call done) override;
   std::function<void(call)> way_back() override;
   void tell(applied_batch& changes, call done) override;
+  raft_safeguard disabled_safeguard() const override { return options_.without; }
 
   void send(std::uint64_t peer, group_id group, std::string raft_message) override;
   void propose_at(std::uint64_t leader, group_id group, const propose& what, proposed done) override;
@@ -101,12 +113,14 @@ class member final : private replica_world, private peer_network {
   truth& log_;
   const group_layout& layout_;
   const std::uint64_t id_;
-  const bool joins_;
+  const member_options options_;
   node_clock clock_;
   disk disk_;
   std::uint64_t life_ = 0;
   std::list<std::function<void()>> to_do_;  ///< in this life
   std::int64_t paused_until_us_ = 0;
+  std::int64_t slow_until_us_ = 0;
+  bool promises_ = true;
   std::map<tenant_id, std::int64_t> told_at_us_;  ///< by shard: each hears in order, one sooner than another
   int telling_ = 0;
   std::map<tenant_id, int> loads_;  ///< of each shard; what was on its way to an earlier one is lost
@@ -148,6 +162,12 @@ class network {
     loss_percent_ = 0;
   }
   void lose(int percent) { loss_percent_ = percent; }
+  /// Nothing is lost, and nothing arrives before `us` have passed. Clients stall first, so the groups are idle meanwhile.
+  void stall(std::int64_t us) {
+    stalls_from_us_ = time_.now_us() + 100'000;
+    stalls_until_us_ = time_.now_us() + us;
+  }
+  consensus_checks& checks() { return checks_; }
 
  private:
   std::int64_t delay_us() { return time_.chance(3) ? time_.between(1'000, 80'000) : time_.between(50, 600); }
@@ -155,6 +175,8 @@ class network {
   std::map<std::uint64_t, member*> members_;
   std::set<std::pair<std::uint64_t, std::uint64_t>> cuts_;
   int loss_percent_ = 0;
+  std::int64_t stalls_from_us_ = 0, stalls_until_us_ = 0;
+  consensus_checks checks_;
 };
 
 }  // namespace waggle::sim

@@ -10,6 +10,15 @@ namespace waggle::sim {
 namespace {
 constexpr std::int64_t second_us = 1'000'000;
 
+raft_safeguard safeguard_removed_by(mutant fault) {
+  switch (fault) {
+    case mutant::early_campaign: return raft_safeguard::store_before_campaign;
+    case mutant::own_timeout_lease: return raft_safeguard::promised_lease;
+    case mutant::second_vote: return raft_safeguard::one_vote_per_term;
+    default: return raft_safeguard::none;
+  }
+}
+
 class world {
  public:
   explicit world(const run_options& options)
@@ -31,9 +40,10 @@ class world {
     bool made = false;
     clients_.begin(layout_, [&made] { made = true; });
     wait("collections are made", 60, [&] { return made; });
-    time_.after(0, [this] { spoil(); });
+    const bool elections = options_.seed % 3 == 0;
+    time_.after(0, [this, elections] { elections ? spoil_elections() : spoil(); });
     if (layout_.used.size() > 1) time_.after(0, [this] { move_tenants(); });
-    clients_.work(8, options_.operations);
+    clients_.work(8, options_.operations, elections ? 300'000 : 3'000);
     while (!clients_.idle() && time_.step()) check_quotas();
     recover();
     compare();
@@ -74,7 +84,8 @@ class world {
   member& add() {
     const auto number = ++last_number_;
     const bool joins = number != 1 && (options_.with != mutant::own_group || clients_.operations() == 0);
-    members_.push_back(std::make_unique<member>(time_, net_, log_, layout_, number, root_ / std::to_string(number), joins, options_.with == mutant::no_fsync));
+    const member_options its{joins, options_.with == mutant::no_fsync, mixed_, safeguard_removed_by(options_.with)};
+    members_.push_back(std::make_unique<member>(time_, net_, log_, layout_, number, root_ / std::to_string(number), its));
     return *members_.back();
   }
 
@@ -112,10 +123,34 @@ class world {
     time_.after(time_.between(50'000, 500'000), [this] { tend(); });
     for (const auto group : layout_.used) {
       auto* first = leader(group);
+      check_members(group);
       if (const auto next = first ? next_change(*first, group) : std::nullopt)
-        first->later(0, [first, group, next = *next] { first->part(group).change(next, [](const result<bool>&) {}); });
+        first->later(0, [this, first, group, next = *next] {
+          first->part(group).change(next, [this, group](const result<bool>& done) {
+            if (done) time_.after(0, [this, group] { after_change(group); });
+          });
+        });
     }
     for (; buried_ < leaving_.size() && settled(); ++buried_) bury(leaving_[buried_]->id());
+  }
+
+  /// The placer, too, changes the members and hands over in one round. The worst successor is one that is still storing the change.
+  void after_change(group_id group) {
+    check_members(group);
+    const auto slow = std::ranges::find_if(members_, [](const auto& m) { return m->disk_is_slow(); });
+    if (slow != members_.end()) hand_over(group, (*slow)->id());
+  }
+
+  void hand_over(group_id group, std::uint64_t to) {
+    if (auto* first = leader(group))
+      first->later(0, [first, group, to] {
+        first->part(group).change({change_member::act::lead, to == first->id() ? 0 : to, ""}, [](const result<bool>&) {});
+      });
+  }
+
+  void check_members(group_id group) {
+    for (const auto& m : members_)
+      if (const auto news = m->status(group).news(); news && m->alive()) net_.checks().check_members(group, *news);
   }
 
   /// Nobody may have told it that it was removed, so it goes on for a while.
@@ -162,7 +197,7 @@ class world {
   void spoil() {
     if (well_) return;
     ++faults_;
-    const auto dice = time_.between(0, 99);
+    const auto dice = time_.between(0, 103);
     auto& m = any();
     const auto group = one_of(layout_.used);
     if (dice < 20) {
@@ -176,15 +211,11 @@ class world {
       cut(a, b);
       if (time_.chance(50)) cut(b, a);
     } else if (dice < 60) {
-      if (auto* first = leader(group))
-        for (const auto& other : members_) cut(first->id(), other->id()), cut(other->id(), first->id());
+      isolate_leader(group);
     } else if (dice < 66) {
       net_.lose(static_cast<int>(time_.between(5, 40)));
     } else if (dice < 74) {
-      if (auto* first = leader(group))
-        first->later(0, [first, group, to = any().id()] {
-          first->part(group).change({change_member::act::lead, to == first->id() ? 0 : to, ""}, [](const result<bool>&) {});
-        });
+      hand_over(group, any().id());
     } else if (dice < 78) {
       change_members(m);
     } else if (dice < 81) {
@@ -194,10 +225,54 @@ class world {
     } else if (dice < 87 && options_.disks_fail) {
       m.its_disk().fail(true);
       time_.after(time_.between(10'000, second_us), [&m] { m.its_disk().fail(false); });
-    } else {
+    } else if (dice < 100) {
       net_.heal();
+    } else if (dice < 103) {
+      change_members_slowly();
+    } else {
+      hand_over_in_stall();
     }
     time_.after(time_.between(50'000, 1'200'000), [this] { spoil(); });
+  }
+
+  /// Faults of elections and leases need a cluster that works otherwise, so these come one at a time.
+  void spoil_elections() {
+    if (well_) return;
+    ++faults_;
+    const auto dice = time_.between(0, 99);
+    const auto group = one_of(layout_.used);
+    if (dice < 25) {
+      change_members_slowly();
+    } else if (dice < 60) {
+      hand_over_in_stall();
+    } else if (dice < 90) {
+      hand_over(group, any().id());  // an election is rarely won by a node with a long timeout
+      time_.after(second_us / 2, [this, group] {
+        if (!well_) isolate_leader(group);
+      });
+    } else {
+      kill(any(), time_.chance(60), time_.between(20'000, second_us));
+    }
+    time_.after(5 * second_us / 2, [this] { net_.heal(); });
+    time_.after(time_.between(3 * second_us, 4 * second_us), [this] { spoil_elections(); });
+  }
+
+  void isolate_leader(group_id group) {
+    if (auto* first = leader(group))
+      for (const auto& other : members_) cut(first->id(), other->id()), cut(other->id(), first->id());
+  }
+
+  void change_members_slowly() {
+    any().slow_disk(time_.between(second_us, 3 * second_us));
+    change_members(any());
+  }
+
+  /// Transfers time out and go to other nodes, leaders lose their quorum, and then everything is heard at once.
+  void hand_over_in_stall() {
+    const auto lasts_us = time_.between(second_us, 5 * second_us / 2);
+    net_.stall(lasts_us);
+    for (std::int64_t us = 110'000; us < lasts_us; us += 100'000)
+      for (const auto group : layout_.used) time_.after(us, [this, group] { hand_over(group, any().id()); });
   }
 
   void change_members(member& one) {
@@ -257,6 +332,7 @@ class world {
   mover mover_;
   clients clients_;
   const std::filesystem::path root_;
+  const bool mixed_ = time_.chance(50);
   std::uint64_t last_number_ = 0;
   std::vector<std::unique_ptr<member>> members_;
   std::vector<std::unique_ptr<member>> leaving_;  ///< or gone

@@ -136,7 +136,7 @@ class config_loader {
       if (!holds_path(key) || !path.starts_with('~')) continue;
       const auto expanded = expand_home(path, sources_.environment);
       if (!expanded)
-        problems_.push_back(problem_with(key, expanded.error().message));
+        made_.warnings_.push_back(problem_with(key, expanded.error().message));
       else if (*expanded == path)
         made_.warnings_.push_back(problem_with(key, "'./" + path + "' exists and is used instead of the home directory; use an absolute path"));
       else
@@ -152,6 +152,8 @@ class config_loader {
 
   /// A key of a later release may be written down already; one that would promise something may not.
   void judge_effects() {
+    if (made_.flag("hub.sign_outbound") && made_.list("hub.signing.secrets").empty())
+      made_.warnings_.push_back(problem_with(*find_config_key("hub.sign_outbound"), "has no effect without hub.signing.secrets: calls are NOT signed"));
     for (const auto& key : config_keys()) {
       const auto& [value, origin] = made_.entries_[key.path];
       if (key.effect == key_effect::now || origin.layer == config_layer::standard || value == default_value(key))
@@ -162,8 +164,7 @@ class config_loader {
                        (key.kind == value_kind::text && value.text.empty());
       if (key.effect == key_effect::refused && !off) {
         p.message = "is not available in this release; remove it";
-        const bool unused = key.path.starts_with("hub.") && !uses_hub(made_);
-        (unused ? made_.warnings_ : problems_).push_back(std::move(p));
+        problems_.push_back(std::move(p));
       } else if (key.effect == key_effect::stored) {
         p.message = "is accepted, but has no effect in this release: " + std::string(key.instead);
         made_.warnings_.push_back(std::move(p));
@@ -194,10 +195,6 @@ class config_loader {
   std::map<std::string_view, bool> cluster_mode_asked_;  ///< the last word on each key, but for HIVEHUB_DISABLED's
   bool hub_disabled_ = false;  ///< by HIVEHUB_DISABLED
 };
-
-bool uses_hub(const config& merged) {
-  return (merged.flag("hub.enabled") || merged.flag("cluster.enabled")) && merged.text("cluster.trust") == "hub";
-}
 
 config::load_result config::load(const config_sources& sources) { return config_loader(sources).run(); }
 
@@ -290,7 +287,7 @@ settings config::settings() const {
   const auto& isolation = get("hub.tenant_isolation");
   s.tenancy.isolation = isolation.set ? isolation.text : s.cluster.enabled ? "collection" : "none";
   s.tenancy.open_stores_max = size("tenancy.open_stores_max");
-  s.hub.enabled = uses_hub(*this);
+  s.hub.enabled = s.cluster.enabled && text("cluster.trust") == "hub";
   s.hub.api_url = text("hub.api_url");
   s.hub.service_api_key = text("hub.service_api_key");
   s.hub.service_name = text("hub.service_name");

@@ -69,9 +69,6 @@ struct config_difference {
 };
 config_difference compare(const config& running, const config& fresh);
 
-/// True when HiveHub authenticates the tenants.
-bool uses_hub(const config& merged);
-
 /// The rules that span keys (config.md §1, "Refuse to start"). Appends to `problems`.
 void check_config_rules(const config& merged, std::vector<config_problem>& problems);
 

@@ -182,8 +182,6 @@ class rule_checker {
   }
 
   void check_hub_trust() {
-    if (uses_hub(c_) && c_.flag("hub.sign_outbound") && c_.list("hub.signing.secrets").empty())
-      refuse("hub.sign_outbound", "needs hub.signing.secrets");
     if (c_.flag("hub.inbound.allow_literal_true") && c_.list("hub.inbound.allowed_peers").empty())
       refuse("hub.inbound.allow_literal_true", "needs hub.inbound.allowed_peers");
     const auto& url = c_.text("hub.api_url");

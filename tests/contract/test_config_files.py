@@ -56,7 +56,7 @@ def test_a_tilde_is_the_home_directory(check, tmp_path):
     assert f'backup.cluster_dir: "{home}"' in shown
     assert f'audit.dir: "{pwd.getpwnam("root").pw_dir}/audit"' in shown
     assert 'cluster.node_id: "~n"' in shown
-    assert "data_dir: no home directory is known for '~no-such-user'" in check("data_dir: ~no-such-user/d", code=78)
+    assert "data_dir: no home directory is known for '~no-such-user'" in check("data_dir: ~no-such-user/d")
 
 
 def test_data_under_a_directory_named_tilde_stays_in_use(check, tmp_path):
@@ -71,9 +71,10 @@ def test_a_key_without_effect_says_so(check):
 
 
 @pytest.mark.parametrize("key", ["hub.entitlement.public_key", "hub.sign_outbound"])
-def test_protection_that_cannot_be_given_is_refused(check, key):
-    assert key in check(f"{HUB}{key}: true", code=78)
-    check(f"{key}: true")  # Without HiveHub there is nothing to protect.
+def test_protection_that_is_not_given_is_named(check, key):
+    (warning,) = (line for line in check(f"{HUB}{key}: true").splitlines() if line.startswith("warning:"))
+    assert key in warning
+    assert "NOT" in warning
 
 
 @pytest.mark.parametrize(

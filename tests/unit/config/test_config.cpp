@@ -314,10 +314,10 @@ TEST_CASE("features of later releases are refused, not ignored") {
   CHECK(
       l.loads("hub: {enabled: false}\naudit: {enabled: false}\ncluster: {peers: []}\nquotas: {defaults: {vector_count: "
               "null}}"));
-  const auto c = l.load("hub:\n  retry_delay_ms: 5\n");
+  const auto c = l.load("hub:\n  sign_outbound: true\n");
   REQUIRE(c.has_value());
   REQUIRE(c->warnings().size() == 1);
-  CHECK(c->warnings()[0].key == "hub.retry_delay_ms");
+  CHECK(c->warnings()[0].key == "hub.sign_outbound");
   CHECK(c->warnings()[0].line == 2);
 }
 

@@ -118,7 +118,7 @@ database::reply<write_outcome> delete_by_ids(handler_context& c, std::string col
   if (!reader && reader.error().code != ec::collection_not_found) co_return reader.error();
   result<chunks_by_text> texts = chunks_by_text();
   if (reader) {
-    auto lookup = c.db.read_disk(c.scope, [&] { return (*reader)->chunk_ids(ids); });
+    auto lookup = c.db.read_disk(c.scope, [&] { return texts_among(**reader, ids); });
     texts = co_await std::move(lookup);
     if (!texts) co_return texts.error();
   }

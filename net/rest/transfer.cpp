@@ -116,7 +116,7 @@ struct transfer_item {
 result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>& ids, const collection_reader& to, transfer_wish& wish) {
   auto texts = texts_among(*wish.from, ids);
   if (!texts) return texts.error();
-  auto old_texts = to.chunk_ids(ids);
+  auto old_texts = texts_among(to, ids);
   if (!old_texts) return old_texts.error();
   for (const auto& [id, chunks] : *old_texts) {
     // A retried move finds its text only at the destination, and has to name as many points as its first outcome has items.

@@ -87,6 +87,13 @@ def test_points_that_only_resemble_chunks_are_left_alone(deployment):
     assert len(deployment.points(name)) == 2
 
 
+def test_deleting_a_point_keeps_its_children(deployment, name):
+    before = deployment.points(name)
+    deployment.client.ok("PUT", f"/collections/{name}/points", {"points": [{"id": "doc", "vector": [1] * 16}]})
+    deployment.client.ok("DELETE", f"/collections/{name}/vectors/doc")
+    assert deployment.points(name) == before
+
+
 @pytest.mark.parametrize("member", ["metadata", "payload"])
 def test_new_metadata_reaches_every_chunk(deployment, name, member):
     before, path = deployment.points(name), f"/collections/{name}/vectors/doc"

@@ -27,6 +27,9 @@ constexpr argument with_vectors{"include_vectors", R"("type":"boolean","default"
 constexpr argument max_results{"max_results", is_1_to_100, "How many results at most", false, "limit"};
 constexpr argument skipped{"offset", R"("type":"integer","minimum":0)", "How many results to skip, for the next page"};
 constexpr argument metadata{"metadata", is_object, "Anything else to keep with it; filters can ask for it"};
+constexpr argument auto_chunk{"auto_chunk", is_flag, "False keeps a long text whole"};
+constexpr argument chunk_size{"chunk_size", is_count, "Bytes in a chunk of a long text; 2048 if left out"};
+constexpr argument chunk_overlap{"chunk_overlap", is_count, "Bytes that neighbouring chunks share; 256 if left out"};
 constexpr argument expires_at{"expires_at", is_count, "When it ends by itself, in Unix milliseconds; never if left out"};
 
 // What searches answer.
@@ -39,12 +42,16 @@ constexpr std::array hits_answer{hits, total};
 constexpr std::array found_answer{found_hits, found_total};
 
 // What batches answer.
-constexpr std::array batch_answer{
-    output{"collection", is_words}, output{"success", is_flag}, output{"operation", is_words}, output{"count", is_count}, output{"failed", is_count},
-    output{"inserted", is_count}, output{"updated", is_count}, output{"deleted", is_count}, output{"total_operations", is_count},
-    output{"successful_operations", is_count}, output{"failed_operations", is_count}, output{"duration_ms", is_number},
-    output{"errors", R"("type":"array","items":{"type":"string"})"},
-    output{"results", R"("type":"array","items":{"type":"object"})", rows, "results", "index id client_id vector_ids status error error_type"}};
+constexpr auto batch_answer(std::string_view done) {
+  return std::array{
+      output{"collection", is_words}, output{"success", is_flag}, output{"operation", is_words}, output{"count", is_count}, output{done, is_count}, output{"failed", is_count},
+      output{"total_operations", is_count}, output{"successful_operations", is_count}, output{"failed_operations", is_count}, output{"duration_ms", is_number},
+      output{"errors", R"("type":"array","items":{"type":"string"})"},
+      output{"results", R"("type":"array","items":{"type":"object"})", rows, "results", "index id client_id vector_ids status error error_type"}};
+}
+constexpr auto inserted_answer = batch_answer("inserted");
+constexpr auto updated_answer = batch_answer("updated");
+constexpr auto deleted_answer = batch_answer("deleted");
 
 constexpr std::array<argument, 0> no_arguments{};
 constexpr std::array only_collection{collection};
@@ -55,7 +62,8 @@ constexpr std::array batch_delete_in{collection, argument{"ids", R"("type":"arra
 constexpr std::array texts_in{
     argument{"collection_name", is_text, "Name of the collection", true, "collection"},
     argument{"texts", R"("type":"array","items":{"type":["object","string"],"properties":{"text":{"type":"string"},"id":{"type":["string","integer"]},"metadata":{"type":"object"},"expires_at":{"type":"integer"}},"required":["text"]},"minItems":1)",
-             "The texts: each an object with text, and if wanted id, metadata and expires_at (Unix milliseconds); or only the text", true, "", "", " "}};
+             "The texts: each an object with text, and if wanted id, metadata and expires_at (Unix milliseconds); or only the text", true, "", "", " "},
+    auto_chunk, chunk_size, chunk_overlap};
 
 constexpr std::array batch_search_in{collection,
     argument{"queries", R"("type":"array","items":{"type":"object","properties":{"query":{"type":"string"},"vector":{"type":"array","items":{"type":"number"}},"limit":{"type":"integer"},"filter":{"type":"object"}}},"minItems":1,"maxItems":100)",
@@ -107,7 +115,8 @@ constexpr std::array get_vector_in{collection, argument{"vector_id", is_id, "Id 
 constexpr std::array get_vector_out{output{"id", is_words}, output{"data", R"("type":"array","items":{"type":"number"})"}, output{"payload", is_object}, output{"collection", is_words}};
 
 constexpr std::array insert_text_in{argument{"collection_name", is_text, "Name of the collection", true, "collection"},
-    argument{"text", is_text, "The text; a long one is kept in parts", true}, argument{"id", is_id, "A text with the same id is replaced"}, metadata, expires_at};
+    argument{"text", is_text, "The text; a long one is kept in parts", true}, argument{"id", is_id, "A text with the same id is replaced"}, metadata, expires_at,
+    auto_chunk, chunk_size, chunk_overlap};
 constexpr std::array insert_text_out{output{"status", is_words, fixed, "\"inserted\""}, output{"vector_id", is_words, first, "vector_ids"},
     output{"vector_ids", R"("type":"array","items":{"type":"string"})"}, output{"collection", is_words}, output{"encrypted", is_flag, fixed, "false"}};
 
@@ -156,10 +165,10 @@ constexpr std::array update_out{output{"status", is_words, fixed, "\"updated\""}
 constexpr std::string_view once = R"("compact":true)";  // payloads and vectors under one name
 
 constexpr std::array table{
-    tool{"batch_delete", "Delete vectors", "Delete many vectors of a collection by id; says of each whether it was there.", 'D', true, true, "POST", "/batch_delete", batch_delete_in, batch_answer},
-    tool{"batch_insert_texts", "Insert texts", "Insert many texts into a collection; they can be searched at once.", 'W', true, false, "POST", "/insert_texts", texts_in, batch_answer},
+    tool{"batch_delete", "Delete vectors", "Delete many vectors of a collection by id; says of each whether it was there.", 'D', true, true, "POST", "/batch_delete", batch_delete_in, deleted_answer},
+    tool{"batch_insert_texts", "Insert texts", "Insert many texts into a collection; they can be searched at once.", 'W', true, false, "POST", "/insert_texts", texts_in, inserted_answer},
     tool{"batch_search", "Search many times", "Up to 100 searches of one collection.", 'R', false, true, "POST", "/batch_search", batch_search_in, batch_search_out},
-    tool{"batch_update", "Update vectors", "Replace text, vector or metadata of many vectors.", 'W', true, true, "POST", "/batch_update", update_many_in, batch_answer},
+    tool{"batch_update", "Update vectors", "Replace text, vector or metadata of many vectors.", 'W', true, true, "POST", "/batch_update", update_many_in, updated_answer},
     tool{"cleanup_empty_collections", "Delete empty collections", "Delete all collections that hold nothing. Look first with dry_run.", 'C', true, true, "DELETE", "/collections/cleanup", cleanup_in, cleanup_out},
     tool{"contextual_search", "Search in a context", "Search one collection by words, among what fits a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
     tool{"create_collection", "Create a collection", "Create an empty collection.", 'C', false, true, "POST", "/collections", create_in, create_out},
@@ -171,7 +180,7 @@ constexpr std::array table{
     tool{"get_database_stats", "Size of the database", "How many collections, vectors and bytes there are.", 'R', false, true, "GET", "/stats", no_arguments, database_out},
     tool{"get_vector", "Get a vector", "A vector and its payload, by id.", 'R', false, true, "POST", "/vector", get_vector_in, get_vector_out},
     tool{"insert_text", "Insert a text", "Insert a text into a collection; it can be searched at once.", 'W', true, false, "POST", "/insert", insert_text_in, insert_text_out},
-    tool{"insert_vectors", "Insert vectors", "Insert vectors of your own into a collection.", 'W', true, false, "POST", "/insert_vectors", insert_vectors_in, batch_answer},
+    tool{"insert_vectors", "Insert vectors", "Insert vectors of your own into a collection.", 'W', true, false, "POST", "/insert_vectors", insert_vectors_in, inserted_answer},
     tool{"list_collections", "List collections", "All collections, by name. Start here.", 'R', false, true, "GET", "/collections", no_arguments, list_out},
     tool{"list_empty_collections", "List empty collections", "The collections that hold nothing.", 'R', false, true, "GET", "/collections/empty", no_arguments, empty_out},
     tool{"list_providers", "List embedding models", "What can turn texts into vectors here.", 'R', false, true, "GET", "/stats", no_arguments, providers_out},

@@ -32,7 +32,7 @@ constexpr named_schema named[] = {
     // points
     {"Id", "string | integer"},
     {"Vector", "{id: string, vector: [number], data: [number], payload: object | null, metadata: object | null, collection: string, version: integer, chunk_ids?: [string]}"},
-    {"NewVector", "{id?: Id, vector|embedding|data?: [number], payload|metadata?: object | null, sparse?: SparseVector, expires_at?: integer | null}"},
+    {"NewVector", "{id?: Id, vector|data?: [number], embedding?: [number], payload|metadata?: object | null, sparse?: SparseVector, expires_at?: integer | null}"},
     {"SparseVector", "{indices: [integer], values: [number]}"},
     {"NewText", "{id|client_id?: Id, text: string, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}"},
     {"ChangedVector", "{" WAGGLE_CHANGING "}"},
@@ -165,7 +165,7 @@ constexpr route_schema schemas[] = {
     {"POST /delete", "Done", "{collection: string, id|vector_id: Id}", ""},
     {"POST /batch_update", "Batch", "{collection: string, updates: [{id: Id," WAGGLE_CHANGING "}], config?: BatchOptions}", ""},
     {"POST /batch_delete", "Batch", "{collection: string, ids|vector_ids: [Id], config?: BatchOptions}", ""},
-    {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", "{text: string, model?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean}}", ""},
+    {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", "{text: string, model?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean, max_length?: integer}}", ""},
     // search
     {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: [number]," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},

@@ -470,6 +470,8 @@ answer embed_text(handler_context& c) {
   const auto text = fields.text({"text"});
   const auto model = fields.optional_text({"model"}).value_or(c.config.collections.embedding_provider);
   const auto asked = fields.optional_integer({"dimension"}, 1, limits::dimension_max);
+  if (std::uint64_t most = 0; body->root()["parameters"]["max_length"].get_uint64(most) && most > 0 && text.size() > most)
+    fields.refuse("parameters.max_length", "is less than the text's bytes, and texts are never truncated; shorten the text or remove it");
   const auto nested = body->root()["parameters"]["normalize"];
   const bool normalize = fields.boolean({"normalize"}, nested.is_bool() && nested.as_bool());
   if (fields.failed()) co_return fields.fault();

@@ -38,7 +38,8 @@ def test_every_protocol_reads_it(deployment, name):
     assert client.ok("POST", "/vector", {"collection": name, "id": "doc"}) == text
     assert Mcp(client).use("get_vector", collection=name, vector_id="doc")["payload"] == text["payload"]
     query = f'{{ vector(collection: "{name}", id: "doc") {{ payload }} }}'
-    assert client.ok("POST", "/graphql", {"query": query})["data"]["vector"]["payload"] == text["payload"]
+    answer = client.ok("POST", "/graphql", {"query": query}, {"Content-Type": "application/json"})
+    assert answer["data"]["vector"]["payload"] == text["payload"]
 
 
 def test_the_content_is_exact_even_if_it_repeats_itself(single):

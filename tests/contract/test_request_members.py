@@ -110,6 +110,7 @@ def test_a_filter_under_another_name_filters(single, name):
     ("config.atomic", "POST /insert_texts", {"texts": [{"text": "wax"}, {}], "config": {"atomic": True}}),
     ("config.atomic", "POST /insert_vectors", {"vectors": [POINT, {"vector": [1]}], "config": {"atomic": True}}),
     ("config.atomic", "POST /batch_delete", {"ids": ["ann", ""], "config": {"atomic": True}}),
+    ("parameters.max_length", "POST /embed", {"text": "wax comb", "parameters": {"max_length": 1}}),
     ("prefix", "POST /embed", {"text": "wax", "parameters": {"prefix": "query: "}}),
     ("name", "PUT @", {"name": "other"}),
     ("embedding_provider", "PUT @", {"embedding_provider": "other"}),

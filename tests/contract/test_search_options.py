@@ -67,6 +67,7 @@ def test_pages_in_batches_and_other_protocols(deployment, name):
             "POST",
             "/graphql",
             {"query": "query($in: SearchInput!) { search(input: $in) { id } }", "variables": variables},
+            {"Content-Type": "application/json"},
         )["data"]["search"]
 
     check_pages(in_a_batch)

@@ -8,7 +8,6 @@ STATUS = {
     "/collections/docs": lambda answer: answer["indexing_status"]["status"],
     "/collections": lambda answer: answer["collections"][0]["indexing_status"]["status"],
     "/indexing/progress": lambda answer: answer["overall_status"],
-    "/qdrant/collections/docs": lambda answer: "completed" if answer["result"]["status"] == "green" else "indexing",
 }
 
 

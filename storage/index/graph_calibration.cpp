@@ -43,8 +43,9 @@ class graph_calibration {
     measure_spread();
     auto like = probes_like_rows();
     graph_.like_rows_ = requirement_of(like);
-    if ((block_.measure != metric::dot && !has_rough_codes()) || graph_.like_rows_.binding) return;
+    if ((block_.measure == metric::euclidean && !has_rough_codes()) || graph_.like_rows_.binding) return;
     // By dot product, rows link to the long rows of their own direction. What is best in another may have few links.
+    // By cosine, the best rows for an opposed query lie all around the edge of the data.
     // The error of rough codes grows with the distance from the query.
     auto unlike = probes_unlike_rows();
     graph_.unlike_rows_ = requirement_of(unlike);

@@ -1,7 +1,6 @@
 """The examples of the API document, and the nodes on which they mean something: what they name is there, under their names."""
 import json
 import urllib.parse
-import uuid
 
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
@@ -147,7 +146,7 @@ class Tenants:
     """A node in cluster mode that has collections of the time before."""
 
     def __init__(self, make_node, until_done):
-        hub = until_done.enter_context(MockHub())
+        hub = self.hub = until_done.enter_context(MockHub())
         node = make_node().start()
         node.client().ok("POST", "/insert_vectors", {"collection": "docs", "vectors": [{"id": "v1", "vector": [1, 0]}]})
         assert node.stop() == 0
@@ -179,7 +178,7 @@ class Tenants:
         if example.function.startswith("backup."):
             real[BACKUP] = self.acme.ok("POST", "/hub/backups", {"name": "one"})["backup"]["id"]
         if example.function == "tenant.migrate":
-            real["22222222-2222-4222-8222-222222222222"] = str(uuid.uuid4())  # one that has nothing in the way
+            real["22222222-2222-4222-8222-222222222222"] = self.hub.user("target")  # one that has nothing in the way
         own = example.function.startswith(("usage.", "keys.", "backup."))
         if example.function == "tenant.set_owner":
             real["docs"] = f"user_{ACME}:docs"

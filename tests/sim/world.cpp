@@ -44,7 +44,10 @@ class world {
     time_.after(0, [this, elections] { elections ? spoil_elections() : spoil(); });
     if (layout_.used.size() > 1) time_.after(0, [this] { move_tenants(); });
     clients_.work(8, options_.operations, elections ? 300'000 : 3'000);
-    while (!clients_.idle() && time_.step()) check_quotas();
+    while (!clients_.idle() && time_.step()) {
+      check_quotas();
+      for (const auto group : layout_.used) check_leases(group);
+    }
     recover();
     compare();
     return {clients_.operations(), clients_.unanswered(), faults_, mover_.completed(), time_.now_us() / 1000, clients_.history()};
@@ -151,6 +154,20 @@ class world {
   void check_members(group_id group) {
     for (const auto& m : members_)
       if (const auto news = m->status(group).news(); news && m->alive()) net_.checks().check_members(group, *news);
+  }
+
+  /// Clients rarely read in this window, because most of them are waiting for the leader that was cut off.
+  void check_leases(group_id group) const {
+    std::uint64_t newest = 0;
+    for (const auto& m : members_)
+      if (m->alive() && m->status(group).leads) newest = std::max<std::uint64_t>(newest, m->status(group).term);
+    for (const auto* some : {&members_, &leaving_})
+      for (const auto& m : *some) {
+        const auto& status = m->status(group);
+        const auto now_us = m->its_clock().steady_us();
+        if (m->alive() && status.term < newest && status.may_answer(now_us, now_us))
+          throw violation("node " + std::to_string(m->id()) + " would serve strong reads although term " + std::to_string(newest) + " has another leader" + describe());
+      }
   }
 
   /// Nobody may have told it that it was removed, so it goes on for a while.

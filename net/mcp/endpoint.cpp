@@ -8,6 +8,7 @@
 #include "base/text_out.hpp"
 #include "net/http/error_body.hpp"
 #include "net/mcp/desk.hpp"
+#include "net/mcp/error_numbering.hpp"
 #include "net/mcp/live_answer.hpp"
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/turn.hpp"
@@ -130,10 +131,10 @@ void note(handler_context& c, const message& told) {
 boost::asio::awaitable<reply> answer_live(const turn& t) {
   live_answer live(t, co_await boost::asio::this_coro::executor);
   const auto answer = co_await call_tool(t);
-  if (!answer && !live.is_stream()) co_return refused(t.asked.id, with_codes_of(t.rev.stateless(), answer.error()));
+  if (!answer && !live.is_stream()) co_return refused(t.asked.id, numbered_for(t.c.http(), answer.error()));
   auto result = answer ? *answer : std::string();
   if (answer && t.rev.stateless()) say_who_answers(t.c, result);
-  auto message = answer ? write_result(t.asked.id, result) : write_error(t.asked.id, with_codes_of(t.rev.stateless(), answer.error()));
+  auto message = answer ? write_result(t.asked.id, result) : write_error(t.asked.id, numbered_for(t.c.http(), answer.error()));
   if (live.is_stream()) co_return reply{live.last_event(message), 200, 0, {}, true};
   co_return reply{std::move(message), 200, 0, {}, false};
 }
@@ -164,12 +165,14 @@ boost::asio::awaitable<reply> answer_message(handler_context& c, json_value json
   if (takes_events && asked->method == "tools/call") co_return co_await answer_live(t);
   if (rev->stateless() && asked->method == "subscriptions/listen") {
     auto last = co_await listen(t);
-    if (!last) co_return refused(id, with_codes_of(true, last.error()));
+    if (!last) co_return refused(id, numbered_for(c.http(), last.error()));
     co_return reply{std::move(*last), 200, 0, {}, true};
   }
   std::string session;
   auto answer = co_await answer_method(t, session);
-  if (!answer) co_return refused(id, with_codes_of(rev->stateless(), answer.error()));
+  // Here that number is the older revisions' own, for a missing resource.
+  if (!answer && answer.error().code == rpc_code::not_authenticated) co_return refused(id, answer.error());
+  if (!answer) co_return refused(id, numbered_for(c.http(), answer.error()));
   if (rev->stateless()) say_who_answers(c, *answer);
   co_return reply{write_result(id, *answer), 200, 0, std::move(session), false};
 }
@@ -268,6 +271,7 @@ answer mcp_message(handler_context& c) {
   const auto accepted = mcp::accepted_by(c.http());
   if (!accepted.json && !accepted.events) co_return failure(ec::not_acceptable, "Accept must allow application/json or text/event-stream");
   if (c.http().body.size() > mcp::body_bytes_max) co_return failure(ec::payload_too_large, "A message may have 4 MiB");
+  if (c.http().parameter("error_codes") && !mcp::wants_unreserved_codes(c.http())) co_return failure::validation("error_codes", "must be unreserved, or left out");
   c.http().protocol = "mcp";
   c.who = mcp::with_rights_of_mcp(c.who);
   mcp::set_deadline(c);
@@ -312,7 +316,9 @@ answer mcp_end_session(handler_context& c) {
 }
 
 http_response mcp_refusal(const failure& why, const http_request& request) {
-  const auto e = mcp::with_codes_of(mcp::seems_stateless(request), mcp::error_of(why, request.correlation_id, "mcp"));
+  auto e = mcp::numbered_for(request, mcp::error_of(why, request.correlation_id, "mcp"));
+  // The stateless revision keeps that number for what it meant before.
+  if (e.code == mcp::rpc_code::not_authenticated && mcp::seems_stateless(request)) e.code = mcp::rpc_code::authentication_failed;
   auto response = error_response(why, request.correlation_id);
   response.body = mcp::write_error("", e);
   return response;

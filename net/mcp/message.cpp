@@ -34,13 +34,6 @@ boost::system::result<message, rpc_error> read_message(const json_value& json, s
   return m;
 }
 
-rpc_error with_codes_of(bool stateless, rpc_error why) {
-  constexpr int legacy_min = -32019, legacy_max = -32000, shift = 1000;
-  const auto code = static_cast<int>(why.code);
-  if (stateless && code >= legacy_min && code <= legacy_max) why.code = static_cast<rpc_code>(code + shift);
-  return why;
-}
-
 std::string write_result(std::string_view id, std::string_view result) {
   std::string out;
   out.reserve(64 + id.size() + result.size());

@@ -34,9 +34,6 @@ struct rpc_error {
   int retry_after_seconds = 0;
 };
 
-/// Revision 2026-07-28 wants a server's own codes outside JSON-RPC's reserved range: there, -320xx becomes -310xx.
-rpc_error with_codes_of(bool stateless, rpc_error why);
-
 enum class message_kind : std::uint8_t { request, notification, response };
 
 /// Points into the parsed document.

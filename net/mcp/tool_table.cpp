@@ -81,9 +81,9 @@ constexpr std::array cleanup_in{argument{"dry_run", R"("type":"boolean","default
 constexpr std::array cleanup_out{output{"deleted_count", is_count}, output{"collections", R"("type":"array","items":{"type":"string"})"}, output{"dry_run", is_flag}};
 
 constexpr std::array contextual_in{query, collection,
-    argument{"context_filters", is_object, R"(Payload members that every result must have: {"kind":"a"})"},
-    argument{"context_weight", R"("type":"number","minimum":0,"maximum":1)", "If given, context_filters exclude nothing and only raise scores by this weight"},
-    argument{"context_reranking", is_flag, "False: filter even if context_weight is given"},
+    argument{"context_filters", is_object, R"(Payload members that raise what has them: {"kind":"a"})"},
+    argument{"context_weight", R"("type":"number","minimum":0,"maximum":1,"default":0.3)", "How much they count"},
+    argument{"context_reranking", is_flag, "Accepted; there is no model for it"},
     argument{"max_results", is_1_to_100, "How many results at most"}, skipped, threshold, filter};
 
 constexpr std::array create_in{
@@ -170,7 +170,7 @@ constexpr std::array table{
     tool{"batch_search", "Search many times", "Up to 100 searches of one collection.", 'R', false, true, "POST", "/batch_search", batch_search_in, batch_search_out},
     tool{"batch_update", "Update vectors", "Replace text, vector or metadata of many vectors.", 'W', true, true, "POST", "/batch_update", update_many_in, updated_answer},
     tool{"cleanup_empty_collections", "Delete empty collections", "Delete all collections that hold nothing. Look first with dry_run.", 'C', true, true, "DELETE", "/collections/cleanup", cleanup_in, cleanup_out},
-    tool{"contextual_search", "Search in a context", "Search one collection by words, among what fits a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
+    tool{"contextual_search", "Search in a context", "Search one collection by words, and raise what fits a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
     tool{"create_collection", "Create a collection", "Create an empty collection.", 'C', false, true, "POST", "/collections", create_in, create_out},
     tool{"delete_collection", "Delete a collection", "Delete a collection and everything in it. There is no way back.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
     tool{"delete_vector", "Delete vectors", "Delete vectors of a collection by id.", 'D', true, true, "POST", "/batch_delete", delete_in, delete_out},

@@ -135,27 +135,6 @@ std::vector<scored> in_context(std::vector<scored> list, json_value context, dou
   return list;
 }
 
-/// A filter for the points that have every member of `context` and pass `also`. A list stands for any of its values.
-std::string filter_of_context(json_value context, json_value also) {
-  std::string text;
-  json_writer w(text);
-  w.begin_object().key("must").begin_array();
-  for (const auto member : context.as_object()) {
-    const json_value value(member.value);
-    w.begin_object();
-    if (value.is_null())
-      w.key("is_null").begin_object().member("key", member.key);
-    else if (value.is_number() && !value.is_integer())
-      w.member("key", member.key).key("range").begin_object().member_raw("gte", value.to_text()).member_raw("lte", value.to_text());
-    else
-      w.member("key", member.key).key("match").begin_object().member_raw(value.is_array() ? "any" : "value", value.to_text());
-    w.end_object().end_object();
-  }
-  if (!also.missing()) w.raw(also.to_text());
-  w.end_array().end_object();
-  return text;
-}
-
 void note_ignored(decoder& fields, si_meta& meta, std::initializer_list<std::string_view> names) {
   for (const auto name : names)
     if (const auto v = fields.member({name}); v.present() && !(v.is_bool() && !v.as_bool())) meta.ignored.emplace_back(name);
@@ -337,19 +316,11 @@ answer contextual_search(handler_context& c) {
   auto options = read_search_options(fields, limit_max);
   const auto max_results = fields.integer({"max_results", "limit", "k", "top_k"}, 10, 1, limit_max, true);
   si_meta meta;
-  // Among points that all fit the context a weight would mean nothing, so a request with one asks to rank rather than to filter.
-  const bool ranks = fields.boolean({"context_reranking"}, true) && fields.member({"context_weight"}).present() && context.present();
-  if (ranks && options.offset > 0) fields.refuse("offset", "cannot be combined with context_weight; raise max_results instead");
+  note_ignored(fields, meta, {"context_reranking"});
+  const bool ranks = context.present();
+  if (ranks && options.offset > 0) fields.refuse("offset", "cannot be combined with context_filters; raise max_results, or use filter");
   if (fields.failed()) co_return fields.fault();
-  json_parser parser;
-  if (!ranks && context.size() > 0) {
-    const auto json = parser.parse(filter_of_context(context, options.filter_json));
-    auto accept = json ? filter::parse(*json, &word_tokens) : json.error();
-    if (!accept) co_return failure::validation("context_filters", "must map payload keys to scalars or lists (" + accept.error().message + ")");
-    options.accept = std::move(*accept);
-    options.filter_json = *json;
-  }
-  // Ranking may raise what fits the context from further down.
+  // Context raises what fits it; it removes nothing. So look further than asked, then re-rank.
   options.limit = ranks ? std::min<std::size_t>(max_results * 4, limit_max) : max_results;
   auto found = co_await search_one(c, *name, query, std::move(options));
   if (!found) co_return found.error();

@@ -292,7 +292,7 @@ constexpr route_schema schemas[] = {
     {"POST /replication/configure", "object", "object", ""},
     {"POST /cluster/keys/validate", "{valid: boolean, error?: string, tenant_id?: string | null, permissions?: [string], expires_at?: string | null}", "{api_key: string}", ""},
     // other protocols, whose errors are their own
-    {"POST /mcp", "any", "any", ""},
+    {"POST /mcp", "any", "any", "error_codes?: string"},
     {"GET /mcp", "text", "", ""},
     {"DELETE /mcp", "204", "", ""},
     {"POST /graphql", "{data?: object | null, errors?: [object]}", "{query: string, operationName?: string | null, variables?: object | null, extensions?: object | null}", ""},

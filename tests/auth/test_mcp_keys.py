@@ -36,10 +36,10 @@ def test_a_key_for_some_collections(world):
 
     assert mcp.use("insert_text", collection_name="docs", text="And drones.")["status"] == "inserted"
     assert mcp.use("search", collection="notes", query="sleep")["total"] == 1
-    assert refused("insert_text", collection_name="notes", text="x") == -31003
+    assert refused("insert_text", collection_name="notes", text="x") == -32003
     for tool, arguments in (("search", {"query": "sleep"}), ("insert_text", {"text": "x"}), ("get_collection_info", {}),
                             ("get_vector", {"vector_id": "t"}), ("search_extra", {"query": "sleep"})):
-        assert refused(tool, collection="other", **arguments) == refused(tool, collection="none", **arguments) == -31007, tool
+        assert refused(tool, collection="other", **arguments) == refused(tool, collection="none", **arguments) == -32007, tool
     assert {c["name"] for c in mcp.use("list_collections")["collections"]} == {"docs", "notes"}
     assert {hit["collection"] for hit in mcp.use("search_intelligent", query="bees sleep")["results"]} == {"docs", "notes"}
     assert {r["name"] for r in mcp.call("resources/list")["resources"]} == {"docs", "notes"}

@@ -169,14 +169,13 @@ def test_renaming_leaves_payloads_as_they_are(single, name):
     assert repr(single.points(name)["new"]) == repr(payload)
 
 
-def test_context_filters_filter_unless_they_have_a_weight(single, name):
+def test_context_filters_rank_and_filter_excludes(single, name):
     query = {"collection": name, "query": "honey", "context_filters": {"owner": "bob"}}
-    assert ids(single.client.ok("POST", "/contextual_search", query)) == ["bob"]
-    assert ids(Mcp(single.client).use("contextual_search", **query)) == ["bob"]
-    assert ids(single.client.ok("POST", "/contextual_search", {**query, "filter": OF_ANN})) == []
-    query["contextWeight"] = 0.5
     assert ids(single.client.ok("POST", "/contextual_search", query)) == ["bob", "ann"]
-    assert ids(single.client.ok("POST", "/contextual_search", {**query, "contextReranking": False})) == ["bob"]
+    assert ids(Mcp(single.client).use("contextual_search", **query)) == ["bob", "ann"]
+    assert ids(single.client.ok("POST", "/contextual_search", {**query, "filter": OF_ANN})) == ["ann"]
+    paged = single.client.post("/contextual_search", {**query, "offset": 1})
+    assert paged.status == 400 and paged.json()["details"]["field"] == "offset"
 
 
 def test_a_search_within_a_file(single, name):

@@ -44,7 +44,7 @@ def check_pages(page_at):
     ("@/hybrid_search", HYBRID),
     ("@/hybrid_search", {**HYBRID, "alpha": 0.4}),
     ("/semantic_search", {"query": "honey"}),
-    ("/contextual_search", {"query": "honey", "context_filters": {"file_path": "a"}}),
+    ("/contextual_search", {"query": "honey"}),
     ("/multi_collection_search", {"query": "honey", "max_per_collection": COUNT}),
 ])  # fmt: skip
 def test_pages_hold_each_point_once(deployment, name, path, query):

@@ -24,9 +24,9 @@ def fill(mcp, *names):
 def test_nobody_gets_through_without_a_good_key(world):
     revoked = world.hub.key(world.users["acme"], "ADMIN")
     world.hub.act("keys", revoked["id"], "revoke")
-    for revision, missing, invalid in ((STATELESS, -31002, -31001), ("2025-11-25", -32002, -32001)):
-        for client, code, name in ((world.node.client(), missing, "AUTH_MISSING_KEY"), (world.client(revoked), invalid, "AUTH_INVALID_KEY"),
-                                   (world.client({"key": "x"}), invalid, "AUTH_INVALID_FORMAT")):
+    for revision, missing in ((STATELESS, -32001), ("2025-11-25", -32002)):
+        for client, code, name in ((world.node.client(), missing, "AUTH_MISSING_KEY"), (world.client(revoked), -32001, "AUTH_INVALID_KEY"),
+                                   (world.client({"key": "x"}), -32001, "AUTH_INVALID_FORMAT")):
             for method in ("initialize", "ping", "tools/list", "server/discover", "tools/call"):
                 answer = Mcp(client, revision).send(method)
                 assert answer.status == 401 and answer.headers["WWW-Authenticate"] == "Bearer"
@@ -48,8 +48,8 @@ def test_a_key_sees_what_it_may_call_and_calls_nothing_else(world, permission):
             mcp.ask(name, **arguments)
             assert name in allowed, name
         except McpError as e:
-            assert (e.code == -31003) == (name not in allowed), f"{name}: {e}"
-            if e.code == -31003:
+            assert (e.code == -32003) == (name not in allowed), f"{name}: {e}"
+            if e.code == -32003:
                 assert e.data["granted_permissions"] == [permission] and e.data["required_permissions"] and e.data["operation"] == name
 
 
@@ -62,7 +62,7 @@ def test_a_list_of_functions_is_a_list_of_tools(world):
         assert mcp.use("get_collection_stats", collection="docs")["vector_count"] == 2
         with pytest.raises(McpError) as e:
             mcp.ask("search_semantic", collection="docs", query="dance")
-        assert e.value.code == -31003 and e.value.data["function"] == "search_semantic"
+        assert e.value.code == -32003 and e.value.data["function"] == "search_semantic"
     assert Mcp(world.client(world.hub.key(world.users["acme"], "ADMIN", functions=[]))).tools() == {}
 
 
@@ -76,7 +76,7 @@ def test_mcp_keys_work_here_only_and_make_no_collections(world):
     for name, arguments in (("insert_text", {"text": "x"}), ("insert_vectors", {"vectors": [{"vector": [1, 2]}]}), ("batch_insert_texts", {"texts": ["x"]})):
         with pytest.raises(McpError) as e:
             mcp.ask(name, collection="new", **arguments)
-        assert e.value.code == -31007
+        assert e.value.code == -32007
     assert mcp.use("list_collections")["total"] == 1
 
 
@@ -135,7 +135,7 @@ def test_tool_calls_have_limits_of_their_own(start_world):
         mcp.use("list_collections")
     with pytest.raises(McpError) as e:
         mcp.ask("list_collections")
-    assert e.value.code == -31004 and e.value.data["limit"] == 3 and e.value.data["retry_after_seconds"] > 0
+    assert e.value.code == -32004 and e.value.data["limit"] == 3 and e.value.data["retry_after_seconds"] > 0
     assert {"window", "reset_at"} <= e.value.data.keys()
     assert mcp.tools() and mcp.client.get("/collections").status == 200, "everything else goes on"
     assert Mcp(world.client("birch")).use("list_collections")["total"] == 0
@@ -147,7 +147,7 @@ def test_quotas_hold_here_too(start_world):
     mcp.use("create_collection", name="one", dimension=2)
     with pytest.raises(McpError) as e:
         mcp.ask("create_collection", name="two", dimension=2)
-    assert e.value.code == -31005 and e.value.data["quota_type"] == "collection_count"
+    assert e.value.code == -32005 and e.value.data["quota_type"] == "collection_count"
     assert {"limit", "used", "requested", "current_bytes", "quota_bytes", "requested_bytes", "available_bytes"} <= e.value.data.keys()
 
 
@@ -174,7 +174,7 @@ def test_many_at_once(world):
             try:
                 own.use("search", collection="docs", vector=[1, 0])
             except McpError as e:
-                if e.code != -31008:
+                if e.code != -32008:
                     failed.append(e)
     threads = [threading.Thread(target=work) for _ in range(4)]
     for thread in threads:
@@ -182,3 +182,17 @@ def test_many_at_once(world):
     for thread in threads:
         thread.join()
     assert not failed
+
+
+def test_a_client_can_ask_for_unreserved_error_codes(world):
+    def code(client, numbering, method, **params):
+        body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+        headers = Mcp(client, "2025-11-25").headers(method, params)
+        return client.post(f"/mcp?error_codes={numbering}", body, headers=headers).json()["error"]["code"]
+
+    acme = world.client("acme")
+    assert code(world.node.client(), "unreserved", "ping") == -31002
+    assert code(acme, "unreserved", "tools/call", name="get_collection_info", arguments={"name": "none"}) == -31007
+    assert code(acme, "unreserved", "resources/read", uri="waggle://none") == -32002
+    assert code(acme, "unreserved", "no/method") == -32601
+    assert code(acme, "other", "ping") == -32602

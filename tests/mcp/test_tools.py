@@ -136,7 +136,7 @@ def test_what_is_not_there(filled):
     assert unknown.value.code == -32602
     with pytest.raises(McpError) as missing:
         filled.ask("search", collection="none", query="x")
-    assert missing.value.code == -31007 and missing.value.status == 200
+    assert missing.value.code == -32007 and missing.value.status == 200
     assert missing.value.data["collection"] == "none" and missing.value.data["code"] == "COLLECTION_NOT_FOUND"
     assert missing.value.data["request_id"]
 

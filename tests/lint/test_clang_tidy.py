@@ -51,6 +51,12 @@ def test_sources_and_headers_get_their_targets_flags_without_the_precompiled_hea
     assert "clang-tidy: 2 of 2 clean" in project.output
 
 
+def test_a_finding_in_a_sources_own_header_fails_both(project):
+    project.write("src/new.cpp", '#include "src/new.hpp"\n')
+    project.write("src/new.hpp", "#pragma once\ninline double third(int n) { return n / 3; }\n")
+    assert project.failures() == [*FAILED, "clang-tidy src/new.hpp"]
+
+
 def test_a_compile_error_counts_even_inside_an_old_header(project):
     project.write("src/new.cpp", SOURCE)
     project.write("src/old.hpp", "using number = double;\nstatic_assert(false);\n")

@@ -1,4 +1,4 @@
-"""Runs clang-tidy on each source and header on its own, and drops the findings inside exempt headers."""
+"""Runs clang-tidy on each source and on each header without one, and drops the findings inside exempt headers."""
 
 import os
 import re
@@ -10,7 +10,7 @@ from .compile_flags import CompileFlags
 from .process import Result, failure_of, locate, output_of, run
 from .tidy_cache import CacheEntry, scan_inputs
 
-PROGRAM = "clang-tidy-19"
+PROGRAM = "clang-tidy-22"
 FINDING_START = re.compile(r"^(?=\S[^:\n]*:\d+:\d+: (?:error|warning): )", re.MULTILINE)
 
 
@@ -44,5 +44,13 @@ def clang_tidy(paths: list[str], build_dir: Path) -> Iterator[Result]:
             entry.store(output)
         return Result(path, findings_in(output, paths))
 
+    # A source's findings include those in its header, which is therefore not parsed a second time.
+    headers = {path: str(Path(path).with_suffix(".hpp")) for path in paths if path.endswith(".cpp")}
+    covered = {
+        path: own for path, own in headers.items() if own in paths and Path(own).absolute() in inputs.get(path, [])
+    }
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        yield from pool.map(lint, paths)
+        for result in pool.map(lint, [path for path in paths if path not in covered.values()]):
+            yield result
+            if header := covered.get(result.path):
+                yield Result(header, findings_in(result.findings, [header]), result.cached)

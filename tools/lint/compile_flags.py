@@ -61,4 +61,4 @@ class CompileFlags:
         source = file.with_suffix(".cpp")
         if source not in self._by_source:
             source = max(self._by_source, key=nearness)
-        return ["-xc++-header" if file.suffix == ".hpp" else "-xc++", "-w", *self._by_source[source]]
+        return ["-xc++-header" if file.suffix == ".hpp" else "-xc++", "-w", f"-I{Path.cwd()}", *self._by_source[source]]

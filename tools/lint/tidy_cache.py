@@ -18,12 +18,12 @@ def digest_of(path: Path) -> str:
 
 def scan_inputs(flags: Mapping[str, list[str]]) -> dict[str, list[Path]]:
     """Every file that each source reads, itself included. A source that cannot be preprocessed is left out."""
-    compiler = os.path.realpath(locate("clang-19"))
+    compiler = os.path.realpath(locate("clang-22"))
     entries = [{"directory": os.getcwd(), "file": path, "arguments": [compiler, *flags[path], path]} for path in flags]
     with tempfile.NamedTemporaryFile("w", suffix=".json") as database:
         json.dump(entries, database)
         database.flush()
-        scan = run("clang-scan-deps-19", "-format=experimental-full", f"-compilation-database={database.name}")
+        scan = run("clang-scan-deps-22", "-format=experimental-full", f"-compilation-database={database.name}")
     return {
         os.path.relpath(command["input-file"]): [Path(os.path.abspath(name)) for name in command["file-deps"]]
         for unit in json.loads(scan.stdout or "{}").get("translation-units", [])

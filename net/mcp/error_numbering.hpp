@@ -14,7 +14,8 @@ inline bool wants_unreserved_codes(const http_request& request) {
 inline rpc_error numbered_for(const http_request& request, rpc_error why) {
   constexpr int own_min = -32019, own_max = -32000, shift = 1000;
   const auto code = static_cast<int>(why.code);
-  if (code >= own_min && code <= own_max && wants_unreserved_codes(request)) why.code = static_cast<rpc_code>(code + shift);
+  if (code >= own_min && code <= own_max && wants_unreserved_codes(request))
+    why.code = static_cast<rpc_code>(code + shift);
   return why;
 }
 

@@ -20,6 +20,17 @@ constexpr std::size_t crowd_dimension_min = 8;
 constexpr std::size_t crowd_candidates_min = 16;
 constexpr std::size_t widening = 4;
 constexpr std::size_t rows_per_ef = 16;
+constexpr std::size_t distinct_candidates_min = 25;
+
+/// Whether small groups of identical rows leave too few different candidates to search from.
+bool has_few_distinct(std::span<const neighbor> candidates) {
+  if (candidates.size() < widening * distinct_candidates_min) return false;
+  std::size_t distinct = 1;
+  for (std::size_t i = 1; i < candidates.size() && distinct < distinct_candidates_min; ++i) {
+    distinct += candidates[i].distance != candidates[i - 1].distance ? 1 : 0;
+  }
+  return distinct < distinct_candidates_min;
+}
 
 }  // namespace
 
@@ -57,6 +68,20 @@ bool checked_graph::is_crowded(const prepared_query& query, std::span<const neig
   return separation(floats(0), floats(1)) < near || separation(floats(1), floats(2)) < near;
 }
 
+std::size_t checked_graph::ef_needed(const prepared_query& query, std::size_t ef, bool tuned, bool plateau,
+                                     const search_scratch& scratch) const {
+  auto needed = plateau && is_crowded(query, scratch.nearest) ? widening * ef : ef;
+  if (tuned) return needed;
+  // Only the default width is checked, because vectors of small integers tie at any width.
+  if (ef < widening * hnsw_params{}.ef_search && has_few_distinct(scratch.nearest)) needed = widening * ef;
+  if (distant_.empty()) return needed;
+  const float best = affinity(query, scratch.in_sight[0].row);
+  for (const auto& of : distant_) {
+    if (best <= of.affinity_max) needed = std::max(needed, of.ef);
+  }
+  return needed;
+}
+
 search_stats checked_graph::search(const prepared_query& query, walk_bounds bounds, bool tuned,
                                    const row_filter& accept, std::size_t count, std::vector<neighbor>& out,
                                    search_scratch& scratch) const {
@@ -71,11 +96,7 @@ search_stats checked_graph::search(const prepared_query& query, walk_bounds boun
     total.distances += stats.distances;
     total.visited_nodes += stats.visited_nodes;
     if (stats.gave_up || nearest.size() == 0) break;
-    auto needed = stats.plateau && is_crowded(query, scratch.nearest) ? widening * bounds.ef : bounds.ef;
-    if (const auto unlike = unlike_rows_.applied_to(needed, tuned);
-        unlike > needed && affinity(query, scratch.in_sight[0].row) < unlike_below_) {
-      needed = unlike;
-    }
+    const auto needed = ef_needed(query, bounds.ef, tuned, stats.plateau, scratch);
     if (needed == bounds.ef) {
       const auto sorted = nearest.sorted();
       out.assign(sorted.begin(), sorted.end());

@@ -35,7 +35,7 @@ class checked_graph {
  private:
   friend class graph_calibration;
 
-  /// What the probes of one kind needed.
+  /// What queries like the rows need.
   struct requirement {
     std::size_t ef = 0;
     bool binding = false;  ///< also for a tuned `ef`
@@ -44,6 +44,15 @@ class checked_graph {
     }
   };
 
+  /// What a query needs whose best row has at most this `affinity`.
+  struct distance_class {
+    float affinity_max;
+    std::size_t ef;
+  };
+
+  /// The `ef` with which to repeat a search that ran with `ef` and left `scratch`; `ef` if its result stands.
+  std::size_t ef_needed(const prepared_query& query, std::size_t ef, bool tuned, bool plateau,
+                        const search_scratch& scratch) const;
   /// A scan is cheaper than a wider search.
   std::size_t ef_max() const;
   /// Higher is nearer, and comparable between queries: for dot, the query is scaled to unit length.
@@ -55,8 +64,8 @@ class checked_graph {
   const vector_block& block_;
   duplicate_rows duplicates_;
   float spread_ = 0;  ///< the `separation` of two unrelated rows
-  requirement like_rows_, unlike_rows_;
-  float unlike_below_ = 0;  ///< a query whose best row has a lower `affinity` is unlike the rows
+  requirement like_rows_;
+  std::vector<distance_class> distant_;
 };
 
 /// `sorted` holds the nearest of `candidates` by exact distance. If it ends within a tie with its `wanted`th row, it

@@ -2,30 +2,34 @@
 // search, whose way it would otherwise shorten. Seeded, so the same file gives the same result at every start.
 #include <algorithm>
 #include <array>
-#include <numeric>
+#include <cmath>
+#include <numbers>
 #include <random>
 
 #include "base/time_slice.hpp"
+#include "storage/index/batch_scan.hpp"
 #include "storage/index/checked_graph.hpp"
 
 namespace waggle {
 namespace {
 
 constexpr std::size_t probes_min = 64, draws_per_probe = 8;
+constexpr std::size_t distance_classes = 4, probes_per_class = 40;
 constexpr std::size_t probe_hits = 10, probe_rescored = 18;
 constexpr std::size_t default_ef = hnsw_params{}.ef_search;
-// The goal is 0.95. The margins cover the sampling error: the default `ef` stays if it reaches the first value, and a
-// graph that is known to be difficult is held to the second.
-constexpr double recall_sufficient = 0.975, recall_target = 0.985;
+// The margins above the goal cover the sampling error. An `ef` stays if it is sufficient, or confirmed by a larger
+// sample. A graph that is known to be difficult is held to the target.
+constexpr double recall_goal = 0.95, recall_confirmed = 0.97, recall_sufficient = 0.975, recall_target = 0.985;
 // Below this, a graph that no `ef` repairs is not even searched with a tuned one.
 constexpr double recall_useless = 0.8;
-// So many floats stay in the cache while all probes are compared with them.
-constexpr std::size_t cached_floats = 8192;
 
 struct probe {
   prepared_query query;
-  std::uint32_t row;  ///< that the query is, or `no_row`
+  std::uint32_t row;  ///< that the query was made from
+  bool is_row;        ///< unchanged
+  float affinity;     ///< of the best row that the graph search found
   top_k exact{probe_hits};
+  bool perfect = false;  ///< and so presumably with any larger `ef`
 };
 
 }  // namespace
@@ -41,22 +45,14 @@ class graph_calibration {
     }
     if (rows_.size() <= probe_hits) return;
     measure_spread();
-    auto like = probes_like_rows();
-    graph_.like_rows_ = requirement_of(like);
-    if ((block_.measure == metric::euclidean && !has_rough_codes()) || graph_.like_rows_.binding) return;
-    // By dot product, rows link to the long rows of their own direction. What is best in another may have few links.
-    // By cosine, the best rows for an opposed query lie all around the edge of the data.
-    // The error of rough codes grows with the distance from the query.
-    auto unlike = probes_unlike_rows();
-    graph_.unlike_rows_ = requirement_of(unlike);
-    const float lowest = std::ranges::min(affinities(like));
-    graph_.unlike_below_ = std::midpoint(lowest, std::ranges::max(affinities(unlike)));
+    calibrate_like_rows();
+    if (graph_.like_rows_.ef != checked_graph::must_scan) calibrate_distant();
   }
 
  private:
   bool has_rough_codes() const { return block_.codes != nullptr && block_.codes->reach() > 1; }
   /// With rough codes, recall is often close to the goal.
-  std::size_t probe_count() const { return has_rough_codes() ? 2 * probes_min : probes_min; }
+  std::size_t probe_count(std::size_t usual) const { return has_rough_codes() ? 2 * usual : usual; }
   std::uint32_t draw_row() { return rows_[random_() % rows_.size()]; }
 
   /// A high quantile: most pairs may be near-duplicates, and a few may have an outlier.
@@ -81,46 +77,39 @@ class graph_calibration {
     return !stats.gave_up && found_.size() >= probe_hits;
   }
 
-  /// Only those that the graph answers: the others would dilute its failures.
-  std::vector<probe> probes_like_rows() {
-    std::vector<probe> probes;
-    for (std::size_t i = 0; i < draws_per_probe * probe_count() && probes.size() < probe_count(); ++i) {
-      const auto row = draw_row();
-      prepared_query query(block_.measure, {block_.row(row), block_.dimension});
-      if (search(query, default_ef, row)) probes.push_back({std::move(query), row});
-    }
-    return probes;
+  /// Turns `values` away from its direction, by 55 to 180 degrees. A copy with random signs is almost orthogonal to it.
+  void turn_away(std::vector<float>& values) {
+    const float angle = static_cast<float>(55 + random_() % 126) * std::numbers::pi_v<float> / 180;
+    const float along = std::cos(angle), across = std::sin(angle);
+    for (float& value : values) value *= random_() % 2 == 0 ? along + across : along - across;
   }
 
-  /// Rows with all signs reversed, and with random signs.
-  std::vector<probe> probes_unlike_rows() {
+  /// Only those that the graph answers: the others would dilute its failures.
+  std::vector<probe> draw_probes(std::size_t count, bool are_rows, std::size_t ef) {
     std::vector<probe> probes;
-    for (std::size_t i = 0; i < probe_count(); ++i) {
-      const float* row = block_.row(draw_row());
-      std::vector<float> values(row, row + block_.dimension);
-      for (float& value : values) value = i % 2 == 0 || random_() % 2 == 0 ? -value : value;
-      probes.push_back({prepared_query(block_.measure, values), no_row});
+    for (std::size_t i = 0; i < draws_per_probe * count && probes.size() < count; ++i) {
+      const auto row = draw_row();
+      std::vector<float> values(block_.row(row), block_.row(row) + block_.dimension);
+      if (!are_rows) turn_away(values);
+      prepared_query query(block_.measure, values);
+      if (!search(query, ef, row)) continue;
+      const float affinity = graph_.affinity(query, scratch_.in_sight[0].row);
+      probes.push_back({std::move(query), row, are_rows, affinity});
     }
+    search_exactly(probes);
     return probes;
   }
 
   void search_exactly(std::vector<probe>& probes) const {
-    const auto batch = std::max<std::size_t>(8, cached_floats / block_.dimension / 8 * 8);
-    std::vector<float> distances(batch);
-    for (std::size_t first = 0; first < rows_.size(); first += batch) {
-      end_slice_if_over();
-      const auto rows = std::span(rows_).subspan(first, std::min(batch, rows_.size() - first));
-      for (auto& one : probes) {
-        distances_to(block_, one.query, rows.data(), rows.size(), distances.data());
-        for (std::size_t i = 0; i < rows.size(); ++i) {
-          if (distances[i] <= one.exact.bound() && rows[i] != one.row) one.exact.push({distances[i], rows[i]});
-        }
-      }
-    }
+    std::vector<batch_query> batch;
+    batch.reserve(probes.size());
+    for (auto& one : probes) batch.push_back({&one.query, one.row, &one.exact});
+    const auto is_duplicate = [this](std::uint32_t row) { return graph_.duplicates_.contains(row); };
+    scan_batch(block_, batch, row_predicate(is_duplicate));
   }
 
   bool misses_own_row(const probe& one, std::size_t ef) {
-    if (one.row == no_row) return false;
+    if (!one.is_row) return false;
     float own = 0;
     distances_to(block_, one.query, &one.row, 1, &own);
     return own < one.exact.bound() && search(one.query, ef, no_row) &&
@@ -128,36 +117,69 @@ class graph_calibration {
   }
 
   /// Recall@10 with ties as hits, or the share of rows that their own vector finds, whichever is lower.
-  double recall_at(const std::vector<probe>& probes, std::size_t ef) {
+  /// Ends early with a value below `least` once it is certain to be.
+  double recall_at(std::span<probe> probes, std::size_t ef, double least = recall_sufficient) {
     std::size_t missed = 0, lost = 0;
-    for (const auto& one : probes) {
-      if (misses_own_row(one, ef)) ++lost;
-      if (!search(one.query, ef, one.row)) continue;
-      for (std::size_t i = 0; i < probe_hits; ++i) missed += found_[i].distance > one.exact.bound() ? 1 : 0;
+    double recall = 1;
+    for (auto& one : probes) {
+      if (one.perfect) continue;
+      const auto before = missed + lost;
+      if (misses_own_row(one, ef)) lost += probe_hits;
+      if (search(one.query, ef, one.row)) {
+        for (std::size_t i = 0; i < probe_hits; ++i) missed += found_[i].distance > one.exact.bound() ? 1 : 0;
+      }
+      one.perfect = missed + lost == before;
+      recall = 1 - static_cast<double>(std::max(missed, lost)) / static_cast<double>(probes.size() * probe_hits);
+      if (recall < least) break;
     }
-    return 1 -
-           static_cast<double>(std::max(missed, lost * probe_hits)) / static_cast<double>(probes.size() * probe_hits);
+    return recall;
   }
 
-  checked_graph::requirement requirement_of(std::vector<probe>& probes) {
-    if (probes.size() < probe_count() / 2) return {checked_graph::must_scan, true};
-    search_exactly(probes);
-    const double by_default = recall_at(probes, default_ef);
-    if (by_default >= recall_sufficient) return {};
+  /// The `ef` that the probes need, given that `from` is too small.
+  std::size_t larger_ef(std::span<probe> probes, std::size_t from) {
     auto sufficient = checked_graph::must_scan;
-    for (auto ef = default_ef * 3 / 2; ef <= graph_.ef_max(); ef += ef / 2) {
+    for (auto ef = from * 3 / 2; ef <= graph_.ef_max(); ef += ef / 2) {
       const double recall = recall_at(probes, ef);
-      if (recall >= recall_target) return {ef, false};
+      if (recall >= recall_target) return ef;
       if (recall >= recall_sufficient) sufficient = std::min(sufficient, ef);
     }
-    return {sufficient, sufficient == checked_graph::must_scan && by_default < recall_useless};
+    return sufficient;
   }
 
-  std::vector<float> affinities(std::vector<probe>& probes) const {
-    std::vector<float> all;
-    all.reserve(probes.size());
-    for (auto& one : probes) all.push_back(graph_.affinity(one.query, one.exact.sorted().front().row));
-    return all;
+  void calibrate_like_rows() {
+    const auto count = probe_count(probes_min);
+    auto probes = draw_probes(count, true, default_ef);
+    if (probes.size() < count / 2) {
+      graph_.like_rows_ = {checked_graph::must_scan, true};
+      return;
+    }
+    double recall = recall_at(probes, default_ef, recall_useless);
+    // Every ordinary query pays for a false alarm, so a near miss gets a larger sample.
+    if (recall >= recall_goal && recall < recall_sufficient) {
+      std::ranges::move(draw_probes(3 * count, true, default_ef), std::back_inserter(probes));
+      recall = recall_at(probes, default_ef, recall_useless);
+      if (recall >= recall_confirmed) return;
+    }
+    if (recall >= recall_sufficient) return;
+    const auto ef = larger_ef(probes, default_ef);
+    graph_.like_rows_ = {ef, ef == checked_graph::must_scan && recall < recall_useless};
+  }
+
+  /// The best rows for a distant query lie all around the edge of the data, with few links between them, and the error
+  /// of codes grows with the distance. Each class of distance gets its own `ef`, so that a query pays only for its own.
+  void calibrate_distant() {
+    auto ef = std::max(default_ef, graph_.like_rows_.ef);
+    const auto size = probe_count(probes_per_class);
+    auto probes = draw_probes(distance_classes * size, false, ef);
+    std::ranges::stable_sort(probes, std::greater(), &probe::affinity);
+    std::vector<checked_graph::distance_class> classes;
+    for (std::size_t first = 0; first < probes.size() && ef != checked_graph::must_scan; first += size) {
+      const auto members = std::span(probes).subspan(first, std::min(size, probes.size() - first));
+      if (recall_at(members, ef) >= recall_sufficient) continue;
+      ef = larger_ef(members, ef);
+      classes.push_back({members.front().affinity, ef});
+    }
+    graph_.distant_ = std::move(classes);
   }
 
   checked_graph& graph_;

@@ -19,6 +19,7 @@ from support import datasets, harness, turns
 from support.engines import Waggle, filled, ids
 
 ROUNDS, EF, WRITE_DIMENSION = 7, 96, 64
+SEARCH = "/collections/c/search"
 
 
 def upserts(batch: int) -> Iterator[bytes]:
@@ -40,11 +41,13 @@ def node_of(build: str, data_dir: str) -> Iterator[Any]:
             yield node
 
 
-def measure(nodes: list[Any], searches: list[bytes]) -> Iterator[tuple[str, list[float]]]:
+def measure(nodes: list[Any], searches: dict[str, list[Any]]) -> Iterator[tuple[str, list[float]]]:
     """For each workload, each node's CPU microseconds per request."""
+    tuned, default = ([turns.post(SEARCH, body, {}) for body in bodies] for bodies in searches.values())
     for name, requests, connections, each in (
         ("health", lambda: itertools.repeat(turns.get("/health")), 16, 20),
-        ("search", lambda: itertools.cycle(searches), 16, 8),
+        (f"search, ef {EF}", lambda: itertools.cycle(tuned), 16, 8),
+        ("search, defaults", lambda: itertools.cycle(default), 16, 8),
         ("single upserts", lambda: upserts(1), 16, 4),
         ("batches of 500", lambda: upserts(500), 1, 1),
     ):
@@ -57,16 +60,21 @@ def compare(earlier: str, data: Any, root: str) -> None:
     with patch.object(harness, "BUILD", earlier), filled([engine], data):
         bodies = engine.bodies(EF)
     os.sched_setaffinity(0, {1})
-    searches = [turns.post("/collections/c/search", body, {}) for body in bodies]
+    searches = {f"ef {EF}": bodies, "defaults": [{**body, "params": {}} for body in bodies]}
     rounds = defaultdict(list)
     for _ in range(ROUNDS):
         with node_of(earlier, f"{root}/data") as old, node_of(harness.BUILD, f"{root}/data") as new:
-            recalls = [
-                data.recall([ids(n.call("POST", "/collections/c/search", b)) for b in bodies]) for n in (old, new)
-            ]
+            for node in (old, new):
+                node.call("POST", SEARCH, bodies[0])
+            rounds["start and load"].append([1e6 * node.cpu_seconds() for node in (old, new)])
+            recalls = {
+                name: [data.recall([ids(node.call("POST", SEARCH, body)) for body in some]) for node in (old, new)]
+                for name, some in searches.items()
+            }
             for name, cpu in measure([old, new], searches):
                 rounds[name].append(cpu)
-    print(f"recall@10 at ef {EF}: {recalls[0]:.4f} before, {recalls[1]:.4f} now")
+    for name, (before, now) in recalls.items():
+        print(f"recall@10 at {name}: {before:.4f} before, {now:.4f} now")
     print(f"CPU us per request     before        now   change: median of {ROUNDS} (least, most)")
     for name, pairs in rounds.items():
         before, now = map(statistics.median, zip(*pairs, strict=True))

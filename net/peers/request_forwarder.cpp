@@ -149,12 +149,14 @@ request_forwarder::target request_forwarder::whom_to_ask(const group_status& sta
 /// Keys that were revoked and tenants that were suspended are group 0's news. Its leader waits so long for whoever does not answer.
 bool request_forwarder::knows_who_may_come_in() const {
   const auto& control = *groups_.control().status;
-  return control.leads || now_us() - control.fresh_us < doubt_us_;
+  if (!control.leads) return now_us() - control.fresh_us < doubt_us_;
+  // A leader that was paused may have been replaced, unless it is the only voter.
+  return now_us() - control.confirmed_us < doubt_us_ || std::ranges::count_if(control.members(), &group_member::votes) < 2;
 }
 
 bool request_forwarder::has_leader() const {
   const auto& control = *groups_.control().status;
-  return control.leads || (control.leader != 0 && knows_who_may_come_in());
+  return (control.leads || control.leader != 0) && knows_who_may_come_in();
 }
 
 boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find(http_request& request, const tenant_id& about, char permission) {

@@ -1,11 +1,13 @@
 """Readiness, and promises that rest on time, when nodes have different election timeouts or lose their leader."""
 
+import hashlib
 import http.client
 import json
 import time
 
 import pytest
 
+from mock_hub import bearer
 from node import built
 from ports import free_port
 
@@ -81,6 +83,30 @@ def test_a_paused_leader_with_a_longer_timeout_serves_no_stale_read(make_cluster
         reader.request("GET", "/collections/docs/vectors/p?consistency=strong")
     old.thaw()
     assert [json.load(reader.getresponse())["payload"]["value"] for reader in readers] == ["new"] * 5
+
+
+def test_a_paused_leader_takes_no_key_that_was_revoked_meanwhile(company):
+    world = company(**{"cluster.groups": 1, "hub.cache.api_key_ttl_seconds": 86400})
+    cluster, key = world.cluster, world.hub.key(world.users["acme"], "ADMIN")
+    old = cluster.leader()
+    others = [node for node in cluster.nodes if node is not old]
+    old.client(headers=bearer(key)).ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    writers = [http.client.HTTPConnection("127.0.0.1", old.port, timeout=30) for _ in range(16)]
+    for writer in writers:
+        writer.request("GET", "/collections", headers=bearer(key))
+        writer.getresponse().read()
+    old.freeze()
+    cluster.wait_until(lambda: any(cluster.role(node) == "leader" for node in others))
+    world.node = others[0]
+    world.hub.act("keys", key["id"], "revoke")
+    digest = hashlib.sha256(key["key"].encode()).hexdigest()
+    event = {"id": "e1", "type": "key.revoked", "at": "2026-01-01T00:00:00Z", "key_sha256": digest}
+    world.service().ok("POST", "/hub/events", {"events": [event]})
+    for n, writer in enumerate(writers):
+        body = json.dumps({"points": [{"id": n, "vector": [1, 1]}]})
+        writer.request("POST", "/collections/docs/points", body, bearer(key))
+    old.thaw()
+    assert {writer.getresponse().status for writer in writers} == {401}
 
 
 @pytest.mark.full

@@ -2,6 +2,8 @@
 #include <doctest/doctest.h>
 #include <openssl/ssl.h>
 
+#include <fstream>
+
 #include "base/crypto.hpp"
 #include "net/peers/join.hpp"
 #include "net/peers/peer_trust.hpp"
@@ -174,4 +176,15 @@ TEST_CASE("card: written and read, and what is none") {
     CHECK_FALSE(read_card(text).has_value());
   CHECK_FALSE(vouch(one.card.identity, 4, "no key").has_value());
   CHECK(digest_of_certificate("nothing").empty());
+}
+
+TEST_CASE("member records keep their format") {
+  const auto check = [](const std::string& name, const cluster_member& member) {
+    std::string golden;
+    std::getline(std::ifstream("tests/golden/" + name), golden);
+    CHECK(encode_member(member) == golden);
+    CHECK(decode_member("2", golden).value() == member);
+  };
+  check("member_v10.json", {2, "n2", "192.0.2.2:15003", "0.1.0", "PEM", 1, false, false, 10});
+  check("member_v11.json", {2, "n2", "192.0.2.2:15003", "0.1.0", "PEM", 1, false, false, 11, 3'000'000});
 }

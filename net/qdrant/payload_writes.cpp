@@ -53,15 +53,16 @@ struct piece {
   std::size_t looked_at = 0;  ///< ids
 };
 /// A point that a list names has to be there. `chunks` keep the members that tie them to their text.
+/// A point may have changed since `accept` found it, so it is asked again.
 result<piece> change_next(const collection_reader& reader, std::span<const std::string> ids, bool listed, const std::set<std::string>& chunks,
-                          const change& changed) {
+                          const filter& accept, const change& changed) {
   constexpr std::size_t points_max = 500, bytes_max = 32u << 20;
   piece next;
   std::size_t bytes = 0;
   const auto take = [&](const std::string& id, std::optional<point_record>& old) -> result<bool> {
     ++next.looked_at;
     if (!old && listed) return failure(ec::vector_not_found, "No point with id " + id + " found");
-    if (!old) return true;
+    if (!old || (!accept.matches_all() && !accept.matches(id, old->data.payload, false))) return true;
     auto payload = changed(old->data.payload);
     if (!payload) return payload.error();
     if (chunks.contains(id)) *payload = rest::with_chunk_members(old->data.payload, *payload);
@@ -99,6 +100,7 @@ answer change_payloads(handler_context& c, request_kind kind, const json_value& 
   if (!in) co_return in.error();
   auto wanted = read_target(c, body, *in);
   if (!wanted) co_return wanted.error();
+  const auto accept = wanted->accept;
   auto found = co_await find_points(c, *in, std::move(*wanted));
   if (!found) co_return found.error();
   result<std::set<std::string>> chunks = std::set<std::string>();
@@ -116,7 +118,7 @@ answer change_payloads(handler_context& c, request_kind kind, const json_value& 
     if (tries == tries_max) co_return failure(ec::conflict, "The points keep changing");
     for (std::span<const std::string> rest(ids); !rest.empty();) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
-      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in->reader, rest, listed && tries == 0, *chunks, changed); });
+      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in->reader, rest, listed && tries == 0, *chunks, accept, changed); });
       auto next = co_await std::move(work);
       if (!next) co_return next.error();
       rest = rest.subspan(next->looked_at);

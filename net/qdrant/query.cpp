@@ -43,6 +43,7 @@ class reader {
     request.show = read_selection(d, name_, false);
     if (d.failed()) return d.fault();
     auto root = read_step(body, form, "", filter());
+    if (root && !root->prefetch.empty()) root = without_examples(std::move(*root), body, form);
     if (!root) return root.error();
     request.root = std::move(*root);
     // A random sample has no pages: an offset would only shorten it.
@@ -51,6 +52,29 @@ class reader {
   }
 
  private:
+  /// As in Qdrant, a point that any step names is found by none. The steps are read again under a filter that says so.
+  result<query_step> without_examples(query_step root, const json_value& body, query_form form) {
+    std::vector<std::string_view> ids;
+    each_step(root, [&](const query_step& step) {
+      for (const auto* side : {&step.positive, &step.negative})
+        for (const auto& e : *side)
+          if (e.id && !step.lookup_from) ids.push_back(e.id->str());
+    });
+    if (ids.empty()) return root;
+    std::string text, outer;
+    json_writer w(text);
+    w.begin_object().key("must_not").begin_array().begin_object().key("has_id").begin_array();
+    for (const auto id : ids) w.value(id);
+    w.end_array().end_object().end_array().end_object();
+    json_parser parser;
+    const auto json = parser.parse(text);
+    if (!json) return json.error();
+    steps_ = filter_bytes_ = 0;
+    filter others;
+    if (auto read = read_filter(*json, outer, others); !read) return read.error();
+    return read_step(body, form, outer, others);
+  }
+
   /// `outer`: the filters around it, as JSON conditions; `inherited`: the same, read.
   result<query_step> read_step(const json_value& json, query_form form, std::string outer, const filter& inherited) {
     if (++steps_ > query_steps_max) return failure::validation("prefetch", "holds too many queries");

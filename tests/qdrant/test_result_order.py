@@ -99,3 +99,12 @@ def test_a_zero_vector_scores_zero_under_cosine(api):
         assert scores(query=[1, 0]) == scores(query=[1, 0], prefetch={}) == [(2, 1), (1, 0), (4, 0), (3, -1)]
         assert scores(query=[0, 0]) == [(1, 0), (2, 0), (3, 0), (4, 0)]
         api.client.seal("docs")
+
+
+def test_an_example_of_any_step_is_found_by_none(api):
+    api.collection(distance="Dot")
+    api.upsert(*((n, [n, 1]) for n in range(1, 7)))
+    fused = {"prefetch": [{"query": 6, "limit": 2}, {"query": 5, "limit": 2}], "query": {"fusion": "rrf"}}
+    assert api.ids("query", fused) == [4, 3]
+    assert api.ids("query", {"prefetch": {"query": [1, 0], "limit": 2}, "query": 6}) == [5, 4]
+    assert api.ids("query", {**fused, "filter": {"must_not": [{"has_id": [4]}]}}) == [3, 2]

@@ -232,9 +232,11 @@ boost::asio::awaitable<result<bool>> hub_client::user_exists(tenant_id user, std
                                             "check the ID, or send a request with one of the tenant's keys first");
   }
   auto ask = [this, user, trace = std::string(trace)] { return look_up(user, trace); };
+  // Data changes hands on this answer, so the cache serves only while HiveHub is silent.
+  const bool remembered = std::exchange(known.age, freshness::absent) != freshness::absent;
   const auto active = co_await users_.ask(user, std::move(known), std::move(ask));
   // The refusal of an unknown user has this code; a suspended user is a value.
-  if (!active && active.error().code != ec::tenant_suspended) co_return active.error();
+  if (!active && active.error().code != ec::tenant_suspended) co_return remembered ? result<bool>(true) : active.error();
   co_return active.has_value();
 }
 

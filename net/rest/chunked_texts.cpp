@@ -139,6 +139,11 @@ database::reply<std::vector<operation>> plan_text_update(handler_context& c, con
     const auto chunks = reader.chunks(update.id);
     if (!chunks) return chunks.error();
     if (chunks->empty()) return failure(ec::vector_not_found, "Vector '" + update.id + "' not found");
+    json_parser parser;
+    if (const auto given = parser.parse(update.payload.value_or("{}")))
+      for (const std::string name : {"parent_id", "chunk_index"})
+        if ((*given)[name].present())
+          return failure::validation(name, "belongs to the chunks of text '" + update.id + "'; use source_" + name);
     if (!text) return replace_metadata(*chunks, update, c.config.limits.payload_bytes_max);
     auto planned = replace_content(*chunks, update, *text, c.config.limits.payload_bytes_max);
     if (planned && !update.vector)

@@ -144,6 +144,10 @@ std::string decoder::payload(aliases names, std::size_t bytes_max) {
     refuse(used(names), "must be an object");
     return {};
   }
+  // A point that was read, edited and sent back still has its old payload under the other name.
+  const auto other = body_[*std::prev(names.end())];
+  if (used(names) != *std::prev(names.end()) && other.is_object() && other.size() > 0 && !member({"version", "score"}).present() && other.to_text() != value.to_text())
+    refuse(*std::prev(names.end()), "contradicts '" + std::string(used(names)) + "'; send one of them");
   auto text = compact_payload(value, bytes_max);
   if (!text) {
     refuse(text.error());
@@ -203,7 +207,7 @@ std::optional<metric> parse_metric(std::string_view text) {
   std::transform(lower.begin(), lower.end(), lower.begin(), [](unsigned char c) { return std::tolower(c); });
   if (lower == "cosine") return metric::cosine;
   if (lower == "euclidean" || lower == "euclid" || lower == "l2") return metric::euclidean;
-  if (lower == "dot" || lower == "dot_product" || lower == "dotproduct") return metric::dot;
+  if (lower == "dot" || lower == "dot_product" || lower == "dotproduct" || lower == "ip") return metric::dot;
   return std::nullopt;
 }
 

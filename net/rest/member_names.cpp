@@ -13,7 +13,7 @@ std::vector<member_meaning> all_meanings() {
   // clang-format off
   return {
       // Whether anything is written.
-      {{"dry_run", "dry", "preview", "simulate", "validate_only", "what_if"}, "WDCTOi", "this operation has no dry run, and nothing was changed"},
+      {{"dry_run", "dry", "preview", "simulate", "validate_only", "what_if"}, "WDCTOi", "nothing was changed. DELETE /collections/cleanup takes it in the URL, and other routes with a dry run at the top of the body"},
       {{"if_version", "expected_version"}, "WDi", "only the update of a point can depend on its version"},
       {{"overwrite", "upsert"}, "Wi", "a write replaces the point with the same id", true},
       {{"if_not_exists", "insert_only", "skip_existing", "on_conflict", "update_mode"}, "WDi", "a write replaces the point with the same id"},
@@ -38,6 +38,9 @@ std::vector<member_meaning> all_meanings() {
       {{"offset", "skip"}, "RWD", "only the body of a paged search, each query of a batch and paged lists take an offset"},
       {{"cursor", "next_cursor", "page_token"}, "R", "use offset where the route has it"},
       {{"page", "after", "search_after"}, "R", "use offset or cursor where the route has them"},
+      {{"from"}, "R", "use offset where the route has it"},
+      {{"start"}, "R", "use offset where the route has it"},
+      {{"size"}, "R", "use limit"},
       {{"threshold", "similarity_threshold", "score_threshold", "min_score", "min_similarity"}, "RWD", "only the body of a search and each query of a batch take a threshold"},
       {{"max_distance", "distance_threshold", "radius", "certainty"}, "R", "use threshold, the lowest score to return"},
       {{"order_by", "sort", "sort_by", "group_by", "prefetch"}, "R", "use the query routes under /qdrant"},
@@ -45,6 +48,7 @@ std::vector<member_meaning> all_meanings() {
       {{"exact"}, "R", "a REST search takes it as params.exact"},
       {{"params", "search_params"}, ""},
       {{"alpha"}, "R", "use hybrid search"},
+      {{"dense_weight", "sparse_weight", "vector_weight", "text_weight", "semantic_ratio", "weights"}, "R", "hybrid search takes alpha, the weight of the vector"},
       {{"algorithm", "fusion"}, ""},
       {{"mmr_enabled", "mmr"}, "R", "use POST /intelligent_search"},
       {{"context_filters"}, "R", "use filter"},

@@ -1,6 +1,7 @@
 #include "net/rest/request_shape.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include "base/text_out.hpp"
@@ -65,6 +66,23 @@ failure misspelled_member(std::string_view name, const declared_member& meant) {
   return failure::validation(name, "is unknown; did you mean '" + meant.names.front() + "'?");
 }
 
+/// An undeclared object of options is ignored, so it must hold nothing that changes the result.
+result<void> check_ignored_options(std::string_view key, json_value options, const request_shape& shape) {
+  constexpr auto containers =
+      std::to_array<std::string_view>({"options", "opts", "config", "settings", "params", "parameters"});
+  if (!options.is_object() || std::ranges::count(containers, fold_member_name(key)) == 0) return {};
+  for (const auto field : options.as_object()) {
+    end_slice_if_over();
+    const auto name = interpret_name(field.key, shape);
+    if (name.significant == nullptr || asks_for_nothing(json_value(field.value), name, shape.permission)) continue;
+    const auto path = std::string(key) + "." + std::string(field.key);
+    if (name.same == nullptr) return unsupported_member(path, *name.significant);
+    return failure::validation(
+        path, "is not read there; send '" + name.same->names.front() + "' beside '" + std::string(key) + "'");
+  }
+  return {};
+}
+
 class member_normalizer {
  public:
   result<void> check(json_value json, const request_shape& shape) {
@@ -126,6 +144,7 @@ class member_normalizer {
     const auto name = interpret_name(field.key, shape);
     const bool unset = asks_for_nothing(value, name, shape.permission);
     if (name.same == nullptr) {
+      if (auto checked = check_ignored_options(field.key, value, shape); !checked) return checked;
       if (name.significant != nullptr) return unset ? result<void>() : unsupported_member(field.key, *name.significant);
       if (name.similar == nullptr || value.is_null() || given.contains(name.similar)) return {};
       return misspelled_member(field.key, *name.similar);

@@ -10,7 +10,7 @@
 namespace waggle::rest {
 namespace {
 
-/// The metadata's members, to be spliced behind our own; ours win, so the metadata may not carry them.
+/// The metadata's members, to be spliced behind our own; ours win, and its `parent_id` and `chunk_index` get the prefix `source_`.
 void append_members(std::string& payload, std::string_view metadata, std::initializer_list<std::string_view> own) {
   if (metadata.size() <= 2) return;
   json_parser parser;
@@ -19,9 +19,9 @@ void append_members(std::string& payload, std::string_view metadata, std::initia
   for (const auto member : parsed->as_object()) {
     bool taken = false;
     for (const auto name : own) taken |= member.key == name;
-    if (taken) continue;
+    if (taken && member.key != "parent_id" && member.key != "chunk_index") continue;
     payload += ',';
-    append_json_string(payload, member.key);
+    append_json_string(payload, (taken ? "source_" : "") + std::string(member.key));
     payload += ':';
     json_value(member.value).append_text(payload);
   }

@@ -56,6 +56,8 @@ result<void> filter_reader::expect_members(const json_value& json,
   std::uint32_t seen = 0;
   for (const auto member : json.as_object()) {
     const auto at = std::find(names.begin(), names.end(), member.key);
+    if (at == names.end() && std::ranges::count(names, "must") != 0)
+      return refuse(member.key, R"(is not a known member; a filter looks like {"must":[{"key":"color","match":{"value":"red"}}]})");
     if (at == names.end()) return refuse(member.key, "is not a known member");
     const auto bit = std::uint32_t{1} << (at - names.begin());
     if (seen & bit) return refuse(member.key, "is given twice");

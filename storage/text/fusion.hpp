@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstdint>
 #include <limits>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -118,7 +119,14 @@ std::vector<ranked<Key>> fuse_hybrid(fusion_algorithm algorithm, double alpha, c
   if (algorithm == fusion_algorithm::rrf) return fuse_rrf<Key>(lists, limit);
   if (algorithm == fusion_algorithm::weighted_rrf) return fuse_rrf<Key>(lists, limit, std::array{2 * alpha, 2 * (1 - alpha)});
   const std::array<double, 2> weights{alpha, 1 - alpha};
-  return fuse_weighted<Key>(lists, weights, limit);
+  if (alpha != 0 && alpha != 1) return fuse_weighted<Key>(lists, weights, limit);
+  // The last of the only list that counts scores 0, and must still precede the keys that it does not have.
+  auto fused = fuse_weighted<Key>(lists, weights, dense.size() + sparse.size());
+  std::set<Key> counted;
+  for (const auto& item : alpha == 0 ? sparse : dense) counted.insert(item.key);
+  std::ranges::stable_partition(fused, [&](const auto& item) { return counted.contains(item.key); });
+  if (fused.size() > limit) fused.erase(fused.begin() + static_cast<std::ptrdiff_t>(limit), fused.end());
+  return fused;
 }
 
 }  // namespace waggle

@@ -155,3 +155,12 @@ def test_a_copy_between_different_shard_counts_reports_the_right_ids(single):
         "POST", f"/collections/{source}/vectors/copy", {"destination": destination, "ids": list(range(20))}
     )
     assert [item["status"] for item in done["results"]] == ["ok"] * 10 + ["missing_in_src"] * 10
+
+
+def test_the_users_own_parent_id_is_kept(single):
+    name = single.create(dimension=16)
+    insert(single, name, prose("heron"), metadata={"parent_id": "folder", "chunk_index": 7})
+    payload = read(single, name)["payload"]
+    assert (payload["source_parent_id"], payload["source_chunk_index"]) == ("folder", 7)
+    refused = single.client.put(f"/collections/{name}/vectors/doc", {"metadata": {"parent_id": "other"}})
+    assert refused.status == 400 and "source_parent_id" in refused.text

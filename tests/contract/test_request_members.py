@@ -207,3 +207,28 @@ def test_a_batch_counts_all_its_items(single, name):
         answer = Mcp(single.client).use(tool, collection=name, **items)
         assert (answer["count"], answer[done], answer["failed"]) == (2, 1, 1)
     assert Mcp(single.client).use("delete_vector", collection=name, vector_ids=["ann", "none"])["count"] == 1
+
+
+@pytest.mark.parametrize("container", ["options", "config", "params"])
+def test_an_option_in_an_unread_object_is_refused(single, name, container):
+    before, path = single.points(name), f"/collections/{name}"
+    deleted = single.client.post(f"{path}/vectors/delete_by_filter", {"filter": OF_ANN, container: {"dry_run": True}})
+    assert refused_field(deleted) == f"{container}.dry_run" and single.points(name) == before
+    assert "filter" in refused_field(
+        single.client.post(f"{path}/search", {"vector": [1, 0], container: {"filter": OF_ANN}})
+    )
+    single.client.ok("POST", f"{path}/search", {"vector": [1, 0], container: {"nprobe": 8, "filter": None}})
+
+
+@pytest.mark.parametrize("member", ["from", "start", "size", "dense_weight", "semanticRatio"])
+def test_other_products_pages_and_weights_are_refused(single, name, member):
+    body = {"vector": [1, 0], "query": "honey", member: 1}
+    assert refused_field(single.client.post(f"/collections/{name}/hybrid_search", body)) == member
+
+
+def test_metadata_beside_a_payload_is_refused_unless_the_point_was_read(single, name):
+    path = f"/collections/{name}/vectors/bob"
+    assert refused_field(single.client.put(path, {"payload": {"a": 1}, "metadata": {"b": 2}})) == "metadata"
+    edited = {**single.client.ok("GET", path), "payload": {"a": 1}}
+    single.client.ok("PUT", f"/collections/{name}/points", {"points": [edited]})
+    assert single.client.ok("GET", path)["payload"] == {"a": 1}

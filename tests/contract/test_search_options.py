@@ -99,3 +99,12 @@ def test_hybrid_search_applies_the_threshold(deployment, name):
     hits = deployment.client.ok("POST", path, body)["results"]
     kept = deployment.client.ok("POST", path, {**body, "threshold": 0.55})["results"]
     assert kept == [hit for hit in hits if hit["score"] >= 0.55] and 0 < len(kept) < len(hits)
+
+
+def test_at_alpha_zero_the_weakest_match_precedes_what_does_not_match(single):
+    path = f"/collections/{single.create()}"
+    texts = {"a": "nothing", "y": "honey honey", "z": "honey and bread"}
+    points = [{"id": id, "vector": [1, 1], "payload": {"content": text}} for id, text in texts.items()]
+    single.client.ok("PUT", f"{path}/points", {"points": points})
+    found = single.client.ok("POST", f"{path}/hybrid_search", {"vector": [1, 0], "query": "honey", "alpha": 0})
+    assert [hit["id"] for hit in found["results"]] == ["y", "z", "a"]

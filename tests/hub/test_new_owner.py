@@ -68,3 +68,12 @@ def test_without_user_lookups_the_node_must_know_the_owner(start_world):
     world.client("birch").ok("POST", "/collections", {"name": "own", "dimension": 2})
     world.node.restart()
     assert transfer(world, world.users["birch"]).json()["collections_migrated"] == 1
+
+
+def test_a_cached_owner_is_looked_up_again(world):
+    with_docs(world)
+    birch = world.users["birch"]
+    assert ROUTES["dry run"](world, birch).status == 200
+    world.hub.act("users", birch, "suspend")
+    assert transfer(world, birch).code == "TENANT_SUSPENDED"
+    world.client("acme").ok("GET", "/collections/docs")

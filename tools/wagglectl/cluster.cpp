@@ -29,7 +29,7 @@ cluster_commands::cluster_commands(CLI::App& app) : backups_(app) {
   token->fallthrough();
   token_ = token->add_subcommand("create", "Create a single-use join token");
   token_->fallthrough();
-  token_->add_option("--ttl", ttl_seconds_, "Lifetime of the token: seconds, or a duration such as 1h")
+  token_->add_option("--ttl", ttl_seconds_, "Lifetime of the token: seconds, or a duration such as 1h; at most 7d")
       ->transform(as_seconds())->check(CLI::Range(1, 7 * 86400))->capture_default_str();
   remove_ = app.add_subcommand("remove", "Remove a node from the cluster and keep its data directory");
   remove_->add_option("node", node_, "Node name or number, as shown by `members`")->required();

@@ -49,6 +49,8 @@ finding judge_health(int http_status, json_value health) {
   if (http_status == 200 && status == "healthy") return {"health", verdict::ok, "healthy", ""};
   if (http_status == 401 || http_status == 403)
     return {"health", verdict::skipped, "the credential may not read /health", "use an operator credential"};
+  if (http_status == 200 && status == "degraded" && health["reason"].is_string())
+    return {"health", verdict::warning, "degraded: " + printable(text_of(health["reason"])), "see the node's log"};
   if (http_status == 200 && status == "degraded")
     return {"health", verdict::warning, "degraded", "see the collections below and the node's log"};
   return {"health", verdict::fault, status.empty() ? "HTTP status " + std::to_string(http_status) : printable(status),

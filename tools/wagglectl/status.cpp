@@ -73,6 +73,7 @@ outcome<exit_code> run_status(command_context& context) {
   }
   pairs rows{{"endpoint", context.where.text()}};
   add(rows, "health", health["status"]);
+  add(rows, "reason", health["reason"]);
   add(rows, "version", node["version"]);
   std::uint64_t uptime = 0;
   if (node["uptime_seconds"].get_uint64(uptime)) rows.emplace_back("uptime", duration_text(uptime));

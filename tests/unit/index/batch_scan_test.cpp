@@ -1,16 +1,16 @@
+#include "storage/index/batch_scan.hpp"
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <random>
-
-#include "storage/index/batch_scan.hpp"
 
 namespace waggle {
 namespace {
 
 void check_batch_scan(metric measure, float mean, float deviation) {
   constexpr std::uint32_t rows = 700, width = 19, query_count = 9;
-  std::mt19937 random(rows);
+  std::mt19937 random(static_cast<unsigned>(measure));
   std::vector<float> values(rows * width), norms(rows);
   for (float& value : values) value = std::normal_distribution(mean, deviation)(random);
   vector_block block{.data = values.data(), .count = rows, .dimension = width, .measure = measure};

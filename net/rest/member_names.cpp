@@ -68,7 +68,8 @@ std::vector<member_meaning> all_meanings() {
       {{"auto_chunk"}, "W", "only inserts of texts take it", true},
       {{"public_key"}, "Wi", "client-side payload encryption is not available"},
       {{"embedding_provider", "model", "embedding_model"}, "RWC", "the top-level embedding_provider at creation sets a collection's model"},
-      {{"prefix", "max_length"}, "RDC"},
+      {{"prefix"}, "RDC"},
+      {{"max_length"}, "RDC"},
       // Collections.
       {{"dimension", "dimensions", "dim", "dims", "vector_size", "vector_dimension", "embedding_dim", "embedding_dimension"}, "C", "the dimension is set at creation"},
       {{"metric", "similarity_metric", "distance", "metric_type", "distance_metric", "similarity", "space"}, "C", "the metric is set at creation"},

@@ -73,7 +73,8 @@ result<void> check_ignored_options(std::string_view key, json_value options, con
   if (!options.is_object() || std::ranges::count(containers, fold_member_name(key)) == 0) return {};
   for (const auto field : options.as_object()) {
     end_slice_if_over();
-    const auto name = interpret_name(field.key, shape);
+    auto name = interpret_name(field.key, shape);
+    name.significant = interpret_name(field.key, {shape.permission, {}}).significant;  // even if the shape has it
     if (name.significant == nullptr || asks_for_nothing(json_value(field.value), name, shape.permission)) continue;
     const auto path = std::string(key) + "." + std::string(field.key);
     if (name.same == nullptr) return unsupported_member(path, *name.significant);
@@ -81,6 +82,12 @@ result<void> check_ignored_options(std::string_view key, json_value options, con
         path, "is not read there; send '" + name.same->names.front() + "' beside '" + std::string(key) + "'");
   }
   return {};
+}
+
+/// Some clients send one body to the searches of one collection and of several.
+bool repeats_collection(json_value object, simdjson::dom::key_value_pair field) {
+  return field.key == "collections" && object["collection"].is_string() &&
+         json_value(field.value).to_text() == "[" + object["collection"].to_text() + "]";
 }
 
 class member_normalizer {
@@ -133,7 +140,7 @@ class member_normalizer {
     }
     for (const auto field : object.as_object()) {
       end_slice_if_over();
-      if (find_declared(shape, field.key) != nullptr) continue;
+      if (find_declared(shape, field.key) != nullptr || repeats_collection(object, field)) continue;
       if (auto resolved = resolve(field, shape, given); !resolved) return resolved;
     }
     return {};

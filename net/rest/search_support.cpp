@@ -135,7 +135,7 @@ result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_qu
       if (hits.size() < std::min(depth, end) && !taken.contains(hit.row.id)) hits.push_back(std::move(hit));
   }
   skip_first(hits, q.options.offset);
-  std::ranges::sort(hits, {}, [](const search_hit& hit) { return std::pair(-hit.score, hit.row.id); });
+  std::ranges::stable_sort(hits, std::greater(), &search_hit::score);
   read_vectors(hits);
   return page;
 }

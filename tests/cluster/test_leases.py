@@ -91,6 +91,8 @@ def test_a_paused_leader_takes_no_key_that_was_revoked_meanwhile(company):
     old = cluster.leader()
     others = [node for node in cluster.nodes if node is not old]
     old.client(headers=bearer(key)).ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    for node in others:  # to a node that never saw it valid, the key would be a guess, and block the address
+        node.client(headers=bearer(key)).ok("GET", "/collections")
     writers = [http.client.HTTPConnection("127.0.0.1", old.port, timeout=30) for _ in range(16)]
     for writer in writers:
         writer.request("GET", "/collections", headers=bearer(key))

@@ -166,7 +166,7 @@ def test_each_request_has_its_own_client(make_node):
         assert client.get("/livez", headers={"X-Forwarded-For": "198.51.100.7"}).status == 200
         assert client.get("/livez").status == 200
     requests = logged(node, "request", 7)  # the first asked whether the node is ready
-    seen = [e["client"] for e in requests if e["path"] == "/livez"]
+    seen = [e["client"] for e in requests[1:] if e["path"] == "/livez"]
     assert seen == ["198.51.100.7", "127.0.0.1"] * 3
     assert client.get("/livez", headers={"X-Forwarded-For": "203.0.113.66"}).status == 403
 

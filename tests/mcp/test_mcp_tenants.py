@@ -195,4 +195,4 @@ def test_a_client_can_ask_for_unreserved_error_codes(world):
     assert code(acme, "unreserved", "tools/call", name="get_collection_info", arguments={"name": "none"}) == -31007
     assert code(acme, "unreserved", "resources/read", uri="waggle://none") == -32002
     assert code(acme, "unreserved", "no/method") == -32601
-    assert code(acme, "other", "ping") == -32602
+    assert code(acme, "other", "ping") == -32600

@@ -21,6 +21,15 @@ constexpr std::size_t crowd_candidates_min = 16;
 constexpr std::size_t widening = 4;
 constexpr std::size_t rows_per_ef = 16;
 constexpr std::size_t distinct_candidates_min = 25;
+constexpr std::size_t rare_duplicates_one_in = 50;
+
+/// Among the candidates, or among the rows that guided a filtered search.
+bool has_duplicate(const duplicate_rows& duplicates, const search_scratch& scratch) {
+  for (std::size_t i = 0; i < scratch.in_sight.size(); ++i) {
+    if (duplicates.contains(scratch.in_sight[i].row)) return true;
+  }
+  return std::ranges::any_of(scratch.nearest, [&](const neighbor& n) { return duplicates.contains(n.row); });
+}
 
 /// Whether small groups of identical rows leave too few different candidates to search from.
 bool has_few_distinct(std::span<const neighbor> candidates) {
@@ -88,13 +97,20 @@ search_stats checked_graph::search(const prepared_query& query, walk_bounds boun
   const auto hidden = [this, also = bounds.hidden](std::uint32_t row) {
     return duplicates_.contains(row) || (also && also(row));
   };
-  if (duplicates_.rows() != 0) bounds.hidden = row_predicate(hidden);
+  // Hiding costs a call per distance. Few searches end among rare duplicates, and those are repeated instead.
+  bool exposed = duplicates_.rows() != 0 && duplicates_.rows() * rare_duplicates_one_in < block_.count;
+  if (duplicates_.rows() != 0 && !exposed) bounds.hidden = row_predicate(hidden);
   search_stats total;
   while (true) {
     top_k nearest(count);
     const auto stats = search_graph(graph_, block_, query, bounds, accept, nearest, scratch);
     total.distances += stats.distances;
     total.visited_nodes += stats.visited_nodes;
+    if (exposed && has_duplicate(duplicates_, scratch)) {
+      exposed = false;
+      bounds.hidden = row_predicate(hidden);
+      continue;
+    }
     if (stats.gave_up || nearest.size() == 0) break;
     const auto needed = ef_needed(query, bounds.ef, tuned, stats.plateau, scratch);
     if (needed == bounds.ef) {

@@ -173,6 +173,18 @@ TEST_CASE("recall: identical vectors hide no other point, need no scan and tie b
         answers_of(shard.search({.vector = repeated, .limit = 10, .accept = &most, .exact = true})));
 }
 
+TEST_CASE("recall: rare identical vectors are returned once each") {
+  data_source source({"Gaussian", shape::central, 0});
+  auto vectors = source.draw(built_rows);
+  const std::vector repeated(sample_dimension, 0.05F);
+  std::fill_n(vectors.begin() + 950, 70, repeated);
+  vector_shard shard(metric::euclidean, sample_dimension);
+  shard.add(vectors);
+  CHECK(shard.answered_by_graph({repeated}) == 1);
+  CHECK(answers_of(shard.search({.vector = repeated, .limit = 70})) ==
+        answers_of(shard.search({.vector = repeated, .limit = 70, .exact = true})));
+}
+
 TEST_CASE("recall: a poor graph is scanned") {
   data_source source({"Gaussian", shape::central, 0});
   vector_shard shard(metric::euclidean, sample_dimension, {.m = 2, .ef_construction = 2});

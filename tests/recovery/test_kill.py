@@ -22,7 +22,7 @@ class Run:
     def __init__(self, node, seed):
         self.node = node
         self.random = random.Random(seed)
-        self.writers = [Writer(number, seed) for number in range(WRITERS)]
+        self.writers = [Writer(number, seed, moves_onto_texts=True) for number in range(WRITERS)]
         self.versions = {}  # collection id → point id → version when last seen
         self.retried = self.undecided = 0
 
@@ -76,6 +76,11 @@ class Run:
                 w.world = known
                 return
             faults.append(wrong)
+        if w.pending is not None and w.pending.halfway:
+            known, wrong = compare_world(w.number, w.pending.halfway, seen, w.own_prefix)
+            if not wrong:
+                w.world, w.pending.after, w.state = known, known, "done"  # a retry deletes nothing
+                return
         if w.pending is not None and w.pending.split_over:
             name = w.pending.split_over
             mixed, wrong = between(w.world, w.pending.after, name, SHARED[name], seen[name].parts.get(w.number, {}))

@@ -28,13 +28,15 @@ class Step:
     learn: Optional[Callable] = None        # (answer, world) → world with the ids the answer names
     split_over: Optional[str] = None        # collection whose shards take their part of the write one by one
     request_id: str = ""
+    halfway: Optional[dict] = None          # the world between the two writes of a request that has two
 
 
 class Writer(threading.Thread):
     """`begin_round` before each start of the node; `pending` afterwards is the step whose answer never came."""
 
-    def __init__(self, number, seed):
+    def __init__(self, number, seed, moves_onto_texts=False):
         super().__init__(daemon=True)
+        self.moves_onto_texts = moves_onto_texts  # release 0.1.0 keeps the chunks, so tests that run it leave this off
         self.number = number
         self.random = random.Random(seed * 100 + number)
         self.world = {name: Collection() for name in SHARED}
@@ -49,7 +51,7 @@ class Writer(threading.Thread):
 
     def next_round(self, port):
         """A fresh thread with the same book."""
-        again = Writer(self.number, 0)
+        again = Writer(self.number, 0, self.moves_onto_texts)
         again.__dict__.update({k: self.__dict__[k] for k in ("random", "world", "serial", "acked", "refused")})
         again.client = Client(port)
         return again
@@ -260,9 +262,12 @@ class Writer(threading.Thread):
     def text(self, words, n):
         return " ".join([f"w{n}"] + self.random.choices(WORDS, k=words) + [f"end{n}"])
 
+    def text_number(self):
+        return self.random.randrange(3 if self.moves_onto_texts else 20)  # few ids, so that collections share them
+
     def insert_text(self):
         name = self.any_collection()
-        id, payload = f"t{self.number}-x{self.random.randrange(20)}", self.payload()
+        id, payload = f"t{self.number}-x{self.text_number()}", self.payload()
         text = self.text(self.random.randrange(3, 9), payload["n"])
         value = Value(canonical({"content": text, **payload}))
         # The same id may have been a long text before: its chunks go.
@@ -271,7 +276,7 @@ class Writer(threading.Thread):
 
     def insert_long_text(self):
         name = self.any_collection()
-        id, payload = f"t{self.number}-x{self.random.randrange(20)}", self.payload()
+        id, payload = f"t{self.number}-x{self.text_number()}", self.payload()
         text = self.text(self.random.randrange(40, 120), payload["n"])
         key, value = f"doc:{id}", Value(canonical(payload), text=text)
 
@@ -365,10 +370,17 @@ class Writer(threading.Thread):
         source, target = self.own(), self.any_collection(single_shard=True)
         if not source or source == target:
             return None
-        id = self.known_id(self.world[source].points)
+        onto_texts = [key for key in self.world[source].points if f"doc:{key}" in self.world[target].points]
+        id = self.known_id(onto_texts if onto_texts and self.moves_onto_texts else self.world[source].points)
         if not id:
             return None
         after = {**self.world, source: self.world[source].with_points({id: None}),
                  target: self.world[target].with_points({id: self.world[source].points[id]})}
+        halfway = None
+        if f"doc:{id}" in self.world[target].points and id not in self.world[target].points:
+            if not self.moves_onto_texts:
+                return None
+            # The point replaces a chunked text, whose chunks a second write removes.
+            halfway, after = after, {**after, target: after[target].with_points({f"doc:{id}": None})}
         return Step("move", "POST", f"/collections/{source}/vectors/move", {"destination": target, "ids": [id]}, after,
-                    check=lambda a: None if a["moved"] == 1 else "not moved")
+                    check=lambda a: None if a["moved"] == 1 else "not moved", halfway=halfway)

@@ -49,7 +49,10 @@ if get_option('fuzzers')
   add_global_link_arguments('-fno-sanitize=vptr', language: 'cpp')
 endif
 
-base_dep = subproject('base').get_variable('base_dep')
+meson.override_find_program('waggle-unity', find_program('tools/precompiled/unity.py'))
+foreach name : ['base', 'auth', 'config', 'metrics', 'graphql']
+  set_variable(name + '_dep', subproject(name).get_variable(name + '_dep'))
+endforeach
 
 # One place that names every third-party library (docs/internals/architecture.md, "Dependencies").
 threads_dep = dependency('threads')
@@ -73,8 +76,6 @@ yaml_dep = dependency('yaml-cpp')
 spdlog_dep = dependency('spdlog')
 fmt_dep = dependency('fmt')
 argon2_dep = dependency('libargon2')
-cpp.has_header('tao/pegtl.hpp', required: true)  # of headers only
-prometheus_dep = dependency('prometheus-cpp-core')
 cli11_dep = dependency('CLI11')
 
 doctest_dep = dependency('doctest', required: false)

@@ -1,4 +1,4 @@
-#include "net/audit/audit_log.hpp"
+#include "actors/audit/audit_log.hpp"
 
 #include <pthread.h>
 

@@ -19,9 +19,9 @@
 
 #include "actors/runtime/completion.hpp"
 #include "base/clock.hpp"
-#include "net/audit/audit_batch.hpp"
-#include "net/audit/audit_file.hpp"
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
+#include "storage/audit/audit_batch.hpp"
+#include "storage/audit/audit_file.hpp"
 
 namespace waggle {
 

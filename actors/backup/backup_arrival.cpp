@@ -1,4 +1,4 @@
-#include "net/backups/backup_arrival.hpp"
+#include "actors/backup/backup_arrival.hpp"
 
 #include "actors/runtime/jobs.hpp"
 

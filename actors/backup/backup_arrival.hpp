@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "actors/runtime/runtime.hpp"
-#include "net/backups/backup_file.hpp"
+#include "storage/backup/backup_file.hpp"
 
 namespace waggle {
 

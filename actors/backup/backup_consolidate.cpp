@@ -1,7 +1,7 @@
 // A chain of incremental backups becomes one full backup, at the same position.
+#include "actors/backup/backup_keeper.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/native_join.hpp"
+#include "storage/backup/native_join.hpp"
 
 namespace waggle {
 

@@ -1,11 +1,11 @@
-#include "net/backups/backup_copies.hpp"
+#include "actors/backup/backup_copies.hpp"
 
 #include <algorithm>
 
+#include "actors/backup/backup_arrival.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
-#include "net/backups/backup_arrival.hpp"
 
 namespace waggle {
 namespace {

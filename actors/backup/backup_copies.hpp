@@ -3,10 +3,10 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/runtime/runtime.hpp"
-#include "net/backups/backup_file.hpp"
-#include "net/backups/backup_record.hpp"
-#include "net/peers/member_book.hpp"
+#include "cluster/control/member_book.hpp"
 #include "net/peers/peer_lines.hpp"
+#include "storage/backup/backup_file.hpp"
+#include "storage/backup/backup_record.hpp"
 
 namespace waggle {
 

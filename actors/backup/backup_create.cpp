@@ -4,13 +4,13 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/this_coro.hpp>
 
+#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/whole_view.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/backups/archive_writer.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/json_pieces.hpp"
-#include "net/backups/whole_view.hpp"
+#include "storage/backup/archive_writer.hpp"
+#include "storage/backup/json_pieces.hpp"
 
 namespace waggle {
 namespace {

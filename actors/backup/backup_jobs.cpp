@@ -5,10 +5,10 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <tuple>
 
+#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/built_aside.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/built_aside.hpp"
 
 namespace waggle {
 namespace {

@@ -1,4 +1,4 @@
-#include "net/backups/backup_keeper.hpp"
+#include "actors/backup/backup_keeper.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -13,21 +13,21 @@
 #include <mutex>
 #include <set>
 
-#include "net/backups/archive_reader.hpp"
-#include "net/backups/archive_writer.hpp"
-#include "net/backups/backup_copies.hpp"
-#include "net/backups/backup_job.hpp"
-#include "net/backups/backup_replicas.hpp"
-#include "net/backups/backup_threads.hpp"
-#include "net/backups/backup_wishes.hpp"
-#include "net/backups/native_writer.hpp"
-#include "net/backups/remote_copies.hpp"
-#include "net/backups/restore_points.hpp"
-#include "net/backups/saved_points.hpp"
-#include "net/backups/tenant_entries.hpp"
-#include "net/backups/work_watch.hpp"
-#include "net/bridge/node_records.hpp"
-#include "net/metrics/metrics.hpp"
+#include "actors/backup/backup_copies.hpp"
+#include "actors/backup/backup_replicas.hpp"
+#include "actors/backup/backup_threads.hpp"
+#include "actors/backup/backup_wishes.hpp"
+#include "actors/backup/remote_copies.hpp"
+#include "actors/backup/saved_points.hpp"
+#include "actors/backup/tenant_entries.hpp"
+#include "actors/client/node_records.hpp"
+#include "metrics/metrics.hpp"
+#include "storage/backup/archive_reader.hpp"
+#include "storage/backup/archive_writer.hpp"
+#include "storage/backup/backup_job.hpp"
+#include "storage/backup/native_writer.hpp"
+#include "storage/backup/restore_points.hpp"
+#include "storage/backup/work_watch.hpp"
 
 namespace waggle {
 

@@ -5,9 +5,9 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/backup/backup_keeper.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
-#include "net/backups/backup_keeper.hpp"
 
 namespace waggle {
 namespace {

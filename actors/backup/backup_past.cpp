@@ -1,7 +1,7 @@
 // A tenant's own past as something that can be brought back (ADR 0028): no file was written, the store has it.
+#include "actors/backup/backup_keeper.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/past_reader.hpp"
+#include "storage/backup/past_reader.hpp"
 
 namespace waggle {
 namespace {

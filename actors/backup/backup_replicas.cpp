@@ -1,4 +1,4 @@
-#include "net/backups/backup_replicas.hpp"
+#include "actors/backup/backup_replicas.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

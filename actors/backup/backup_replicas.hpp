@@ -14,11 +14,11 @@
 #include <mutex>
 #include <optional>
 
+#include "actors/backup/graph_source.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/services.hpp"
-#include "net/backups/backup_file.hpp"
-#include "net/backups/graph_source.hpp"
 #include "net/peers/peer_lines.hpp"
+#include "storage/backup/backup_file.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {

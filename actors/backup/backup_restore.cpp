@@ -6,12 +6,12 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/built_aside.hpp"
+#include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/built_aside.hpp"
-#include "net/bridge/refusal.hpp"
 #include "storage/apply/account.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/backups/backup_schedules.hpp"
+#include "actors/backup/backup_schedules.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

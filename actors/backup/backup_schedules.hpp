@@ -9,8 +9,8 @@
 #include <map>
 #include <mutex>
 
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/backup_schedule.hpp"
+#include "actors/backup/backup_keeper.hpp"
+#include "storage/backup/backup_schedule.hpp"
 
 namespace waggle {
 

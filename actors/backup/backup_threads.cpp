@@ -1,4 +1,4 @@
-#include "net/backups/backup_threads.hpp"
+#include "actors/backup/backup_threads.hpp"
 
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>

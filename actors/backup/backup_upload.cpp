@@ -3,9 +3,9 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/backup/backup_keeper.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/json_pieces.hpp"
+#include "storage/backup/json_pieces.hpp"
 
 namespace waggle {
 

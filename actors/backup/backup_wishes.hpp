@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "net/backups/backup_record.hpp"
-#include "net/backups/collection_settings.hpp"
+#include "storage/backup/backup_record.hpp"
+#include "storage/backup/collection_settings.hpp"
 
 namespace waggle {
 

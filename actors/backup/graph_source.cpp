@@ -1,4 +1,4 @@
-#include "net/backups/graph_source.hpp"
+#include "actors/backup/graph_source.hpp"
 
 #include "actors/protocol/services.hpp"
 

@@ -1,10 +1,10 @@
 // Incremental backups: which one a new one adds to, which files make one whole, and who may not go because others need it.
 #include <algorithm>
 
+#include "actors/backup/backup_keeper.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/json_pieces.hpp"
-#include "net/backups/native_archive_reader.hpp"
+#include "storage/backup/json_pieces.hpp"
+#include "storage/backup/native_archive_reader.hpp"
 
 namespace waggle {
 namespace {

@@ -1,7 +1,7 @@
-#include "net/backups/remote_copies.hpp"
+#include "actors/backup/remote_copies.hpp"
 
+#include "actors/backup/backup_arrival.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "net/backups/backup_arrival.hpp"
 
 namespace waggle {
 

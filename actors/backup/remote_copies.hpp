@@ -4,8 +4,8 @@
 #include <atomic>
 
 #include "actors/runtime/runtime.hpp"
-#include "net/backups/backup_file.hpp"
 #include "net/objects/bucket.hpp"
+#include "storage/backup/backup_file.hpp"
 
 namespace waggle {
 

@@ -3,7 +3,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 
-#include "net/backups/archive_reader.hpp"
+#include "storage/backup/archive_reader.hpp"
 
 namespace waggle {
 

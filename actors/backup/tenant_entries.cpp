@@ -1,14 +1,14 @@
-#include "net/backups/tenant_entries.hpp"
+#include "actors/backup/tenant_entries.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/backup/built_aside.hpp"
+#include "actors/backup/graph_source.hpp"
 #include "actors/data/write_split.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
-#include "net/backups/built_aside.hpp"
-#include "net/backups/graph_source.hpp"
 
 namespace waggle {
 namespace {

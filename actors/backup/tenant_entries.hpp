@@ -3,10 +3,10 @@
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/client/ledger.hpp"
+#include "actors/metering/limits_source.hpp"
 #include "actors/protocol/services.hpp"
-#include "net/backups/archive_reader.hpp"
-#include "net/bridge/ledger.hpp"
-#include "net/usage/limits_source.hpp"
+#include "storage/backup/archive_reader.hpp"
 
 namespace waggle {
 

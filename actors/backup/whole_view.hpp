@@ -2,7 +2,7 @@
 // A view of a tenant in which all points can be read, also those in other groups. Coroutines; any worker's.
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "net/backups/tenant_view.hpp"
+#include "storage/backup/tenant_view.hpp"
 
 namespace waggle {
 

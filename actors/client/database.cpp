@@ -1,14 +1,14 @@
-#include "net/bridge/database.hpp"
+#include "actors/client/database.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <span>
 
+#include "actors/client/refusal.hpp"
 #include "actors/protocol/collection_deletion.hpp"
 #include "base/tenant_map.hpp"
-#include "net/bridge/embedding_wire.hpp"
-#include "net/bridge/refusal.hpp"
+#include "net/embedding/embedding_wire.hpp"
 #include "net/http/target.hpp"
 #include "storage/text/embedding.hpp"
 

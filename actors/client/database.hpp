@@ -7,17 +7,17 @@
 #include <memory>
 #include <unordered_map>
 
+#include "actors/client/spread_access.hpp"
+#include "actors/client/tenant_roll.hpp"
+#include "actors/client/write_pressure.hpp"
 #include "actors/data/collection_reader.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/work_limit.hpp"
-#include "net/bridge/embeddings.hpp"
-#include "net/bridge/request_scope.hpp"
-#include "net/bridge/spread_access.hpp"
-#include "net/bridge/tenant_roll.hpp"
-#include "net/bridge/write_pressure.hpp"
+#include "net/embedding/embeddings.hpp"
+#include "net/rest/request_scope.hpp"
 
 namespace waggle {
 

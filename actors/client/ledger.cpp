@@ -1,9 +1,9 @@
-#include "net/bridge/ledger.hpp"
+#include "actors/client/ledger.hpp"
 
+#include "actors/client/refusal.hpp"
+#include "actors/client/spread_access.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/limits.hpp"
-#include "net/bridge/refusal.hpp"
-#include "net/bridge/spread_access.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/bridge/node_records.hpp"
+#include "actors/client/node_records.hpp"
 
 #include "storage/apply/keyspace.hpp"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/bridge/ledger.hpp"
+#include "actors/client/ledger.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {

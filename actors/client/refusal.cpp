@@ -1,4 +1,4 @@
-#include "net/bridge/refusal.hpp"
+#include "actors/client/refusal.hpp"
 
 #include "base/text_out.hpp"
 

@@ -1,4 +1,4 @@
-#include "net/bridge/tenant_roll.hpp"
+#include "actors/client/tenant_roll.hpp"
 
 #include <algorithm>
 

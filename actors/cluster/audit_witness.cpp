@@ -1,4 +1,4 @@
-#include "net/peers/audit_witness.hpp"
+#include "actors/cluster/audit_witness.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>

@@ -9,10 +9,10 @@
 #include <mutex>
 #include <optional>
 
+#include "actors/client/node_records.hpp"
 #include "base/text_out.hpp"
-#include "net/audit/audit_verify.hpp"
-#include "net/bridge/node_records.hpp"
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
+#include "storage/audit/audit_verify.hpp"
 
 namespace waggle {
 

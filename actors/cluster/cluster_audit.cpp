@@ -1,4 +1,4 @@
-#include "net/peers/cluster_audit.hpp"
+#include "actors/cluster/cluster_audit.hpp"
 
 #include "actors/runtime/jobs.hpp"
 #include "base/clock.hpp"

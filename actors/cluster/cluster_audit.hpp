@@ -4,7 +4,7 @@
 
 #include "actors/protocol/groups.hpp"
 #include "actors/runtime/runtime.hpp"
-#include "net/audit/audit_pages.hpp"
+#include "storage/audit/audit_pages.hpp"
 
 namespace waggle {
 

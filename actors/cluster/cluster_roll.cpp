@@ -1,4 +1,4 @@
-#include "net/peers/cluster_roll.hpp"
+#include "actors/cluster/cluster_roll.hpp"
 
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 // All tenants of the cluster: those whose data this node has, read here, and the others, asked for where they are led. Owned by the node.
+#include "actors/client/tenant_roll.hpp"
 #include "actors/protocol/groups.hpp"
-#include "net/bridge/tenant_roll.hpp"
 #include "net/peers/peer_lines.hpp"
 
 namespace waggle {

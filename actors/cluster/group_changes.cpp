@@ -1,4 +1,4 @@
-#include "net/peers/group_changes.hpp"
+#include "actors/cluster/group_changes.hpp"
 
 #include "actors/runtime/ask.hpp"
 #include "base/log.hpp"

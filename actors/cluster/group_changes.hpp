@@ -4,7 +4,7 @@
 
 #include "actors/protocol/groups.hpp"
 #include "actors/runtime/runtime.hpp"
-#include "net/peers/member_book.hpp"
+#include "cluster/control/member_book.hpp"
 
 namespace waggle {
 

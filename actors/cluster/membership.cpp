@@ -1,4 +1,4 @@
-#include "net/peers/membership.hpp"
+#include "actors/cluster/membership.hpp"
 
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>
@@ -6,12 +6,12 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <fstream>
 
+#include "actors/cluster/group_changes.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/crypto.hpp"
 #include "base/json.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
-#include "net/peers/group_changes.hpp"
 #include "net/peers/peer_wire.hpp"
 
 namespace waggle {

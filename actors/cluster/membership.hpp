@@ -8,11 +8,11 @@
 #include <functional>
 #include <set>
 
+#include "actors/client/node_records.hpp"
 #include "actors/protocol/groups.hpp"
-#include "net/bridge/node_records.hpp"
+#include "cluster/control/placement.hpp"
 #include "net/peers/join.hpp"
 #include "net/peers/peer_lines.hpp"
-#include "net/peers/placement.hpp"
 
 namespace waggle {
 

@@ -7,11 +7,11 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <thread>
 
+#include "actors/cluster/group_changes.hpp"
+#include "actors/cluster/membership.hpp"
+#include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
-#include "net/bridge/lanes.hpp"
-#include "net/peers/group_changes.hpp"
-#include "net/peers/membership.hpp"
 #include "net/peers/peer_headers.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/peers/move_book.hpp"
+#include "actors/cluster/move_book.hpp"
 
 #include <algorithm>
 #include <iterator>

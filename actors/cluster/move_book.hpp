@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "actors/protocol/groups.hpp"
-#include "net/peers/placement.hpp"
+#include "cluster/control/placement.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/peers/move_witness.hpp"
+#include "actors/cluster/move_witness.hpp"
 
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>

@@ -4,9 +4,9 @@
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 
+#include "actors/cluster/move_book.hpp"
+#include "actors/cluster/state_copy.hpp"
 #include "actors/runtime/runtime.hpp"
-#include "net/peers/move_book.hpp"
-#include "net/peers/state_copy.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/peers/placer.hpp"
+#include "actors/cluster/placer.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -7,8 +7,8 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/cluster/group_changes.hpp"
 #include "base/log.hpp"
-#include "net/peers/group_changes.hpp"
 #include "net/peers/peer_wire.hpp"
 
 namespace waggle {

@@ -6,9 +6,9 @@
 #include <atomic>
 #include <functional>
 
-#include "net/peers/membership.hpp"
-#include "net/peers/move_book.hpp"
-#include "net/peers/placement.hpp"
+#include "actors/cluster/membership.hpp"
+#include "actors/cluster/move_book.hpp"
+#include "cluster/control/placement.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/peers/state_comparison.hpp"
+#include "actors/cluster/state_comparison.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -9,9 +9,9 @@
 
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
-#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {

@@ -4,10 +4,10 @@
 // Owned by the node; coroutines on its contexts.
 #include <atomic>
 
-#include "net/metrics/metrics.hpp"
-#include "net/peers/comparison_book.hpp"
-#include "net/peers/membership.hpp"
-#include "net/peers/state_copy.hpp"
+#include "actors/cluster/membership.hpp"
+#include "actors/cluster/state_copy.hpp"
+#include "cluster/control/comparison_book.hpp"
+#include "metrics/metrics.hpp"
 #include "storage/apply/group_scan.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/peers/state_copy.hpp"
+#include "actors/cluster/state_copy.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -13,7 +13,7 @@
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/peers/copied_state.hpp"
+#include "cluster/control/copied_state.hpp"
 #include "storage/apply/group_scan.hpp"
 #include "storage/log/lz4_block.hpp"
 

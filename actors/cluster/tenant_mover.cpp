@@ -1,4 +1,4 @@
-#include "net/peers/tenant_mover.hpp"
+#include "actors/cluster/tenant_mover.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -7,8 +7,8 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
-#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {

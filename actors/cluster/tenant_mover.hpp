@@ -10,8 +10,8 @@
 // Owned by the node; coroutines on its first context.
 #include <atomic>
 
-#include "net/peers/move_witness.hpp"
-#include "net/peers/placer.hpp"
+#include "actors/cluster/move_witness.hpp"
+#include "actors/cluster/placer.hpp"
 
 namespace waggle {
 

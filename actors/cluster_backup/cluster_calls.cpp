@@ -1,4 +1,4 @@
-#include "net/cluster_backups/cluster_calls.hpp"
+#include "actors/cluster_backup/cluster_calls.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>

@@ -6,9 +6,9 @@
 #include <memory>
 #include <mutex>
 
-#include "net/cluster_backups/cluster_folder.hpp"
-#include "net/cluster_backups/tenant_packer.hpp"
+#include "actors/cluster_backup/tenant_packer.hpp"
 #include "net/peers/peer_lines.hpp"
+#include "storage/backup/cluster_folder.hpp"
 
 namespace waggle {
 

@@ -1,11 +1,11 @@
 // Making a backup of the whole cluster. The control plane is read last: who was suspended or revoked meanwhile is so in the backup, too.
 #include <algorithm>
 
+#include "actors/cluster_backup/cluster_keeper.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/tenancy/tenant_standing.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/cluster_backups/cluster_keeper.hpp"
-#include "net/tenants/tenant_standing.hpp"
 
 namespace waggle {
 namespace {

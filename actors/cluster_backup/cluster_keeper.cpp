@@ -1,5 +1,5 @@
 // What there is, what is at work, and who does it when.
-#include "net/cluster_backups/cluster_keeper.hpp"
+#include "actors/cluster_backup/cluster_keeper.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -9,9 +9,9 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/jobs.hpp"
+#include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {

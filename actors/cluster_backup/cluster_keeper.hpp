@@ -7,12 +7,12 @@
 #include <functional>
 #include <optional>
 
-#include "net/bridge/node_records.hpp"
-#include "net/cluster_backups/cluster_calls.hpp"
-#include "net/cluster_backups/cluster_job.hpp"
-#include "net/config/cluster_backup_settings.hpp"
-#include "net/metrics/metrics.hpp"
-#include "net/peers/member_book.hpp"
+#include "actors/client/node_records.hpp"
+#include "actors/cluster_backup/cluster_calls.hpp"
+#include "cluster/control/member_book.hpp"
+#include "config/cluster_backup_settings.hpp"
+#include "metrics/metrics.hpp"
+#include "storage/backup/cluster_job.hpp"
 
 namespace waggle {
 

@@ -4,10 +4,10 @@
 #include <map>
 #include <set>
 
+#include "actors/cluster_backup/cluster_keeper.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "net/bridge/record_reader.hpp"
-#include "net/cluster_backups/cluster_keeper.hpp"
-#include "net/tenants/tenant_standing.hpp"
+#include "actors/tenancy/tenant_standing.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

@@ -1,11 +1,11 @@
-#include "net/cluster_backups/tenant_packer.hpp"
+#include "actors/cluster_backup/tenant_packer.hpp"
 
 #include <algorithm>
 
 #include "actors/runtime/jobs.hpp"
 #include "base/checksum.hpp"
-#include "net/backups/native_writer.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/backup/native_writer.hpp"
 
 namespace waggle {
 namespace {

@@ -4,12 +4,12 @@
 //
 //   pack:   all that was acknowledged ─▶ view of the store ─▶ native backup, read back
 //   unpack: file read and checked ─▶ each collection built aside, compared, put in its place ─▶ usage as it was, none of it to be reported
-#include "net/backups/archive_reader.hpp"
-#include "net/backups/backup_threads.hpp"
-#include "net/backups/tenant_entries.hpp"
-#include "net/backups/work_watch.hpp"
-#include "net/bridge/tenant_roll.hpp"
-#include "net/cluster_backups/cluster_manifest.hpp"
+#include "actors/backup/backup_threads.hpp"
+#include "actors/backup/tenant_entries.hpp"
+#include "actors/client/tenant_roll.hpp"
+#include "storage/backup/archive_reader.hpp"
+#include "storage/backup/cluster_manifest.hpp"
+#include "storage/backup/work_watch.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/usage/collection_registrar.hpp"
+#include "actors/metering/collection_registrar.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>

@@ -11,7 +11,7 @@
 #include <deque>
 #include <mutex>
 
-#include "net/bridge/ledger.hpp"
+#include "actors/client/ledger.hpp"
 #include "net/hub/hub_client.hpp"
 #include "storage/apply/state_machine.hpp"
 

@@ -1,11 +1,11 @@
-#include "net/usage/gauge_reports.hpp"
+#include "actors/metering/gauge_reports.hpp"
 
 #include <algorithm>
 #include <charconv>
 
+#include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {

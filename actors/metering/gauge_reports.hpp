@@ -7,10 +7,10 @@
 #include <atomic>
 #include <functional>
 
-#include "net/bridge/node_records.hpp"
-#include "net/bridge/tenant_roll.hpp"
+#include "actors/client/node_records.hpp"
+#include "actors/client/tenant_roll.hpp"
+#include "actors/metering/usage_report.hpp"
 #include "net/hub/hub_client.hpp"
-#include "net/usage/usage_report.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/usage/growth_adviser.hpp"
+#include "actors/metering/growth_adviser.hpp"
 
 #include <algorithm>
 

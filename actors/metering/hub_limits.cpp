@@ -1,4 +1,4 @@
-#include "net/usage/hub_limits.hpp"
+#include "actors/metering/hub_limits.hpp"
 
 namespace waggle {
 

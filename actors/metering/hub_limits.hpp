@@ -2,11 +2,11 @@
 // Limits that HiveHub gives (contract hub.md §5): what it leaves out is the configuration's. When it is silent: its last word, of
 // this process or, stored with the tenant, of an earlier one, and what is configured for a word that is too old; else the
 // configuration's. Never unlimited by silence. Any thread.
+#include "actors/client/tenant_roll.hpp"
+#include "actors/metering/limits_source.hpp"
 #include "actors/protocol/account_board.hpp"
-#include "net/bridge/tenant_roll.hpp"
-#include "net/config/settings.hpp"
+#include "config/settings.hpp"
 #include "net/hub/hub_client.hpp"
-#include "net/usage/limits_source.hpp"
 
 namespace waggle {
 

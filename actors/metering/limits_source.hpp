@@ -5,8 +5,8 @@
 #include <optional>
 #include <string_view>
 
+#include "actors/metering/tenant_limits.hpp"
 #include "base/ids.hpp"
-#include "net/usage/tenant_limits.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/usage/operation_log.hpp"
+#include "actors/metering/operation_log.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

@@ -2,7 +2,7 @@
 // What a tenant may have and how fast it may ask. Pure; any thread.
 #include <string_view>
 
-#include "net/auth/rate_windows.hpp"
+#include "auth/rate_windows.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle {

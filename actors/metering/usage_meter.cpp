@@ -1,4 +1,4 @@
-#include "net/usage/usage_meter.hpp"
+#include "actors/metering/usage_meter.hpp"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "net/usage/usage_recount.hpp"
+#include "actors/metering/usage_recount.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

@@ -8,7 +8,7 @@
 
 #include "actors/runtime/runtime.hpp"
 #include "base/clock.hpp"
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
 #include "storage/apply/account.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/usage/usage_report.hpp"
+#include "actors/metering/usage_report.hpp"
 
 #include <map>
 

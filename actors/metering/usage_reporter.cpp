@@ -1,4 +1,4 @@
-#include "net/usage/usage_reporter.hpp"
+#include "actors/metering/usage_reporter.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -9,9 +9,9 @@
 #include <chrono>
 #include <future>
 
+#include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/lanes.hpp"
 
 namespace waggle {
 namespace {

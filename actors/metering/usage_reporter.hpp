@@ -11,11 +11,11 @@
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
 
-#include "net/bridge/tenant_roll.hpp"
+#include "actors/client/tenant_roll.hpp"
+#include "actors/metering/gauge_reports.hpp"
+#include "actors/metering/usage_writer.hpp"
+#include "metrics/metrics.hpp"
 #include "net/hub/hub_client.hpp"
-#include "net/metrics/metrics.hpp"
-#include "net/usage/gauge_reports.hpp"
-#include "net/usage/usage_writer.hpp"
 
 namespace waggle {
 

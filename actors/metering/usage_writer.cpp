@@ -1,4 +1,4 @@
-#include "net/usage/usage_writer.hpp"
+#include "actors/metering/usage_writer.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

@@ -8,9 +8,9 @@
 #include <mutex>
 #include <vector>
 
+#include "actors/client/ledger.hpp"
+#include "actors/metering/usage_meter.hpp"
 #include "actors/protocol/account_board.hpp"
-#include "net/bridge/ledger.hpp"
-#include "net/usage/usage_meter.hpp"
 
 namespace waggle {
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "actors/runtime/async_event.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle {
@@ -52,6 +53,8 @@ struct group_status {
   std::atomic<std::uint64_t> collections{0};  ///< of all tenants
   std::atomic<std::uint64_t> points{0};
   std::array<std::atomic<std::uint64_t>, billed_counters.size()> used{};  ///< by all tenants since the start, in that order
+  mutable async_event role_changed;  ///< of `elsewhere`, `ready`, `leads`, `leader`, `term`, `failed` or who is a member
+  mutable async_event progressed;    ///< of those, or of an index or a time above: with every write and heartbeat
 
   /// Whether a question that came at `asked_us` (steady clock) may be answered by this leader now, with what it has: nobody else
   /// can have led since.

@@ -86,6 +86,10 @@ class runtime {
   bool forget(const tenant_id& tenant) { return long_jobs_.forget(tenant) && intake_.forget(tenant) && scheduler_.forget(tenant); }
 
   runtime_stats stats() const;
+  /// A background task threw, or a supervised actor failed.
+  void count_task_failure(const std::string& service) const {
+    if (options_.on_task_failure) options_.on_task_failure(service);
+  }
   /// Set when `stop` begins: a reason to give up for what computes long.
   const std::atomic<bool>& stop_flag() const { return stopping_; }
   bool stopping() const { return stopping_.load(std::memory_order_acquire); }

@@ -2,6 +2,8 @@
 // Plain values of the runtime: its options, what it counts, and the mix-in that says whose CPU time an actor spends.
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <string>
 
 #include "base/ids.hpp"
 #include "base/limits.hpp"
@@ -21,6 +23,7 @@ struct runtime_options {
   std::int64_t slice_target_us = 200;         ///< a resume that takes longer shrinks its tenant's slice
   std::int64_t long_job_us = 1000;            ///< a tenant whose jobs take longer, lately, has them run beside the workers
   int actor_stop_ms_max = 5000;               ///< how long stop() waits for actors to end
+  std::function<void(const std::string& service)> on_task_failure = nullptr;  ///< any thread
 };
 
 struct runtime_stats {

@@ -5,7 +5,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "base/clock.hpp"
-#include "net/bridge/request_scope.hpp"
+#include "net/rest/request_scope.hpp"
 
 namespace waggle {
 

@@ -1,10 +1,10 @@
-#include "net/spread/shard_calls.hpp"
+#include "actors/sharding/shard_calls.hpp"
 
 #include <boost/asio/detached.hpp>
 #include <boost/asio/redirect_error.hpp>
 
-#include "net/bridge/lanes.hpp"
-#include "net/spread/inner_request.hpp"
+#include "actors/runtime/lanes.hpp"
+#include "actors/sharding/inner_request.hpp"
 
 namespace waggle {
 namespace {

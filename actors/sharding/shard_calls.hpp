@@ -2,9 +2,9 @@
 // Brings calls to whoever answers for a shard, this node or another, through elections and handovers. Owned by the node; coroutines on any worker.
 #include <atomic>
 
-#include "net/metrics/metrics.hpp"
+#include "actors/sharding/shard_host.hpp"
+#include "metrics/metrics.hpp"
 #include "net/peers/peer_lines.hpp"
-#include "net/spread/shard_host.hpp"
 
 namespace waggle {
 

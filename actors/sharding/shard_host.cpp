@@ -1,10 +1,10 @@
-#include "net/spread/shard_host.hpp"
+#include "actors/sharding/shard_host.hpp"
 
 #include <bit>
 
+#include "actors/sharding/inner_request.hpp"
 #include "base/uuid.hpp"
 #include "net/peers/request_forwarder.hpp"
-#include "net/spread/inner_request.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/shard/scatter.hpp"

@@ -4,10 +4,10 @@
 #include <map>
 #include <mutex>
 
+#include "actors/client/database.hpp"
+#include "actors/client/ledger.hpp"
 #include "actors/protocol/services.hpp"
-#include "net/bridge/database.hpp"
-#include "net/bridge/ledger.hpp"
-#include "net/spread/shard_wire.hpp"
+#include "actors/sharding/shard_wire.hpp"
 
 namespace waggle {
 

@@ -1,11 +1,11 @@
-#include "net/spread/shard_lines.hpp"
+#include "actors/sharding/shard_lines.hpp"
 
 #include <boost/asio/detached.hpp>
 #include <future>
 
-#include "net/bridge/lanes.hpp"
+#include "actors/runtime/lanes.hpp"
+#include "actors/sharding/inner_request.hpp"
 #include "net/peers/request_forwarder.hpp"
-#include "net/spread/inner_request.hpp"
 
 namespace waggle {
 namespace {

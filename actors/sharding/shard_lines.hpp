@@ -7,7 +7,7 @@
 #include <mutex>
 
 #include "actors/runtime/blocking_pool.hpp"
-#include "net/spread/shard_calls.hpp"
+#include "actors/sharding/shard_calls.hpp"
 
 namespace waggle {
 

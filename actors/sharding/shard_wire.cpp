@@ -1,4 +1,4 @@
-#include "net/spread/shard_wire.hpp"
+#include "actors/sharding/shard_wire.hpp"
 
 #include "net/peers/peer_wire.hpp"
 

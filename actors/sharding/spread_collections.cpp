@@ -1,10 +1,10 @@
-#include "net/spread/spread_collections.hpp"
+#include "actors/sharding/spread_collections.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 
+#include "actors/sharding/inner_request.hpp"
 #include "base/log.hpp"
-#include "net/spread/inner_request.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"
 

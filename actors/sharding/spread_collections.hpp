@@ -3,8 +3,8 @@
 // drops the shards of what is gone, and counts what no writer has: points that ended, writes whose leader died. Owned by the node; any thread.
 #include <set>
 
-#include "net/spread/shard_lines.hpp"
-#include "net/spread/spreader.hpp"
+#include "actors/sharding/shard_lines.hpp"
+#include "actors/sharding/spreader.hpp"
 
 namespace waggle {
 

@@ -1,10 +1,10 @@
-#include "net/spread/spread_writer.hpp"
+#include "actors/sharding/spread_writer.hpp"
 
+#include "actors/client/refusal.hpp"
 #include "actors/data/collection_state.hpp"
 #include "actors/data/write_split.hpp"
+#include "actors/sharding/inner_request.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/refusal.hpp"
-#include "net/spread/inner_request.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/log/entry_codec.hpp"
 

@@ -5,7 +5,7 @@
 //                  ▲ others give theirs back if need be   │ one needs more room
 //                  └──────────────────────────────────────┘
 // Owned by the node; coroutines on any worker.
-#include "net/spread/shard_calls.hpp"
+#include "actors/sharding/shard_calls.hpp"
 
 namespace waggle {
 

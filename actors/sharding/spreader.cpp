@@ -1,8 +1,8 @@
-#include "net/spread/spreader.hpp"
+#include "actors/sharding/spreader.hpp"
 
+#include "actors/client/refusal.hpp"
 #include "actors/data/write_split.hpp"
-#include "net/bridge/refusal.hpp"
-#include "net/spread/inner_request.hpp"
+#include "actors/sharding/inner_request.hpp"
 
 namespace waggle {
 namespace {

@@ -5,7 +5,7 @@
 //
 // Nothing has changed for anybody until the last entry. What breaks off leaves a state that is `filling`, which the upkeep drops.
 // Owned by the node; coroutines on any worker.
-#include "net/spread/spread_writer.hpp"
+#include "actors/sharding/spread_writer.hpp"
 
 namespace waggle {
 

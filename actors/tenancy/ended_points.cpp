@@ -1,4 +1,4 @@
-#include "net/tenants/ended_points.hpp"
+#include "actors/tenancy/ended_points.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

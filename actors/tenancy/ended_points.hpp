@@ -11,8 +11,8 @@
 #include <optional>
 #include <set>
 
+#include "actors/client/ledger.hpp"
 #include "actors/protocol/services.hpp"
-#include "net/bridge/ledger.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/tenants/history_upkeep.hpp"
+#include "actors/tenancy/history_upkeep.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

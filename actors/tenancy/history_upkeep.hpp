@@ -6,8 +6,8 @@
 #include <functional>
 #include <optional>
 
+#include "actors/client/ledger.hpp"
 #include "actors/protocol/services.hpp"
-#include "net/bridge/ledger.hpp"
 #include "storage/apply/history.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/tenants/hub_events.hpp"
+#include "actors/tenancy/hub_events.hpp"
 
 #include <algorithm>
 #include <array>

@@ -5,8 +5,8 @@
 #include <mutex>
 #include <unordered_map>
 
+#include "actors/tenancy/tenant_keeper.hpp"
 #include "net/hub/hub_client.hpp"
-#include "net/tenants/tenant_keeper.hpp"
 
 namespace waggle {
 

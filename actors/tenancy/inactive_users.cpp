@@ -1,4 +1,4 @@
-#include "net/tenants/inactive_users.hpp"
+#include "actors/tenancy/inactive_users.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>

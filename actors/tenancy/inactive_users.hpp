@@ -4,7 +4,7 @@
 #include <mutex>
 #include <set>
 
-#include "net/bridge/node_records.hpp"
+#include "actors/client/node_records.hpp"
 #include "net/hub/status_memory.hpp"
 
 namespace waggle {

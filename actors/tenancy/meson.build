@@ -1,4 +1,9 @@
+tenancy_deps = [metering_dep]
 tenancy_lib = static_library('waggle_tenancy',
-  custom_target(kwargs: async_unit, output: 'tenancy.unity.cpp', input: ['tenant_directory.cpp', 'tenant_state.cpp']),
-  include_directories: root_inc, dependencies: data_dep)
-tenancy_dep = declare_dependency(link_with: tenancy_lib, dependencies: data_dep)
+  custom_target(kwargs: async_unit, output: 'tenancy.unity.cpp', input: [
+    'tenant_directory.cpp', 'tenant_state.cpp']),
+  custom_target(kwargs: async_unit, output: 'lifecycle.unity.cpp', input: [
+    'ended_points.cpp', 'history_upkeep.cpp', 'hub_events.cpp', 'inactive_users.cpp', 'overridden_limits.cpp',
+    'standing_book.cpp', 'tenant_keeper.cpp', 'tenant_standing.cpp', 'tenant_traces.cpp']),
+  include_directories: root_inc, dependencies: tenancy_deps)
+tenancy_dep = declare_dependency(link_with: tenancy_lib, dependencies: tenancy_deps)

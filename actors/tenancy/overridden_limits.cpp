@@ -1,4 +1,4 @@
-#include "net/tenants/overridden_limits.hpp"
+#include "actors/tenancy/overridden_limits.hpp"
 
 #include <algorithm>
 

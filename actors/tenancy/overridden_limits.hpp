@@ -1,8 +1,8 @@
 #pragma once
 // The limits of another source, lowered to what an operator has set. Any thread.
+#include "actors/metering/limits_source.hpp"
+#include "actors/tenancy/standing_book.hpp"
 #include "base/clock.hpp"
-#include "net/tenants/standing_book.hpp"
-#include "net/usage/limits_source.hpp"
 
 namespace waggle {
 

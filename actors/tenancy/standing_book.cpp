@@ -1,4 +1,4 @@
-#include "net/tenants/standing_book.hpp"
+#include "actors/tenancy/standing_book.hpp"
 
 #include <mutex>
 

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "net/tenants/tenant_standing.hpp"
+#include "actors/tenancy/tenant_standing.hpp"
 #include "storage/apply/state_machine.hpp"
 
 namespace waggle {

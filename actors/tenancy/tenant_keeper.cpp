@@ -1,4 +1,4 @@
-#include "net/tenants/tenant_keeper.hpp"
+#include "actors/tenancy/tenant_keeper.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
@@ -9,10 +9,10 @@
 
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/runtime/lanes.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
-#include "net/bridge/lanes.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/kv/tenant_route.hpp"
 #include "storage/seal/guard.hpp"

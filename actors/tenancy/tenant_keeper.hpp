@@ -15,12 +15,12 @@
 #include <mutex>
 #include <vector>
 
+#include "actors/client/node_records.hpp"
+#include "actors/client/tenant_roll.hpp"
+#include "actors/metering/usage_writer.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
-#include "net/bridge/node_records.hpp"
-#include "net/bridge/tenant_roll.hpp"
-#include "net/tenants/standing_book.hpp"
-#include "net/usage/usage_writer.hpp"
+#include "actors/tenancy/standing_book.hpp"
 #include "storage/seal/key_ring.hpp"
 
 namespace waggle {

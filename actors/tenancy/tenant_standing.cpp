@@ -1,9 +1,9 @@
-#include "net/tenants/tenant_standing.hpp"
+#include "actors/tenancy/tenant_standing.hpp"
 
 #include <array>
 
 #include "base/text_out.hpp"
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

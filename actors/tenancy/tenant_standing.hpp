@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "actors/metering/tenant_limits.hpp"
 #include "base/error.hpp"
-#include "net/usage/tenant_limits.hpp"
 
 namespace waggle {
 

@@ -8,9 +8,9 @@
 #include <thread>
 
 #include "actors/runtime/jobs.hpp"
+#include "actors/tenancy/tenant_keeper.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/tenants/tenant_keeper.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/kv/directory.hpp"
 #include "storage/kv/tenant_route.hpp"

@@ -1,11 +1,11 @@
-#include "net/copies/collection_copier.hpp"
+#include "actors/transfer/collection_copier.hpp"
 
 #include <tuple>
 
-#include "net/backups/archive_writer.hpp"
-#include "net/backups/whole_view.hpp"
-#include "net/copies/long_steps.hpp"
-#include "net/tenants/stored_collection.hpp"
+#include "actors/backup/whole_view.hpp"
+#include "actors/transfer/long_steps.hpp"
+#include "actors/transfer/stored_collection.hpp"
+#include "storage/backup/archive_writer.hpp"
 
 namespace waggle {
 namespace {

@@ -10,9 +10,9 @@
 #include <string>
 #include <utility>
 
-#include "net/backups/tenant_entries.hpp"
-#include "net/backups/tenant_view.hpp"
-#include "net/tenants/migration_plan.hpp"
+#include "actors/backup/tenant_entries.hpp"
+#include "actors/transfer/migration_plan.hpp"
+#include "storage/backup/tenant_view.hpp"
 
 namespace waggle {
 

@@ -1,13 +1,13 @@
-#include "net/tenants/collection_transfer.hpp"
+#include "actors/transfer/collection_transfer.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/crypto.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/refusal.hpp"
 #include "storage/apply/account.hpp"
 
 namespace waggle {

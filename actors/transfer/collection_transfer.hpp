@@ -8,12 +8,12 @@
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 
+#include "actors/client/ledger.hpp"
 #include "actors/data/collection_reader.hpp"
+#include "actors/metering/limits_source.hpp"
 #include "actors/protocol/services.hpp"
-#include "net/bridge/ledger.hpp"
-#include "net/tenants/migration_plan.hpp"
-#include "net/tenants/stored_collection.hpp"
-#include "net/usage/limits_source.hpp"
+#include "actors/transfer/migration_plan.hpp"
+#include "actors/transfer/stored_collection.hpp"
 
 namespace waggle {
 

@@ -1,10 +1,10 @@
-#include "net/copies/copy_job.hpp"
+#include "actors/transfer/copy_job.hpp"
 
 #include <algorithm>
 #include <array>
 
 #include "base/text_out.hpp"
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

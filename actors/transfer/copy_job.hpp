@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/tenants/migration_plan.hpp"
+#include "actors/transfer/migration_plan.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/copies/export_folder.hpp"
+#include "actors/transfer/export_folder.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -9,8 +9,8 @@
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
-#include "net/backups/archive_writer.hpp"
-#include "net/rest/decoder.hpp"
+#include "storage/backup/archive_writer.hpp"
+#include "storage/json/decoder.hpp"
 #include "storage/kv/directory.hpp"
 
 namespace waggle {

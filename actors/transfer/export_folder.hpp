@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "net/backups/tenant_view.hpp"
-#include "net/copies/copy_job.hpp"
-#include "net/copies/export_file.hpp"
+#include "actors/transfer/copy_job.hpp"
+#include "storage/backup/export_file.hpp"
+#include "storage/backup/tenant_view.hpp"
 
 namespace waggle {
 

@@ -1,9 +1,9 @@
 // Exports: files of all that a tenant has.
 #include <algorithm>
 
+#include "actors/transfer/long_steps.hpp"
+#include "actors/transfer/tenant_copies.hpp"
 #include "base/log.hpp"
-#include "net/copies/long_steps.hpp"
-#include "net/copies/tenant_copies.hpp"
 
 namespace waggle {
 namespace {

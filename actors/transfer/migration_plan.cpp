@@ -1,9 +1,9 @@
-#include "net/tenants/migration_plan.hpp"
+#include "actors/transfer/migration_plan.hpp"
 
 #include <array>
 
 #include "base/text_out.hpp"
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

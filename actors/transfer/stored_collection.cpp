@@ -1,4 +1,4 @@
-#include "net/tenants/stored_collection.hpp"
+#include "actors/transfer/stored_collection.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
-#include "net/backups/whole_view.hpp"
-#include "net/copies/tenant_copies.hpp"
+#include "actors/backup/whole_view.hpp"
+#include "actors/transfer/tenant_copies.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -9,12 +9,12 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <set>
 
+#include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/transfer/collection_transfer.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/refusal.hpp"
-#include "net/tenants/collection_transfer.hpp"
 #include "storage/apply/account.hpp"
 
 namespace waggle {

@@ -10,13 +10,13 @@
 #include <memory>
 #include <mutex>
 
-#include "net/bridge/node_records.hpp"
-#include "net/copies/collection_copier.hpp"
-#include "net/copies/copy_job.hpp"
-#include "net/copies/export_folder.hpp"
-#include "net/metrics/metrics.hpp"
-#include "net/tenants/ended_points.hpp"
-#include "net/tenants/standing_book.hpp"
+#include "actors/client/node_records.hpp"
+#include "actors/tenancy/ended_points.hpp"
+#include "actors/tenancy/standing_book.hpp"
+#include "actors/transfer/collection_copier.hpp"
+#include "actors/transfer/copy_job.hpp"
+#include "actors/transfer/export_folder.hpp"
+#include "metrics/metrics.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/tenants/tenant_migration.hpp"
+#include "actors/transfer/tenant_migration.hpp"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
@@ -7,10 +7,10 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/refusal.hpp"
 #include "storage/apply/account.hpp"
 
 namespace waggle {

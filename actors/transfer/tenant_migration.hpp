@@ -11,9 +11,9 @@
 #include <map>
 #include <memory>
 
-#include "net/bridge/node_records.hpp"
-#include "net/tenants/collection_transfer.hpp"
-#include "net/tenants/standing_book.hpp"
+#include "actors/client/node_records.hpp"
+#include "actors/tenancy/standing_book.hpp"
+#include "actors/transfer/collection_transfer.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/peers/comparison_book.hpp"
+#include "cluster/control/comparison_book.hpp"
 
 #include <charconv>
 

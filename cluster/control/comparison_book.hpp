@@ -5,7 +5,7 @@
 #include <mutex>
 #include <optional>
 
-#include "net/peers/placement.hpp"
+#include "cluster/control/placement.hpp"
 
 namespace waggle {
 

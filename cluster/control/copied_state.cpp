@@ -1,4 +1,4 @@
-#include "net/peers/copied_state.hpp"
+#include "cluster/control/copied_state.hpp"
 
 #include <algorithm>
 #include <fstream>
@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "cluster/control/peer_card.hpp"
 #include "cluster/raft/log_codec.hpp"
 #include "cluster/raft/offline_log.hpp"
-#include "net/peers/peer_card.hpp"
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/kv/kv_store.hpp"

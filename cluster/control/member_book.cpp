@@ -1,4 +1,4 @@
-#include "net/peers/member_book.hpp"
+#include "cluster/control/member_book.hpp"
 
 #include <algorithm>
 #include <charconv>

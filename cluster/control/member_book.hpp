@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "net/peers/peer_card.hpp"
+#include "cluster/control/peer_card.hpp"
 #include "storage/apply/state_machine.hpp"
 
 namespace waggle {

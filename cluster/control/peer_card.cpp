@@ -1,4 +1,4 @@
-#include "net/peers/peer_card.hpp"
+#include "cluster/control/peer_card.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "net/peers/placement.hpp"
+#include "cluster/control/placement.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -1,10 +1,10 @@
-#include "net/peers/recovery.hpp"
+#include "cluster/control/recovery.hpp"
 
 #include <fstream>
 #include <sstream>
 
 #include "base/json.hpp"
-#include "net/peers/copied_state.hpp"
+#include "cluster/control/copied_state.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/records.hpp"

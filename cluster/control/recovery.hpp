@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <vector>
 
+#include "cluster/control/member_book.hpp"
 #include "cluster/raft/offline_log.hpp"
-#include "net/peers/member_book.hpp"
 
 namespace waggle {
 

@@ -3,9 +3,9 @@
 #include <cctype>
 #include <charconv>
 
+#include "actors/backup/backup_keeper.hpp"
 #include "base/crypto.hpp"
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/requests.hpp"
+#include "net/admin/requests.hpp"
 #include "net/rest/backup_handlers.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/open_stream.hpp"

@@ -1,5 +1,5 @@
 // The routes below /cluster/backups. Whoever leads group 0 answers them.
-#include "net/cluster_backups/cluster_keeper.hpp"
+#include "actors/cluster_backup/cluster_keeper.hpp"
 #include "net/rest/cluster_handlers.hpp"
 #include "net/rest/tenant_services.hpp"
 

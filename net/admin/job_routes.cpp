@@ -1,8 +1,8 @@
 // Backups and restores at work: asked for and cancelled.
 #include <algorithm>
 
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/requests.hpp"
+#include "actors/backup/backup_keeper.hpp"
+#include "net/admin/requests.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/tenant_services.hpp"
 

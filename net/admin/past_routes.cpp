@@ -1,6 +1,6 @@
 // Going back in a tenant's own past: where to, and what a request says of it (contract backup.md §8).
-#include "net/backups/backup_keeper.hpp"
-#include "net/backups/requests.hpp"
+#include "actors/backup/backup_keeper.hpp"
+#include "net/admin/requests.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "storage/payload/datetime.hpp"

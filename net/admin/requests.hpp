@@ -1,9 +1,9 @@
 #pragma once
 // What the routes of backups have in common. On the connection's thread.
-#include "net/backups/backup_job.hpp"
-#include "net/backups/restore_points.hpp"
-#include "net/rest/decoder.hpp"
 #include "net/rest/handler.hpp"
+#include "storage/backup/backup_job.hpp"
+#include "storage/backup/restore_points.hpp"
+#include "storage/json/decoder.hpp"
 
 namespace waggle {
 struct restore_wish;

@@ -1,6 +1,6 @@
 // When a user's backups are made by themselves.
-#include "net/backups/backup_schedules.hpp"
-#include "net/backups/requests.hpp"
+#include "actors/backup/backup_schedules.hpp"
+#include "net/admin/requests.hpp"
 #include "net/rest/backup_handlers.hpp"
 #include "net/rest/tenant_services.hpp"
 

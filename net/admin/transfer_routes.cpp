@@ -1,5 +1,5 @@
 // What is done with all that a tenant has: POST /hub/tenant/{id}/migrate (contract tenancy.md §8).
-#include "net/copies/tenant_copies.hpp"
+#include "actors/transfer/tenant_copies.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/new_owner.hpp"
 #include "net/rest/node_state.hpp"

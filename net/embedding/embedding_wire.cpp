@@ -1,4 +1,4 @@
-#include "net/bridge/embedding_wire.hpp"
+#include "net/embedding/embedding_wire.hpp"
 
 #include <algorithm>
 

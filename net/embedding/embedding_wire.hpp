@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "net/bridge/embeddings.hpp"
+#include "net/embedding/embeddings.hpp"
 
 namespace waggle {
 

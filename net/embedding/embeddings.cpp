@@ -1,4 +1,4 @@
-#include "net/bridge/embeddings.hpp"
+#include "net/embedding/embeddings.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -8,7 +8,7 @@
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
-#include "net/bridge/embedding_wire.hpp"
+#include "net/embedding/embedding_wire.hpp"
 #include "net/http/retry_after.hpp"
 
 namespace waggle {

@@ -3,7 +3,7 @@
 // metrics are those of REST. On the connection's thread.
 #include <string>
 
-#include "net/graphql/plan.hpp"
+#include "graphql/plan.hpp"
 #include "net/rest/handler.hpp"
 #include "net/rest/route_caller.hpp"
 

@@ -1,5 +1,5 @@
 // `/graphql`: an operation is checked, then its fields are asked of the native routes one after the other.
-#include "net/graphql/answer.hpp"
+#include "graphql/answer.hpp"
 #include "net/graphql_front/exchange.hpp"
 #include "net/graphql_front/page.hpp"
 #include "net/graphql_front/resolvers.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The types that `/graphql` serves, and where the native routes' answers have what they promise. Immutable; any thread.
-#include "net/graphql/introspection.hpp"
+#include "graphql/introspection.hpp"
 
 namespace waggle::rest {
 

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "net/auth/ip_address.hpp"
+#include "auth/ip_address.hpp"
 #include "net/http/target.hpp"
 
 namespace waggle {

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/client_address.hpp"
+#include "auth/ip_rules.hpp"
 #include "base/error.hpp"
-#include "net/auth/client_address.hpp"
-#include "net/auth/ip_rules.hpp"
 
 namespace waggle {
 

@@ -12,9 +12,9 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/ip_address.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
-#include "net/auth/ip_address.hpp"
 
 namespace waggle {
 

@@ -8,10 +8,10 @@
 #include <string>
 
 #include "base/clock.hpp"
-#include "net/config/settings.hpp"
+#include "config/settings.hpp"
+#include "metrics/metrics.hpp"
 #include "net/http/client.hpp"
 #include "net/hub/circuit_breaker.hpp"
-#include "net/metrics/metrics.hpp"
 
 namespace waggle {
 

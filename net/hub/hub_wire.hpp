@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/auth/principal.hpp"
+#include "auth/principal.hpp"
 
 namespace waggle {
 

@@ -3,9 +3,9 @@ hub_cores_lib = static_library('waggle_hub_cores',
   custom_target(kwargs: core_unit, output: 'hub_cores.unity.cpp', input: [
     'circuit_breaker.cpp', 'hub_access_keys.cpp', 'hub_wire.cpp', 'operation_record.cpp']),
   include_directories: root_inc,
-  dependencies: [net_auth_dep])
-hub_cores_dep = declare_dependency(link_with: hub_cores_lib, dependencies: [net_auth_dep])
-hub_deps = [hub_cores_dep, actors_runtime_dep, net_config_dep, net_http_dep, net_metrics_dep]
+  dependencies: [auth_dep])
+hub_cores_dep = declare_dependency(link_with: hub_cores_lib, dependencies: [auth_dep])
+hub_deps = [hub_cores_dep, actors_runtime_dep, config_dep, net_http_dep, metrics_dep]
 hub_lib = static_library('waggle_hub',
   custom_target(kwargs: async_unit, output: 'hub.unity.cpp', input: ['hub_client.cpp', 'hub_line.cpp']),
   include_directories: root_inc, dependencies: hub_deps)

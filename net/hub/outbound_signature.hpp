@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "auth/request_signature.hpp"
 #include "base/clock.hpp"
 #include "base/crypto.hpp"
-#include "net/auth/request_signature.hpp"
 
 namespace waggle {
 

@@ -2,7 +2,7 @@
 // Whom a request acts for besides who sends it (contract auth.md §3), and what counts as guessing. Pure; any thread.
 #include <optional>
 
-#include "net/auth/principal.hpp"
+#include "auth/principal.hpp"
 #include "net/http/types.hpp"
 
 namespace waggle {

@@ -2,8 +2,8 @@
 // Who asks, by what a request shows for itself. The only place that mints a tenant_context. Implementations are thread-safe.
 #include <boost/asio/awaitable.hpp>
 
+#include "auth/principal.hpp"
 #include "base/tenant_context.hpp"
-#include "net/auth/principal.hpp"
 #include "net/http/types.hpp"
 
 namespace waggle {

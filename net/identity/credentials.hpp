@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "auth/auth_failures.hpp"
 #include "base/error.hpp"
-#include "net/auth/auth_failures.hpp"
 #include "net/http/types.hpp"
 
 namespace waggle {

@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "base/crypto.hpp"
-#include "net/config/values.hpp"
+#include "config/values.hpp"
 #include "net/identity/password.hpp"
 
 namespace waggle {

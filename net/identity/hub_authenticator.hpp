@@ -4,9 +4,9 @@
 #include <array>
 #include <atomic>
 
-#include "net/auth/auth_failures.hpp"
-#include "net/auth/open_attempts.hpp"
-#include "net/auth/request_signature.hpp"
+#include "auth/auth_failures.hpp"
+#include "auth/open_attempts.hpp"
+#include "auth/request_signature.hpp"
 #include "net/hub/hub_client.hpp"
 #include "net/identity/authenticator.hpp"
 

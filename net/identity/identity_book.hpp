@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "net/auth/principal.hpp"
+#include "auth/principal.hpp"
 #include "net/identity/identity_records.hpp"
 #include "net/identity/jwt.hpp"
 #include "net/identity/key_usage.hpp"

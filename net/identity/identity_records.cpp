@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text_out.hpp"
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/rate_windows.hpp"
 #include "base/error.hpp"
-#include "net/auth/rate_windows.hpp"
 #include "net/identity/local_permissions.hpp"
 
 namespace waggle {

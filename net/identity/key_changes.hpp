@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/node_records.hpp"
 #include "base/clock.hpp"
-#include "net/bridge/node_records.hpp"
 #include "net/identity/identity_book.hpp"
 
 namespace waggle {

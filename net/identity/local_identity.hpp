@@ -9,12 +9,12 @@
 #include <memory>
 #include <string>
 
-#include "net/config/settings.hpp"
+#include "config/settings.hpp"
+#include "metrics/metrics.hpp"
 #include "net/identity/identity_book.hpp"
 #include "net/identity/key_changes.hpp"
 #include "net/identity/sessions.hpp"
 #include "net/identity/user_changes.hpp"
-#include "net/metrics/metrics.hpp"
 
 namespace waggle {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/auth/principal.hpp"
+#include "auth/principal.hpp"
 
 namespace waggle {
 

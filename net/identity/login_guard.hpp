@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "net/auth/auth_failures.hpp"
+#include "auth/auth_failures.hpp"
 
 namespace waggle {
 

@@ -1,7 +1,7 @@
 #pragma once
 // A credential for whoever collects metrics: `metrics.scrape_token`, shown as Bearer, calls nothing else (contract auth.md §6).
 // Immutable; any thread.
-#include "net/auth/principal.hpp"
+#include "auth/principal.hpp"
 #include "net/http/types.hpp"
 
 namespace waggle {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/node_records.hpp"
 #include "base/clock.hpp"
-#include "net/bridge/node_records.hpp"
 #include "net/identity/identity_book.hpp"
 #include "net/identity/password_hasher.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "net/bridge/request_scope.hpp"
+#include "net/rest/request_scope.hpp"
 
 namespace waggle::mcp {
 

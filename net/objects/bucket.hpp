@@ -9,9 +9,9 @@
 #include <optional>
 
 #include "base/clock.hpp"
-#include "net/config/bucket_settings.hpp"
+#include "config/bucket_settings.hpp"
+#include "metrics/metrics.hpp"
 #include "net/http/client.hpp"
-#include "net/metrics/metrics.hpp"
 
 namespace waggle {
 

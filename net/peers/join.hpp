@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "net/peers/peer_card.hpp"
+#include "cluster/control/peer_card.hpp"
 
 namespace waggle {
 

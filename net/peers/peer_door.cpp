@@ -6,15 +6,15 @@
 #include <charconv>
 #include <map>
 
+#include "actors/cluster/cluster_audit.hpp"
+#include "actors/cluster/cluster_roll.hpp"
+#include "actors/cluster/membership.hpp"
+#include "actors/cluster/state_comparison.hpp"
+#include "actors/cluster/state_copy.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/codec.hpp"
 #include "net/http/error_body.hpp"
-#include "net/peers/cluster_audit.hpp"
-#include "net/peers/cluster_roll.hpp"
-#include "net/peers/membership.hpp"
 #include "net/peers/peer_wire.hpp"
-#include "net/peers/state_comparison.hpp"
-#include "net/peers/state_copy.hpp"
 
 namespace waggle {
 namespace {

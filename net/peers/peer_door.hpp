@@ -8,8 +8,8 @@
 
 #include "actors/protocol/groups.hpp"
 #include "actors/runtime/runtime.hpp"
+#include "metrics/metrics.hpp"
 #include "net/http/types.hpp"
-#include "net/metrics/metrics.hpp"
 #include "net/peers/peer_trust.hpp"
 
 namespace waggle {

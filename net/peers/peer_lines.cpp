@@ -7,11 +7,11 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/cluster/state_copy.hpp"
 #include "base/clock.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "net/peers/peer_wire.hpp"
-#include "net/peers/state_copy.hpp"
 
 namespace waggle {
 namespace {

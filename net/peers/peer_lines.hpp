@@ -10,9 +10,9 @@
 
 #include "actors/protocol/peer_network.hpp"
 #include "actors/runtime/runtime.hpp"
+#include "cluster/control/member_book.hpp"
+#include "metrics/metrics.hpp"
 #include "net/http/client.hpp"
-#include "net/metrics/metrics.hpp"
-#include "net/peers/member_book.hpp"
 #include "net/peers/peer_wire.hpp"
 
 namespace waggle {

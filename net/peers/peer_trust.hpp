@@ -8,9 +8,9 @@
 #include <boost/asio/ssl/context.hpp>
 #include <memory>
 
+#include "cluster/control/member_book.hpp"
+#include "metrics/metrics.hpp"
 #include "net/http/types.hpp"
-#include "net/metrics/metrics.hpp"
-#include "net/peers/member_book.hpp"
 
 namespace waggle {
 

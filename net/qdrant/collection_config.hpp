@@ -3,7 +3,7 @@
 #include <string>
 
 #include "actors/data/collection_reader.hpp"
-#include "net/config/settings.hpp"
+#include "config/settings.hpp"
 #include "net/qdrant/notes.hpp"
 
 namespace waggle::qdrant {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "net/rest/decoder.hpp"
+#include "storage/json/decoder.hpp"
 #include "storage/payload/path.hpp"
 #include "storage/shard/shard_view.hpp"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/rest/decoder.hpp"
+#include "storage/json/decoder.hpp"
 #include "storage/payload/path.hpp"
 
 namespace waggle::qdrant {

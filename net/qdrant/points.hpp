@@ -7,7 +7,7 @@
 
 #include "base/text_out.hpp"
 #include "net/qdrant/payload_parts.hpp"
-#include "net/rest/decoder.hpp"
+#include "storage/json/decoder.hpp"
 #include "storage/segment/row_source.hpp"
 
 namespace waggle::qdrant {

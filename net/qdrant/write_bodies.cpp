@@ -1,7 +1,7 @@
 #include "net/qdrant/write_bodies.hpp"
 
-#include "net/rest/point_request.hpp"
 #include "net/rest/write_support.hpp"
+#include "storage/json/point_request.hpp"
 
 namespace waggle::qdrant {
 namespace {

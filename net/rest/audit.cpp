@@ -1,9 +1,9 @@
 // What was done (contract rest.md §9, auth.md §13): a tenant reads its own records, an operator all.
 #include <algorithm>
 
+#include "actors/cluster/cluster_audit.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
-#include "net/peers/cluster_audit.hpp"
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_state.hpp"

@@ -3,9 +3,9 @@
 // a vector, a payload or a query. Owned by the node; called on the connections' threads.
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/audit/audit_log.hpp"
+#include "auth/principal.hpp"
 #include "base/crypto.hpp"
-#include "net/audit/audit_log.hpp"
-#include "net/auth/principal.hpp"
 #include "net/http/types.hpp"
 #include "net/rest/routes.hpp"
 

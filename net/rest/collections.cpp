@@ -1,10 +1,9 @@
 // Collections: list, create, read, change, delete, rename, snapshots (contract rest.md §3).
 #include <algorithm>
 
-#include "base/limits.hpp"
 #include "actors/data/collection_state.hpp"
+#include "base/limits.hpp"
 #include "base/uuid.hpp"
-#include "net/rest/collection_request.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/new_owner.hpp"
@@ -12,6 +11,7 @@
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"
 #include "storage/index/encoding.hpp"
+#include "storage/json/collection_request.hpp"
 #include "storage/payload/declared_index.hpp"
 
 namespace waggle::rest {

@@ -6,7 +6,7 @@
 
 #include "base/clock.hpp"
 #include "base/limits.hpp"
-#include "net/bridge/embedding_wire.hpp"
+#include "net/embedding/embedding_wire.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_support.hpp"
 #include "net/rest/write_support.hpp"

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <map>
 
-#include "net/bridge/refusal.hpp"
+#include "actors/client/refusal.hpp"
 #include "net/http/target.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"

@@ -3,14 +3,14 @@
 // write the answer. It throws nothing; a failure becomes the contract's error body in the pipeline.
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/client/database.hpp"
+#include "auth/principal.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
-#include "net/auth/principal.hpp"
-#include "net/bridge/database.hpp"
-#include "net/bridge/request_scope.hpp"
-#include "net/config/settings.hpp"
-#include "net/metrics/metrics.hpp"
-#include "net/rest/decoder.hpp"
+#include "config/settings.hpp"
+#include "metrics/metrics.hpp"
+#include "net/rest/request_scope.hpp"
+#include "storage/json/decoder.hpp"
 
 namespace waggle {
 class authenticator;

@@ -2,10 +2,10 @@
 #include "base/uuid.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/point_request.hpp"
 #include "net/rest/shapes.hpp"
 #include "net/rest/text_request.hpp"
 #include "net/rest/write_support.hpp"
+#include "storage/json/point_request.hpp"
 #include "storage/text/chunking.hpp"
 
 namespace waggle::rest {

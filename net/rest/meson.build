@@ -1,17 +1,17 @@
 # Reading request bodies needs no node: a library of its own, for tests and fuzzers.
 rest_requests_lib = static_library('waggle_rest_requests',
   custom_target(kwargs: core_unit, output: 'rest_requests.unity.cpp', input: [
-    'collection_request.cpp', 'decoder.cpp', 'member_names.cpp', 'point_request.cpp', 'request_shape.cpp',
+    'member_names.cpp', 'request_shape.cpp',
     'search_request.cpp', 'text_chunks.cpp', 'text_request.cpp']),
-  include_directories: root_inc, dependencies: [base_dep, payload_dep, text_dep])
-rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [base_dep, payload_dep, text_dep])
-rest_deps = [rest_requests_dep, graphql_dep, audit_dep, bridge_dep, peers_dep, identity_dep, net_config_dep,
-  net_metrics_dep, tenants_dep, usage_dep]
+  include_directories: root_inc, dependencies: [json_dep, text_dep])
+rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, text_dep])
+rest_deps = [rest_requests_dep, graphql_dep, audit_dep, client_dep, peers_dep, identity_dep, config_dep,
+  metrics_dep, tenancy_dep, transfer_dep, metering_dep]
 rest_lib = static_library('waggle_rest',
   custom_target(kwargs: hot_unit, output: 'pipeline.unity.cpp', input: [
     'audit_trail.cpp', 'handler.cpp', 'open_stream.cpp', 'pipeline.cpp', 'pipeline_records.cpp', 'route_caller.cpp',
     'route_place.cpp', 'routes.cpp', 'server.cpp', 'slow_searches.cpp', 'tenant_census.cpp', 'tenant_gates.cpp',
-    'tenant_metrics.cpp', 'tenant_services.cpp', 'work_metrics.cpp']),
+    'tenant_metrics.cpp', 'tenant_services.cpp', 'work_metrics.cpp', 'request_scope.cpp']),
   custom_target(kwargs: async_unit, output: 'points.unity.cpp', input: [
     'collections.cpp', 'expiry.cpp', 'insert.cpp', 'shapes.cpp', 'vector_pages.cpp', 'vectors.cpp',
     'write_support.cpp', 'chunked_texts.cpp']),

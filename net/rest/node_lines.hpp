@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/peers/membership.hpp"
+#include "actors/cluster/membership.hpp"
 #include "net/rest/node_state.hpp"
 
 namespace waggle::rest {

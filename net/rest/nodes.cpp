@@ -5,13 +5,13 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <map>
 
+#include "actors/cluster/audit_witness.hpp"
+#include "actors/cluster/cluster_roll.hpp"
+#include "actors/cluster/group_changes.hpp"
+#include "actors/cluster/placer.hpp"
+#include "actors/cluster/state_comparison.hpp"
 #include "actors/protocol/groups.hpp"
 #include "base/text_out.hpp"
-#include "net/peers/audit_witness.hpp"
-#include "net/peers/cluster_roll.hpp"
-#include "net/peers/group_changes.hpp"
-#include "net/peers/placer.hpp"
-#include "net/peers/state_comparison.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_lines.hpp"
 #include "net/rest/tenant_services.hpp"

@@ -3,17 +3,17 @@
 #include <algorithm>
 #include <exception>
 
-#include "base/log.hpp"
+#include "actors/client/refusal.hpp"
+#include "actors/cluster/membership.hpp"
+#include "actors/cluster/tenant_mover.hpp"
 #include "base/limits.hpp"
+#include "base/log.hpp"
 #include "base/text_out.hpp"
-#include "net/bridge/refusal.hpp"
-#include "net/graphql/answer.hpp"
+#include "graphql/answer.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
-#include "net/peers/membership.hpp"
 #include "net/peers/request_forwarder.hpp"
-#include "net/peers/tenant_mover.hpp"
 #include "net/peers/write_concern.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/qdrant_handlers.hpp"

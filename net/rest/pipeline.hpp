@@ -10,13 +10,13 @@
 #include <atomic>
 #include <vector>
 
+#include "actors/client/database.hpp"
+#include "config/settings.hpp"
+#include "metrics/metrics.hpp"
+#include "net/http/types.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/identity/scrape_token.hpp"
-#include "net/bridge/database.hpp"
-#include "net/config/settings.hpp"
-#include "net/http/types.hpp"
 #include "net/peers/write_concern.hpp"
-#include "net/metrics/metrics.hpp"
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"

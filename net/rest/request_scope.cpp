@@ -1,4 +1,4 @@
-#include "net/bridge/request_scope.hpp"
+#include "net/rest/request_scope.hpp"
 
 #include <algorithm>
 

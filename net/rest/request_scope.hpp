@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
+#include "auth/principal.hpp"
+#include "auth/rate_windows.hpp"
 #include "base/tenant_context.hpp"
-#include "net/auth/principal.hpp"
-#include "net/auth/rate_windows.hpp"
 #include "net/http/types.hpp"
 #include "storage/apply/records.hpp"
 

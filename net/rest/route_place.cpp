@@ -1,7 +1,7 @@
 #include "net/rest/route_place.hpp"
 
+#include "actors/cluster/membership.hpp"
 #include "base/uuid.hpp"
-#include "net/peers/membership.hpp"
 
 namespace waggle::rest {
 

@@ -1,7 +1,7 @@
 #pragma once
 // In a cluster: which node a request is for. Pure; any thread.
+#include "auth/principal.hpp"
 #include "base/ids.hpp"
-#include "net/auth/principal.hpp"
 #include "net/http/types.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/routes.hpp"

@@ -2,7 +2,7 @@
 // What every search asks for besides its query. Pure; any thread.
 #include <optional>
 
-#include "net/rest/decoder.hpp"
+#include "storage/json/decoder.hpp"
 #include "storage/payload/filter.hpp"
 
 namespace waggle::rest {

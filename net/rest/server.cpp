@@ -1,7 +1,7 @@
 // Health, status, statistics, metrics, documentation (contract rest.md §2).
 #include <algorithm>
 
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/openapi.hpp"

@@ -2,10 +2,10 @@
 // itself where it can, or else with the shard that it is at home in.
 #include <algorithm>
 
+#include "actors/cluster/placer.hpp"
+#include "actors/cluster/state_comparison.hpp"
+#include "actors/cluster/tenant_mover.hpp"
 #include "base/text_out.hpp"
-#include "net/peers/placer.hpp"
-#include "net/peers/state_comparison.hpp"
-#include "net/peers/tenant_mover.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_lines.hpp"
 #include "net/rest/tenant_services.hpp"

@@ -3,8 +3,8 @@
 #include <memory>
 #include <mutex>
 
+#include "auth/rate_windows.hpp"
 #include "base/tenant_map.hpp"
-#include "net/auth/rate_windows.hpp"
 
 namespace waggle::rest {
 

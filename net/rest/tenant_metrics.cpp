@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "net/bridge/refusal.hpp"
+#include "actors/client/refusal.hpp"
 #include "net/http/error_body.hpp"
 
 namespace waggle::rest {

@@ -12,13 +12,13 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/metering/tenant_limits.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "actors/runtime/types.hpp"
-#include "net/bridge/request_scope.hpp"
-#include "net/config/settings.hpp"
-#include "net/metrics/metrics.hpp"
+#include "config/settings.hpp"
+#include "metrics/metrics.hpp"
+#include "net/rest/request_scope.hpp"
 #include "net/rest/routes.hpp"
-#include "net/usage/tenant_limits.hpp"
 
 namespace waggle::rest {
 

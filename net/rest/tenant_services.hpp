@@ -1,17 +1,17 @@
 #pragma once
 // What the front end knows of tenants beside their data: limits, accounts, usage. Made by the node; members are thread-safe.
+#include "actors/client/tenant_roll.hpp"
+#include "actors/metering/growth_adviser.hpp"
+#include "actors/metering/limits_source.hpp"
+#include "actors/metering/operation_log.hpp"
+#include "actors/metering/usage_meter.hpp"
+#include "actors/metering/usage_writer.hpp"
 #include "actors/protocol/account_board.hpp"
-#include "net/bridge/tenant_roll.hpp"
+#include "actors/tenancy/hub_events.hpp"
+#include "actors/transfer/tenant_migration.hpp"
 #include "net/rest/slow_searches.hpp"
 #include "net/rest/tenant_gates.hpp"
 #include "net/rest/tenant_metrics.hpp"
-#include "net/tenants/hub_events.hpp"
-#include "net/tenants/tenant_migration.hpp"
-#include "net/usage/growth_adviser.hpp"
-#include "net/usage/limits_source.hpp"
-#include "net/usage/operation_log.hpp"
-#include "net/usage/usage_meter.hpp"
-#include "net/usage/usage_writer.hpp"
 
 namespace waggle {
 class authenticator;

@@ -1,9 +1,9 @@
 // What operators do with whole tenants, and HiveHub's news of them (contract tenancy.md §5, §8, hub.md §8).
 #include <algorithm>
 
+#include "actors/tenancy/hub_events.hpp"
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
-#include "net/audit/audit_key.hpp"
 #include "net/http/target.hpp"
 #include "net/http/types.hpp"
 #include "net/rest/handlers.hpp"
@@ -11,7 +11,7 @@
 #include "net/rest/node_state.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/usage_shapes.hpp"
-#include "net/tenants/hub_events.hpp"
+#include "storage/audit/audit_key.hpp"
 #include "storage/payload/datetime.hpp"
 
 namespace waggle::rest {

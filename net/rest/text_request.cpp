@@ -3,8 +3,8 @@
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
-#include "net/rest/point_request.hpp"
 #include "net/rest/text_chunks.hpp"
+#include "storage/json/point_request.hpp"
 #include "storage/text/chunking.hpp"
 
 namespace waggle::rest {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "net/rest/decoder.hpp"
+#include "storage/json/decoder.hpp"
 
 namespace waggle::rest {
 

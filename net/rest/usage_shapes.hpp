@@ -3,8 +3,8 @@
 #include <optional>
 #include <string>
 
+#include "actors/metering/tenant_limits.hpp"
 #include "base/text_out.hpp"
-#include "net/usage/tenant_limits.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle::rest {

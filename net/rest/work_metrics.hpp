@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
 
 namespace waggle::rest {
 

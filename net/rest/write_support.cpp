@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/client/refusal.hpp"
+#include "actors/cluster/membership.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
-#include "net/bridge/refusal.hpp"
-#include "net/peers/membership.hpp"
 #include "net/rest/growth.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/route_caller.hpp"

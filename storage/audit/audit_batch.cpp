@@ -1,4 +1,4 @@
-#include "net/audit/audit_batch.hpp"
+#include "storage/audit/audit_batch.hpp"
 
 namespace waggle {
 namespace {

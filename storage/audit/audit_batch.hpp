@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "net/audit/audit_chain.hpp"
+#include "storage/audit/audit_chain.hpp"
 
 namespace waggle {
 

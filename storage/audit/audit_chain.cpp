@@ -1,4 +1,4 @@
-#include "net/audit/audit_chain.hpp"
+#include "storage/audit/audit_chain.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "net/audit/audit_entry.hpp"
+#include "storage/audit/audit_entry.hpp"
 
 #include <initializer_list>
 

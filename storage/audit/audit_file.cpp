@@ -1,4 +1,4 @@
-#include "net/audit/audit_file.hpp"
+#include "storage/audit/audit_file.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

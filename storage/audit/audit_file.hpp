@@ -6,9 +6,9 @@
 #include <string>
 
 #include "base/error.hpp"
-#include "net/audit/audit_chain.hpp"
-#include "net/audit/audit_key.hpp"
-#include "net/audit/audit_verify.hpp"
+#include "storage/audit/audit_chain.hpp"
+#include "storage/audit/audit_key.hpp"
+#include "storage/audit/audit_verify.hpp"
 
 namespace waggle {
 

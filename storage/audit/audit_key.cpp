@@ -1,4 +1,4 @@
-#include "net/audit/audit_key.hpp"
+#include "storage/audit/audit_key.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/pem.h>

@@ -1,4 +1,4 @@
-#include "net/audit/audit_pages.hpp"
+#include "storage/audit/audit_pages.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/audit/audit_reader.hpp"
+#include "storage/audit/audit_reader.hpp"
 
 namespace waggle {
 

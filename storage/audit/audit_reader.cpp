@@ -1,4 +1,4 @@
-#include "net/audit/audit_reader.hpp"
+#include "storage/audit/audit_reader.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -9,7 +9,7 @@
 #include <cstring>
 #include <ctime>
 
-#include "net/audit/audit_verify.hpp"
+#include "storage/audit/audit_verify.hpp"
 
 namespace waggle {
 namespace fs = std::filesystem;

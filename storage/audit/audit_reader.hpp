@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "net/audit/audit_entry.hpp"
+#include "storage/audit/audit_entry.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/audit/audit_verify.hpp"
+#include "storage/audit/audit_verify.hpp"
 
 #include <fcntl.h>
 #include <sys/mman.h>

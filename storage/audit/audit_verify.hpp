@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "net/audit/audit_chain.hpp"
-#include "net/audit/audit_key.hpp"
+#include "storage/audit/audit_chain.hpp"
+#include "storage/audit/audit_key.hpp"
 
 namespace waggle {
 

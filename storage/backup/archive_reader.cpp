@@ -1,7 +1,7 @@
-#include "net/backups/archive_reader.hpp"
+#include "storage/backup/archive_reader.hpp"
 
-#include "net/backups/json_archive_reader.hpp"
-#include "net/backups/native_archive_reader.hpp"
+#include "storage/backup/json_archive_reader.hpp"
+#include "storage/backup/native_archive_reader.hpp"
 
 namespace waggle {
 

@@ -8,9 +8,9 @@
 #include <optional>
 #include <vector>
 
-#include "net/backups/collection_settings.hpp"
-#include "net/backups/native_codec.hpp"
-#include "net/backups/work_watch.hpp"
+#include "storage/backup/collection_settings.hpp"
+#include "storage/backup/native_codec.hpp"
+#include "storage/backup/work_watch.hpp"
 
 namespace waggle {
 

@@ -1,7 +1,7 @@
-#include "net/backups/archive_writer.hpp"
+#include "storage/backup/archive_writer.hpp"
 
-#include "net/backups/canonical_json.hpp"
-#include "net/backups/collection_settings.hpp"
+#include "storage/backup/canonical_json.hpp"
+#include "storage/backup/collection_settings.hpp"
 
 namespace waggle {
 namespace {

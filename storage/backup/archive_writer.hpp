@@ -2,10 +2,10 @@
 // A backup's content: one JSON document (contract backup.md §4), written from a consistent view. Memory is bounded by a page of points.
 // Blocking; one thread.
 #include "base/json.hpp"
-#include "net/backups/backup_file.hpp"
-#include "net/backups/backup_record.hpp"
-#include "net/backups/tenant_view.hpp"
-#include "net/backups/work_watch.hpp"
+#include "storage/backup/backup_file.hpp"
+#include "storage/backup/backup_record.hpp"
+#include "storage/backup/tenant_view.hpp"
+#include "storage/backup/work_watch.hpp"
 
 namespace waggle {
 

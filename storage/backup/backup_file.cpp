@@ -1,4 +1,4 @@
-#include "net/backups/backup_file.hpp"
+#include "storage/backup/backup_file.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -13,9 +13,9 @@
 #include "base/error.hpp"
 #include "base/ids.hpp"
 #include "base/uuid.hpp"
-#include "net/backups/backup_record.hpp"
-#include "net/backups/work_watch.hpp"
 #include "net/http/gzip_packer.hpp"
+#include "storage/backup/backup_record.hpp"
+#include "storage/backup/work_watch.hpp"
 #include "storage/seal/cipher.hpp"
 
 namespace waggle {

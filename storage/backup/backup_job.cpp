@@ -1,11 +1,11 @@
-#include "net/backups/backup_job.hpp"
+#include "storage/backup/backup_job.hpp"
 
 #include <algorithm>
 #include <array>
 
 #include "base/checksum.hpp"
 #include "base/uuid.hpp"
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 // A backup or restore at work, or one that has ended: what `/hub/jobs` shows. In the log, so that every node knows how it ended. Pure; any thread.
-#include "net/backups/backup_record.hpp"
+#include "storage/backup/backup_record.hpp"
 
 namespace waggle {
 

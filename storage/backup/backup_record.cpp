@@ -1,8 +1,8 @@
-#include "net/backups/backup_record.hpp"
+#include "storage/backup/backup_record.hpp"
 
 #include <array>
 
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

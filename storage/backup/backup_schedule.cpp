@@ -1,4 +1,4 @@
-#include "net/backups/backup_schedule.hpp"
+#include "storage/backup/backup_schedule.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #pragma once
 // When a user's backups are made by themselves, and what became of the last one: a record in the log, one for each user. Pure; any thread.
-#include "net/backups/backup_record.hpp"
+#include "storage/backup/backup_record.hpp"
 
 namespace waggle {
 

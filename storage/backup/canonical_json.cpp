@@ -1,4 +1,4 @@
-#include "net/backups/canonical_json.hpp"
+#include "storage/backup/canonical_json.hpp"
 
 #include <algorithm>
 #include <charconv>

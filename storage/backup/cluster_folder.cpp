@@ -1,4 +1,4 @@
-#include "net/cluster_backups/cluster_folder.hpp"
+#include "storage/backup/cluster_folder.hpp"
 
 #include "storage/kv/directory.hpp"
 

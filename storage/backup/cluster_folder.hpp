@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "net/cluster_backups/cluster_manifest.hpp"
+#include "storage/backup/cluster_manifest.hpp"
 
 namespace waggle {
 

@@ -1,8 +1,8 @@
-#include "net/cluster_backups/cluster_job.hpp"
+#include "storage/backup/cluster_job.hpp"
 
 #include <array>
 
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

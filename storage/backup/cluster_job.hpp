@@ -7,8 +7,8 @@
 
 #include "base/error.hpp"
 #include "base/text_out.hpp"
-#include "net/backups/backup_job.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/backup/backup_job.hpp"
 
 namespace waggle {
 

@@ -1,10 +1,10 @@
-#include "net/cluster_backups/cluster_manifest.hpp"
+#include "storage/backup/cluster_manifest.hpp"
 
 #include <algorithm>
 
 #include "base/crypto.hpp"
 #include "base/ids.hpp"
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 namespace {

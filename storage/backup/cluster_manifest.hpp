@@ -9,8 +9,8 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
-#include "net/backups/backup_file.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/backup/backup_file.hpp"
 
 namespace waggle {
 

@@ -1,8 +1,8 @@
-#include "net/backups/collection_settings.hpp"
+#include "storage/backup/collection_settings.hpp"
 
-#include "net/bridge/request_scope.hpp"
-#include "net/rest/collection_request.hpp"
-#include "net/rest/decoder.hpp"
+#include "net/rest/request_scope.hpp"
+#include "storage/json/collection_request.hpp"
+#include "storage/json/decoder.hpp"
 #include "storage/payload/declared_index.hpp"
 
 namespace waggle {

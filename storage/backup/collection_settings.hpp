@@ -5,7 +5,7 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
-#include "net/config/settings.hpp"
+#include "config/settings.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/copies/export_file.hpp"
+#include "storage/backup/export_file.hpp"
 
 namespace waggle {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "net/backups/backup_file.hpp"
+#include "storage/backup/backup_file.hpp"
 
 namespace waggle {
 

@@ -1,8 +1,8 @@
-#include "net/backups/json_archive_reader.hpp"
+#include "storage/backup/json_archive_reader.hpp"
 
 #include <charconv>
 
-#include "net/rest/point_request.hpp"
+#include "storage/json/point_request.hpp"
 
 namespace waggle {
 namespace {

@@ -3,10 +3,10 @@
 #include <set>
 
 #include "base/limits.hpp"
-#include "net/backups/archive_reader.hpp"
-#include "net/backups/archive_writer.hpp"
-#include "net/backups/json_pieces.hpp"
 #include "net/http/body_coding.hpp"
+#include "storage/backup/archive_reader.hpp"
+#include "storage/backup/archive_writer.hpp"
+#include "storage/backup/json_pieces.hpp"
 
 namespace waggle {
 

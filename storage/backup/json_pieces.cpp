@@ -1,4 +1,4 @@
-#include "net/backups/json_pieces.hpp"
+#include "storage/backup/json_pieces.hpp"
 
 #include "base/text_out.hpp"
 

@@ -1,9 +1,9 @@
-#include "net/backups/native_archive_reader.hpp"
+#include "storage/backup/native_archive_reader.hpp"
 
 #include <algorithm>
 
-#include "net/backups/backup_file.hpp"
-#include "net/backups/json_pieces.hpp"
+#include "storage/backup/backup_file.hpp"
+#include "storage/backup/json_pieces.hpp"
 
 namespace waggle {
 namespace {

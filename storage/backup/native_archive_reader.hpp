@@ -3,8 +3,8 @@
 // before it have, entry by entry, the newest counts. Memory grows with a frame for each file. Blocking; one thread at a time.
 #include <set>
 
-#include "net/backups/archive_reader.hpp"
-#include "net/backups/native_file.hpp"
+#include "storage/backup/archive_reader.hpp"
+#include "storage/backup/native_file.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/backups/native_changes.hpp"
+#include "storage/backup/native_changes.hpp"
 
 #include <algorithm>
 

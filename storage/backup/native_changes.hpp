@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "net/backups/native_file.hpp"
-#include "net/backups/tenant_view.hpp"
+#include "storage/backup/native_file.hpp"
+#include "storage/backup/tenant_view.hpp"
 
 namespace waggle {
 

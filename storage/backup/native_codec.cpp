@@ -1,11 +1,11 @@
-#include "net/backups/native_codec.hpp"
+#include "storage/backup/native_codec.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
 
 #include "base/checksum.hpp"
-#include "net/backups/json_pieces.hpp"
+#include "storage/backup/json_pieces.hpp"
 #include "storage/log/lz4_block.hpp"
 #include "storage/payload/payload.hpp"
 

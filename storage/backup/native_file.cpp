@@ -1,10 +1,10 @@
-#include "net/backups/native_file.hpp"
+#include "storage/backup/native_file.hpp"
 
 #include <algorithm>
 
 #include "base/json.hpp"
 #include "base/limits.hpp"
-#include "net/backups/json_pieces.hpp"
+#include "storage/backup/json_pieces.hpp"
 
 namespace waggle::native {
 namespace {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
-#include "net/backups/native_codec.hpp"
-#include "net/backups/native_merkle.hpp"
+#include "storage/backup/native_codec.hpp"
+#include "storage/backup/native_merkle.hpp"
 
 namespace waggle::native {
 

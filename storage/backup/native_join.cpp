@@ -1,8 +1,8 @@
-#include "net/backups/native_join.hpp"
+#include "storage/backup/native_join.hpp"
 
-#include "net/backups/json_pieces.hpp"
-#include "net/backups/native_archive_reader.hpp"
-#include "net/backups/native_output.hpp"
+#include "storage/backup/json_pieces.hpp"
+#include "storage/backup/native_archive_reader.hpp"
+#include "storage/backup/native_output.hpp"
 
 namespace waggle {
 namespace {

@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <vector>
 
-#include "net/backups/archive_reader.hpp"
-#include "net/backups/backup_file.hpp"
-#include "net/backups/backup_record.hpp"
-#include "net/backups/work_watch.hpp"
+#include "storage/backup/archive_reader.hpp"
+#include "storage/backup/backup_file.hpp"
+#include "storage/backup/backup_record.hpp"
+#include "storage/backup/work_watch.hpp"
 
 namespace waggle {
 

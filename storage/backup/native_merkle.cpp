@@ -1,4 +1,4 @@
-#include "net/backups/native_merkle.hpp"
+#include "storage/backup/native_merkle.hpp"
 
 #include <algorithm>
 

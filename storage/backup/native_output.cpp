@@ -1,4 +1,4 @@
-#include "net/backups/native_output.hpp"
+#include "storage/backup/native_output.hpp"
 
 namespace waggle {
 namespace {

@@ -2,10 +2,10 @@
 // Writes the frames of a native backup (docs/internals/formats/backup.md) in their order. Memory is bounded by one of them. Blocking; one thread.
 //
 //   begin ─▶ (begin_collection ─▶ add… ─▶ add_graph… ─▶ end_collection)… ─▶ end
-#include "net/backups/backup_file.hpp"
-#include "net/backups/native_codec.hpp"
-#include "net/backups/native_merkle.hpp"
-#include "net/backups/work_watch.hpp"
+#include "storage/backup/backup_file.hpp"
+#include "storage/backup/native_codec.hpp"
+#include "storage/backup/native_merkle.hpp"
+#include "storage/backup/work_watch.hpp"
 
 namespace waggle {
 

@@ -1,12 +1,12 @@
-#include "net/backups/native_writer.hpp"
+#include "storage/backup/native_writer.hpp"
 
 #include <algorithm>
 
 #include "base/limits.hpp"
 #include "base/log.hpp"
-#include "net/backups/archive_writer.hpp"
-#include "net/backups/collection_settings.hpp"
-#include "net/backups/native_output.hpp"
+#include "storage/backup/archive_writer.hpp"
+#include "storage/backup/collection_settings.hpp"
+#include "storage/backup/native_output.hpp"
 
 namespace waggle {
 namespace {

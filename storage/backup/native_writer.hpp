@@ -1,11 +1,11 @@
 #pragma once
 // Writes a native backup from a consistent view (docs/internals/formats/backup.md). Memory is bounded by a page of points, and by the ids that
 // changed. Blocking; one thread.
-#include "net/backups/backup_file.hpp"
-#include "net/backups/backup_record.hpp"
-#include "net/backups/graph_source.hpp"
-#include "net/backups/native_changes.hpp"
-#include "net/backups/work_watch.hpp"
+#include "actors/backup/graph_source.hpp"
+#include "storage/backup/backup_file.hpp"
+#include "storage/backup/backup_record.hpp"
+#include "storage/backup/native_changes.hpp"
+#include "storage/backup/work_watch.hpp"
 
 namespace waggle {
 

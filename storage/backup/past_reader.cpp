@@ -1,7 +1,7 @@
-#include "net/backups/past_reader.hpp"
+#include "storage/backup/past_reader.hpp"
 
 #include "base/codec.hpp"
-#include "net/backups/native_codec.hpp"
+#include "storage/backup/native_codec.hpp"
 
 namespace waggle {
 

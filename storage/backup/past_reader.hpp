@@ -1,8 +1,8 @@
 #pragma once
 // A tenant's past as a backup that was never written: its collections at one position, as a stream of points. Blocking; one thread at a time.
-#include "net/backups/archive_reader.hpp"
-#include "net/backups/native_merkle.hpp"
-#include "net/backups/tenant_view.hpp"
+#include "storage/backup/archive_reader.hpp"
+#include "storage/backup/native_merkle.hpp"
+#include "storage/backup/tenant_view.hpp"
 
 namespace waggle {
 

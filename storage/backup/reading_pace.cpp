@@ -1,4 +1,4 @@
-#include "net/backups/reading_pace.hpp"
+#include "storage/backup/reading_pace.hpp"
 
 #include <algorithm>
 #include <thread>

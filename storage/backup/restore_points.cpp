@@ -1,4 +1,4 @@
-#include "net/backups/restore_points.hpp"
+#include "storage/backup/restore_points.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "net/backups/tenant_view.hpp"
+#include "storage/backup/tenant_view.hpp"
 
 #include <algorithm>
 

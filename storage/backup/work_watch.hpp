@@ -1,6 +1,6 @@
 #pragma once
 // What long work on points looks at while it goes on, and what it tells of itself. Any thread; what it points to outlives it.
-#include "net/backups/reading_pace.hpp"
+#include "storage/backup/reading_pace.hpp"
 
 namespace waggle {
 

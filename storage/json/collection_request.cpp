@@ -1,4 +1,4 @@
-#include "net/rest/collection_request.hpp"
+#include "storage/json/collection_request.hpp"
 
 #include <utility>
 

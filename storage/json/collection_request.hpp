@@ -2,8 +2,8 @@
 // The body that creates a collection. Whether the embedding provider exists is the node's to judge. Pure; any thread.
 #include <functional>
 
-#include "net/config/settings.hpp"
-#include "net/rest/decoder.hpp"
+#include "config/settings.hpp"
+#include "storage/json/decoder.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle::rest {

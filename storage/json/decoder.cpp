@@ -1,4 +1,4 @@
-#include "net/rest/decoder.hpp"
+#include "storage/json/decoder.hpp"
 
 #include <algorithm>
 #include <cmath>

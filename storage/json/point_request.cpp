@@ -1,4 +1,4 @@
-#include "net/rest/point_request.hpp"
+#include "storage/json/point_request.hpp"
 
 #include "base/time_slice.hpp"
 #include "base/uuid.hpp"

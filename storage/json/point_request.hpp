@@ -3,7 +3,7 @@
 #include <functional>
 #include <vector>
 
-#include "net/rest/decoder.hpp"
+#include "storage/json/decoder.hpp"
 
 namespace waggle::rest {
 

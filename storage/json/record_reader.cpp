@@ -1,4 +1,4 @@
-#include "net/bridge/record_reader.hpp"
+#include "storage/json/record_reader.hpp"
 
 namespace waggle {
 

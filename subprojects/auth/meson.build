@@ -1,6 +1,9 @@
-net_auth_lib = static_library('waggle_net_auth',
-  custom_target(kwargs: core_unit, output: 'auth.unity.cpp', input: [
-    'auth_failures.cpp', 'client_address.cpp', 'ip_address.cpp', 'ip_rules.cpp', 'nonce_store.cpp',
-    'permissions.cpp', 'rate_windows.cpp', 'request_signature.cpp']),
-  include_directories: root_inc, dependencies: base_dep)
-net_auth_dep = declare_dependency(link_with: net_auth_lib, dependencies: base_dep)
+project('auth', 'cpp', version: '0.1.0', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+deps = [subproject('base').get_variable('base_dep')]
+unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']
+auth_lib = static_library('waggle_auth',
+  custom_target(command: unity, output: 'auth.unity.cpp', input: [
+    'auth/auth_failures.cpp', 'auth/client_address.cpp', 'auth/ip_address.cpp', 'auth/ip_rules.cpp',
+    'auth/nonce_store.cpp', 'auth/permissions.cpp', 'auth/rate_windows.cpp', 'auth/request_signature.cpp']),
+  cpp_args: ['-Wno-unused-parameter', '-Wno-missing-field-initializers'], dependencies: deps)
+auth_dep = declare_dependency(link_with: auth_lib, include_directories: include_directories('.'), dependencies: deps)

@@ -1,6 +1,12 @@
-net_config_lib = static_library('waggle_net_config',
-  custom_target(kwargs: core_unit, output: 'config.unity.cpp', input: [
-    'config.cpp', 'file_layer.cpp', 'flat_layers.cpp', 'home_path.cpp', 'key_table.cpp', 'keys.cpp',
-    'operator_key.cpp', 'raw_tree.cpp', 'rules.cpp', 's3_credentials.cpp', 'values.cpp']),
-  override_options: cold_code, include_directories: root_inc, dependencies: [base_dep, net_auth_dep, yaml_dep])
-net_config_dep = declare_dependency(link_with: net_config_lib, dependencies: [base_dep, net_auth_dep, yaml_dep])
+project('config', 'cpp', version: '0.1.0', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+deps = [subproject('base').get_variable('base_dep'), subproject('auth').get_variable('auth_dep'),
+  dependency('yaml-cpp')]
+unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']
+config_lib = static_library('waggle_config',
+  custom_target(command: unity, output: 'config.unity.cpp', input: [
+    'config/config.cpp', 'config/file_layer.cpp', 'config/flat_layers.cpp', 'config/home_path.cpp',
+    'config/key_table.cpp', 'config/keys.cpp', 'config/operator_key.cpp', 'config/raw_tree.cpp', 'config/rules.cpp',
+    'config/s3_credentials.cpp', 'config/values.cpp']),
+  cpp_args: ['-Wno-unused-parameter', '-Wno-missing-field-initializers'], override_options: ['optimization=1'],
+  dependencies: deps)
+config_dep = declare_dependency(link_with: config_lib, include_directories: include_directories('.'), dependencies: deps)

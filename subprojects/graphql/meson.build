@@ -1,6 +1,11 @@
+project('graphql', 'cpp', version: '0.1.0', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+meson.get_compiler('cpp').has_header('tao/pegtl.hpp', required: true)
+deps = [subproject('base').get_variable('base_dep')]
+unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']
 graphql_lib = static_library('waggle_graphql',
-  custom_target(kwargs: core_unit, output: 'graphql.unity.cpp', input: [
-    'answer.cpp', 'cost.cpp', 'input.cpp', 'introspection.cpp', 'parser.cpp', 'plan.cpp', 'schema.cpp',
-    'syntax.cpp', 'text_value.cpp', 'tree_builder.cpp', 'validation.cpp']),
-  include_directories: root_inc, dependencies: base_dep)
-graphql_dep = declare_dependency(link_with: graphql_lib, dependencies: base_dep)
+  custom_target(command: unity, output: 'graphql.unity.cpp', input: [
+    'graphql/answer.cpp', 'graphql/cost.cpp', 'graphql/input.cpp', 'graphql/introspection.cpp', 'graphql/parser.cpp',
+    'graphql/plan.cpp', 'graphql/schema.cpp', 'graphql/syntax.cpp', 'graphql/text_value.cpp',
+    'graphql/tree_builder.cpp', 'graphql/validation.cpp']),
+  cpp_args: ['-Wno-unused-parameter', '-Wno-missing-field-initializers'], dependencies: deps)
+graphql_dep = declare_dependency(link_with: graphql_lib, include_directories: include_directories('.'), dependencies: deps)

@@ -1,6 +1,8 @@
-net_metrics_lib = static_library('waggle_net_metrics',
-  custom_target(kwargs: core_unit, output: 'metrics.unity.cpp', input: [
-    'exposition.cpp', 'metrics.cpp', 'process_metrics.cpp']),
-  include_directories: root_inc, dependencies: [base_dep, prometheus_dep, spdlog_dep, fmt_dep, threads_dep])
-net_metrics_dep = declare_dependency(link_with: net_metrics_lib,
-  dependencies: [base_dep, prometheus_dep, spdlog_dep, fmt_dep, threads_dep])
+project('metrics', 'cpp', version: '0.1.0', license: 'Apache-2.0', default_options: ['cpp_std=c++20'])
+deps = [subproject('base').get_variable('base_dep'), dependency('prometheus-cpp-core'), dependency('threads')]
+unity = [find_program('waggle-unity'), '@OUTPUT@', '@INPUT@']
+metrics_lib = static_library('waggle_metrics',
+  custom_target(command: unity, output: 'metrics.unity.cpp', input: [
+    'metrics/exposition.cpp', 'metrics/metrics.cpp', 'metrics/process_metrics.cpp']),
+  cpp_args: ['-Wno-unused-parameter', '-Wno-missing-field-initializers'], dependencies: deps)
+metrics_dep = declare_dependency(link_with: metrics_lib, include_directories: include_directories('.'), dependencies: deps)

@@ -7,7 +7,7 @@
 
 #include "base/json.hpp"
 #include "fuzz.hpp"
-#include "net/backups/native_file.hpp"
+#include "storage/backup/native_file.hpp"
 
 using namespace waggle;
 using fuzz::require;

@@ -4,7 +4,7 @@
 
 #include "base/names.hpp"
 #include "fuzz.hpp"
-#include "net/graphql/answer.hpp"
+#include "graphql/answer.hpp"
 #include "net/graphql_front/exchange.hpp"
 #include "net/graphql_front/served_schema.hpp"
 

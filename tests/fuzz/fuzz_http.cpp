@@ -8,10 +8,10 @@
 #include "net/http/body_coding.hpp"
 #include "net/http/request_reader.hpp"
 #include "net/http/target.hpp"
-#include "net/rest/collection_request.hpp"
-#include "net/rest/point_request.hpp"
 #include "net/rest/search_request.hpp"
 #include "net/rest/text_request.hpp"
+#include "storage/json/collection_request.hpp"
+#include "storage/json/point_request.hpp"
 #include "storage/payload/payload.hpp"
 
 using namespace waggle;

@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "base/checksum.hpp"
-#include "net/peers/copied_state.hpp"
+#include "cluster/control/copied_state.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "tests/support/raft_release_form.hpp"
 

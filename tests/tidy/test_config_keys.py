@@ -1,4 +1,4 @@
-"""Every setting has a reader: a member of net/config/settings.hpp that nothing outside net/config uses is a key without
+"""Every setting has a reader: a member of subprojects/config/config/settings.hpp that nothing outside subprojects/config uses is a key without
 effect."""
 import os
 import re
@@ -22,7 +22,7 @@ def members(struct_body):
 
 def settings():
     """(section, member): ("server", "host"), …; ("", "data_dir")."""
-    text = read("net/config/settings.hpp")
+    text = read("subprojects/config/config/settings.hpp")
     structs = dict(re.findall(r"struct (\w+) \{\n(.*?)^\};", text, re.M | re.S))
     for line in structs["settings"].splitlines():
         kind, name = line.strip().rstrip(";").split(" ")
@@ -49,7 +49,7 @@ def is_used(section, member, sources):
 def test_every_setting_is_used():
     sources = [read(os.path.join(folder, name))
                for top in SOURCES for folder, _, names in os.walk(os.path.join(ROOT, top)) for name in names
-               if name.endswith((".cpp", ".hpp")) and "net/config" not in folder]
+               if name.endswith((".cpp", ".hpp")) and "subprojects/config" not in folder]
     all_of_them = list(settings())
     assert len(all_of_them) > 30, "the reader of settings.hpp has lost its way"
     unused = [f"{section}.{member}" for section, member in all_of_them if not is_used(section, member, sources)]
@@ -58,11 +58,11 @@ def test_every_setting_is_used():
 
 def test_every_key_in_effect_is_read():
     """A key that is neither `stored` nor `refused` is named by code outside the table."""
-    table = read("net/config/key_table.cpp")
+    table = read("subprojects/config/config/key_table.cpp")
     rows = table.split("key_spec{")[1:]
     keys = [re.match(r'\.path = "([\w.]+)"', row)[1] for row in rows if ".effect" not in row]
     assert len(keys) > 30
-    readers = "".join(map(read, ("net/config/config.cpp", "net/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
+    readers = "".join(map(read, ("subprojects/config/config/config.cpp", "subprojects/config/config/rules.cpp", "tools/waggled/providers.cpp", "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
     unread = [key for key in keys if f'"{key}"' not in readers]
     assert not unread, f"keys that nothing reads: {unread}"
 
@@ -84,7 +84,7 @@ STARTUP_CHECKS = {"auth.require_authentication", "hub.allow_no_isolation", "hub.
 
 
 def table_rows():
-    return {re.match(r'\.path = "([\w.]+)"', row)[1]: row for row in read("net/config/key_table.cpp").split("key_spec{")[1:]}
+    return {re.match(r'\.path = "([\w.]+)"', row)[1]: row for row in read("subprojects/config/config/key_table.cpp").split("key_spec{")[1:]}
 
 
 def test_only_harmless_keys_are_ignored():
@@ -94,6 +94,6 @@ def test_only_harmless_keys_are_ignored():
 
 
 def test_validating_a_key_does_not_count_as_using_it():
-    readers = "".join(map(read, ("net/config/config.cpp", "net/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
+    readers = "".join(map(read, ("subprojects/config/config/config.cpp", "subprojects/config/config/operator_key.cpp", "tools/wagglectl/unlock.cpp", "tools/waggled/providers.cpp",
                                  "tools/waggled/keeping.cpp", "tools/waggled/main.cpp")))
     assert {key for key, row in table_rows().items() if ".effect" not in row and f'"{key}"' not in readers} == STARTUP_CHECKS

@@ -27,7 +27,7 @@ INTERNAL_LIMITS = {
 
 # Limits that are defined next to the code that enforces them, by folder.
 LOCAL_LIMITS = {
-    "net/graphql": ["document_bytes_max"],
+    "subprojects/graphql": ["document_bytes_max"],
     "net/mcp": ["answer_bytes_max", "batch_messages_max", "body_bytes_max"],
     "net/qdrant": ["actions_max", "answer_bytes_max", "keys_max", "look_max", "query_examples_max", "query_steps_max"],
     "net/rest": ["answer_bytes_max", "filtered_skipped_max", "snapshots_max", "top_members_max"],
@@ -114,7 +114,7 @@ def key_notes(spec: dict[str, str]) -> str:
 
 
 def configuration() -> Table:
-    source = read("net/config/key_table.cpp")
+    source = read("subprojects/config/config/key_table.cpp")
     rows: Rows = {}
     for body in re.findall(rf'key_spec\{{((?:{STRING}|[^"}}])*)\}}', source):
         spec = {name: value.strip().strip('"') for name, value in re.findall(rf"\.(\w+) =\s*({STRING}|[^,]+)", body)}

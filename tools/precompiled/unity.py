@@ -1,3 +1,4 @@
+#!/usr/bin/python3
 """Writes a unity file: one translation unit that includes several source files.
 
 Meson's own unity files hold absolute paths, with which ccache misses in every other checkout.
@@ -15,7 +16,8 @@ NEEDS_GLOBAL_SCOPE = re.compile(r"^(namespace [\w:]+ \{|template <>|CAF_|WAGGLE_
 def lines_for(source: Path) -> list[str]:
     """A file of test cases gets a namespace of its own where it can, so that its names are its own."""
     text = source.read_text(encoding="utf-8")
-    include = f'#include "{source.resolve().relative_to(ROOT)}"'
+    path = re.sub(r"^subprojects/\w+/", "", str(source.resolve().relative_to(ROOT)))  # a subproject has its own root
+    include = f'#include "{path}"'
     if "\nTEST_CASE" not in text or NEEDS_GLOBAL_SCOPE.search(text):
         return [include]
     return [*INCLUDE.findall(text), f"namespace {source.stem}_cpp {{", include, "}"]

@@ -3,7 +3,7 @@
 #include <ostream>
 
 #include "base/text_out.hpp"
-#include "net/audit/audit_verify.hpp"
+#include "storage/audit/audit_verify.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/json_access.hpp"
 

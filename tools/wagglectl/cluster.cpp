@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "base/text_out.hpp"
-#include "net/peers/recovery.hpp"
+#include "cluster/control/recovery.hpp"
 #include "tools/wagglectl/duration_option.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"

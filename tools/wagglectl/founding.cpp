@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "base/text_out.hpp"
-#include "net/config/values.hpp"
+#include "config/values.hpp"
 #include "net/peers/join.hpp"
 #include "tools/wagglectl/node_settings.hpp"
 

@@ -23,8 +23,8 @@ wagglectl_lib = static_library('wagglectl',
     'tenants.cpp', 'usage.cpp']),
   override_options: cold_code, cpp_args: version_arg,
   include_directories: root_inc,
-  dependencies: [import_readers_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, net_config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, threads_dep])
+  dependencies: [import_readers_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, threads_dep])
 wagglectl_dep = declare_dependency(link_with: wagglectl_lib, include_directories: root_inc,
-  dependencies: [import_readers_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, net_config_dep, net_http_dep, openssl_dep, peer_files_dep, threads_dep])
+  dependencies: [import_readers_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, threads_dep])
 wagglectl_exe = executable('wagglectl', 'main.cpp', dependencies: wagglectl_dep, include_directories: root_inc,
   install: true)

@@ -1,6 +1,6 @@
 #include "tools/wagglectl/node_settings.hpp"
 
-#include "net/config/config.hpp"
+#include "config/config.hpp"
 
 namespace waggle::ctl {
 

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/config/settings.hpp"
+#include "config/settings.hpp"
 #include "tools/wagglectl/outcome.hpp"
 
 namespace waggle::ctl {

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "net/config/operator_key.hpp"
+#include "config/operator_key.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle::ctl {

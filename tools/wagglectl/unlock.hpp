@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/error.hpp"
-#include "net/config/config.hpp"
+#include "config/config.hpp"
 #include "tools/wagglectl/outcome.hpp"
 
 namespace waggle::ctl {

@@ -1,8 +1,8 @@
 #pragma once
 // What `backup.*` says beside `settings`: where backups go, and how much of tenants' past is kept; and how much of a collection stays at home.
-#include "net/config/bucket_settings.hpp"
-#include "net/config/cluster_backup_settings.hpp"
-#include "net/config/config.hpp"
+#include "config/bucket_settings.hpp"
+#include "config/cluster_backup_settings.hpp"
+#include "config/config.hpp"
 #include "storage/apply/history.hpp"
 
 namespace waggle {

@@ -9,13 +9,13 @@
 #include "actors/runtime/blocking_pool.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/log.hpp"
-#include "net/config/config.hpp"
+#include "config/config.hpp"
 #include "storage/segment/segment.hpp"
+#include "tools/wagglectl/completion.hpp"
+#include "tools/wagglectl/unlock.hpp"
 #include "tools/waggled/node.hpp"
 #include "tools/waggled/providers.hpp"
 #include "tools/waggled/reload.hpp"
-#include "tools/wagglectl/completion.hpp"
-#include "tools/wagglectl/unlock.hpp"
 #include "tools/waggled/version.hpp"
 
 namespace {

@@ -1,7 +1,7 @@
 version_cpp = vcs_tag(command: ['git', 'rev-parse', '--short=7', 'HEAD'], input: 'version.cpp.in', output: 'version.cpp',
   fallback: 'unknown')
-waggled_deps = [mimalloc_dep, routes_dep, spread_dep, identity_dep, tenancy_dep, replication_dep, net_config_dep,
-  wagglectl_dep, cli11_dep]
+waggled_deps = [mimalloc_dep, routes_dep, sharding_dep, identity_dep, tenancy_dep, replication_dep, config_dep,
+  wagglectl_dep, cli11_dep, embedding_dep, objects_dep]
 waggled_lib = static_library('waggled',
   custom_target(kwargs: async_unit, output: 'node.unity.cpp', input: [
     'keeping.cpp', 'node.cpp', 'node_backups.cpp', 'node_metrics.cpp', 'node_peers.cpp', 'node_spread.cpp',

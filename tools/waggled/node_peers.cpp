@@ -5,8 +5,8 @@
 #include <fstream>
 
 #include "base/log.hpp"
-#include "net/config/values.hpp"
-#include "net/peers/copied_state.hpp"
+#include "cluster/control/copied_state.hpp"
+#include "config/values.hpp"
 #include "net/peers/join.hpp"
 #include "net/peers/peer_wire.hpp"
 #include "tools/waggled/node.hpp"

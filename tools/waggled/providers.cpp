@@ -9,7 +9,7 @@
 
 #include "base/json.hpp"
 #include "base/limits.hpp"
-#include "net/config/home_path.hpp"
+#include "config/home_path.hpp"
 
 namespace waggle {
 namespace {

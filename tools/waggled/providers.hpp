@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "net/bridge/embeddings.hpp"
-#include "net/config/config.hpp"
+#include "config/config.hpp"
+#include "net/embedding/embeddings.hpp"
 
 namespace waggle {
 

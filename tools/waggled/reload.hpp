@@ -1,6 +1,6 @@
 #pragma once
 // SIGHUP: reads the configuration again and applies the keys that may change while the node runs. Main's thread.
-#include "net/config/config.hpp"
+#include "config/config.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {

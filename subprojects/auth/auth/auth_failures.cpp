@@ -1,4 +1,4 @@
-#include "net/auth/auth_failures.hpp"
+#include "auth/auth_failures.hpp"
 
 #include <algorithm>
 

@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "net/auth/ip_address.hpp"
+#include "auth/ip_address.hpp"
 
 namespace waggle {
 

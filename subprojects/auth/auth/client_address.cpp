@@ -1,4 +1,4 @@
-#include "net/auth/client_address.hpp"
+#include "auth/client_address.hpp"
 
 #include <algorithm>
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "auth/ip_address.hpp"
 #include "base/error.hpp"
-#include "net/auth/ip_address.hpp"
 
 namespace waggle {
 

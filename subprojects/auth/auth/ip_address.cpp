@@ -1,4 +1,4 @@
-#include "net/auth/ip_address.hpp"
+#include "auth/ip_address.hpp"
 
 #include <arpa/inet.h>
 

@@ -1,4 +1,4 @@
-#include "net/auth/ip_rules.hpp"
+#include "auth/ip_rules.hpp"
 
 namespace waggle {
 

@@ -6,7 +6,7 @@
 //
 // The tenant's steps only ever refuse or let go on. So the global ones can be asked first, before anyone is
 // authenticated, and the tenant's right after: a client is in when both admit it.
-#include "net/auth/ip_address.hpp"
+#include "auth/ip_address.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/auth/nonce_store.hpp"
+#include "auth/nonce_store.hpp"
 
 namespace waggle {
 

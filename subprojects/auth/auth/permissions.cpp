@@ -1,4 +1,4 @@
-#include "net/auth/permissions.hpp"
+#include "auth/permissions.hpp"
 
 #include <algorithm>
 #include <array>

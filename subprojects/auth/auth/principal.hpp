@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
+#include "auth/ip_rules.hpp"
+#include "auth/permissions.hpp"
+#include "auth/rate_windows.hpp"
 #include "base/ids.hpp"
-#include "net/auth/ip_rules.hpp"
-#include "net/auth/permissions.hpp"
-#include "net/auth/rate_windows.hpp"
 
 namespace waggle {
 

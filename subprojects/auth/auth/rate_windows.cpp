@@ -1,4 +1,4 @@
-#include "net/auth/rate_windows.hpp"
+#include "auth/rate_windows.hpp"
 
 #include <algorithm>
 

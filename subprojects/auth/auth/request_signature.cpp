@@ -1,4 +1,4 @@
-#include "net/auth/request_signature.hpp"
+#include "auth/request_signature.hpp"
 
 #include <algorithm>
 #include <charconv>

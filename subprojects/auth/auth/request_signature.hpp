@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/nonce_store.hpp"
 #include "base/error.hpp"
-#include "net/auth/nonce_store.hpp"
 
 namespace waggle {
 

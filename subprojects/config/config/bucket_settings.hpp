@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string>
 
-#include "net/config/s3_credentials.hpp"
+#include "config/s3_credentials.hpp"
 
 namespace waggle {
 

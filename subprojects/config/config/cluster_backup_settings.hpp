@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string>
 
-#include "net/config/config.hpp"
+#include "config/config.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/config/config.hpp"
+#include "config/config.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -6,10 +6,10 @@
 #include <thread>
 #include <tuple>
 
-#include "net/config/bucket_settings.hpp"
-#include "net/config/cluster_backup_settings.hpp"
-#include "net/config/home_path.hpp"
-#include "net/config/layers.hpp"
+#include "config/bucket_settings.hpp"
+#include "config/cluster_backup_settings.hpp"
+#include "config/home_path.hpp"
+#include "config/layers.hpp"
 
 namespace waggle {
 

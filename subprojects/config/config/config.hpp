@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "net/config/keys.hpp"
-#include "net/config/settings.hpp"
-#include "net/config/types.hpp"
+#include "config/keys.hpp"
+#include "config/settings.hpp"
+#include "config/types.hpp"
 
 namespace waggle {
 

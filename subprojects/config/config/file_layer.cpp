@@ -6,9 +6,9 @@
 #include <map>
 #include <set>
 
-#include "net/config/home_path.hpp"
-#include "net/config/layers.hpp"
-#include "net/config/raw_tree.hpp"
+#include "config/home_path.hpp"
+#include "config/layers.hpp"
+#include "config/raw_tree.hpp"
 
 namespace waggle {
 namespace fs = std::filesystem;

@@ -5,7 +5,7 @@
 #include <regex>
 #include <set>
 
-#include "net/config/layers.hpp"
+#include "config/layers.hpp"
 
 extern char** environ;
 

@@ -1,4 +1,4 @@
-#include "net/config/home_path.hpp"
+#include "config/home_path.hpp"
 
 #include <pwd.h>
 #include <unistd.h>

@@ -2,7 +2,7 @@
 #include <array>
 
 #include "base/limits.hpp"
-#include "net/config/keys.hpp"
+#include "config/keys.hpp"
 
 namespace waggle {
 namespace {

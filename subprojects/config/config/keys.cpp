@@ -1,5 +1,5 @@
 // Finding keys in the table: by path, by alias, by section, by likeness.
-#include "net/config/keys.hpp"
+#include "config/keys.hpp"
 
 #include <algorithm>
 #include <map>

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/config/types.hpp"
+#include "config/types.hpp"
 
 namespace waggle {
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "net/config/keys.hpp"
-#include "net/config/types.hpp"
-#include "net/config/values.hpp"
+#include "config/keys.hpp"
+#include "config/types.hpp"
+#include "config/values.hpp"
 
 namespace waggle {
 

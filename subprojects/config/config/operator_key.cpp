@@ -1,4 +1,4 @@
-#include "net/config/operator_key.hpp"
+#include "config/operator_key.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "base/crypto.hpp"
-#include "net/config/values.hpp"
+#include "config/values.hpp"
 
 namespace waggle {
 namespace {

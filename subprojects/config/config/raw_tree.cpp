@@ -1,4 +1,4 @@
-#include "net/config/raw_tree.hpp"
+#include "config/raw_tree.hpp"
 
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>

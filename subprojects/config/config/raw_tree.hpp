@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/config/types.hpp"
+#include "config/types.hpp"
 
 namespace waggle {
 

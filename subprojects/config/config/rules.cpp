@@ -9,9 +9,9 @@
 #include <cctype>
 #include <filesystem>
 
-#include "net/auth/ip_address.hpp"
-#include "net/config/config.hpp"
-#include "net/config/s3_credentials.hpp"
+#include "auth/ip_address.hpp"
+#include "config/config.hpp"
+#include "config/s3_credentials.hpp"
 
 namespace waggle {
 namespace fs = std::filesystem;

@@ -1,9 +1,9 @@
-#include "net/config/s3_credentials.hpp"
+#include "config/s3_credentials.hpp"
 
 #include <boost/property_tree/ini_parser.hpp>
 #include <sstream>
 
-#include "net/config/values.hpp"
+#include "config/values.hpp"
 
 namespace waggle {
 

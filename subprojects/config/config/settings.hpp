@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "net/auth/auth_failures.hpp"
-#include "net/auth/client_address.hpp"
-#include "net/auth/ip_rules.hpp"
-#include "net/auth/rate_windows.hpp"
+#include "auth/auth_failures.hpp"
+#include "auth/client_address.hpp"
+#include "auth/ip_rules.hpp"
+#include "auth/rate_windows.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/config/values.hpp"
+#include "config/values.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

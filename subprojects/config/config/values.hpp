@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "net/config/keys.hpp"
-#include "net/config/types.hpp"
+#include "config/keys.hpp"
+#include "config/types.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/graphql/answer.hpp"
+#include "graphql/answer.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -5,8 +5,8 @@
 #include <variant>
 #include <vector>
 
-#include "net/graphql/introspection.hpp"
-#include "net/graphql/plan.hpp"
+#include "graphql/introspection.hpp"
+#include "graphql/plan.hpp"
 
 namespace waggle::graphql {
 

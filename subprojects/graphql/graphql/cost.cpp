@@ -3,7 +3,7 @@
 #include <map>
 #include <set>
 
-#include "net/graphql/validation.hpp"
+#include "graphql/validation.hpp"
 
 namespace waggle::graphql {
 namespace {

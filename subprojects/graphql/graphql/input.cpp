@@ -1,4 +1,4 @@
-#include "net/graphql/input.hpp"
+#include "graphql/input.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/json.hpp"
-#include "net/graphql/schema.hpp"
+#include "graphql/schema.hpp"
 
 namespace waggle::graphql {
 

@@ -1,4 +1,4 @@
-#include "net/graphql/introspection.hpp"
+#include "graphql/introspection.hpp"
 
 #include "base/text_out.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 // What a schema says about itself, as the data that `__schema` and `__type` choose from (specification §4). Made once;
 // immutable then, any thread.
-#include "net/graphql/schema.hpp"
 #include "base/json.hpp"
+#include "graphql/schema.hpp"
 
 namespace waggle::graphql {
 

@@ -1,8 +1,8 @@
-#include "net/graphql/parser.hpp"
+#include "graphql/parser.hpp"
 
 #include <algorithm>
 
-#include "net/graphql/tree_builder.hpp"
+#include "graphql/tree_builder.hpp"
 
 namespace waggle::graphql {
 namespace {

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "base/error.hpp"
-#include "net/graphql/syntax.hpp"
+#include "graphql/syntax.hpp"
 
 namespace waggle::graphql {
 

@@ -1,4 +1,4 @@
-#include "net/graphql/plan.hpp"
+#include "graphql/plan.hpp"
 
 #include <algorithm>
 #include <set>

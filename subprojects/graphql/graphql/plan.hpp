@@ -3,7 +3,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/graphql/validation.hpp"
+#include "graphql/validation.hpp"
 
 namespace waggle::graphql {
 

@@ -1,4 +1,4 @@
-#include "net/graphql/schema.hpp"
+#include "graphql/schema.hpp"
 
 #include <algorithm>
 

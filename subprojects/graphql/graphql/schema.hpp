@@ -4,7 +4,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "net/graphql/parser.hpp"
+#include "graphql/parser.hpp"
 
 namespace waggle::graphql {
 

@@ -1,4 +1,4 @@
-#include "net/graphql/syntax.hpp"
+#include "graphql/syntax.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "net/graphql/text_value.hpp"
+#include "graphql/text_value.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
-#include "net/graphql/tree_builder.hpp"
+#include "graphql/tree_builder.hpp"
 
-#include "net/graphql/text_value.hpp"
+#include "graphql/text_value.hpp"
 
 namespace waggle::graphql {
 namespace {

@@ -3,8 +3,8 @@
 // belongs to what was begun last. Owned by one call of `parse`.
 #include <string_view>
 
-#include "net/graphql/grammar.hpp"
-#include "net/graphql/parser.hpp"
+#include "graphql/grammar.hpp"
+#include "graphql/parser.hpp"
 
 namespace waggle::graphql {
 

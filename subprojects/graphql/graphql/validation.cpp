@@ -1,5 +1,5 @@
 // One walk over each definition; what an operation's fragments need of variables is put together afterwards.
-#include "net/graphql/validation.hpp"
+#include "graphql/validation.hpp"
 
 #include <algorithm>
 #include <map>

@@ -3,7 +3,7 @@
 // ask for. Pure; any thread.
 #include <vector>
 
-#include "net/graphql/input.hpp"
+#include "graphql/input.hpp"
 
 namespace waggle::graphql {
 

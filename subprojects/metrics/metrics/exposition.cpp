@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "base/text_out.hpp"
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
 
 namespace waggle {
 namespace {

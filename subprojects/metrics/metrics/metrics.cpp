@@ -1,4 +1,4 @@
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
 
 #include <algorithm>
 #include <cassert>

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
 
 namespace waggle {
 namespace {

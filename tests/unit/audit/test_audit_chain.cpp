@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "net/audit/audit_batch.hpp"
-#include "net/audit/audit_verify.hpp"
+#include "storage/audit/audit_batch.hpp"
+#include "storage/audit/audit_verify.hpp"
 
 using namespace waggle;
 

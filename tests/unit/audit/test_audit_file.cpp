@@ -8,8 +8,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "net/audit/audit_file.hpp"
-#include "net/audit/audit_verify.hpp"
+#include "storage/audit/audit_file.hpp"
+#include "storage/audit/audit_verify.hpp"
 
 using namespace waggle;
 namespace fs = std::filesystem;

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <random>
 
-#include "net/audit/audit_pages.hpp"
+#include "storage/audit/audit_pages.hpp"
 
 using namespace waggle;
 

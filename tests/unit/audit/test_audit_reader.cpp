@@ -4,8 +4,8 @@
 
 #include <fstream>
 
-#include "net/audit/audit_chain.hpp"
-#include "net/audit/audit_reader.hpp"
+#include "storage/audit/audit_chain.hpp"
+#include "storage/audit/audit_reader.hpp"
 
 using namespace waggle;
 namespace fs = std::filesystem;

@@ -6,7 +6,7 @@
 #include <map>
 #include <thread>
 
-#include "net/auth/auth_failures.hpp"
+#include "auth/auth_failures.hpp"
 
 using namespace waggle;
 

@@ -4,8 +4,8 @@
 
 #include <bitset>
 
-#include "net/auth/client_address.hpp"
-#include "net/auth/ip_rules.hpp"
+#include "auth/client_address.hpp"
+#include "auth/ip_rules.hpp"
 
 using namespace waggle;
 

@@ -3,8 +3,8 @@
 
 #include <map>
 
+#include "auth/permissions.hpp"
 #include "base/json.hpp"
-#include "net/auth/permissions.hpp"
 
 using namespace waggle;
 

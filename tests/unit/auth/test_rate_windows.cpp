@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "net/auth/rate_windows.hpp"
+#include "auth/rate_windows.hpp"
 
 namespace waggle::test {
 namespace {

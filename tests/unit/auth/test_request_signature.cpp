@@ -4,8 +4,8 @@
 #include <atomic>
 #include <thread>
 
+#include "auth/request_signature.hpp"
 #include "base/crypto.hpp"
-#include "net/auth/request_signature.hpp"
 
 using namespace waggle;
 

@@ -5,9 +5,9 @@
 #include <random>
 #include <sstream>
 
-#include "net/backups/archive_reader.hpp"
-#include "net/backups/archive_writer.hpp"
-#include "net/backups/native_writer.hpp"
+#include "storage/backup/archive_reader.hpp"
+#include "storage/backup/archive_writer.hpp"
+#include "storage/backup/native_writer.hpp"
 #include "tests/unit/apply/machine_world.hpp"
 
 namespace backup_test {

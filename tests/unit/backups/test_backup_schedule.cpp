@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "net/backups/backup_schedule.hpp"
+#include "storage/backup/backup_schedule.hpp"
 
 using namespace waggle;
 

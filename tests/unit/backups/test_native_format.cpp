@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "backup_world.hpp"
-#include "net/backups/native_output.hpp"
+#include "storage/backup/native_output.hpp"
 
 using namespace waggle;
 using namespace backup_test;

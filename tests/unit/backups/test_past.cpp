@@ -4,10 +4,10 @@
 #include <cstdlib>
 
 #include "backup_world.hpp"
-#include "net/backups/past_reader.hpp"
-#include "net/backups/restore_points.hpp"
 #include "storage/apply/group_scan.hpp"
 #include "storage/apply/history.hpp"
+#include "storage/backup/past_reader.hpp"
+#include "storage/backup/restore_points.hpp"
 
 using namespace waggle;
 using namespace backup_test;

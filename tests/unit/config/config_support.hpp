@@ -9,7 +9,7 @@
 #include <fstream>
 #include <string>
 
-#include "net/config/config.hpp"
+#include "config/config.hpp"
 
 namespace waggle::test {
 

@@ -4,8 +4,8 @@
 
 #include <set>
 
+#include "config/values.hpp"
 #include "config_support.hpp"
-#include "net/config/values.hpp"
 
 using namespace waggle;
 using namespace waggle::test;

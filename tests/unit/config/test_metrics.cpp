@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "base/log.hpp"
-#include "net/metrics/metrics.hpp"
+#include "metrics/metrics.hpp"
 
 using namespace waggle;
 

@@ -1,8 +1,8 @@
 // The key that wraps a node's data keys: which settings name it, and what is one.
 #include <doctest/doctest.h>
 
+#include "config/operator_key.hpp"
 #include "config_support.hpp"
-#include "net/config/operator_key.hpp"
 
 using namespace waggle;
 using namespace waggle::test;

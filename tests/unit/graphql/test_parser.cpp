@@ -1,7 +1,7 @@
 // Documents become trees; what is no document is refused at the place where it stops being one.
 #include <doctest/doctest.h>
 
-#include "net/graphql/parser.hpp"
+#include "graphql/parser.hpp"
 
 using namespace waggle::graphql;
 

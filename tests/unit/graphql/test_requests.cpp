@@ -1,7 +1,7 @@
 // From a request to its answer, with a small schema: what is valid, what it costs, and what of the found data is shown.
 #include <doctest/doctest.h>
 
-#include "net/graphql/answer.hpp"
+#include "graphql/answer.hpp"
 
 using namespace waggle;
 using namespace waggle::graphql;

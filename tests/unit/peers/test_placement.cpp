@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <random>
 
-#include "net/peers/comparison_book.hpp"
-#include "net/peers/placement.hpp"
+#include "cluster/control/comparison_book.hpp"
+#include "cluster/control/placement.hpp"
 
 using namespace waggle;
 

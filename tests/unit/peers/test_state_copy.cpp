@@ -3,11 +3,11 @@
 
 #include <fstream>
 
+#include "cluster/control/copied_state.hpp"
+#include "cluster/control/peer_card.hpp"
 #include "cluster/raft/log_codec.hpp"
 #include "cluster/raft/offline_log.hpp"
 #include "cluster/raft/rocks_raft_storage.hpp"
-#include "net/peers/copied_state.hpp"
-#include "net/peers/peer_card.hpp"
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/home_group.hpp"
 #include "tests/unit/kv/child_process.hpp"

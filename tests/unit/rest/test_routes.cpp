@@ -5,9 +5,9 @@
 
 #include "base/json.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/decoder.hpp"
 #include "net/rest/openapi.hpp"
 #include "net/rest/routes.hpp"
+#include "storage/json/decoder.hpp"
 
 using namespace waggle;
 using namespace waggle::rest;

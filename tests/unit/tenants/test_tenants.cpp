@@ -1,8 +1,8 @@
 // Standings, limits of operators, and events that were seen: as records and in memory.
 #include <doctest/doctest.h>
 
-#include "net/tenants/hub_events.hpp"
-#include "net/tenants/standing_book.hpp"
+#include "actors/tenancy/hub_events.hpp"
+#include "actors/tenancy/standing_book.hpp"
 
 using namespace waggle;
 

@@ -5,12 +5,12 @@
 #include <map>
 #include <thread>
 
+#include "actors/metering/hub_limits.hpp"
+#include "actors/metering/usage_meter.hpp"
+#include "actors/metering/usage_report.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "base/clock.hpp"
 #include "base/json.hpp"
-#include "net/usage/hub_limits.hpp"
-#include "net/usage/usage_meter.hpp"
-#include "net/usage/usage_report.hpp"
 
 using namespace waggle;
 

@@ -1,0 +1,7 @@
+admin_deps = [cluster_backups_dep, rest_dep, transfer_dep]
+admin_lib = static_library('waggle_admin',
+  custom_target(kwargs: async_unit, output: 'admin.unity.cpp', input: [
+    'backup_routes.cpp', 'cluster_backup_routes.cpp', 'job_routes.cpp', 'past_routes.cpp', 'schedule_routes.cpp',
+    'transfer_routes.cpp']),
+  override_options: cold_code, include_directories: root_inc, dependencies: admin_deps)
+admin_dep = declare_dependency(link_with: admin_lib, dependencies: admin_deps)

@@ -12,7 +12,7 @@
 #include "base/json.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {

@@ -12,7 +12,7 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
-#include "net/peers/peer_headers.hpp"
+#include "actors/protocol/peer_headers.hpp"
 
 namespace waggle {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "actors/cluster/group_changes.hpp"
 #include "base/log.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {

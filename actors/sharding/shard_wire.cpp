@@ -1,6 +1,6 @@
 #include "actors/sharding/shard_wire.hpp"
 
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "net/peers/write_concern.hpp"
+#include "actors/protocol/write_concern.hpp"
 #include "storage/apply/spread.hpp"
 #include "storage/shard_line.hpp"
 

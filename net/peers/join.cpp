@@ -14,7 +14,7 @@
 #include "base/text_out.hpp"
 #include "net/http/client.hpp"
 #include "net/peers/first_contact.hpp"
-#include "net/peers/peer_headers.hpp"
+#include "actors/protocol/peer_headers.hpp"
 
 namespace waggle {
 namespace {

@@ -14,7 +14,7 @@
 #include "actors/runtime/ask.hpp"
 #include "base/codec.hpp"
 #include "net/http/error_body.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {

@@ -11,7 +11,7 @@
 #include "base/clock.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {

@@ -13,7 +13,7 @@
 #include "cluster/control/member_book.hpp"
 #include "metrics/metrics.hpp"
 #include "net/http/client.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 

@@ -10,7 +10,7 @@
 #include <charconv>
 
 #include "base/uuid.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {

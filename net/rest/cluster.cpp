@@ -5,7 +5,7 @@
 
 #include "base/limits.hpp"
 #include "net/identity/authenticator.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_lines.hpp"
 #include "net/rest/tenant_services.hpp"

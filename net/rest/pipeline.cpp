@@ -14,7 +14,7 @@
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
 #include "net/peers/request_forwarder.hpp"
-#include "net/peers/write_concern.hpp"
+#include "actors/protocol/write_concern.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/qdrant_handlers.hpp"
 #include "net/rest/route_place.hpp"

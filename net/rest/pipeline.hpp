@@ -16,7 +16,7 @@
 #include "net/http/types.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/identity/scrape_token.hpp"
-#include "net/peers/write_concern.hpp"
+#include "actors/protocol/write_concern.hpp"
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"

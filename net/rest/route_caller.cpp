@@ -1,6 +1,6 @@
 // Routes that are called by others (route_caller.hpp): what is left of the pipeline's steps when who asks is known and counted.
 #include "base/clock.hpp"
-#include "net/peers/write_concern.hpp"
+#include "actors/protocol/write_concern.hpp"
 #include "net/rest/pipeline.hpp"
 
 namespace waggle::rest {

@@ -8,7 +8,7 @@
 #include "cluster/control/copied_state.hpp"
 #include "config/values.hpp"
 #include "net/peers/join.hpp"
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {

@@ -1,4 +1,4 @@
-#include "net/peers/peer_wire.hpp"
+#include "actors/protocol/peer_wire.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "net/peers/write_concern.hpp"
+#include "actors/protocol/write_concern.hpp"
 
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>

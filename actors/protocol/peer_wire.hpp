@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/protocol/messages.hpp"
-#include "net/peers/peer_headers.hpp"
+#include "actors/protocol/peer_headers.hpp"
 
 namespace waggle::peer_wire {
 

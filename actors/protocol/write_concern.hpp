@@ -5,9 +5,12 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/protocol/group_status.hpp"
-#include "net/http/types.hpp"
+#include "actors/protocol/peer_rpc.hpp"
 
 namespace waggle {
+
+/// The staleness bound of an eventually consistent read.
+inline constexpr std::int64_t any_age_ms = std::int64_t{1} << 52;
 
 struct write_concern {
   bool all = false;        ///< on every node that answers
@@ -15,19 +18,15 @@ struct write_concern {
   bool more_than_majority() const { return all || copies > 1; }
 };
 
-/// `write_concern` or `X-Waggle-Write-Concern`. VALIDATION_ERROR unless it is majority, all or a number from 1 on.
-result<write_concern> read_write_concern(const http_request& request);
-
 /// How many nodes can have a write of this group.
 inline std::size_t copies_of(const group_status& status) {
   const auto all = status.members();
   return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [](const auto& m) { return m.votes; }));
 }
 
-class peer_lines;
 /// Returns when whatever is committed now is on the disks of as many nodes as wanted. NO_QUORUM when that isn't so in time; the write is
 /// done all the same. Called where the group is led.
-boost::asio::awaitable<result<void>> wait_for_copies(write_concern wanted, const group_status& status, const peer_lines& lines,
+boost::asio::awaitable<result<void>> wait_for_copies(write_concern wanted, const group_status& status, const peer_rpc& lines,
                                                      std::int64_t until_steady_us);
 
 }  // namespace waggle

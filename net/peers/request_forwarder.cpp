@@ -88,6 +88,18 @@ result<std::optional<std::int64_t>> allowed_age_ms(const http_request& request) 
   return std::optional(ms);
 }
 
+result<write_concern> read_write_concern(const http_request& request) {
+  const auto text = request.parameter("write_concern") ? request.parameter("write_concern") : request.header("X-Waggle-Write-Concern");
+  write_concern wanted;
+  if (!text || *text == "majority") return wanted;
+  wanted.all = *text == "all";
+  if (wanted.all) return wanted;
+  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), wanted.copies);
+  if (error != std::errc{} || end != text->data() + text->size() || wanted.copies == 0)
+    return failure::validation("write_concern", "must be majority, all or a number of nodes");
+  return wanted;
+}
+
 /// Gives up a leader that stands still, when another one leads or nobody. An answer that comes while it is made, or is very long, goes on
 /// to the client as it comes: then what is given back is its end.
 boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::uint64_t leader, const group_status& status, const http_request& request,

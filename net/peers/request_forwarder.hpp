@@ -8,15 +8,18 @@
 #include <optional>
 
 #include "actors/protocol/groups.hpp"
+#include "actors/protocol/write_concern.hpp"
 #include "net/http/types.hpp"
 #include "net/peers/passed_stream.hpp"
 #include "net/peers/peer_lines.hpp"
 
 namespace waggle {
 
-inline constexpr std::int64_t any_age_ms = std::int64_t{1} << 52;
 /// How old the answer to a read may be; none: not older than the question. VALIDATION_ERROR.
 result<std::optional<std::int64_t>> allowed_age_ms(const http_request& request);
+
+/// `write_concern` or `X-Waggle-Write-Concern`. VALIDATION_ERROR unless it is majority, all or a number from 1 on.
+result<write_concern> read_write_concern(const http_request& request);
 
 class request_forwarder {
  public:

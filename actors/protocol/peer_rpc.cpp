@@ -1,0 +1,22 @@
+#include "actors/protocol/peer_rpc.hpp"
+
+#include <algorithm>
+
+#include "base/clock.hpp"
+
+namespace waggle {
+
+boost::asio::awaitable<result<std::string>> peer_rpc::call(std::uint64_t peer, std::string_view method,
+                                                           std::string body, int timeout_ms) {
+  auto pending = exchange(peer, method, std::move(body), timeout_ms);
+  auto reply = co_await std::move(pending);
+  if (!reply) co_return reply.error();
+  if (reply->status != peer_reply::ok) co_return failure(ec::not_ready, "status " + std::to_string(reply->status));
+  co_return std::move(reply->body);
+}
+
+int timeout_ms_until(std::int64_t steady_us) {
+  return static_cast<int>(std::max<std::int64_t>(1, (steady_us - system_clock().steady_us()) / 1000));
+}
+
+}  // namespace waggle

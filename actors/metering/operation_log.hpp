@@ -14,7 +14,7 @@
 #include <mutex>
 
 #include "net/hub/hub_client.hpp"
-#include "net/hub/operation_record.hpp"
+#include "actors/metering/operation_record.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "net/hub/operation_record.hpp"
+#include "actors/metering/operation_record.hpp"
 
 #include "base/crypto.hpp"
 #include "base/text_out.hpp"

@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "base/json.hpp"
-#include "net/hub/operation_record.hpp"
+#include "actors/metering/operation_record.hpp"
 
 using namespace waggle;
 

@@ -10,15 +10,14 @@
 #include <regex>
 #include <vector>
 
+#include "actors/protocol/hub_api.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_question.hpp"
-#include "net/hub/status_memory.hpp"
 
 namespace waggle {
 
-class hub_client {
+class hub_client final : public hub_api {
  public:
-  using collection_uuid_bytes = std::array<std::uint8_t, 16>;
   /// VALIDATION_ERROR that names the key of the configuration which can't be used.
   static result<std::unique_ptr<hub_client>> make(const hub_settings& config, const clock& time, status_memory& statuses,
                                                   metric_registry& metrics);
@@ -38,42 +37,26 @@ class hub_client {
   /// Whether the user may use the node: false for a suspended user, and for one that HiveHub does not know. When HiveHub is
   /// silent, what it said last; true when it never said anything, for who asks is HiveHub's own service.
   boost::asio::awaitable<bool> is_active(tenant_id user, std::string_view trace);
-  /// What HiveHub gives a user. When it is silent, what it said last; HUB_UNAVAILABLE when it never said anything.
-  boost::asio::awaitable<result<hub_quota>> quota(tenant_id user, std::string_view trace);
-  /// The same without waiting; none when it has to be asked.
-  std::optional<hub_quota> known_quota(const tenant_id& user);
-  /// Whether the user may grow by so much, in HiveHub's opinion. None when it has none or is silent: that is counted and logged.
-  /// `operation`: create_collection or insert.
-  boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
-                                                                    std::uint64_t size, std::string trace);
-  bool is_asked_before_growth() const { return !check_quota_path_.empty(); }
-  /// Hands over a usage report; ok too when HiveHub has it already. TENANT_NOT_FOUND: it does not know the user. Other failures say
-  /// nothing about whether it arrived. `collection`: of a per-collection report.
-  boost::asio::awaitable<result<void>> report_usage(tenant_id user, std::string body, std::string idempotency_key,
-                                                    collection_uuid_bytes collection);
-  bool takes_reports() const { return !report_usage_path_.empty(); }
-  /// Hands over operation records.
-  boost::asio::awaitable<result<void>> ship_logs(std::string body);
-  bool takes_logs() const { return !ship_logs_path_.empty(); }
-  /// HiveHub's id for a collection that was made; none where it gives none. FORBIDDEN: HiveHub won't have it.
-  boost::asio::awaitable<result<std::optional<collection_uuid_bytes>>> create_collection(tenant_id user, const std::string& name,
-                                                                                         std::uint32_t dimension);
-  /// Ok too when HiveHub does not know it, or is not told.
-  boost::asio::awaitable<result<void>> delete_collection(tenant_id user, collection_uuid_bytes id);
-  bool takes_collections() const { return !create_collection_path_.empty() || !delete_collection_path_.empty(); }
   /// HiveHub's last word on the user was that it is not active. Asks nobody.
   bool known_inactive(const tenant_id& user) {
     const auto known = users_.known(user);
     return known.age != freshness::absent && !known.value;
   }
-  /// HiveHub's news: what is remembered of a key (by its id, or the SHA-256 of its text in hex) or a user holds no more.
-  void forget_key(std::string_view key_id, std::string_view sha256_hex);
-  void forget_keys_of(const tenant_id& user);
-  void forget_quota(const tenant_id& user);
-  /// That a user is not active holds for `user_ttl_seconds` at least, whatever HiveHub answers about its keys meanwhile.
-  void learn_status(const tenant_id& user, bool active);
   /// False while calls are held back.
   bool reachable() { return !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open(); }
+
+  reply<hub_quota> quota(tenant_id user, std::string_view trace) override;
+  std::optional<hub_quota> known_quota(const tenant_id& user) override;
+  boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
+                                                                    std::uint64_t size, std::string trace) override;
+  reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key, collection_uuid_bytes collection) override;
+  reply<void> ship_logs(std::string body) override;
+  reply<std::optional<collection_uuid_bytes>> create_collection(tenant_id user, const std::string& name, std::uint32_t dimension) override;
+  reply<void> delete_collection(tenant_id user, collection_uuid_bytes id) override;
+  void forget_key(std::string_view key_id, std::string_view sha256_hex) override;
+  void forget_keys_of(const tenant_id& user) override;
+  void forget_quota(const tenant_id& user) override;
+  void learn_status(const tenant_id& user, bool active) override;
 
  private:
   using digest = std::array<std::uint8_t, 32>;

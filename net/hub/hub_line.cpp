@@ -1,11 +1,9 @@
 #include "net/hub/hub_line.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <random>
 
+#include "actors/runtime/async_event.hpp"
 #include "base/log.hpp"
 #include "net/http/retry_after.hpp"
 #include "net/hub/hub_wire.hpp"
@@ -107,8 +105,7 @@ boost::asio::awaitable<result<void>> hub_line::call(http_client_request request,
       if (held_ms > 0 && now_ms() + held_ms >= until_ms) co_return unavailable("HiveHub asked to wait (Retry-After)");
       const auto pause_ms = std::max(held_ms, n > 0 ? backoff_ms(n) : 0);
       if (now_ms() + pause_ms >= until_ms) break;
-      boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, std::chrono::milliseconds(pause_ms));
-      co_await timer.async_wait(boost::asio::use_awaitable);
+      co_await sleep_for(std::chrono::milliseconds(pause_ms));
     }
     if (!may_call()) co_return unavailable("the circuit breaker is open");
     request.timeout_ms = static_cast<int>(std::clamp<std::int64_t>(until_ms - now_ms(), 1, config_.timeout_ms));

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <exception>
 #include <functional>
@@ -15,7 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/runtime/completion.hpp"
+#include "actors/runtime/task_group.hpp"
 #include "net/hub/expiring_cache.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_wire.hpp"
@@ -121,7 +119,7 @@ bool hub_question<Key, Value, Hash>::join(const Key& id, call make, waiter waiti
     if (waiting) out->second.waiting.push_back(std::move(waiting));
     if (!first) return true;
   }
-  boost::asio::co_spawn(executor, fly(id, std::move(make)), boost::asio::detached);
+  spawn_logged(executor, "hub", [this, id, make = std::move(make)] { return fly(id, make); });
   return true;
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/protocol/hub_quota.hpp"
 #include "auth/principal.hpp"
 
 namespace waggle {
@@ -34,24 +35,9 @@ result<hub_verdict<bool>> read_user_answer(int status, std::string_view body, co
 /// IO_ERROR if HiveHub did not accept the operation records.
 result<void> read_logs_answer(int status, std::string_view body);
 
-/// A limit as HiveHub gives it: not at all (then the configured one holds), without end, or a number.
-struct said_limit {
-  bool said = false;
-  std::optional<std::uint64_t> most;
-};
-struct hub_quota {
-  said_limit collections, points, bytes, per_minute, per_hour, per_day, per_month;
-  std::int64_t said_ms = 0;     ///< 0: it was not asked
-  std::int64_t expires_ms = 0;  ///< of its lease; 0: it gave none
-};
 /// Flat or under `quota`, in each shape of hub.md §3. A user that HiveHub does not know has no limits said.
 result<hub_verdict<hub_quota>> read_quota_answer(int status, std::string_view body);
 
-/// What HiveHub thinks of growth that the node itself would allow.
-struct growth_opinion {
-  bool allowed = true;
-  std::optional<std::uint64_t> limit, remaining;  ///< where it says so
-};
 /// `operation`: create_collection or insert; `size`: collections or points.
 std::string check_quota_request(const tenant_id& user, std::string_view operation, std::uint64_t size);
 /// None when HiveHub does not know the user: that is no opinion.

@@ -1,7 +1,7 @@
 # What is said to HiveHub and remembered needs no network: a library of its own, for tests.
 hub_cores_lib = static_library('waggle_hub_cores',
   custom_target(kwargs: core_unit, output: 'hub_cores.unity.cpp', input: [
-    'circuit_breaker.cpp', 'hub_access_keys.cpp', 'hub_wire.cpp', 'operation_record.cpp']),
+    'circuit_breaker.cpp', 'hub_access_keys.cpp', 'hub_wire.cpp']),
   include_directories: root_inc,
   dependencies: [auth_dep])
 hub_cores_dep = declare_dependency(link_with: hub_cores_lib, dependencies: [auth_dep])

@@ -1,0 +1,58 @@
+#pragma once
+// What the node's services need from HiveHub. net/hub implements it, with caching, retries and circuit breakers.
+// Any thread; coroutines run on the caller's executor. `trace` is the traceparent of the request that asks.
+#include <array>
+#include <boost/asio/awaitable.hpp>
+#include <string>
+#include <string_view>
+
+#include "actors/protocol/hub_quota.hpp"
+#include "base/error.hpp"
+#include "base/ids.hpp"
+
+namespace waggle {
+
+class hub_api {
+ public:
+  using collection_uuid_bytes = std::array<std::uint8_t, 16>;
+  template <class T>
+  using reply = boost::asio::awaitable<result<T>>;
+  virtual ~hub_api() = default;
+
+  /// A user's limits. During an outage the last known ones, or HUB_UNAVAILABLE if there are none.
+  virtual reply<hub_quota> quota(tenant_id user, std::string_view trace) = 0;
+  /// The same from the cache; none if HiveHub has to be asked.
+  virtual std::optional<hub_quota> known_quota(const tenant_id& user) = 0;
+  /// Whether the user may grow by `size`; none if HiveHub does not say. `operation`: create_collection or insert.
+  virtual boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
+                                                                            std::uint64_t size, std::string trace) = 0;
+  /// Succeeds for a duplicate too. TENANT_NOT_FOUND: an unknown user. After any other failure the report may or may
+  /// not have arrived. `collection`: of a per-collection report.
+  virtual reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key,
+                                   collection_uuid_bytes collection) = 0;
+  virtual reply<void> ship_logs(std::string body) = 0;
+  /// HiveHub's id for a new collection, if it gives one. FORBIDDEN: it refuses the collection.
+  virtual reply<std::optional<collection_uuid_bytes>> create_collection(tenant_id user, const std::string& name,
+                                                                        std::uint32_t dimension) = 0;
+  /// Succeeds too if HiveHub does not know the collection, or the call is not configured.
+  virtual reply<void> delete_collection(tenant_id user, collection_uuid_bytes id) = 0;
+
+  /// Cache invalidation for HiveHub's events. A key is named by its id, or by the SHA-256 of its text in hex.
+  virtual void forget_key(std::string_view key_id, std::string_view sha256_hex) = 0;
+  virtual void forget_keys_of(const tenant_id& user) = 0;
+  virtual void forget_quota(const tenant_id& user) = 0;
+  /// A user stays inactive for at least `user_ttl_seconds`, whatever HiveHub answers about its keys meanwhile.
+  virtual void learn_status(const tenant_id& user, bool active) = 0;
+};
+
+/// Keeps HiveHub's last known user statuses beyond the cache and the process. Nothing blocks.
+class status_memory {
+ public:
+  virtual bool is_inactive(const tenant_id& user) const = 0;
+  virtual void note(const tenant_id& user, bool active) = 0;
+
+ protected:
+  ~status_memory() = default;
+};
+
+}  // namespace waggle

@@ -1,0 +1,24 @@
+#pragma once
+// HiveHub's answers about a user's limits. Plain values.
+#include <cstdint>
+#include <optional>
+
+namespace waggle {
+
+/// A limit as HiveHub gives it: not at all (then the configured one holds), without end, or a number.
+struct said_limit {
+  bool said = false;
+  std::optional<std::uint64_t> most;
+};
+struct hub_quota {
+  said_limit collections, points, bytes, per_minute, per_hour, per_day, per_month;
+  std::int64_t said_ms = 0;     ///< 0: it was not asked
+  std::int64_t expires_ms = 0;  ///< of its lease; 0: it gave none
+};
+/// What HiveHub thinks of growth that the node itself would allow.
+struct growth_opinion {
+  bool allowed = true;
+  std::optional<std::uint64_t> limit, remaining;  ///< where it says so
+};
+
+}  // namespace waggle

@@ -9,6 +9,7 @@ foreach suite : ['base', 'seal', 'kv', 'log', 'payload', 'text', 'index', 'shard
   subdir('unit' / suite)
 endforeach
 subdir('sim')
+subdir('faults')
 if get_option('fuzzers')
   subdir('fuzz')
 endif

@@ -34,6 +34,8 @@ class NodeFailed(Exception):
 class Node:
     """`settings` are configuration keys (`--set`), `environment` is added to this process's own."""
 
+    program = "tools/waggled/waggled"  # below the build directory, or one of another build
+
     def __init__(self, directory, settings=None, environment=None):
         self.directory = pathlib.Path(directory)
         self.data_dir = self.directory / "data"
@@ -41,7 +43,6 @@ class Node:
         self.settings = {"logging.format": "json", **(settings or {})}
         self.environment = dict(environment or {})
         self.machine = None  # of machines.py: where it runs, if not here
-        self.program = "tools/waggled/waggled"  # below the build directory, or one of another build
         self.process = None
         self.port = None
         self._clients = []

@@ -22,6 +22,7 @@ _BLACK_BOX = [
 # What the Python tests of a folder need, where it differs from _BLACK_BOX.
 _TARGETS = {
     "bench": [*PROGRAMS, "tools/bench/search_core/bench-search-core"],
+    "faults": [*_BLACK_BOX, "tests/faults/waggled-faults"],
     "mcp": [*PROGRAMS, "tests/mcp/fixture_node/fixture_node"],
     "package": ["installables"],
     "compile": [],

@@ -15,6 +15,7 @@ namespace waggle {
 class collection_reader;
 class view_cell;
 struct collection_summary;
+struct grant_tenant;
 
 /// A message on a tenant's behalf carries its identity first.
 template <class M>
@@ -80,6 +81,8 @@ using tenant_actor = caf::typed_actor<
 using tenant_directory_actor = caf::typed_actor<
     /// The tenant's actor, activated if it slept.
     asks_as_tenant<open_tenant, tenant_actor>,
+    /// A capability for background work, without loading the tenant; refused while the tenant is barred.
+    asks<grant_tenant, tenant_context>,
     /// True when it sleeps now; false while something is under way.
     asks<hibernate_tenant, bool>,
     asks<wake_tenant, bool>,

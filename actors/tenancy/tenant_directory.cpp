@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "actors/client/tenant_grants.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "actors/tenancy/tenant_state.hpp"
 #include "base/log.hpp"
@@ -23,6 +24,10 @@ class directory_state final : public tenant_directory_actor::base {
   behavior_type make_behavior() override {
     return {
         [this](const open_tenant& m) { return open(m.who.tenant()); },
+        [this](const grant_tenant& m) -> result<tenant_context> {
+          if (barred_.contains(m.owner)) return failure(ec::tenant_not_found);
+          return context_mint::tenant(m.owner);
+        },
         [this](const hibernate_tenant& m) { return tell(m.owner, hibernate{}); },
         [this](const wake_tenant& m) -> result<bool> {
           const auto woken = open(m.owner);

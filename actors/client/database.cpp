@@ -8,8 +8,6 @@
 #include "actors/client/refusal.hpp"
 #include "actors/protocol/collection_deletion.hpp"
 #include "base/tenant_map.hpp"
-#include "net/embedding/embedding_wire.hpp"
-#include "net/http/target.hpp"
 #include "storage/text/embedding.hpp"
 
 namespace waggle {
@@ -26,7 +24,7 @@ tenant_map<tenant_actor>& known_tenants() {
 constexpr std::size_t known_tenants_max = 16384;
 
 /// Notes the quotas that decided; what apply refused is a failure from here on.
-result<write_outcome> settled(request_scope& scope, result<write_outcome> done, bool creates) {
+result<write_outcome> settled(call_context& scope, result<write_outcome> done, bool creates) {
   if (!done) return done;
   if (done->quota) scope.saw_quota(done->quota->type, false);
   if (done->code != ec::ok) return refusal_of(*done);
@@ -48,7 +46,7 @@ bool is_bulk(const write_command& command) {
 }
 
 /// By the collection's own name or an alias, whichever the key's list has.
-result<void> may_use(const request_scope& scope, const collection_record& one) {
+result<void> may_use(const call_context& scope, const collection_record& one) {
   auto may = scope.may_use(one.config.name);
   for (const auto& alias : one.aliases) {
     if (may) break;
@@ -57,9 +55,20 @@ result<void> may_use(const request_scope& scope, const collection_record& one) {
   return may;
 }
 
+/// A part of a call, with the same consistency and an earlier deadline.
+class shorter_call final : public call_context {
+ public:
+  shorter_call(const call_context& whole, std::int64_t time_us)
+      : call_context(whole.who(), system_clock().steady_us() + time_us, {nullptr, whole.only_reads() ? 'R' : 'W', {}}), whole_(whole) {}
+  result<std::optional<std::int64_t>> max_staleness_ms() const override { return whole_.max_staleness_ms(); }
+
+ private:
+  const call_context& whole_;
+};
+
 }  // namespace
 
-database::reply<tenant_actor> database::tenant(request_scope& scope) {
+database::reply<tenant_actor> database::tenant(call_context& scope) {
   auto& known = known_tenants();
   if (const auto it = known.find(scope.who().tenant()); it != known.end()) co_return it->second;
   open_tenant message{scope.who()};
@@ -72,7 +81,7 @@ database::reply<tenant_actor> database::tenant(request_scope& scope) {
 }
 
 template <class Reply, class Request>
-database::reply<Reply> database::ask_tenant(request_scope& scope, Request request, int deadline_ms) {
+database::reply<Reply> database::ask_tenant(call_context& scope, Request request, int deadline_ms) {
   auto to = co_await tenant(scope);
   if (!to) co_return to.error();
   Request first(request);
@@ -93,7 +102,7 @@ database::reply<Reply> database::ask_tenant(request_scope& scope, Request reques
   }
 }
 
-database::reply<std::string> database::admit(request_scope& scope, std::string name) {
+database::reply<std::string> database::admit(call_context& scope, std::string name) {
   name = scope.bare_name(name);
   scope.names_collection(name);
   if (!scope.is_limited()) co_return name;
@@ -107,7 +116,7 @@ database::reply<std::string> database::admit(request_scope& scope, std::string n
   co_return real;
 }
 
-database::reply<std::shared_ptr<const collection_reader>> database::open(request_scope& scope, std::string name,
+database::reply<std::shared_ptr<const collection_reader>> database::open(call_context& scope, std::string name,
                                                                          bool views) {
   if (scope.is_limited()) {
     auto admitted = co_await admit(scope, std::move(name));
@@ -131,20 +140,20 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(request
 }
 
 /// Loading a collection starts its builds. The load goes on when the wait for it has ended.
-boost::asio::awaitable<void> database::resume_builds(request_scope& scope, const collection_summary& of) {
+boost::asio::awaitable<void> database::resume_builds(call_context& scope, const collection_summary& of) {
   constexpr int wait_ms = 10;
   open_collection message{scope.who(), of.record.config.name, true};
   static_cast<void>(co_await ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message), wait_ms));
 }
 
-database::reply<collection_summary> database::summarize(request_scope& scope, std::shared_ptr<const collection_reader> reader) {
+database::reply<collection_summary> database::summarize(call_context& scope, std::shared_ptr<const collection_reader> reader) {
   auto work = read_disk(scope, [&reader] { return reader->summary(); });
   auto summary = co_await std::move(work);
   if (summary && summary->build_pending) co_await resume_builds(scope, *summary);
   co_return summary;
 }
 
-database::reply<std::vector<collection_summary>> database::list(request_scope& scope) {
+database::reply<std::vector<collection_summary>> database::list(call_context& scope) {
   using readers = std::shared_ptr<const std::vector<std::shared_ptr<const collection_reader>>>;
   list_collections message{scope.who()};
   auto all = co_await ask_tenant<readers>(scope, std::move(message));
@@ -169,11 +178,7 @@ database::reply<std::vector<collection_summary>> database::list(request_scope& s
   if (spread.empty()) co_return list;
   // A list does not wait long for shards: without them it has what their home was told.
   constexpr std::int64_t patience_us = 2'000'000;
-  http_request briefly;
-  briefly.headers = scope.http().headers;
-  briefly.parameters = scope.http().parameters;
-  briefly.deadline_steady_us = system_clock().steady_us() + std::min<std::int64_t>(patience_us, std::int64_t{500} * scope.deadline_ms());
-  request_scope asking(briefly, scope.who(), {}, {nullptr, scope.only_reads() ? 'R' : 'W', {}});
+  shorter_call asking(scope, std::min<std::int64_t>(patience_us, std::int64_t{500} * scope.deadline_ms()));
   for (const auto& [place, reader] : spread) (*list)[place].degraded = true;
   const std::function<void()> ask_shards = [&] {
     for (const auto& [place, reader] : spread)
@@ -183,7 +188,7 @@ database::reply<std::vector<collection_summary>> database::list(request_scope& s
   co_return list;
 }
 
-database::reply<write_outcome> database::create(request_scope& scope, collection_config config,
+database::reply<write_outcome> database::create(call_context& scope, collection_config config,
                                                std::string_view step, std::string notes) {
   std::string key(scope.request_key());
   if (!key.empty() && !step.empty()) key.append("\n").append(step);
@@ -197,7 +202,7 @@ database::reply<write_outcome> database::create(request_scope& scope, collection
 }
 
 /// No longer than a few seconds, or a third of the request's time: builds may get none on a node that is busy.
-boost::asio::awaitable<void> database::wait_for_builds(request_scope& scope, std::string name) {
+boost::asio::awaitable<void> database::wait_for_builds(call_context& scope, std::string name) {
   constexpr int wait_ms_max = 5000;
   constexpr std::chrono::milliseconds look_again{10};
   const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(std::min(wait_ms_max, scope.deadline_ms() / 3));
@@ -212,7 +217,7 @@ boost::asio::awaitable<void> database::wait_for_builds(request_scope& scope, std
   }
 }
 
-database::reply<write_outcome> database::write(request_scope& scope, std::string name,
+database::reply<write_outcome> database::write(call_context& scope, std::string name,
                                                std::shared_ptr<write_command> command) {
   const write_pressure::mark waiting(pressure_);
   auto admitted = co_await admit(scope, name);
@@ -241,28 +246,28 @@ database::reply<write_outcome> database::write(request_scope& scope, std::string
   co_return done;
 }
 
-database::reply<write_outcome> database::submit(request_scope& scope, std::string name, std::shared_ptr<write_command> command) {
+database::reply<write_outcome> database::submit(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   if (is_bulk(*command)) co_await wait_for_builds(scope, name);
   write_collection message{scope.who(), std::move(name), std::move(command)};
   co_return co_await ask_tenant<write_outcome>(scope, std::move(message));
 }
 
-database::reply<write_outcome> database::submit_past_leases(request_scope& scope, std::string name, std::shared_ptr<write_command> command) {
+database::reply<write_outcome> database::submit_past_leases(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   while (true) {
     auto copy = std::make_shared<write_command>(*command);  // it is taken apart on its way
     auto done = co_await submit(scope, name, std::move(copy));
     if (!done || !done->quota || !done->quota->leased) co_return done;
-    const auto recalled = co_await spread_->recall(scope.who().tenant(), scope.http().deadline_steady_us);
+    const auto recalled = co_await spread_->recall(scope.who().tenant(), scope.deadline_us());
     if (!recalled) co_return recalled.error();
   }
 }
 
-database::reply<bool> database::hold(request_scope& scope, std::string name, int ms) {
+database::reply<bool> database::hold(call_context& scope, std::string name, int ms) {
   hold_collection message{scope.who(), std::move(name), ms};
   co_return co_await ask_tenant<bool>(scope, std::move(message));
 }
 
-database::reply<tenant_record> database::account(request_scope& scope) {
+database::reply<tenant_record> database::account(call_context& scope) {
   const auto tenant = scope.who().tenant();
   if (auto known = accounts_.find(tenant)) co_return std::move(*known);
   auto stored = co_await roll_.account(tenant);
@@ -270,7 +275,7 @@ database::reply<tenant_record> database::account(request_scope& scope) {
   co_return accounts_.put_if_absent(tenant, stored->value_or(tenant_record{}));
 }
 
-database::reply<bool> database::flush(request_scope& scope, std::string name) {
+database::reply<bool> database::flush(call_context& scope, std::string name) {
   auto admitted = co_await admit(scope, std::move(name));
   if (!admitted) co_return admitted.error();
   const auto reader = co_await open(scope, *admitted, false);
@@ -281,13 +286,12 @@ database::reply<bool> database::flush(request_scope& scope, std::string name) {
   co_return sealed;
 }
 
-database::reply<std::vector<std::vector<float>>> database::embed(request_scope& scope, std::string provider,
+database::reply<std::vector<std::vector<float>>> database::embed(call_context& scope, std::string provider,
                                                                  std::vector<std::string> texts,
                                                                  std::size_t dimension) {
   using vectors = std::vector<std::vector<float>>;
   if (auto known = embeddings_.check(provider, dimension); !known) co_return known.error();
-  const auto* endpoint = embeddings_.endpoint(provider);
-  if (!endpoint) {
+  if (!embeddings_.is_remote(provider)) {
     auto work = compute(scope, [&texts, dimension]() -> result<vectors> {
       vectors made;
       for (const auto& text : texts) bm25_embedding(text, made.emplace_back(dimension));
@@ -297,13 +301,11 @@ database::reply<std::vector<std::vector<float>>> database::embed(request_scope& 
   }
   // One call after the other: a request never takes more than one of the endpoint's connections.
   vectors all;
-  for (std::span<const std::string> rest = texts; !rest.empty();) {
+  while (all.size() < texts.size()) {
     if (auto go_on = scope.reached(all.size(), texts.size()); !go_on) co_return go_on.error();
-    const auto part = rest.first(embedding_batch_size(*endpoint, rest));
-    rest = rest.subspan(part.size());
-    auto body = co_await embeddings_.call(*endpoint, part, scope.deadline_ms(), trace_parent(scope.http()));
-    if (!body) co_return body.error();
-    auto work = compute(scope, [&, count = part.size()] { return read_embedding_answer(*endpoint, *body, count); });
+    auto batch = co_await embeddings_.fetch(provider, std::span(texts).subspan(all.size()), scope.deadline_ms(), scope.traceparent());
+    if (!batch) co_return batch.error();
+    auto work = compute(scope, std::move(*batch));
     auto read = co_await std::move(work);
     if (!read) co_return read.error();
     for (auto& v : *read) all.push_back(std::move(v));

@@ -12,12 +12,12 @@
 #include "actors/client/write_pressure.hpp"
 #include "actors/data/collection_reader.hpp"
 #include "actors/protocol/account_board.hpp"
+#include "actors/protocol/call_context.hpp"
+#include "actors/protocol/embedder.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/work_limit.hpp"
-#include "net/embedding/embeddings.hpp"
-#include "net/rest/request_scope.hpp"
 
 namespace waggle {
 
@@ -27,7 +27,7 @@ class database {
   using reply = boost::asio::awaitable<result<T>>;
 
   /// `writes_high_water`: see write_pressure.
-  database(runtime& rt, tenant_directory_actor directory, account_board& accounts, tenant_roll& roll, embeddings& providers,
+  database(runtime& rt, tenant_directory_actor directory, account_board& accounts, tenant_roll& roll, embedder& providers,
            std::size_t writes_high_water)
       : rt_(rt), directory_(std::move(directory)), accounts_(accounts), roll_(roll), embeddings_(providers),
         pressure_(std::make_shared<write_pressure>(writes_high_water)) {}
@@ -35,36 +35,36 @@ class database {
   /// Before the first request, on a node that is one of a cluster.
   void reach_shards_by(spread_access& spread) { spread_ = &spread; }
 
-  const embeddings& providers() const { return embeddings_; }
+  const embedder& providers() const { return embeddings_; }
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
   std::uint64_t writes_stalled() const { return pressure_->stalled; }
 
   /// With `views` the shards are awake afterwards.
-  reply<std::shared_ptr<const collection_reader>> open(request_scope& scope, std::string name, bool views);
-  reply<std::vector<collection_summary>> list(request_scope& scope);
+  reply<std::shared_ptr<const collection_reader>> open(call_context& scope, std::string name, bool views);
+  reply<std::vector<collection_summary>> list(call_context& scope);
   /// The reader's summary. Like `list`, it resumes builds that a restart has interrupted.
-  reply<collection_summary> summarize(request_scope& scope, std::shared_ptr<const collection_reader> reader);
+  reply<collection_summary> summarize(call_context& scope, std::shared_ptr<const collection_reader> reader);
   /// `step` keeps the idempotency key of a request that makes a collection on its way apart from its main write's. `notes`: of
   /// the front end.
-  reply<write_outcome> create(request_scope& scope, collection_config config, std::string_view step = {}, std::string notes = {});
+  reply<write_outcome> create(call_context& scope, collection_config config, std::string_view step = {}, std::string notes = {});
   /// A refused write is a failure; refused items are in the outcome. One of many points may first wait for builds (ADR 0039).
-  reply<write_outcome> write(request_scope& scope, std::string name, std::shared_ptr<write_command> command);
+  reply<write_outcome> write(call_context& scope, std::string name, std::shared_ptr<write_command> command);
   /// The same in the tenant's own group, whoever asks, and a refusal of the log is an outcome.
-  reply<write_outcome> submit(request_scope& scope, std::string name, std::shared_ptr<write_command> command);
+  reply<write_outcome> submit(call_context& scope, std::string name, std::shared_ptr<write_command> command);
   /// Writes of points wait for so long; 0: no longer. True when none is under way.
-  reply<bool> hold(request_scope& scope, std::string name, int ms);
+  reply<bool> hold(call_context& scope, std::string name, int ms);
   /// What the tenant holds and used, as of the last write. Wakes nobody.
-  reply<tenant_record> account(request_scope& scope);
+  reply<tenant_record> account(call_context& scope);
   /// Begins to seal what is in memory. False: it goes on, after half of the request's time.
-  reply<bool> flush(request_scope& scope, std::string name);
+  reply<bool> flush(call_context& scope, std::string name);
   /// One vector per text, of `dimension` floats: computed in the tenant's queue, or asked of an endpoint.
-  reply<std::vector<std::vector<float>>> embed(request_scope& scope, std::string provider,
+  reply<std::vector<std::vector<float>>> embed(call_context& scope, std::string provider,
                                                std::vector<std::string> texts, std::size_t dimension);
 
   /// CPU work in the tenant's queue; `fn` returns result<T>. It stops at the deadline. What is not done in one turn of a
   /// worker begins again beside the workers, where the jobs of a tenant with long ones begin: so `fn` may run twice.
   template <class F>
-  auto compute(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+  auto compute(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
     using reply = std::invoke_result_t<F&>;
     if (scope.reads_elsewhere()) {
       auto work = with_other_nodes(scope, std::move(fn));
@@ -93,8 +93,8 @@ class database {
   }
   /// Reading the request's body; `fn` returns result<T>. A large one is read beside the workers, whose other requests would wait.
   template <class F>
-  auto take_in(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
-    if (scope.http().body.size() <= limits::body_bytes_on_worker_max) co_return fn();
+  auto take_in(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+    if (scope.input_bytes() <= limits::body_bytes_on_worker_max) co_return fn();
     auto read = [&] {
       if (!scope.request_key().empty()) scope.fingerprint();  // that reads all of it, too
       return fn();
@@ -103,7 +103,7 @@ class database {
   }
   /// Work that may read the disk, on the blocking pool; `fn` returns result<T>.
   template <class F>
-  auto read_disk(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+  auto read_disk(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
     if (scope.reads_elsewhere()) return with_other_nodes(scope, std::move(fn));
     return run_blocking(rt_, std::move(fn));
   }
@@ -111,7 +111,7 @@ class database {
  private:
   /// On a thread that may wait for them.
   template <class F>
-  auto with_other_nodes(request_scope& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
+  auto with_other_nodes(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
     std::invoke_result_t<F&> done = failure(ec::internal_error);
     const std::function<void()> run = [&] { done = fn(); };
     const auto ran = co_await spread_->run_waiting(scope, run);
@@ -119,17 +119,17 @@ class database {
     co_return done;
   }
   /// When the room that it needs was promised to shards, they give it back.
-  reply<write_outcome> submit_past_leases(request_scope& scope, std::string name, std::shared_ptr<write_command> command);
+  reply<write_outcome> submit_past_leases(call_context& scope, std::string name, std::shared_ptr<write_command> command);
   /// The bare name, when the key may use the collection. A key with a list of collections gets the name that the list knows, and so
   /// nothing else by an alias.
-  reply<std::string> admit(request_scope& scope, std::string name);
-  boost::asio::awaitable<void> wait_for_builds(request_scope& scope, std::string name);
-  boost::asio::awaitable<void> resume_builds(request_scope& scope, const collection_summary& of);
-  reply<tenant_actor> tenant(request_scope& scope);
+  reply<std::string> admit(call_context& scope, std::string name);
+  boost::asio::awaitable<void> wait_for_builds(call_context& scope, std::string name);
+  boost::asio::awaitable<void> resume_builds(call_context& scope, const collection_summary& of);
+  reply<tenant_actor> tenant(call_context& scope);
   template <class Reply, class Request>
-  reply<Reply> ask_tenant(request_scope& scope, Request request, int deadline_ms);
+  reply<Reply> ask_tenant(call_context& scope, Request request, int deadline_ms);
   template <class Reply, class Request>
-  reply<Reply> ask_tenant(request_scope& scope, Request request) {
+  reply<Reply> ask_tenant(call_context& scope, Request request) {
     return ask_tenant<Reply>(scope, std::move(request), scope.deadline_ms());
   }
 
@@ -137,7 +137,7 @@ class database {
   tenant_directory_actor directory_;
   account_board& accounts_;
   tenant_roll& roll_;
-  embeddings& embeddings_;
+  embedder& embeddings_;
   std::shared_ptr<write_pressure> pressure_;
   spread_access* spread_ = nullptr;
 };

@@ -47,8 +47,6 @@ failure provider_rejected(const embedding_provider& p, int status, std::span<con
                  std::move(details));
 }
 
-bool is_provider_rejection(const failure& why) { return why.code == ec::validation_error && why.details.starts_with(R"({"provider":)"); }
-
 std::string embedding_request(const embedding_provider& p, std::span<const std::string> texts) {
   std::string body;
   json_writer w(body);

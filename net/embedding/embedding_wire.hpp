@@ -17,7 +17,6 @@ std::size_t embedding_batch_size(const embedding_provider& provider, std::span<c
 std::string embedding_error_text(const embedding_provider& provider, std::string_view body);
 /// 400 VALIDATION_ERROR with details{provider, reason}: sending these texts again would not help.
 failure provider_rejected(const embedding_provider& provider, int status, std::span<const std::string> texts);
-bool is_provider_rejection(const failure& why);
 std::string embedding_request(const embedding_provider& provider, std::span<const std::string> texts);
 /// A larger answer can't be a good one: pretty-printed doubles, and room for what else it says.
 std::size_t embedding_answer_bytes_max(const embedding_provider& provider, std::size_t texts);

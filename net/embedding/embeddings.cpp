@@ -1,10 +1,8 @@
 #include "net/embedding/embeddings.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <random>
 
+#include "actors/runtime/async_event.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
@@ -57,14 +55,9 @@ result<void> embeddings::check(const std::string& provider, std::size_t dimensio
   return {};
 }
 
-const embedding_provider* embeddings::endpoint(const std::string& provider) const {
-  const auto it = providers_.find(provider);
-  return it == providers_.end() ? nullptr : &it->second;
-}
-
 result<std::size_t> embeddings::dimension(const std::string& provider, std::size_t default_dimension) const {
   if (provider == "bm25") return default_dimension;
-  if (const auto* p = endpoint(provider)) return p->dimension;
+  if (const auto it = providers_.find(provider); it != providers_.end()) return it->second.dimension;
   std::string details;
   json_writer w(details);
   w.begin_object().member("requested", provider).key("available").begin_array();
@@ -73,9 +66,10 @@ result<std::size_t> embeddings::dimension(const std::string& provider, std::size
   return failure(ec::unsupported_provider, "Embedding provider '" + provider + "' is not available", std::move(details));
 }
 
-boost::asio::awaitable<result<std::string>> embeddings::call(const embedding_provider& p,
-                                                             std::span<const std::string> texts, int deadline_ms,
-                                                             std::string_view trace) {
+boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::string& provider, std::span<const std::string> texts,
+                                                                  int deadline_ms, std::string_view trace) {
+  const auto& p = providers_.at(provider);
+  texts = texts.first(embedding_batch_size(p, texts));
   const auto now_ms = [] { return system_clock().steady_us() / 1000; };
   const auto until_ms = now_ms() + deadline_ms;
   for (int attempt = 1;; ++attempt) {
@@ -90,7 +84,10 @@ boost::asio::awaitable<result<std::string>> embeddings::call(const embedding_pro
       co_return provider_failed(p, why.message, why.log_text);
     }
     const int status = reply->status;
-    if (status == 200) co_return std::move(reply->body);
+    if (status == 200) {
+      batch decode = [&p, body = std::move(reply->body), count = texts.size()] { return read_embedding_answer(p, body, count); };
+      co_return decode;
+    }
     if (status == 400 || status == 413 || status == 422) {
       log_event(log_level::warn, "embeddings", "the provider rejected the input",
                 {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", embedding_error_text(p, reply->body)}});
@@ -104,8 +101,7 @@ boost::asio::awaitable<result<std::string>> embeddings::call(const embedding_pro
       failed.retry_after_seconds = std::max(failed.retry_after_seconds, wait_seconds);
       co_return failed;
     }
-    boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, std::chrono::milliseconds(pause_ms));
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await sleep_for(std::chrono::milliseconds(pause_ms));
   }
 }
 

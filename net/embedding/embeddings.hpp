@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "base/error.hpp"
+#include "actors/protocol/embedder.hpp"
 #include "net/http/client.hpp"
 
 namespace waggle {
@@ -27,26 +27,17 @@ struct embedding_provider {
   bool send_dimensions = false;  ///< asks the model to shorten its vectors to `dimension`
 };
 
-class embeddings {
+class embeddings final : public embedder {
  public:
   explicit embeddings(std::vector<embedding_provider> providers = {});
 
-  struct listed {
-    std::string name;
-    std::size_t dimension;
-  };
-  std::vector<listed> list(std::size_t default_dimension) const;
-  /// UNSUPPORTED_PROVIDER with details{requested,available}, or INVALID_DIMENSION for an endpoint with another dimension.
-  result<void> check(const std::string& provider, std::size_t dimension) const;
-  result<std::size_t> dimension(const std::string& provider, std::size_t default_dimension) const;
-  /// The endpoint of that name; nullptr for `bm25` and for names that nobody configured.
-  const embedding_provider* endpoint(const std::string& provider) const;
-  /// One call: the body of the answer to these texts. On the caller's context, within `deadline_ms` and the provider's
-  /// own timeout. Errors: not_ready when the endpoint fails, deadline_exceeded when the caller's time is over. `trace`: the
-  /// traceparent of the request that it is for. Statuses 408, 429 and 5xx are retried; rejected texts are a validation_error.
-  boost::asio::awaitable<result<std::string>> call(const embedding_provider& provider,
-                                                   std::span<const std::string> texts, int deadline_ms,
-                                                   std::string_view trace);
+  std::vector<listed> list(std::size_t default_dimension) const override;
+  result<void> check(const std::string& provider, std::size_t dimension) const override;
+  result<std::size_t> dimension(const std::string& provider, std::size_t default_dimension) const override;
+  bool is_remote(const std::string& provider) const override { return providers_.contains(provider); }
+  /// On the caller's context, also within the provider's own timeout. Statuses 408, 429 and 5xx are retried.
+  boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts,
+                                              int deadline_ms, std::string_view trace) override;
 
  private:
   std::map<std::string, embedding_provider> providers_;

@@ -1,149 +1,38 @@
 #pragma once
-// One authenticated request on its way to the actors: who asks, by when, under which ids. Lives in the session's
+// The call context of an HTTP request: its options come from headers and query parameters. Lives in the session's
 // coroutine; the connection's thread.
-#include <algorithm>
-#include <array>
-#include <atomic>
-#include <optional>
-#include <string>
-
-#include "auth/principal.hpp"
-#include "auth/rate_windows.hpp"
-#include "base/tenant_context.hpp"
+#include "actors/protocol/call_context.hpp"
 #include "net/http/types.hpp"
-#include "storage/apply/records.hpp"
 
 namespace waggle {
 
-struct owned_name {
-  tenant_id owner;
-  std::string_view bare;
-};
-/// `user_{uuid}:docs` or the older `{uuid}:docs`.
-std::optional<owned_name> read_canonical_name(std::string_view name);
-
-/// What a request does, for keys that are limited to some collections.
-struct scoped_access {
-  const std::vector<collection_scope>* scopes = nullptr;  ///< null: no limit
-  char permission_class = 'P';
-  std::string_view function;
-  bool read_write_manages_collections = true;
-};
-
-constexpr std::size_t quota_types = 4;
-/// What was decided about a tenant's growth, by quota_type.
-struct quota_decisions {
-  std::array<std::uint32_t, quota_types> allowed{};
-  std::array<std::uint32_t, quota_types> refused{};
-  bool operator==(const quota_decisions&) const = default;
-};
-
-/// Whoever waits for long work and wants to know how far it is, or no longer wants it. Outlives the request.
-class work_watcher {
+class request_scope : public call_context {
  public:
-  /// On the connection's thread.
-  virtual void reached(std::size_t part, std::size_t parts) = 0;
-  /// Any thread. What is under way ends at its next step; what was written stays.
-  void stop() { stopped_ = true; }
-  bool stopped() const { return stopped_; }
-
- protected:
-  ~work_watcher() = default;
-
- private:
-  std::atomic<bool> stopped_{false};
-};
-
-class request_scope {
- public:
-  request_scope(http_request& http, tenant_context who, std::vector<std::string> path_values, scoped_access access = {})
-      : http_(http), who_(std::move(who)), path_values_(std::move(path_values)), access_(access) {}
-
-  /// The tenant's; what a write carries.
-  const quota_limits& limits() const { return limits_; }
-  void set_limits(const quota_limits& limits) { limits_ = limits; }
-  /// How the request was let in, which its answer says.
-  const rate_verdict& rate() const { return rate_; }
-  void set_rate(const rate_verdict& rate) { rate_ = rate; }
+  request_scope(http_request& http, const tenant_context& who, std::vector<std::string> path_values, scoped_access access = {})
+      : call_context(who, http.deadline_steady_us, access), http_(http), path_values_(std::move(path_values)) {}
 
   http_request& http() { return http_; }
   const http_request& http() const { return http_; }
-  const tenant_context& who() const { return who_; }
   /// The value of the route's n-th `{}`, percent-decoded.
   const std::string& path_value(std::size_t n) const { return path_values_[n]; }
-  /// A collection's bare name: the tenant's own canonical name (`user_{uuid}:docs`, older `{uuid}:docs`, the UUID
-  /// in either case) is reduced, any other text stays what it is, and no collection has such a name (tenancy.md §1).
-  std::string bare_name(std::string_view name) const;
-  /// The key has a list of collections.
-  bool is_limited() const { return access_.scopes != nullptr; }
-  bool only_reads() const { return access_.permission_class == 'R'; }
-  /// It has opened a collection that is spread over groups: its work may wait for other nodes.
-  bool reads_elsewhere() const { return reads_elsewhere_; }
-  void will_read_elsewhere() { reads_elsewhere_ = true; }
-  /// COLLECTION_NOT_FOUND for a collection that the key is not limited to, whether it exists or not; FORBIDDEN for what
-  /// the key may not do there.
-  result<void> may_use(const std::string& bare_name) const;
-  /// Milliseconds left; 0 = the deadline has passed, or nobody wants the answer any more.
-  int deadline_ms() const;
-  work_watcher* watcher() const { return watcher_; }
-  void set_watcher(work_watcher* watcher) { watcher_ = watcher; }
-  /// Between the parts of long work. DEADLINE_EXCEEDED when nobody wants the rest.
-  result<void> reached(std::size_t part, std::size_t parts) const;
-  /// Client's idempotency key (X-Waggle-Request-Id), "" when absent; and the hash that tells one body from another.
-  std::string_view request_key() const;
-  std::uint64_t fingerprint() const {
+
+  /// A handler may move the request's deadline.
+  std::int64_t deadline_us() const override { return http_.deadline_steady_us; }
+  std::string_view request_key() const override;
+  std::uint64_t fingerprint() const override {
     if (!fingerprint_) fingerprint_ = fingerprint_of(http_);
     return *fingerprint_;
   }
   static std::uint64_t fingerprint_of(const http_request& request);
-
-  /// What the request came across, for metrics and audit.
-  struct observations {
-    std::string named;       ///< the last collection that it asked for, whether it exists or not
-    std::string collection;  ///< the last one that it opened or wrote; it exists
-    std::uint64_t searches = 0;  ///< executed queries
-    std::size_t results = 0;
-    std::size_t k = 0;  ///< results that the last query asked for
-    std::uint64_t visited_nodes = 0;
-    quota_decisions quotas;
-    std::uint32_t calls = 0;  ///< of other routes: they have records of their own
-    std::optional<std::int64_t> staleness_ms;  ///< of the oldest shard that answered without leading
-  };
-  const observations& seen() const { return seen_; }
-  void calls_route() { ++seen_.calls; }
-  /// How often this request has called the same before, and that it does so now.
-  std::size_t called_before(std::uint64_t fingerprint) {
-    const auto before = static_cast<std::size_t>(std::count(called_.begin(), called_.end(), fingerprint));
-    called_.push_back(fingerprint);
-    return before;
-  }
-  void names_collection(const std::string& name) { seen_.named = name; }
-  void saw_collection(const std::string& name) { seen_.collection = name; }
-  void saw_quota(quota_type type, bool allowed) {
-    auto& by_type = allowed ? seen_.quotas.allowed : seen_.quotas.refused;
-    ++by_type[static_cast<std::size_t>(type)];
-  }
-  void saw_staleness(std::int64_t ms) { seen_.staleness_ms = std::max(seen_.staleness_ms.value_or(0), ms); }
-  void asked_for(std::size_t k) { seen_.k = k; }
-  /// Of one query.
-  void saw_results(std::size_t results, std::uint64_t visited_nodes) {
-    ++seen_.searches;
-    seen_.results += results;
-    seen_.visited_nodes += visited_nodes;
-  }
+  std::size_t input_bytes() const override { return http_.body.size(); }
+  std::string_view traceparent() const override;
+  result<std::optional<std::int64_t>> max_staleness_ms() const override;
+  result<write_concern> requested_write_concern() const override;
 
  private:
   http_request& http_;
-  tenant_context who_;
   std::vector<std::string> path_values_;
-  quota_limits limits_;
-  rate_verdict rate_;
-  scoped_access access_;
-  work_watcher* watcher_ = nullptr;
-  bool reads_elsewhere_ = false;
-  observations seen_;
   mutable std::optional<std::uint64_t> fingerprint_;
-  std::vector<std::uint64_t> called_;
 };
 
 }  // namespace waggle

@@ -31,6 +31,16 @@ std::string canonical_name(const tenant_id& owner, std::string_view name) {
   return owner.is_nil() ? std::string(name) : "user_" + to_string(owner) + ":" + std::string(name);
 }
 
+std::optional<owned_name> read_canonical_name(std::string_view name) {
+  constexpr std::string_view user = "user_";
+  if (name.starts_with(user)) name.remove_prefix(user.size());
+  const auto colon = name.find(':');
+  owned_name read;
+  if (colon == name.npos || !parse_uuid(name.substr(0, colon), read.owner.bytes)) return std::nullopt;
+  read.bare = name.substr(colon + 1);
+  return read;
+}
+
 bool is_utf8(std::string_view text) {
   const auto* p = reinterpret_cast<const unsigned char*>(text.data());
   const auto* end = p + text.size();

@@ -1,6 +1,7 @@
 #pragma once
 // Names and ids as clients write them (contract README §6). Pure; any thread.
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -43,6 +44,13 @@ class point_id {
 
 /// `user_{uuid}:{name}`; the bare name where there is one implicit tenant. For showing: never a key.
 std::string canonical_name(const tenant_id& owner, std::string_view name);
+
+struct owned_name {
+  tenant_id owner;
+  std::string_view bare;
+};
+/// `user_{uuid}:docs` or the older `{uuid}:docs`.
+std::optional<owned_name> read_canonical_name(std::string_view name);
 
 /// True when `text` is well-formed UTF-8 (RFC 3629; no surrogates, no overlong forms).
 bool is_utf8(std::string_view text);

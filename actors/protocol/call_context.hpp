@@ -1,0 +1,156 @@
+#pragma once
+// One call on its way to the actors, whichever protocol it came by: who asks, by when, within which limits, and what it
+// has touched. Lives in the caller's coroutine; that coroutine's thread, and the jobs that it awaits.
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <optional>
+#include <string>
+
+#include "auth/principal.hpp"
+#include "auth/rate_windows.hpp"
+#include "base/names.hpp"
+#include "base/tenant_context.hpp"
+#include "storage/apply/records.hpp"
+
+namespace waggle {
+
+struct write_concern {
+  bool all = false;        ///< on every node that answers
+  std::size_t copies = 0;  ///< on so many; 0: a majority will do
+  bool more_than_majority() const { return all || copies > 1; }
+};
+
+/// The staleness bound of an eventually consistent read.
+inline constexpr std::int64_t any_age_ms = std::int64_t{1} << 52;
+
+/// What a request does, for keys that are limited to some collections.
+struct scoped_access {
+  const std::vector<collection_scope>* scopes = nullptr;  ///< null: no limit
+  char permission_class = 'P';
+  std::string_view function;
+  bool read_write_manages_collections = true;
+};
+
+constexpr std::size_t quota_types = 4;
+/// What was decided about a tenant's growth, by quota_type.
+struct quota_decisions {
+  std::array<std::uint32_t, quota_types> allowed{};
+  std::array<std::uint32_t, quota_types> refused{};
+  bool operator==(const quota_decisions&) const = default;
+};
+
+/// Whoever waits for long work and wants to know how far it is, or no longer wants it. Outlives the request.
+class work_watcher {
+ public:
+  /// On the connection's thread.
+  virtual void reached(std::size_t part, std::size_t parts) = 0;
+  /// Any thread. What is under way ends at its next step; what was written stays.
+  void stop() { stopped_ = true; }
+  bool stopped() const { return stopped_; }
+
+ protected:
+  ~work_watcher() = default;
+
+ private:
+  std::atomic<bool> stopped_{false};
+};
+
+/// The node's own calls use this class as it is. A front end derives from it and overrides the request's options, which
+/// are decoded only when an operation needs them.
+class call_context {
+ public:
+  /// `deadline_us`: steady clock.
+  call_context(const tenant_context& who, std::int64_t deadline_us, scoped_access access = {})
+      : who_(who), deadline_us_(deadline_us), access_(access) {}
+  call_context(const call_context&) = delete;
+  virtual ~call_context() = default;
+
+  virtual std::int64_t deadline_us() const { return deadline_us_; }
+  /// The client's idempotency key, "" when absent; and the hash that tells two requests with that key apart.
+  virtual std::string_view request_key() const { return {}; }
+  virtual std::uint64_t fingerprint() const { return 0; }
+  /// The size of the encoded request. A large one is decoded outside the workers.
+  virtual std::size_t input_bytes() const { return 0; }
+  /// W3C Trace Context, for calls to other services; "" when absent.
+  virtual std::string_view traceparent() const { return {}; }
+  /// How stale a read may be; none: it must be linearizable. VALIDATION_ERROR for a malformed option, as in the next
+  /// one.
+  virtual result<std::optional<std::int64_t>> max_staleness_ms() const { return std::optional<std::int64_t>(); }
+  virtual result<write_concern> requested_write_concern() const { return write_concern(); }
+
+  /// The tenant's; what a write carries.
+  const quota_limits& limits() const { return limits_; }
+  void set_limits(const quota_limits& limits) { limits_ = limits; }
+  /// How the request was let in, which its answer says.
+  const rate_verdict& rate() const { return rate_; }
+  void set_rate(const rate_verdict& rate) { rate_ = rate; }
+
+  const tenant_context& who() const { return who_; }
+  /// A collection's bare name: the tenant's own canonical name (`user_{uuid}:docs`, older `{uuid}:docs`, the UUID
+  /// in either case) is reduced, any other text stays what it is, and no collection has such a name (tenancy.md §1).
+  std::string bare_name(std::string_view name) const;
+  /// The key has a list of collections.
+  bool is_limited() const { return access_.scopes != nullptr; }
+  bool only_reads() const { return access_.permission_class == 'R'; }
+  /// It has opened a collection that is spread over groups: its work may wait for other nodes.
+  bool reads_elsewhere() const { return reads_elsewhere_; }
+  void will_read_elsewhere() { reads_elsewhere_ = true; }
+  /// COLLECTION_NOT_FOUND for a collection that the key is not limited to, whether it exists or not; FORBIDDEN for what
+  /// the key may not do there.
+  result<void> may_use(const std::string& bare_name) const;
+  /// Milliseconds left; 0 = the deadline has passed, or nobody wants the answer any more.
+  int deadline_ms() const;
+  work_watcher* watcher() const { return watcher_; }
+  void set_watcher(work_watcher* watcher) { watcher_ = watcher; }
+  /// Between the parts of long work. DEADLINE_EXCEEDED when nobody wants the rest.
+  result<void> reached(std::size_t part, std::size_t parts) const;
+
+  /// What the request came across, for metrics and audit.
+  struct observations {
+    std::string named;           ///< the last collection that it asked for, whether it exists or not
+    std::string collection;      ///< the last one that it opened or wrote; it exists
+    std::uint64_t searches = 0;  ///< executed queries
+    std::size_t results = 0;
+    std::size_t k = 0;  ///< results that the last query asked for
+    std::uint64_t visited_nodes = 0;
+    quota_decisions quotas;
+    std::uint32_t calls = 0;                   ///< of other routes: they have records of their own
+    std::optional<std::int64_t> staleness_ms;  ///< of the oldest shard that answered without leading
+  };
+  const observations& seen() const { return seen_; }
+  void calls_route() { ++seen_.calls; }
+  /// How often this request has called the same before, and that it does so now.
+  std::size_t called_before(std::uint64_t fingerprint) {
+    const auto before = static_cast<std::size_t>(std::count(called_.begin(), called_.end(), fingerprint));
+    called_.push_back(fingerprint);
+    return before;
+  }
+  void names_collection(const std::string& name) { seen_.named = name; }
+  void saw_collection(const std::string& name) { seen_.collection = name; }
+  void saw_quota(quota_type type, bool allowed) {
+    auto& by_type = allowed ? seen_.quotas.allowed : seen_.quotas.refused;
+    ++by_type[static_cast<std::size_t>(type)];
+  }
+  void saw_staleness(std::int64_t ms) { seen_.staleness_ms = std::max(seen_.staleness_ms.value_or(0), ms); }
+  void asked_for(std::size_t k) { seen_.k = k; }
+  /// Of one query.
+  void saw_results(std::size_t results, std::uint64_t visited_nodes) {
+    ++seen_.searches;
+    seen_.results += results;
+    seen_.visited_nodes += visited_nodes;
+  }
+
+ private:
+  tenant_context who_;
+  std::int64_t deadline_us_;
+  quota_limits limits_;
+  rate_verdict rate_;
+  scoped_access access_;
+  work_watcher* watcher_ = nullptr;
+  bool reads_elsewhere_ = false;
+  observations seen_;
+  std::vector<std::uint64_t> called_;
+};
+
+}  // namespace waggle

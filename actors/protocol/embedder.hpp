@@ -1,0 +1,45 @@
+#pragma once
+// Embedding providers by name, as the actors see them. net/embedding implements it. Owned by the node; any thread.
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/error.hpp"
+
+namespace waggle {
+
+class embedder {
+ public:
+  using vectors = std::vector<std::vector<float>>;
+  /// The CPU work that yields the vectors of a batch. The caller runs it in the tenant's queue, possibly twice.
+  using batch = std::function<result<vectors>()>;
+  struct listed {
+    std::string name;
+    std::size_t dimension;
+  };
+
+  virtual std::vector<listed> list(std::size_t default_dimension) const = 0;
+  /// UNSUPPORTED_PROVIDER with details{requested,available}, or INVALID_DIMENSION for an endpoint with another
+  /// dimension.
+  virtual result<void> check(const std::string& provider, std::size_t dimension) const = 0;
+  virtual result<std::size_t> dimension(const std::string& provider, std::size_t default_dimension) const = 0;
+  /// False for the built-in provider, `bm25`.
+  virtual bool is_remote(const std::string& provider) const = 0;
+  /// Sends a remote provider as many of `texts`, from the first, as fit into one call. NOT_READY when the provider
+  /// fails, VALIDATION_ERROR when it rejects the texts, DEADLINE_EXCEEDED after `deadline_ms`. `trace`: the caller's
+  /// traceparent.
+  virtual boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts,
+                                                      int deadline_ms, std::string_view trace) = 0;
+
+ protected:
+  ~embedder() = default;
+};
+
+/// Sending the same texts again would not help.
+inline bool is_provider_rejection(const failure& why) {
+  return why.code == ec::validation_error && why.details.starts_with(R"({"provider":)");
+}
+
+}  // namespace waggle

@@ -1,7 +1,7 @@
 // What is done with all that a tenant has: POST /hub/tenant/{id}/migrate (contract tenancy.md §8).
 #include "actors/transfer/tenant_copies.hpp"
+#include "net/admin/new_owner.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/new_owner.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"

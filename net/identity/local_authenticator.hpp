@@ -2,9 +2,9 @@
 // Local keys, and tokens of local users (contract auth.md §1, §2, §9). Any thread.
 #include <atomic>
 
+#include "actors/identity/local_identity.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/identity/credentials.hpp"
-#include "net/identity/local_identity.hpp"
 
 namespace waggle {
 

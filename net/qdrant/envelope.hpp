@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
+#include "net/qdrant/handlers.hpp"
 #include "net/qdrant/members.hpp"
 #include "net/qdrant/points.hpp"
-#include "net/rest/qdrant_handlers.hpp"
 #include "storage/payload/filter.hpp"
 #include "storage/payload/filter_context.hpp"
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <string>
 
+#include "net/qdrant/handlers.hpp"
 #include "net/qdrant/points.hpp"
-#include "net/rest/qdrant_handlers.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle::qdrant {

@@ -2,8 +2,8 @@
 // What MCP, GraphQL and Qdrant's routes count in their own words (contract metrics.md §2, §3). All labels are the node's, never a client's. Any thread.
 #include <string_view>
 
+#include "actors/metering/work_metrics.hpp"
 #include "metrics/metrics.hpp"
-#include "net/rest/work_metrics.hpp"
 
 namespace waggle::rest {
 

@@ -11,19 +11,19 @@
 #include <vector>
 
 #include "actors/client/database.hpp"
+#include "actors/metering/work_metrics.hpp"
+#include "actors/protocol/write_concern.hpp"
 #include "config/settings.hpp"
 #include "metrics/metrics.hpp"
 #include "net/http/types.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/identity/scrape_token.hpp"
-#include "actors/protocol/write_concern.hpp"
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/rest/routes.hpp"
 #include "net/rest/tenant_services.hpp"
-#include "net/rest/work_metrics.hpp"
 
 namespace waggle::rest {
 

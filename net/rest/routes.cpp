@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "net/admin/encryption.hpp"
+#include "net/qdrant/handlers.hpp"
 #include "net/rest/backup_handlers.hpp"
 #include "net/rest/cluster_handlers.hpp"
-#include "net/rest/encryption.hpp"
 #include "net/rest/front_handlers.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/qdrant_handlers.hpp"
 
 namespace waggle::rest {
 namespace {

@@ -4,14 +4,14 @@
 #include "actors/metering/growth_adviser.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/metering/operation_log.hpp"
+#include "actors/metering/slow_searches.hpp"
+#include "actors/metering/tenant_metrics.hpp"
 #include "actors/metering/usage_meter.hpp"
 #include "actors/metering/usage_writer.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "actors/tenancy/hub_events.hpp"
 #include "actors/transfer/tenant_migration.hpp"
-#include "net/rest/slow_searches.hpp"
 #include "net/rest/tenant_gates.hpp"
-#include "net/rest/tenant_metrics.hpp"
 
 namespace waggle {
 class authenticator;

@@ -1,7 +1,7 @@
 // The live copy of keys and users: what lets in, when, and how much work a no costs.
 #include <doctest/doctest.h>
 
-#include "net/identity/identity_book.hpp"
+#include "actors/identity/identity_book.hpp"
 
 using namespace waggle;
 

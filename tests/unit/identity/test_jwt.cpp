@@ -1,8 +1,8 @@
 // Tokens: what is signed is read back, and nothing else gets in.
 #include <doctest/doctest.h>
 
+#include "actors/identity/jwt.hpp"
 #include "base/crypto.hpp"
-#include "net/identity/jwt.hpp"
 
 using namespace waggle;
 

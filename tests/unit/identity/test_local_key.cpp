@@ -2,8 +2,8 @@
 
 #include <set>
 
+#include "actors/identity/local_key.hpp"
 #include "base/crypto.hpp"
-#include "net/identity/local_key.hpp"
 
 using namespace waggle;
 

@@ -1,7 +1,7 @@
 // What the words of local keys open, and that nobody gives what they have not.
 #include <doctest/doctest.h>
 
-#include "net/identity/local_permissions.hpp"
+#include "actors/identity/local_permissions.hpp"
 
 using namespace waggle;
 

@@ -1,7 +1,7 @@
 // Lockouts, with a clock of the test's own.
 #include <doctest/doctest.h>
 
-#include "net/identity/login_guard.hpp"
+#include "actors/identity/login_guard.hpp"
 
 using namespace waggle;
 

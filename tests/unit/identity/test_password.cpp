@@ -2,9 +2,9 @@
 
 #include <filesystem>
 
+#include "actors/identity/first_start.hpp"
+#include "actors/identity/password.hpp"
 #include "base/uuid.hpp"
-#include "net/identity/first_start.hpp"
-#include "net/identity/password.hpp"
 
 using namespace waggle;
 

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "net/rest/tenant_metrics.hpp"
+#include "actors/metering/tenant_metrics.hpp"
 
 using namespace waggle;
 using namespace waggle::rest;

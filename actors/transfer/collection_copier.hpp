@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "actors/backup/tenant_entries.hpp"
-#include "actors/transfer/migration_plan.hpp"
+#include "storage/backup/migration_plan.hpp"
 #include "storage/backup/tenant_view.hpp"
 
 namespace waggle {

@@ -12,8 +12,8 @@
 #include "actors/data/collection_reader.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/protocol/services.hpp"
-#include "actors/transfer/migration_plan.hpp"
 #include "actors/transfer/stored_collection.hpp"
+#include "storage/backup/migration_plan.hpp"
 
 namespace waggle {
 

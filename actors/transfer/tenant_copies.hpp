@@ -14,9 +14,9 @@
 #include "actors/tenancy/ended_points.hpp"
 #include "actors/tenancy/standing_book.hpp"
 #include "actors/transfer/collection_copier.hpp"
-#include "actors/transfer/copy_job.hpp"
-#include "actors/transfer/export_folder.hpp"
 #include "metrics/metrics.hpp"
+#include "storage/backup/copy_job.hpp"
+#include "storage/backup/export_folder.hpp"
 
 namespace waggle {
 

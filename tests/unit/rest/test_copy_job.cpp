@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
-#include "actors/transfer/export_folder.hpp"
 #include "base/uuid.hpp"
+#include "storage/backup/export_folder.hpp"
 
 using namespace waggle;
 

@@ -1,4 +1,4 @@
-#include "actors/transfer/migration_plan.hpp"
+#include "storage/backup/migration_plan.hpp"
 
 #include <array>
 

@@ -1,4 +1,4 @@
-#include "actors/transfer/copy_job.hpp"
+#include "storage/backup/copy_job.hpp"
 
 #include <algorithm>
 #include <array>

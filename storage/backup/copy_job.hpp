@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/transfer/migration_plan.hpp"
+#include "storage/backup/migration_plan.hpp"
 
 namespace waggle {
 

@@ -1,4 +1,4 @@
-#include "actors/transfer/export_folder.hpp"
+#include "storage/backup/export_folder.hpp"
 
 #include <algorithm>
 #include <bit>

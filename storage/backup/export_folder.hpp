@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/transfer/copy_job.hpp"
+#include "storage/backup/copy_job.hpp"
 #include "storage/backup/export_file.hpp"
 #include "storage/backup/tenant_view.hpp"
 

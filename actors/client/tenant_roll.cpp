@@ -15,9 +15,9 @@ tenant_roll::reply<std::optional<tenant_record>> tenant_roll::account(tenant_id 
   co_return co_await run_blocking(rt_, std::move(work));
 }
 
-tenant_roll::reply<std::vector<std::string>> tenant_roll::collections(tenant_id tenant) {
-  auto work = [&kv = kv_, tenant]() -> result<std::vector<std::string>> {
-    auto catalog = collections_of(write_overlay(kv), tenant_keyspace::of_verified_owner(tenant));
+tenant_roll::reply<std::vector<std::string>> tenant_roll::collections(tenant_context who) {
+  auto work = [&kv = kv_, who]() -> result<std::vector<std::string>> {
+    auto catalog = collections_of(write_overlay(kv), tenant_keyspace(who));
     if (!catalog) return catalog.error();
     std::vector<std::string> names;
     for (auto& record : *catalog) names.push_back(std::move(record.config.name));

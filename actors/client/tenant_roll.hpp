@@ -1,6 +1,6 @@
 #pragma once
 // All tenants of the node, read from the store: for operators, and for a tenant that asks about itself. Reading makes nothing and
-// wakes nobody. Coroutines; any worker's. One per node; in a cluster net/peers/cluster_roll also knows those of other nodes.
+// wakes nobody. Coroutines; any worker's. One per node; in a cluster actors/cluster/cluster_roll also knows those of other nodes.
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <mutex>
@@ -10,6 +10,7 @@
 
 #include "actors/runtime/runtime.hpp"
 #include "base/clock.hpp"
+#include "base/tenant_context.hpp"
 #include "storage/apply/reported.hpp"
 #include "storage/kv/kv_store.hpp"
 
@@ -59,7 +60,7 @@ class tenant_roll {
   /// None for a tenant that nobody has ever seen.
   virtual reply<std::optional<tenant_record>> account(tenant_id tenant);
   /// Names, sorted.
-  reply<std::vector<std::string>> collections(tenant_id tenant);
+  reply<std::vector<std::string>> collections(tenant_context who);
   /// The next `most` by id, behind `after`.
   virtual reply<std::vector<line>> page(std::optional<tenant_id> after, std::size_t most);
   /// The same, of those whose data this node has.

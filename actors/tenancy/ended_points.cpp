@@ -1,11 +1,6 @@
 #include "actors/tenancy/ended_points.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <limits>
 
 #include "actors/protocol/account_board.hpp"
@@ -18,14 +13,9 @@ namespace {
 constexpr std::size_t points_per_entry = 1000;
 constexpr std::int64_t rest_per_look = 20;
 constexpr std::int64_t round_pause_us = 1'000'000;
-
-boost::asio::awaitable<void> rest(std::int64_t us) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, std::chrono::microseconds(us));
-  co_await timer.async_wait(boost::asio::use_awaitable);
-}
 }  // namespace
 
-void ended_points::start() { boost::asio::co_spawn(node_.rt.context(0), run(), boost::asio::detached); }
+void ended_points::start() { tasks_.supervise([this] { return run(); }); }
 
 std::shared_ptr<void> ended_points::spare(tenant_id tenant) {
   {
@@ -46,7 +36,7 @@ bool ended_points::is_spared(const tenant_id& tenant) const {
 boost::asio::awaitable<void> ended_points::run() {
   std::optional<tenant_id> after;
   std::int64_t looked_us = 0;
-  while (!stopping_) {
+  while (!tasks_.cancelled()) {
     const auto began_us = node_.time.steady_us();
     auto look = [this, after] { return find_next(after); };
     const auto next = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
@@ -56,14 +46,15 @@ boost::asio::awaitable<void> ended_points::run() {
     if (after)
       co_await clean(*after);
     else
-      co_await rest(std::max(round_pause_us, rest_per_look * std::exchange(looked_us, 0)));
+      co_await tasks_.sleep(wait_time(std::max(round_pause_us, rest_per_look * std::exchange(looked_us, 0))));
   }
 }
 
 boost::asio::awaitable<void> ended_points::clean(tenant_id tenant) {
-  while (!stopping_) {
+  const auto who = co_await grants_.grant(tenant);
+  while (who && !tasks_.cancelled()) {
     const auto began_us = node_.time.steady_us();
-    auto look = [this, tenant] { return find_ended(tenant); };
+    auto look = [this, &who] { return find_ended(*who); };
     auto ended = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
     if (!ended || !*ended || is_spared(tenant)) co_return;  // a database that can't be used is told of elsewhere
     log_entry deletes(std::move(**ended));
@@ -71,7 +62,7 @@ boost::asio::awaitable<void> ended_points::clean(tenant_id tenant) {
     const auto done = co_await book_.enter(std::move(deletes), false);
     if (!done) co_return;
     deleted_ += done->deleted;
-    co_await rest(node_.time.steady_us() - began_us);
+    co_await tasks_.sleep(wait_time(node_.time.steady_us() - began_us));
   }
 }
 
@@ -109,8 +100,8 @@ result<std::optional<tenant_id>> ended_points::find_next(const std::optional<ten
   return std::optional<tenant_id>();
 }
 
-result<std::optional<log_entry>> ended_points::find_ended(const tenant_id& tenant) {
-  const auto keys = tenant_keyspace::of_verified_owner(tenant);
+result<std::optional<log_entry>> ended_points::find_ended(const tenant_context& who) {
+  const tenant_keyspace keys(who);
   const auto collections = collections_of(write_overlay(node_.kv), keys);
   if (!collections) return collections.error();
   const auto now_ms = node_.time.unix_ms();
@@ -118,7 +109,7 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_id& tenan
   for (const auto& collection : *collections) {
     if (collection.spread) continue;  // its annexes see to it
     log_entry entry;
-    entry.owner = tenant;
+    entry.owner = who.tenant();
     entry.collection = collection.id;
     std::size_t found = 0;
     for (std::uint32_t s = 0; s < collection.config.shard_count && found < points_per_entry; ++s) {
@@ -140,7 +131,7 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_id& tenan
     }
     if (found != 0) return std::optional(std::move(entry));
   }
-  looks_[tenant].next_end_ms = next_end_ms;
+  looks_[who.tenant()].next_end_ms = next_end_ms;
   return std::optional<log_entry>();
 }
 

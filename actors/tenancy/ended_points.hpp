@@ -1,7 +1,7 @@
 #pragma once
 // Deletes the points that have ended, one tenant after the other, through the log like anybody's deletes: so their quota is free again,
 // they are counted, and every replica does the same. Nobody sees such a point before that either. Works where a tenant is led.
-// Owned by the node; ends before the runtime does.
+// Owned by the node; stopped before the runtime is.
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <functional>
@@ -12,21 +12,24 @@
 #include <set>
 
 #include "actors/client/ledger.hpp"
+#include "actors/client/tenant_grants.hpp"
 #include "actors/protocol/services.hpp"
+#include "actors/runtime/task_group.hpp"
 
 namespace waggle {
 
 class ended_points {
  public:
   /// `paused`: all points stay, because a restore of the cluster compares them with what was saved.
-  ended_points(node_services& node, ledger& book, std::function<bool()> paused) : node_(node), book_(book), paused_(std::move(paused)) {}
+  ended_points(node_services& node, ledger& book, const tenant_grants& grants, std::function<bool()> paused)
+      : node_(node), book_(book), grants_(grants), paused_(std::move(paused)) {}
 
   void start();
   /// While what it gives back lives, the tenant's points stay, ended or not: whoever hands them over needs them to be as they were. Any thread.
   std::shared_ptr<void> spare(tenant_id tenant);
   /// Since the node began. Any thread.
   std::uint64_t deleted() const { return deleted_; }
-  void stop() { stopping_ = true; }
+  void stop() { tasks_.cancel(); }
 
  private:
   /// A tenant when it was looked at, and when the next point of it ends.
@@ -47,16 +50,17 @@ class ended_points {
   /// The next one behind `after` of whom something may have ended.
   result<std::optional<tenant_id>> find_next(const std::optional<tenant_id>& after);
   /// Deletes for some of what has ended.
-  result<std::optional<log_entry>> find_ended(const tenant_id& tenant);
+  result<std::optional<log_entry>> find_ended(const tenant_context& who);
 
   node_services& node_;
   ledger& book_;
+  const tenant_grants& grants_;
   const std::function<bool()> paused_;
   std::map<tenant_id, look> looks_;    ///< all tenants with points that end; `run`'s own, like all that it calls
   std::optional<std::uint64_t> news_;  ///< the board's, when they were looked for
   const std::shared_ptr<spared_tenants> spared_ = std::make_shared<spared_tenants>();
   std::atomic<std::uint64_t> deleted_{0};
-  std::atomic<bool> stopping_{false};
+  const task_group tasks_{node_.rt, "point_expiry"};
 };
 
 }  // namespace waggle

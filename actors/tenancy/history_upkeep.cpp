@@ -1,11 +1,6 @@
 #include "actors/tenancy/history_upkeep.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
@@ -15,14 +10,9 @@ namespace waggle {
 namespace {
 constexpr std::int64_t upkeep_pause_factor = 20;
 constexpr std::int64_t busy_pause_us = 10'000, pause_us = 500'000, idle_pause_us = 10'000'000;
-
-boost::asio::awaitable<void> pause_upkeep(std::int64_t us) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, std::chrono::microseconds(us));
-  co_await timer.async_wait(boost::asio::use_awaitable);
-}
 }  // namespace
 
-void history_upkeep::start() { boost::asio::co_spawn(node_.rt.context(0), run(), boost::asio::detached); }
+void history_upkeep::start() { tasks_.supervise([this] { return run(); }); }
 
 bool history_upkeep::is_due(const kept_history& past) const {
   if (past.window_ms != wanted_.window_ms) return true;
@@ -68,7 +58,7 @@ boost::asio::awaitable<void> history_upkeep::run() {
   bool kept = true;  ///< those who have a past come first, then those who should have one
   std::int64_t looked_us = 0;
   bool busy = false;  ///< in this round there was something to do, and there may be more
-  while (!stopping_) {
+  while (!tasks_.cancelled()) {
     const auto began_us = node_.time.steady_us();
     auto look = [this, after, kept] { return kept ? find_kept(after) : find_new(after); };
     const auto next = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
@@ -87,7 +77,8 @@ boost::asio::awaitable<void> history_upkeep::run() {
     } else {
       kept = true;
       const auto idle_us = wanted_.window_ms == 0 ? idle_pause_us : pause_us;
-      co_await pause_upkeep(std::max(std::exchange(busy, false) ? busy_pause_us : idle_us, upkeep_pause_factor * std::exchange(looked_us, 0)));
+      const wait_time pause(std::max(std::exchange(busy, false) ? busy_pause_us : idle_us, upkeep_pause_factor * std::exchange(looked_us, 0)));
+      co_await tasks_.sleep(pause);
     }
   }
 }

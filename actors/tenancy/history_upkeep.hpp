@@ -1,13 +1,13 @@
 #pragma once
 // Sees to it that tenants keep their past (ADR 0028) as this node's configuration says: begins and ends it, and forgets what is older than the
-// window, through the log. Works where a tenant is led. Owned by the node; ends before the runtime does.
-#include <atomic>
+// window, through the log. Works where a tenant is led. Owned by the node; stopped before the runtime is.
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <optional>
 
 #include "actors/client/ledger.hpp"
 #include "actors/protocol/services.hpp"
+#include "actors/runtime/task_group.hpp"
 #include "storage/apply/history.hpp"
 
 namespace waggle {
@@ -19,7 +19,7 @@ class history_upkeep {
       : node_(node), book_(book), wanted_(wanted), all_understand_(std::move(all_understand)) {}
 
   void start();
-  void stop() { stopping_ = true; }
+  void stop() { tasks_.cancel(); }
 
  private:
   boost::asio::awaitable<void> run();
@@ -35,7 +35,7 @@ class history_upkeep {
   ledger& book_;
   const history_policy wanted_;
   const std::function<bool()> all_understand_;
-  std::atomic<bool> stopping_{false};
+  const task_group tasks_{node_.rt, "history_retention"};
 };
 
 }  // namespace waggle

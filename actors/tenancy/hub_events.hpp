@@ -5,8 +5,8 @@
 #include <mutex>
 #include <unordered_map>
 
+#include "actors/protocol/hub_api.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
-#include "net/hub/hub_client.hpp"
 
 namespace waggle {
 
@@ -48,7 +48,7 @@ class hub_events {
     std::vector<std::string> failed;  ///< HiveHub may send these again
   };
   /// `delete_grace_seconds`: between user.deleted and the erasure.
-  hub_events(hub_client& hub, tenant_keeper& tenants, node_records& records, event_book& book, const clock& time,
+  hub_events(hub_api& hub, tenant_keeper& tenants, node_records& records, event_book& book, const clock& time,
              std::int64_t delete_grace_seconds)
       : hub_(hub), tenants_(tenants), records_(records), book_(book), time_(time), delete_grace_seconds_(delete_grace_seconds) {}
   ~hub_events() { book_.tell(nullptr); }
@@ -65,7 +65,7 @@ class hub_events {
   /// What this node remembers of keys and users changes.
   void learn(const hub_event& event);
 
-  hub_client& hub_;
+  hub_api& hub_;
   tenant_keeper& tenants_;
   node_records& records_;
   event_book& book_;

@@ -1,15 +1,15 @@
 #include "actors/tenancy/inactive_users.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/post.hpp>
-
 #include "base/uuid.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::string_view space = "inactive_users";  ///< by tenant
+
+task_group::task record_status(node_records& records, std::vector<operation> change) {
+  static_cast<void>(co_await records.write(std::move(change), false));
 }
+}  // namespace
 
 void inactive_users::take(const std::vector<record_change>& changes) {
   for (const auto& change : changes) {
@@ -24,7 +24,7 @@ void inactive_users::take(const std::vector<record_change>& changes) {
 }
 
 result<void> inactive_users::open(runtime& rt, node_records& records) {
-  rt_ = &rt;
+  tasks_.emplace(rt, "user_status");
   records_ = &records;
   const auto list = records.read(space);
   if (!list) return list.error();
@@ -45,9 +45,7 @@ void inactive_users::note(const tenant_id& user, bool active) {
   else
     change.emplace_back(put_record_op{std::string(space), to_string(user), "{}", std::nullopt});
   // Posted: whoever says it may be applying the log.
-  boost::asio::post(rt_->context(0), [this, change = std::move(change)] {
-    boost::asio::co_spawn(rt_->context(0), records_->write(change, false), boost::asio::detached);
-  });
+  tasks_->spawn(record_status(*records_, std::move(change)));
 }
 
 }  // namespace waggle

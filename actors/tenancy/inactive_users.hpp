@@ -2,10 +2,12 @@
 // Users whom HiveHub has called inactive, as records of the node: they stay out while it is silent, after a restart and on every other
 // node, too (contract hub.md §5). Owned by the node; any thread.
 #include <mutex>
+#include <optional>
 #include <set>
 
 #include "actors/client/node_records.hpp"
-#include "net/hub/status_memory.hpp"
+#include "actors/protocol/hub_api.hpp"
+#include "actors/runtime/task_group.hpp"
 
 namespace waggle {
 
@@ -21,7 +23,7 @@ class inactive_users final : public status_memory {
   void note(const tenant_id& user, bool active) override;
 
  private:
-  runtime* rt_ = nullptr;
+  std::optional<task_group> tasks_;
   node_records* records_ = nullptr;
   mutable std::mutex lock_;
   std::set<tenant_id> users_;

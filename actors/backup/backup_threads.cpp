@@ -1,9 +1,6 @@
 #include "actors/backup/backup_threads.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <set>
 
 namespace waggle {
@@ -15,7 +12,7 @@ bool has_no_core_left(runtime& rt) {
 }
 
 bool backup_threads::line::lets_in(place& one) {
-  constexpr std::size_t at_work_max = threads - 1;
+  constexpr std::size_t at_work_max = backup_pool_threads - 1;
   const std::lock_guard guard(lock);
   std::set<tenant_id> busy;
   for (const auto* other : places)
@@ -28,24 +25,23 @@ bool backup_threads::line::lets_in(place& one) {
 
 boost::asio::awaitable<std::shared_ptr<void>> backup_threads::take_turn(tenant_id whose, std::uint64_t bytes, const std::atomic<bool>& stop) {
   constexpr std::uint64_t large_bytes = 32u << 20;
-  constexpr std::chrono::milliseconds look_again{20};
+  constexpr std::chrono::milliseconds stop_checked_every{100};
   if (bytes < large_bytes) co_return nullptr;
   std::shared_ptr<place> mine(new place{whose}, [line = line_](place* done) {
     {
       const std::lock_guard guard(line->lock);
       line->places.remove(done);
     }
+    line->moved.notify();
     delete done;
   });
   {
     const std::lock_guard guard(line_->lock);
     line_->places.push_back(mine.get());
   }
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (!stop && !line_->lets_in(*mine)) {
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
+  const std::function<bool()> admitted = [&] { return line_->lets_in(*mine); };
+  for (bool in = false; !in && !stop;) in = co_await line_->moved.wait(admitted, stop_checked_every);
+  line_->moved.notify();
   co_return mine;
 }
 

@@ -131,6 +131,12 @@ using replication_group_actor = caf::typed_actor<
     asks<show_state, bool>,
     tells<go_on>>;
 
+class durable_job;
+/// One per tenant that has a job, and one for the cluster (actors/jobs).
+using job_runner_actor = caf::typed_actor<
+    /// This job asks for its slot, has been given a body to run, or has ended. The runner answers through the job.
+    tells<std::shared_ptr<durable_job>>>;
+
 }  // namespace waggle
 
 WAGGLE_MESSAGE(waggle::attach_shard)

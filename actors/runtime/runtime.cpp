@@ -130,6 +130,8 @@ stop_report runtime::stop() {
   if (!std::exchange(stopped_, true)) {
     stopping_.store(true, std::memory_order_release);
     scheduler_.refuse_jobs();
+    backup_pool_.stop();
+    cluster_backup_pool_.stop();
     pool_.stop();
     long_pool_.stop();
     long_jobs_.stop();

@@ -21,7 +21,9 @@
 namespace waggle {
 
 /// For what may block, and for computations too long for a worker, whose sockets would wait.
-enum class pool_kind : std::uint8_t { blocking, long_work };
+/// Tenant backups and cluster backups each have a pool, because they sleep on their threads when they are throttled.
+enum class pool_kind : std::uint8_t { blocking, long_work, backup, cluster_backup };
+inline constexpr std::size_t backup_pool_threads = 4, backup_pool_queue_max = 10'000;
 
 /// Long jobs of either kind have threads of their own: no search waits while the body of a large write is read.
 enum class long_kind : std::uint8_t { query, intake };
@@ -61,8 +63,8 @@ class runtime {
   /// Runs `fn()` on one of the pools beside the workers, under the same terms. See `run_on`.
   template <class F>
   result<void> submit_to(pool_kind where, F fn) {
-    auto& pool = where == pool_kind::blocking ? pool_ : long_pool_;
-    return pool.submit(std::make_unique<blocking_fn<F>>(std::move(fn)));
+    blocking_pool* const pools[] = {&pool_, &long_pool_, &backup_pool_, &cluster_backup_pool_};
+    return pools[static_cast<std::size_t>(where)]->submit(std::make_unique<blocking_fn<F>>(std::move(fn)));
   }
   template <class F>
   result<void> submit_blocking(F fn) {
@@ -124,6 +126,8 @@ class runtime {
   caf::actor_system& system_;
   blocking_pool pool_;
   blocking_pool long_pool_;
+  blocking_pool backup_pool_{"backups", backup_pool_threads, backup_pool_queue_max, blocking_pool::rank::background};
+  blocking_pool cluster_backup_pool_{"backups", backup_pool_threads, backup_pool_queue_max, blocking_pool::rank::background};
   long_jobs long_jobs_;
   long_jobs intake_;
   std::atomic<bool> stopping_{false};

@@ -1,0 +1,33 @@
+#pragma once
+// Off-site storage for whole objects; net/objects implements it for S3. Coroutines on the caller's worker; any thread.
+// A failure of the service is NOT_READY, with the reason in `log_text`.
+#include <atomic>
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "base/error.hpp"
+
+namespace waggle {
+
+class object_store {
+ public:
+  template <class T>
+  using reply = boost::asio::awaitable<result<T>>;
+  /// Reads exactly `length` bytes at `offset`. Called on the blocking pool.
+  using source = std::function<result<std::string>(std::uint64_t offset, std::size_t length)>;
+
+  virtual ~object_store() = default;
+  /// An atomic upload in several parts. `stop` ends it between two of them with SHUTTING_DOWN.
+  virtual reply<void> put(std::string key, std::uint64_t bytes, source from, const std::atomic<bool>& stop) = 0;
+  virtual reply<void> put_small(std::string key, std::string content) = 0;
+  /// One part, which is empty past the end. None: there is no such object.
+  virtual reply<std::optional<std::string>> get(std::string key, std::uint64_t offset) = 0;
+  /// Also removes what an interrupted `put` left. Succeeds if there is nothing.
+  virtual reply<void> remove(std::string key) = 0;
+  /// "" or "waggle/". The caller starts every key with it.
+  virtual std::string prefix() const = 0;
+};
+
+}  // namespace waggle

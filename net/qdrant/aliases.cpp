@@ -1,9 +1,9 @@
 // Further names of collections. They lie in the tenant's catalog, where every route finds them.
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/notes.hpp"
+#include "actors/operations/notes.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/route_caller.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {

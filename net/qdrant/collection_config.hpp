@@ -4,7 +4,7 @@
 
 #include "actors/data/collection_reader.hpp"
 #include "config/settings.hpp"
-#include "net/qdrant/notes.hpp"
+#include "actors/operations/notes.hpp"
 
 namespace waggle::qdrant {
 

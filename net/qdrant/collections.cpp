@@ -3,9 +3,9 @@
 
 #include "net/qdrant/collection_config.hpp"
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/shard_questions.hpp"
-#include "net/rest/growth.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/shard_questions.hpp"
+#include "actors/operations/growth.hpp"
+#include "actors/operations/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "base/clock.hpp"
 #include "net/http/error_body.hpp"
-#include "net/qdrant/filter_dialect.hpp"
-#include "net/qdrant/notes.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/filter_dialect.hpp"
+#include "actors/operations/notes.hpp"
+#include "actors/operations/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/notes.hpp"
+#include "actors/operations/notes.hpp"
 #include "storage/payload/declared_index.hpp"
 #include "storage/payload/path.hpp"
 #include "storage/text/field_analyzer.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/text_out.hpp"
-#include "net/qdrant/payload_parts.hpp"
+#include "actors/operations/payload_parts.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/segment/row_source.hpp"
 

@@ -1,4 +1,4 @@
-#include "net/qdrant/query.hpp"
+#include "actors/operations/query.hpp"
 
 #include "base/limits.hpp"
 

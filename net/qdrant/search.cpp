@@ -4,11 +4,11 @@
 #include "base/limits.hpp"
 #include "base/work_limit.hpp"
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/groups.hpp"
-#include "net/qdrant/query_run.hpp"
-#include "net/qdrant/uuid_ids.hpp"
-#include "net/rest/chunked_texts.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/groups.hpp"
+#include "actors/operations/query_run.hpp"
+#include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
 namespace waggle::qdrant {

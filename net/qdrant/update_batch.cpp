@@ -1,7 +1,7 @@
 // Several writes in one request: each is its own route's work, as that route's caller, once all of them are well-formed.
-#include "net/qdrant/uuid_ids.hpp"
+#include "actors/operations/uuid_ids.hpp"
 #include "net/qdrant/write_bodies.hpp"
-#include "net/rest/growth.hpp"
+#include "actors/operations/growth.hpp"
 #include "net/rest/route_caller.hpp"
 
 namespace waggle::qdrant {

@@ -1,6 +1,6 @@
 #include "net/qdrant/write_bodies.hpp"
 
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/json/point_request.hpp"
 
 namespace waggle::qdrant {

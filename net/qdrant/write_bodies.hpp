@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/targets.hpp"
+#include "actors/operations/targets.hpp"
 
 namespace waggle::qdrant {
 

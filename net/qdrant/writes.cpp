@@ -1,12 +1,12 @@
 // Points written, deleted and given other vectors.
 #include <algorithm>
 
-#include "net/qdrant/uuid_ids.hpp"
+#include "actors/operations/uuid_ids.hpp"
 #include "net/qdrant/write_bodies.hpp"
-#include "net/rest/chunked_texts.hpp"
-#include "net/rest/growth.hpp"
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/growth.hpp"
 #include "net/rest/route_caller.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {

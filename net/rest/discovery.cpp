@@ -8,8 +8,8 @@
 #include "base/limits.hpp"
 #include "net/embedding/embedding_wire.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/search_support.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/search.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/phrases.hpp"
 

@@ -1,7 +1,7 @@
 // When points end: by the age that their collection allows, or each at a time of its own (contract rest.md §3, §5).
-#include "net/rest/chunked_texts.hpp"
+#include "actors/operations/chunked_texts.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/json/point_request.hpp"
 
 namespace waggle::rest {

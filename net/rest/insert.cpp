@@ -1,10 +1,10 @@
 // Inserting texts and vectors (contract rest.md §3 points, §4).
 #include "base/uuid.hpp"
-#include "net/rest/growth.hpp"
+#include "actors/operations/growth.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/shapes.hpp"
 #include "net/rest/text_request.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/text/chunking.hpp"
 

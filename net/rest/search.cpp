@@ -1,8 +1,8 @@
 // Searches on one collection (contract rest.md §6, explain §3, batch_search §5).
 #include "base/limits.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/search_support.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/search.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/payload/filter_context.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"

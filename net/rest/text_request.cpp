@@ -3,7 +3,7 @@
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
-#include "net/rest/text_chunks.hpp"
+#include "actors/operations/text_chunks.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/text/chunking.hpp"
 

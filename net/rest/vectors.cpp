@@ -5,12 +5,12 @@
 #include <map>
 
 #include "base/limits.hpp"
-#include "net/rest/chunked_texts.hpp"
-#include "net/rest/growth.hpp"
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/growth.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/search_support.hpp"
+#include "actors/operations/search.hpp"
 #include "net/rest/shapes.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::rest {

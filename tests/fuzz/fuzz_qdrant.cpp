@@ -4,9 +4,9 @@
 #include <string>
 
 #include "fuzz.hpp"
-#include "net/qdrant/filter_dialect.hpp"
-#include "net/qdrant/payload_parts.hpp"
-#include "net/qdrant/query.hpp"
+#include "actors/operations/filter_dialect.hpp"
+#include "actors/operations/payload_parts.hpp"
+#include "actors/operations/query.hpp"
 #include "storage/payload/payload.hpp"
 
 using namespace waggle;

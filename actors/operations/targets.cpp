@@ -1,8 +1,8 @@
-#include "net/qdrant/targets.hpp"
+#include "actors/operations/targets.hpp"
 
 #include <set>
 
-#include "net/qdrant/uuid_ids.hpp"
+#include "actors/operations/uuid_ids.hpp"
 
 namespace waggle::qdrant {
 

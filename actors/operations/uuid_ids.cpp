@@ -1,11 +1,11 @@
-#include "net/qdrant/uuid_ids.hpp"
+#include "actors/operations/uuid_ids.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <map>
 
-#include "net/rest/chunked_texts.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/payload/uuid.hpp"
 
 namespace waggle::qdrant {

@@ -1,4 +1,4 @@
-#include "net/rest/growth.hpp"
+#include "actors/operations/growth.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -7,7 +7,7 @@
 #include "actors/client/refusal.hpp"
 #include "net/http/target.hpp"
 #include "net/rest/tenant_services.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 
 namespace waggle::rest {
 namespace {

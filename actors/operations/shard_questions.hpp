@@ -3,7 +3,7 @@
 // CPU work, or with a line as storage/shard/scatter.hpp says.
 #include <map>
 
-#include "net/qdrant/query.hpp"
+#include "actors/operations/query.hpp"
 #include "storage/shard/shard_view.hpp"
 
 namespace waggle::qdrant {

@@ -1,8 +1,8 @@
-#include "net/qdrant/shard_questions.hpp"
+#include "actors/operations/shard_questions.hpp"
 
 #include <algorithm>
 
-#include "net/qdrant/query_run.hpp"
+#include "actors/operations/query_run.hpp"
 #include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 

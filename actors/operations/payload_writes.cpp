@@ -6,8 +6,8 @@
 #include <span>
 
 #include "net/qdrant/write_bodies.hpp"
-#include "net/rest/chunked_texts.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::qdrant {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "net/rest/handler.hpp"
-#include "net/rest/text_chunks.hpp"
+#include "actors/operations/text_chunks.hpp"
 
 namespace waggle::rest {
 

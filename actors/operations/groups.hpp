@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "net/qdrant/query_run.hpp"
+#include "actors/operations/query_run.hpp"
 
 namespace waggle::qdrant {
 

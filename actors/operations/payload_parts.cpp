@@ -1,4 +1,4 @@
-#include "net/qdrant/payload_parts.hpp"
+#include "actors/operations/payload_parts.hpp"
 
 #include <span>
 

@@ -3,10 +3,10 @@
 #include <map>
 #include <set>
 
-#include "net/rest/chunked_texts.hpp"
-#include "net/rest/growth.hpp"
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/growth.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 
 namespace waggle::rest {
 namespace {

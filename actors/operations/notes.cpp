@@ -1,7 +1,7 @@
-#include "net/qdrant/notes.hpp"
+#include "actors/operations/notes.hpp"
 
 #include "base/text_out.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "net/qdrant/formula.hpp"
+#include "actors/operations/formula.hpp"
 #include "net/qdrant/members.hpp"
-#include "net/qdrant/ordering.hpp"
+#include "actors/operations/ordering.hpp"
 #include "net/qdrant/points.hpp"
 #include "storage/payload/filter.hpp"
 

@@ -1,10 +1,10 @@
-#include "net/rest/search_support.hpp"
+#include "actors/operations/search.hpp"
 
 #include <algorithm>
 #include <map>
 #include <set>
 
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/phrases.hpp"
 

@@ -1,4 +1,4 @@
-#include "net/rest/text_chunks.hpp"
+#include "actors/operations/text_chunks.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 // Runs a query over a collection's views: scores and order are Qdrant's. CPU work, for a job of the tenant.
 #include <vector>
 
-#include "net/qdrant/query.hpp"
+#include "actors/operations/query.hpp"
 #include "storage/shard/shard_view.hpp"
 
 namespace waggle::qdrant {

@@ -1,4 +1,4 @@
-#include "net/qdrant/formula.hpp"
+#include "actors/operations/formula.hpp"
 
 #include <array>
 #include <charconv>

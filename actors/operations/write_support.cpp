@@ -1,4 +1,4 @@
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 #include "actors/cluster/membership.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
-#include "net/rest/growth.hpp"
+#include "actors/operations/growth.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/route_caller.hpp"
 

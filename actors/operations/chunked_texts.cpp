@@ -1,9 +1,9 @@
-#include "net/rest/chunked_texts.hpp"
+#include "actors/operations/chunked_texts.hpp"
 
 #include <algorithm>
 
 #include "net/rest/text_request.hpp"
-#include "net/rest/write_support.hpp"
+#include "actors/operations/write_support.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::rest {

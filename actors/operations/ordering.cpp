@@ -1,4 +1,4 @@
-#include "net/qdrant/ordering.hpp"
+#include "actors/operations/ordering.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "net/qdrant/groups.hpp"
+#include "actors/operations/groups.hpp"
 
 #include <algorithm>
 #include <unordered_map>

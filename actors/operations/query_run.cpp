@@ -1,4 +1,4 @@
-#include "net/qdrant/query_run.hpp"
+#include "actors/operations/query_run.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 #include <random>
 
 #include "base/work_limit.hpp"
-#include "net/qdrant/shard_questions.hpp"
+#include "actors/operations/shard_questions.hpp"
 #include "storage/index/vector_block.hpp"
 #include "storage/shard/stored_vectors.hpp"
 

@@ -1,8 +1,5 @@
 #include "actors/client/database.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <span>
 
 #include "actors/client/refusal.hpp"
@@ -89,16 +86,18 @@ database::reply<Reply> database::ask_tenant(call_context& scope, Request request
   if (reply || reply.error().code != ec::tenant_unavailable) co_return reply;
   // An actor that fell asleep has not seen the request. One that is still there after a moment, in which the directory hears of
   // ends, has seen it, and this was its answer.
-  constexpr std::chrono::milliseconds first_pause{1}, last_pause{32};
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  for (auto pause = first_pause;; pause *= 2) {
+  constexpr std::int64_t patience_us = 64'000;
+  auto& exits = *node_.exits;
+  for (const auto until_us = system_clock().steady_us() + patience_us;;) {
+    const std::uint64_t seen = exits.count;
     known_tenants().erase(scope.who().tenant());
     auto next = co_await tenant(scope);
     if (!next) co_return next.error();
     if (*next != *to) co_return co_await ask<Reply>(rt_, *next, std::move(request), deadline_ms);
-    if (pause > last_pause) co_return reply;
-    timer.expires_after(pause);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    const wait_time left(until_us - system_clock().steady_us());
+    if (left.count() <= 0) co_return reply;
+    auto waiting = exits.changed.wait([&exits, seen] { return exits.count != seen; }, left);
+    co_await std::move(waiting);
   }
 }
 
@@ -204,16 +203,17 @@ database::reply<write_outcome> database::create(call_context& scope, collection_
 /// No longer than a few seconds, or a third of the request's time: builds may get none on a node that is busy.
 boost::asio::awaitable<void> database::wait_for_builds(call_context& scope, std::string name) {
   constexpr int wait_ms_max = 5000;
-  constexpr std::chrono::milliseconds look_again{10};
   const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(std::min(wait_ms_max, scope.deadline_ms() / 3));
   open_collection message{scope.who(), std::move(name), false};
   const auto reader = co_await ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
-  if (!reader || !(*reader)->waits_for_builds()) co_return;
-  ++pressure_->stalled;
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while ((*reader)->waits_for_builds() && !rt_.stopping() && std::chrono::steady_clock::now() < until) {
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+  if (!reader) co_return;
+  auto stall = (*reader)->waits_for_builds();
+  if (stall.changed) ++pressure_->stalled;
+  for (; stall.changed && !rt_.stopping(); stall = (*reader)->waits_for_builds()) {
+    const auto left = std::chrono::ceil<wait_time>(until - std::chrono::steady_clock::now());
+    if (left.count() <= 0) break;
+    auto waiting = stall.changed->wait([&] { return (*reader)->waits_for_builds().changed != stall.changed; }, std::min(left, stall.expires_in));
+    co_await std::move(waiting);
   }
 }
 
@@ -226,7 +226,7 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   name = std::move(*admitted);
   command->limits = scope.limits();
   const bool limited = command->limits.points || command->limits.bytes;
-  const auto account = spread_ && limited ? accounts_.find(scope.who().tenant()) : std::nullopt;
+  const auto account = spread_ && limited ? node_.accounts.find(scope.who().tenant()) : std::nullopt;
   auto writing = account && account->annexes != 0 ? submit_past_leases(scope, name, command) : submit(scope, name, command);
   auto done = co_await std::move(writing);
   if (done && done->quota && done->quota->leased) {  // the tenant's first collection was spread just now
@@ -269,10 +269,10 @@ database::reply<bool> database::hold(call_context& scope, std::string name, int 
 
 database::reply<tenant_record> database::account(call_context& scope) {
   const auto tenant = scope.who().tenant();
-  if (auto known = accounts_.find(tenant)) co_return std::move(*known);
+  if (auto known = node_.accounts.find(tenant)) co_return std::move(*known);
   auto stored = co_await roll_.account(tenant);
   if (!stored) co_return stored.error();
-  co_return accounts_.put_if_absent(tenant, stored->value_or(tenant_record{}));
+  co_return node_.accounts.put_if_absent(tenant, stored->value_or(tenant_record{}));
 }
 
 database::reply<bool> database::flush(call_context& scope, std::string name) {

@@ -11,10 +11,10 @@
 #include "actors/client/tenant_roll.hpp"
 #include "actors/client/write_pressure.hpp"
 #include "actors/data/collection_reader.hpp"
-#include "actors/protocol/account_board.hpp"
 #include "actors/protocol/call_context.hpp"
 #include "actors/protocol/embedder.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/work_limit.hpp"
@@ -27,15 +27,16 @@ class database {
   using reply = boost::asio::awaitable<result<T>>;
 
   /// `writes_high_water`: see write_pressure.
-  database(runtime& rt, tenant_directory_actor directory, account_board& accounts, tenant_roll& roll, embedder& providers,
+  database(node_services& node, tenant_directory_actor directory, tenant_roll& roll, embedder& providers,
            std::size_t writes_high_water)
-      : rt_(rt), directory_(std::move(directory)), accounts_(accounts), roll_(roll), embeddings_(providers),
+      : node_(node), rt_(node.rt), directory_(std::move(directory)), roll_(roll), embeddings_(providers),
         pressure_(std::make_shared<write_pressure>(writes_high_water)) {}
 
   /// Before the first request, on a node that is one of a cluster.
   void reach_shards_by(spread_access& spread) { spread_ = &spread; }
 
   const embedder& providers() const { return embeddings_; }
+  bool all_speak(std::uint32_t version) const { return node_.all_speak(version); }
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
   std::uint64_t writes_stalled() const { return pressure_->stalled; }
 
@@ -133,9 +134,9 @@ class database {
     return ask_tenant<Reply>(scope, std::move(request), scope.deadline_ms());
   }
 
+  node_services& node_;
   runtime& rt_;
   tenant_directory_actor directory_;
-  account_board& accounts_;
   tenant_roll& roll_;
   embedder& embeddings_;
   std::shared_ptr<write_pressure> pressure_;

@@ -43,19 +43,20 @@ std::vector<std::shared_ptr<const shard_view>> collection_reader::views_to_searc
   return views();
 }
 
-bool collection_reader::waits_for_builds() const {
+build_stall collection_reader::waits_for_builds() const {
   constexpr std::int64_t searched_lately_ms = 2000;
   // One run that is being built, and one that is full.
   constexpr std::size_t unsealed_rows_max = 2 * limits::seal_rows;
   const auto now_ms = time_->unix_ms();
-  return std::ranges::any_of(cells_, [&](const auto& cell) {
+  for (const auto& cell : cells_) {
     // Nobody waits for other tenants' builds, or for those that fail.
-    if (!cell || !cell->build_runs || cell->build_errors != 0 || std::abs(now_ms - cell->searched_ms) > searched_lately_ms) return false;
+    if (!cell || !cell->build_runs || cell->build_errors != 0 || std::abs(now_ms - cell->searched_ms) > searched_lately_ms) continue;
     std::size_t unsealed = 0;
     if (const auto view = cell->view())
       for (const auto& part : view->parts()) unsealed += part.rows->file() ? 0 : part.count;
-    return unsealed >= unsealed_rows_max;
-  });
+    if (unsealed >= unsealed_rows_max) return {&cell->changed, std::chrono::milliseconds(cell->searched_ms + searched_lately_ms + 1 - now_ms)};
+  }
+  return {};
 }
 
 bool collection_reader::has_views() const {

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/runtime/async_event.hpp"
 #include "base/clock.hpp"
 #include "base/error.hpp"
 #include "storage/apply/collection_store.hpp"
@@ -29,6 +30,10 @@ class view_cell {
  public:
   std::shared_ptr<const shard_view> view() const { return view_.load(); }
   void publish(std::shared_ptr<const shard_view> view) { view_.store(std::move(view)); }
+  void set_build_runs(bool runs) {
+    build_runs = runs;
+    changed.notify();
+  }
   std::atomic<bool> indexing{false};  ///< a segment is being built
   std::atomic<bool> build_runs{false};  ///< and has a thread, for which it may have to wait behind other shards
   std::atomic<bool> degraded{false};  ///< part of the data can't be served
@@ -38,9 +43,16 @@ class view_cell {
   /// From then on the view shows a point that has ended: whoever reads asks the shard for a newer one first. Unix ms.
   std::atomic<std::int64_t> good_until_ms{std::numeric_limits<std::int64_t>::max()};
   mutable std::atomic<std::int64_t> searched_ms{0};  ///< when somebody took the view for that, roughly. Unix ms
+  mutable async_event changed;  ///< of the view, `build_runs` or `build_errors`
 
  private:
   std::atomic<std::shared_ptr<const shard_view>> view_;
+};
+
+/// A shard whose index build holds up bulk writes.
+struct build_stall {
+  async_event* changed = nullptr;  ///< of its cell; null: there is no such shard
+  wait_time expires_in{};          ///< unless the shard is searched again
 };
 
 /// A collection's shape for listings.
@@ -105,7 +117,7 @@ class collection_reader {
   /// Some view shows a point that has ended.
   bool is_late() const;
   /// It is being searched, and each search scans many rows whose graph is in the making.
-  bool waits_for_builds() const;
+  build_stall waits_for_builds() const;
   result<collection_summary> summary() const;
   /// The other end of the line, for `shard_topic::summary`.
   result<std::string> answer_summary() const;

@@ -51,7 +51,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     ended_.request_stop();
     acknowledge_all();
     core_.reset();
-    if (cell_) cell_->build_runs = false;
+    if (cell_) cell_->set_build_runs(false);
     cell_.reset();
     show_size(nullptr);
     anon_send(group_, detach_shard{key_, address()});
@@ -233,7 +233,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     building_ = true;
     auto build = [&node = node_, key = key_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)](const std::atomic<bool>& cancel) {
       const auto say_runs = [&cell](bool runs) {
-        if (const auto shown = cell.lock()) shown->build_runs = runs;
+        if (const auto shown = cell.lock()) shown->set_build_runs(runs);
       };
       const auto begun = node.time.steady_us();
       say_runs(true);
@@ -277,6 +277,7 @@ class shard_state final : public shard_actor::base, public tenanted {
                   {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)},
                    {"why", build.outcome.error().log_text}});
       ++cell_->build_errors;
+      cell_->changed.notify();
       const auto why = build.outcome.error().code;
       if (build.kind == job_kind::reopen && (why == ec::corrupt_data || why == ec::not_found)) {
         // It would fail for ever. A load takes the points instead of the file.
@@ -337,6 +338,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     auto view = core_->publish();
     show_size(view.get());
     cell_->publish(std::move(view));
+    cell_->changed.notify();
     cell_->good_until_ms = core_->next_end_ms();
     for (auto& p : std::exchange(waiting_, {})) p.deliver(wake_reply(cell_));
   }

@@ -7,6 +7,7 @@
 #include "actors/protocol/account_board.hpp"
 #include "actors/protocol/build_pool.hpp"
 #include "actors/protocol/index_figures.hpp"
+#include "actors/runtime/async_event.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "base/clock.hpp"
 #include "base/limits.hpp"
@@ -48,6 +49,12 @@ struct group_services {
   std::function<void(const std::vector<catalog_change>&)> take_catalog = [](const auto&) {};
 };
 
+/// Tenant actors that have ended, counted when the directory has forgotten them.
+struct tenant_exits {
+  std::atomic<std::uint64_t> count{0};
+  async_event changed;
+};
+
 struct node_services : group_services {
   runtime& rt;
   build_pool& builds;
@@ -57,6 +64,7 @@ struct node_services : group_services {
   /// Whether the programs of all nodes of the cluster understand so much (peer_wire::speaks).
   std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
   shard_pinner pin_shards = nullptr;  ///< none on a node that is alone
+  std::shared_ptr<tenant_exits> exits = std::make_shared<tenant_exits>();
 };
 
 /// Null for one that is at home.

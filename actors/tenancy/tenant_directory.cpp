@@ -121,6 +121,8 @@ class directory_state final : public tenant_directory_actor::base {
     const auto owner = known->second;
     owners_.erase(known);
     tenants_.erase(owner);
+    ++node_.exits->count;
+    node_.exits->changed.notify();
     const auto [first, last] = ending_.equal_range(owner);
     // A fault otherwise: the next request activates the tenant again, from disk, the same path as at boot.
     if (first == last && m.reason) {

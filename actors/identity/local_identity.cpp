@@ -1,13 +1,12 @@
 #include "actors/identity/local_identity.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <filesystem>
 #include <future>
 
 #include "actors/identity/first_start.hpp"
 #include "actors/identity/password.hpp"
+#include "actors/runtime/task_group.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
 
@@ -26,6 +25,12 @@ principal first_start_principal() {
 bool has_administrator(const identity_book& book) {
   const auto users = book.users();
   return std::any_of(users.begin(), users.end(), [](const auto& user) { return is_administrator(user->record); });
+}
+
+/// An exception breaks the promise, so the start fails instead of hanging.
+task_group::task create_user(user_changes& users, principal by, user_request wanted, std::promise<result<void>> done) {
+  const auto user = co_await users.create(by, std::move(wanted));
+  done.set_value(user ? result<void>() : result<void>(user.error()));
 }
 }  // namespace
 
@@ -111,12 +116,10 @@ result<void> local_identity::make_root(const settings& config, runtime& rt) {
   const auto node = first_start_principal();
   user_request wanted{root->username, root->password, {"Admin"}, std::nullopt};
   std::promise<result<void>> done;
-  auto make = [&]() -> boost::asio::awaitable<void> {
-    const auto user = co_await users_.create(node, std::move(wanted));
-    done.set_value(user ? result<void>() : result<void>(user.error()));
-  };
-  boost::asio::co_spawn(rt.context(0), make, boost::asio::detached);
-  auto outcome = done.get_future().get();
+  auto created = done.get_future();
+  const task_group tasks(rt, "local_identity");
+  tasks.spawn(create_user(users_, node, std::move(wanted), std::move(done)));
+  const auto outcome = created.get();
   if (!outcome) {
     auto why = outcome.error();
     why.log_text = "the first administrator can't be made: " + why.message;

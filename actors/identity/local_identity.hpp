@@ -3,7 +3,7 @@
 //
 //   log ─ take_records ─▶ identity_book ◀─ check ─ local_authenticator ◀─ every request
 //    ▲                        ▲
-//    └─ node_records ◀─ key_changes, user_changes, sessions ◀─ /auth routes (net/rest)
+//    └─ node_records ◀─ key_changes, user_changes, sessions ◀─ /auth routes (net/admin)
 //
 // One per node, owned by it. `book` may be used before `open`, to take what the log brings meanwhile.
 #include <memory>

@@ -1,12 +1,8 @@
-// Routes and memory of slow searches (contract rest.md §3).
 #include "actors/metering/slow_searches.hpp"
 
 #include <algorithm>
 
 #include "base/clock.hpp"
-#include "base/text_out.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 
@@ -48,36 +44,6 @@ std::pair<slow_searches::rule, std::deque<slow_searches::entry>> slow_searches::
   const auto found = by_tenant_.find(tenant);
   if (found == by_tenant_.end()) return {};
   return {found->second.keeps, found->second.entries};
-}
-
-answer slow_queries(handler_context& c) {
-  const auto [rule, entries] = c.tenants.slow.of(c.scope.who().tenant());
-  std::string out;
-  json_writer w(out);
-  w.begin_object().key("entries").begin_array();
-  for (const auto& e : entries) {
-    if (!c.scope.may_use(e.collection)) continue;
-    w.begin_object().member("timestamp", format_rfc3339(e.unix_ms)).member("collection", e.collection).member("k", e.k)
-        .member("duration_ms", static_cast<double>(e.took_us) / 1000).end_object();
-  }
-  w.end_array().member("threshold_ms", rule.threshold_ms).member("capacity", rule.capacity).end_object();
-  co_return json_response(std::move(out));
-}
-
-answer set_slow_queries(handler_context& c) {
-  constexpr std::uint64_t threshold_ms_max = 3'600'000;
-  const auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  const auto& tenant = c.scope.who().tenant();
-  auto rule = c.tenants.slow.of(tenant).first;
-  decoder d(body->root());
-  rule.threshold_ms = static_cast<std::int64_t>(d.integer({"threshold_ms"}, static_cast<std::uint64_t>(rule.threshold_ms), 0, threshold_ms_max, false));
-  rule.capacity = d.integer({"capacity"}, rule.capacity, 1, slow_searches::capacity_max, false);
-  if (d.failed()) co_return d.fault();
-  c.tenants.slow.set(tenant, rule);
-  std::string out;
-  json_writer(out).begin_object().member("threshold_ms", rule.threshold_ms).member("capacity", rule.capacity).end_object();
-  co_return json_response(std::move(out));
 }
 
 }  // namespace waggle::rest

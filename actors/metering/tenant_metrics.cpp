@@ -3,7 +3,6 @@
 #include <limits>
 
 #include "actors/client/refusal.hpp"
-#include "net/http/error_body.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -40,7 +39,7 @@ tenant_metrics::counts& tenant_metrics::of(const tenant_id& tenant) {
   return made.second;
 }
 
-void tenant_metrics::answered(const tenant_id& tenant, const route& to, int status) {
+void tenant_metrics::answered(const tenant_id& tenant, const endpoint_labels& to, int status) {
   const std::lock_guard guard(lock_);
   ++of(tenant).by_answer[{&to, status}];
 }
@@ -50,7 +49,7 @@ void tenant_metrics::rate_limited(const tenant_id& tenant) {
   ++of(tenant).rate_limited;
 }
 
-void tenant_metrics::auth_failed(const std::optional<tenant_id>& tenant, ec why) {
+void tenant_metrics::auth_failed(const std::optional<tenant_id>& tenant, const std::string& why) {
   const std::lock_guard guard(lock_);
   ++(tenant ? of(*tenant).auth_failures : failures_of_nobody_)[why];
 }
@@ -110,8 +109,8 @@ tenant_metrics::listed tenant_metrics::rate_limits() const {
 
 tenant_metrics::listed tenant_metrics::auth_failures() const {
   listed out;
-  const auto list = [&out](const std::string& name, const std::map<ec, std::uint64_t>& failures) {
-    for (const auto& [why, n] : failures) out.push_back({{name, error_type_of(why)}, static_cast<double>(n)});
+  const auto list = [&out](const std::string& name, const std::map<std::string, std::uint64_t>& failures) {
+    for (const auto& [why, n] : failures) out.push_back({{name, why}, static_cast<double>(n)});
   };
   each([&list](const std::string& name, const counts& its) { list(name, its.auth_failures); });
   const std::lock_guard guard(lock_);

@@ -14,13 +14,17 @@
 
 #include "actors/metering/tenant_limits.hpp"
 #include "actors/protocol/account_board.hpp"
+#include "actors/protocol/call_context.hpp"
 #include "actors/runtime/types.hpp"
 #include "config/settings.hpp"
 #include "metrics/metrics.hpp"
-#include "net/rest/request_scope.hpp"
-#include "net/rest/routes.hpp"
 
 namespace waggle::rest {
+
+/// Counts are kept by its address, so it lives as long as metrics are scraped.
+struct endpoint_labels {
+  std::string_view method, path, function;
+};
 
 class tenant_metrics {
  public:
@@ -31,10 +35,10 @@ class tenant_metrics {
   tenant_metrics(const metrics_settings& metrics, time_of spent);
 
   /// A request that counts as the tenant's, and its answer.
-  void answered(const tenant_id& tenant, const route& to, int status);
+  void answered(const tenant_id& tenant, const endpoint_labels& to, int status);
   void rate_limited(const tenant_id& tenant);
   /// `tenant`: none when nobody knows whose request it was.
-  void auth_failed(const std::optional<tenant_id>& tenant, ec why);
+  void auth_failed(const std::optional<tenant_id>& tenant, const std::string& why);
   void bytes(const tenant_id& tenant, std::uint64_t in, std::uint64_t out);
   /// Of what its awake shards hold.
   void memory_changed(const tenant_id& tenant, std::int64_t by_bytes);
@@ -56,9 +60,9 @@ class tenant_metrics {
  private:
   enum result_kind : std::size_t { allowed, denied, unsure, result_kinds };
   struct counts {
-    std::map<std::pair<const route*, int>, std::uint64_t> by_answer;  ///< and status
+    std::map<std::pair<const endpoint_labels*, int>, std::uint64_t> by_answer;  ///< and status
     std::uint64_t rate_limited = 0;
-    std::map<ec, std::uint64_t> auth_failures;
+    std::map<std::string, std::uint64_t> auth_failures;
     std::uint64_t bytes_in = 0;
     std::uint64_t bytes_out = 0;
     std::array<std::array<std::uint64_t, result_kinds>, quota_types> checks{};
@@ -83,7 +87,7 @@ class tenant_metrics {
   series newest_first_;
   std::unordered_map<tenant_id, series::iterator> by_tenant_;
   counts others_;
-  std::map<ec, std::uint64_t> failures_of_nobody_;
+  std::map<std::string, std::uint64_t> failures_of_nobody_;
   tenant_time ended_;  ///< shown by series that ended
   mutable std::mutex memory_lock_;
   std::unordered_map<tenant_id, std::int64_t> memory_;  ///< bytes; of those that have some

@@ -4,9 +4,8 @@
 #include "actors/cluster/cluster_audit.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/rest/audit_trail.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/node_state.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -24,7 +23,7 @@ result<std::string> time_of(const http_request& http, std::string_view name, std
 }
 
 /// Whose records: a tenant's are its own. Another's are not there for it.
-result<std::string> tenant_of(handler_context& c) {
+result<std::string> tenant_of(audit_context& c) {
   const auto text = c.http().parameter("tenant_id");
   tenant_id asked;
   if (text && !parse_uuid(*text, asked.bytes)) return failure(ec::invalid_user_id);
@@ -34,7 +33,7 @@ result<std::string> tenant_of(handler_context& c) {
   return to_string(*c.who->tenant);
 }
 
-result<audit_query> query_of(handler_context& c) {
+result<audit_query> query_of(audit_context& c) {
   auto tenant = tenant_of(c);
   if (!tenant) return tenant.error();
   auto from = time_of(c.http(), "from", "since");
@@ -65,7 +64,7 @@ http_response page(const cluster_audit::answer& read, const std::string& cursor)
 
 }  // namespace
 
-answer read_audit(handler_context& c) {
+answer read_audit(audit_context& c) {
   if (!c.audit) co_return failure(ec::route_not_found, "No such route; it comes with audit.enabled");
   if (c.who->scopes) co_return failure(ec::forbidden, "A key that is limited to some collections can't read the audit log");
   auto query = query_of(c);
@@ -82,7 +81,7 @@ answer read_audit(handler_context& c) {
     from = std::move(*places);
   }
   const auto until_us = c.http().deadline_steady_us - left_for_answer_us;
-  const auto read = co_await c.node.audit_records->read(std::move(*query), std::move(from), most, until_us);
+  const auto read = co_await c.audit_records->read(std::move(*query), std::move(from), most, until_us);
   if (!read) co_return read.error();
   co_return page(*read, read->found.more ? seal_places(read->found.next, reader, c.audit->cursor_key()) : std::string());
 }

@@ -1,13 +1,12 @@
 // From where a tenant's own clients may come, where no HiveHub says so (contract auth.md §8).
 #include "net/admin/auth_wire.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/tenant_services.hpp"
+#include "net/admin/handlers.hpp"
 
 namespace waggle::rest {
 namespace {
 
 /// The tenant in the path, if its lists are this node's to keep.
-result<tenant_id> tenant_of(handler_context& c) {
+result<tenant_id> tenant_of(identity_context& c) {
   if (!c.config.cluster.enabled) return failure(ec::cluster_mode_disabled);
   if (c.config.hub.enabled) return failure(ec::forbidden, "HiveHub gives tenants their address lists");
   return read_tenant_id(c.scope.path_value(0));
@@ -22,14 +21,14 @@ http_response addresses_answer(const tenant_id& tenant, const addresses_record& 
 
 }  // namespace
 
-answer tenant_addresses(handler_context& c) {
+answer tenant_addresses(identity_context& c) {
   const auto tenant = tenant_of(c);
   if (!tenant) co_return tenant.error();
   const auto known = c.identity->book().find_addresses(*tenant);
   co_return addresses_answer(*tenant, known ? known->record : addresses_record());
 }
 
-answer set_tenant_addresses(handler_context& c) {
+answer set_tenant_addresses(identity_context& c) {
   const auto tenant = tenant_of(c);
   if (!tenant) co_return tenant.error();
   auto body = co_await read_body(c);

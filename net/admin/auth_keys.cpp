@@ -3,7 +3,7 @@
 
 #include "base/clock.hpp"
 #include "net/admin/auth_wire.hpp"
-#include "net/rest/handlers.hpp"
+#include "net/admin/handlers.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -17,7 +17,7 @@ http_response key_answer(const live_key& key) {
 }
 }  // namespace
 
-answer auth_create_key(handler_context& c) {
+answer auth_create_key(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
@@ -37,7 +37,7 @@ answer auth_create_key(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer auth_list_keys(handler_context& c) {
+answer auth_list_keys(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   std::string out;
   json_writer w(out);
@@ -47,7 +47,7 @@ answer auth_list_keys(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer auth_key_usage(handler_context& c) {
+answer auth_key_usage(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto window = query_number(c.http(), "window", 7, 1);
   if (!window) co_return window.error();
@@ -70,7 +70,7 @@ answer auth_key_usage(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer auth_change_key(handler_context& c) {
+answer auth_change_key(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto key = c.identity->keys().find(*c.who, c.scope.path_value(0));
   if (!key) co_return key.error();
@@ -84,7 +84,7 @@ answer auth_change_key(handler_context& c) {
   co_return key_answer(**changed);
 }
 
-answer auth_rotate_key(handler_context& c) {
+answer auth_rotate_key(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto rotated = co_await c.identity->keys().rotate(*c.who, c.scope.path_value(0));
   if (!rotated) co_return rotated.error();
@@ -95,7 +95,7 @@ answer auth_rotate_key(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer auth_revoke_key(handler_context& c) {
+answer auth_revoke_key(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto done = co_await c.identity->keys().revoke(*c.who, c.scope.path_value(0));
   if (!done) co_return done.error();

@@ -2,8 +2,8 @@
 #include "actors/identity/password.hpp"
 #include "base/clock.hpp"
 #include "net/admin/auth_wire.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/identity/authenticator.hpp"
-#include "net/rest/handlers.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -22,7 +22,7 @@ http_response token_answer(const session_token& token) {
 failure no_token_shown() { return failure(ec::bad_request, "This is for tokens of users; the request shows none"); }
 
 /// The words of a key; for others, the names of their permissions.
-std::vector<std::string> permissions_of(const handler_context& c) {
+std::vector<std::string> permissions_of(const identity_context& c) {
   if (c.who->kind == principal_kind::local_key)
     if (const auto key = c.identity->book().find_key(c.who->key_id)) return key->record.grant.permissions;
   std::vector<std::string> list;
@@ -31,7 +31,7 @@ std::vector<std::string> permissions_of(const handler_context& c) {
 }
 }  // namespace
 
-answer auth_login(handler_context& c) {
+answer auth_login(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   auto body = read_body_of_anybody(c.http());
   if (!body) co_return body.error();
@@ -47,7 +47,7 @@ answer auth_login(handler_context& c) {
   co_return token_answer(*token);
 }
 
-answer auth_logout(handler_context& c) {
+answer auth_logout(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   if (c.who->kind != principal_kind::jwt) co_return no_token_shown();
   auto done = co_await c.identity->log_ins().logout(*c.who);
@@ -55,7 +55,7 @@ answer auth_logout(handler_context& c) {
   co_return json_response(R"({"status":"ok","message":"Logged out"})");
 }
 
-answer auth_refresh(handler_context& c) {
+answer auth_refresh(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   if (c.who->kind != principal_kind::jwt) co_return no_token_shown();
   const auto token = c.identity->log_ins().refresh(*c.who);
@@ -63,7 +63,7 @@ answer auth_refresh(handler_context& c) {
   co_return token_answer(*token);
 }
 
-answer auth_me(handler_context& c) {
+answer auth_me(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto& who = *c.who;
   std::string out;
@@ -82,7 +82,7 @@ answer auth_me(handler_context& c) {
 }
 
 /// Who has the token may know what it says; about keys nothing is said.
-answer auth_introspect(handler_context& c) {
+answer auth_introspect(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
@@ -104,7 +104,7 @@ answer auth_introspect(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer auth_validate_password(handler_context& c) {
+answer auth_validate_password(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();

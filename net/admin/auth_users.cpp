@@ -1,6 +1,6 @@
 // Local users (contract rest.md §9).
 #include "net/admin/auth_wire.hpp"
-#include "net/rest/handlers.hpp"
+#include "net/admin/handlers.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -12,7 +12,7 @@ http_response user_answer(const live_user& user) {
 }
 }  // namespace
 
-answer auth_create_user(handler_context& c) {
+answer auth_create_user(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
@@ -24,7 +24,7 @@ answer auth_create_user(handler_context& c) {
   co_return user_answer(**user);
 }
 
-answer auth_list_users(handler_context& c) {
+answer auth_list_users(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   std::string out;
   json_writer w(out);
@@ -34,7 +34,7 @@ answer auth_list_users(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer auth_delete_user(handler_context& c) {
+answer auth_delete_user(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   const auto done = co_await c.identity->users().erase(*c.who, c.scope.path_value(0));
   if (!done) co_return done.error();
@@ -42,7 +42,7 @@ answer auth_delete_user(handler_context& c) {
 }
 
 /// One's own with the password that it replaces; anybody's as operator.
-answer auth_set_password(handler_context& c) {
+answer auth_set_password(identity_context& c) {
   if (!c.identity) co_return no_local_identity();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();

@@ -5,12 +5,10 @@
 
 #include "actors/backup/backup_keeper.hpp"
 #include "base/crypto.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
-#include "net/rest/backup_handlers.hpp"
-#include "net/rest/handlers.hpp"
 #include "net/rest/open_stream.hpp"
 #include "net/rest/route_caller.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 using namespace backup_requests;
@@ -20,12 +18,12 @@ constexpr std::size_t name_characters_max = 128, description_bytes_max = 4096;
 constexpr std::int64_t ask_again_us = 1'000'000;
 constexpr std::uint64_t piece_bytes = 1u << 20;  ///< of a download that is in memory
 
-boost::asio::awaitable<result<backup_record>> find_backup(handler_context& c, std::string id) {
-  auto backup = co_await c.tenants.backups->find(c.scope.who().tenant(), std::move(id));
+boost::asio::awaitable<result<backup_record>> find_backup(backup_context& c, std::string id) {
+  auto backup = co_await c.backups->find(c.scope.who().tenant(), std::move(id));
   if (backup && !may_use(c, backup->collections)) co_return failure(ec::backup_not_found);
   co_return backup;
 }
-boost::asio::awaitable<result<backup_record>> backup_of_path(handler_context& c, ec otherwise) {
+boost::asio::awaitable<result<backup_record>> backup_of_path(backup_context& c, ec otherwise) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   auto backup = co_await find_backup(c, c.scope.path_value(0));
   if (!backup) co_return told(backup.error(), otherwise);
@@ -33,10 +31,10 @@ boost::asio::awaitable<result<backup_record>> backup_of_path(handler_context& c,
 }
 
 /// Those that the key does not see.
-boost::asio::awaitable<result<spared_backups>> out_of_reach(handler_context& c) {
+boost::asio::awaitable<result<spared_backups>> out_of_reach(backup_context& c) {
   spared_backups spared;
   if (!c.scope.is_limited()) co_return spared;
-  const auto all = co_await c.tenants.backups->list(c.scope.who().tenant());
+  const auto all = co_await c.backups->list(c.scope.who().tenant());
   if (!all) co_return all.error();
   for (const auto& one : *all)
     if (!may_use(c, one.collections)) spared.insert(one.id);
@@ -151,23 +149,23 @@ http_response piece_received(std::uint64_t have, std::uint64_t size) {
   return json_response(std::move(out));
 }
 
-answer job_of_backup(handler_context& c, const backup_record& made) {
-  const auto job = co_await c.tenants.backups->find_job(c.scope.who().tenant(), made.id);
+answer job_of_backup(backup_context& c, const backup_record& made) {
+  const auto job = co_await c.backups->find_job(c.scope.who().tenant(), made.id);
   if (!job && job.error().code != ec::job_not_found) co_return job.error();
   co_return begun(job ? *job : job_made_of(made));  // it is not on record yet, or no longer
 }
 
 }  // namespace
 
-result<void> backup_requests::check_user(handler_context& c, std::optional<std::string_view> text, ec otherwise) {
-  if (!c.tenants.backups) return failure(ec::backup_disabled);
+result<void> backup_requests::check_user(backup_context& c, std::optional<std::string_view> text, ec otherwise) {
+  if (!c.backups) return failure(ec::backup_disabled);
   if (!text) return {};
   tenant_id user;
   if (!parse_uuid(*text, user.bytes)) return failure(ec::invalid_user_id);
   return user == c.scope.who().tenant() ? result<void>() : failure(otherwise);
 }
 
-result<void> backup_requests::may_use(handler_context& c, const std::vector<std::string>& collections) {
+result<void> backup_requests::may_use(backup_context& c, const std::vector<std::string>& collections) {
   // It is not known yet what it is about.
   if (c.scope.is_limited() && collections.empty()) return failure(ec::backup_not_found);
   for (const auto& name : collections)
@@ -175,7 +173,7 @@ result<void> backup_requests::may_use(handler_context& c, const std::vector<std:
   return {};
 }
 
-std::optional<std::vector<std::string>> backup_requests::read_names(handler_context& c, decoder& d) {
+std::optional<std::vector<std::string>> backup_requests::read_names(backup_context& c, decoder& d) {
   if (d.member({"collections"}).missing()) return std::nullopt;
   std::vector<std::string> names;
   const auto list = d.array({"collections"});
@@ -191,16 +189,9 @@ std::optional<std::vector<std::string>> backup_requests::read_names(handler_cont
   return names;
 }
 
-boost::asio::awaitable<result<std::size_t>> count_backups(handler_context& c, tenant_id tenant) {
-  if (!c.tenants.backups) co_return std::size_t{0};
-  const auto all = co_await c.tenants.backups->list(tenant);
-  if (!all) co_return all.error();
-  co_return all->size();
-}
-
-answer list_backups(handler_context& c) {
+answer list_backups(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
-  const auto all = co_await c.tenants.backups->list(c.scope.who().tenant());
+  const auto all = co_await c.backups->list(c.scope.who().tenant());
   if (!all) co_return told(all.error(), ec::backup_list_error);
   std::string list;
   json_writer w(list);
@@ -218,13 +209,13 @@ answer list_backups(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer get_backup(handler_context& c) {
+answer get_backup(backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_list_error);
   if (!backup) co_return backup.error();
   co_return one_backup("Backup found", *backup);
 }
 
-answer create_backup(handler_context& c) {
+answer create_backup(backup_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -254,21 +245,21 @@ answer create_backup(handler_context& c) {
   wish.spared = std::move(*spared);
   const auto& tenant = c.scope.who().tenant();
   const bool only_job = wants_job(c.http());
-  const auto made = co_await c.tenants.backups->create(tenant, std::move(wish), c.scope.deadline_ms() - 100, only_job);
+  const auto made = co_await c.backups->create(tenant, std::move(wish), c.scope.deadline_ms() - 100, only_job);
   if (!made) co_return told(made.error(), ec::backup_create_error);
   if (only_job) co_return co_await job_of_backup(c, *made);
   const bool done = made->status == backup_status::active;
   co_return one_backup("Backup '" + made->name + (done ? "' created successfully" : "' is being created"), *made);
 }
 
-answer consolidate_backup(handler_context& c) {
+answer consolidate_backup(backup_context& c) {
   const auto top = co_await backup_of_path(c, ec::backup_create_error);
   if (!top) co_return top.error();
   const bool only_job = wants_job(c.http());
   std::string key(c.scope.request_key());
   auto spared = co_await out_of_reach(c);
   if (!spared) co_return told(spared.error(), ec::backup_create_error);
-  const auto made = co_await c.tenants.backups->consolidate(*top, std::move(key), std::move(*spared), c.scope.deadline_ms() - 100, only_job);
+  const auto made = co_await c.backups->consolidate(*top, std::move(key), std::move(*spared), c.scope.deadline_ms() - 100, only_job);
   if (!made) co_return told(made.error(), ec::backup_create_error);
   if (only_job) co_return co_await job_of_backup(c, *made);
   if (made->id == top->id) co_return one_backup("Backup " + top->id + " has everything already", *made);
@@ -276,10 +267,10 @@ answer consolidate_backup(handler_context& c) {
   co_return one_backup("Backup " + made->id + (done ? " has everything that " : " is being made of ") + top->id + (done ? " needs" : ""), *made);
 }
 
-answer delete_backup(handler_context& c) {
+answer delete_backup(backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_delete_error);
   if (!backup) co_return backup.error();
-  const auto gone = co_await c.tenants.backups->remove(c.scope.who().tenant(), backup->id);
+  const auto gone = co_await c.backups->remove(c.scope.who().tenant(), backup->id);
   if (!gone) co_return told(gone.error(), ec::backup_delete_error);
   std::string out;
   json_writer(out).begin_object().member("success", true).member("message", "Backup " + backup->id + " deleted successfully").end_object();
@@ -287,7 +278,7 @@ answer delete_backup(handler_context& c) {
 }
 
 /// Sends all but the last piece, which the caller returns.
-boost::asio::awaitable<result<void>> send_pieces(handler_context& c, const backup_record& backup, byte_range& rest, http_response head) {
+boost::asio::awaitable<result<void>> send_pieces(backup_context& c, const backup_record& backup, byte_range& rest, http_response head) {
   const auto stream = open_stream::begin(c, std::move(head), rest.to - rest.from, {});
   if (!stream) co_return stream.error();
   for (auto asked_us = system_clock().steady_us(); rest.to - rest.from > piece_bytes;) {
@@ -297,7 +288,7 @@ boost::asio::awaitable<result<void>> send_pieces(handler_context& c, const backu
       if (!who && info(who.error().code).http_status < 500) co_return who.error();
       asked_us = system_clock().steady_us();
     }
-    const auto piece = co_await c.tenants.backups->read(backup, rest.from, piece_bytes);
+    const auto piece = co_await c.backups->read(backup, rest.from, piece_bytes);
     if (!piece) co_return piece.error();
     (*stream)->send(*piece);
     rest.from += piece->size();
@@ -308,7 +299,7 @@ boost::asio::awaitable<result<void>> send_pieces(handler_context& c, const backu
   co_return result<void>();
 }
 
-answer download_backup(handler_context& c) {
+answer download_backup(backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_download_error);
   if (!backup) co_return backup.error();
   const auto tag = "\"" + backup->checksum + "\"";
@@ -330,23 +321,23 @@ answer download_backup(handler_context& c) {
     out.headers.push_back({"Content-Range", "bytes " + std::to_string(range->from) + "-" + std::to_string(range->to - 1) + "/" +
                                                 std::to_string(backup->bytes)});
   // Whatever is wrong with the file is said before the first byte. Who goes on with a download has had that.
-  if (range->from == 0) c.tenants.backups->doubt(*backup);
-  auto first = co_await c.tenants.backups->read(*backup, range->from, 1);
+  if (range->from == 0) c.backups->doubt(*backup);
+  auto first = co_await c.backups->read(*backup, range->from, 1);
   if (!first) co_return told(first.error(), ec::backup_download_error);
   if (range->to - range->from > piece_bytes) {
     if (const auto sent = co_await send_pieces(c, *backup, *range, out); !sent) co_return told(sent.error(), ec::backup_download_error);
     out = {};
   }
-  auto last = co_await c.tenants.backups->read(*backup, range->from, range->to - range->from);
+  auto last = co_await c.backups->read(*backup, range->from, range->to - range->from);
   if (!last) co_return told(last.error(), ec::backup_download_error);
   out.body = std::move(*last);
   co_return out;
 }
 
-answer verify_backup(handler_context& c) {
+answer verify_backup(backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_download_error);
   if (!backup) co_return backup.error();
-  const auto verdict = co_await c.tenants.backups->verify(*backup);
+  const auto verdict = co_await c.backups->verify(*backup);
   if (!verdict) co_return told(verdict.error(), ec::backup_download_error);
   std::string out;
   json_writer w(out);
@@ -363,7 +354,7 @@ answer verify_backup(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer restore_backup(handler_context& c) {
+answer restore_backup(backup_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -401,11 +392,11 @@ answer restore_backup(handler_context& c) {
   const auto& tenant = c.scope.who().tenant();
   if (wants_job(c.http())) {
     std::string key(c.scope.request_key());
-    const auto job = co_await c.tenants.backups->begin_restore(tenant, std::move(wish), std::move(key), c.scope.deadline_ms() - 100);
+    const auto job = co_await c.backups->begin_restore(tenant, std::move(wish), std::move(key), c.scope.deadline_ms() - 100);
     if (!job) co_return told(job.error(), ec::backup_restore_error);
     co_return begun(*job);
   }
-  const auto done = co_await c.tenants.backups->restore(tenant, std::move(wish), c.scope.deadline_ms() - 100);
+  const auto done = co_await c.backups->restore(tenant, std::move(wish), c.scope.deadline_ms() - 100);
   if (!done) co_return told(done.error(), ec::backup_restore_error);
   std::string out;
   json_writer w(out);
@@ -415,7 +406,7 @@ answer restore_backup(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer upload_backup(handler_context& c) {
+answer upload_backup(backup_context& c) {
   auto& http = c.http();
   if (auto own = check_user(c, http.parameter("user_id")); !own) co_return own.error();
   if (http.body.empty()) co_return failure(ec::invalid_request, "The request has no backup in its body");
@@ -431,7 +422,7 @@ answer upload_backup(handler_context& c) {
   if (!spared) co_return told(spared.error(), ec::backup_upload_error);
   upload_wish wish{name, std::move(checksum), std::move(*spared)};
   const bool only_job = wants_job(http);
-  const auto taken = co_await c.tenants.backups->upload(c.scope.who().tenant(), std::move(*piece), std::move(wish), c.scope.deadline_ms() - 100, only_job);
+  const auto taken = co_await c.backups->upload(c.scope.who().tenant(), std::move(*piece), std::move(wish), c.scope.deadline_ms() - 100, only_job);
   if (!taken) co_return told(taken.error(), ec::backup_upload_error);
   if (!*taken) co_return piece_received(have, size);
   const auto& backup = **taken;

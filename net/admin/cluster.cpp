@@ -3,13 +3,18 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/client/tenant_roll.hpp"
+#include "actors/metering/limits_source.hpp"
+#include "actors/metering/usage_writer.hpp"
 #include "actors/protocol/peer_wire.hpp"
+#include "actors/tenancy/tenant_census.hpp"
+#include "actors/tenancy/tenant_keeper.hpp"
 #include "base/limits.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
-#include "net/rest/handlers.hpp"
 #include "net/rest/node_lines.hpp"
-#include "net/rest/tenant_services.hpp"
+#include "net/rest/tenant_gates.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -17,7 +22,7 @@ namespace {
 std::int64_t now_ms() { return system_clock().unix_ms(); }
 
 /// A tenant may ask about itself; another's is not there. An operator who acts for nobody may ask about all.
-result<tenant_id> tenant_asked_for(handler_context& c, const std::optional<std::string_view>& text) {
+result<tenant_id> tenant_asked_for(tenant_admin_context& c, const std::optional<std::string_view>& text) {
   const auto& own = c.who->tenant;
   if (!text) return own ? result<tenant_id>(*own) : failure(ec::tenant_required);
   auto asked = read_tenant_id(*text);
@@ -26,9 +31,9 @@ result<tenant_id> tenant_asked_for(handler_context& c, const std::optional<std::
 }
 
 /// With what was read a moment ago. A tenant that never wrote has nothing, and is not there for others.
-boost::asio::awaitable<result<tenant_record>> account_of(handler_context& c, tenant_id tenant) {
-  co_await c.tenants.writer.flush(tenant);
-  auto account = co_await c.tenants.roll.account(tenant);
+boost::asio::awaitable<result<tenant_record>> account_of(tenant_admin_context& c, tenant_id tenant) {
+  co_await c.writer.flush(tenant);
+  auto account = co_await c.roll.account(tenant);
   if (!account) co_return account.error();
   if (!*account && c.who->tenant != tenant) co_return failure(ec::tenant_not_found);
   co_return account->value_or(tenant_record{});
@@ -41,14 +46,14 @@ void write_rate(json_writer& w, std::string_view name, const rate_use::window& u
 }
 
 /// What a write would be held to now, without asking anybody.
-std::optional<std::uint64_t> bytes_limit_of(handler_context& c, const tenant_roll::line& line) {
-  const auto known = c.tenants.limits.known(line.tenant);
+std::optional<std::uint64_t> bytes_limit_of(tenant_admin_context& c, const tenant_roll::line& line) {
+  const auto known = c.limits.known(line.tenant);
   return known ? known->quota.bytes : line.account.limits.bytes;
 }
 
 /// Which of them have an actor where they are led. Of a node that does not answer nobody is awake.
-boost::asio::awaitable<result<std::vector<bool>>> awake_anywhere(handler_context& c, std::vector<tenant_id> tenants) {
-  auto awake = co_await c.tenants.keeper.awake(tenants);
+boost::asio::awaitable<result<std::vector<bool>>> awake_anywhere(tenant_admin_context& c, std::vector<tenant_id> tenants) {
+  auto awake = co_await c.keeper.awake(tenants);
   if (!awake || !c.node.members) co_return awake;
   auto& members = *c.node.members;
   std::map<std::uint64_t, std::vector<std::size_t>> elsewhere;
@@ -70,8 +75,8 @@ boost::asio::awaitable<result<std::vector<bool>>> awake_anywhere(handler_context
 
 }  // namespace
 
-answer cluster_health(handler_context& c) {
-  const auto totals = co_await c.tenants.roll.totals();
+answer cluster_health(tenant_admin_context& c) {
+  const auto totals = co_await c.roll.totals();
   const bool ready = c.node.ready.load(std::memory_order_relaxed);
   const bool degraded = !totals || !c.node.store_fault().empty();
   std::string out;
@@ -87,7 +92,7 @@ answer cluster_health(handler_context& c) {
   co_return json_response(std::move(out), ready ? 200 : 503);
 }
 
-answer cluster_tenants(handler_context& c) {
+answer cluster_tenants(tenant_admin_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
   const auto limit = query_number(c.http(), "limit", 100, 1);
   if (!limit) co_return limit.error();
@@ -98,9 +103,9 @@ answer cluster_tenants(handler_context& c) {
     if (!last) co_return failure::validation("cursor", "must be a next_cursor of this route");
     after = *last;
   }
-  const auto page = co_await c.tenants.roll.page(after, most);
+  const auto page = co_await c.roll.page(after, most);
   if (!page) co_return page.error();
-  const auto totals = co_await c.tenants.roll.totals();
+  const auto totals = co_await c.roll.totals();
   if (!totals) co_return totals.error();
   std::vector<tenant_id> ids;
   for (const auto& line : *page) ids.push_back(line.tenant);
@@ -111,7 +116,7 @@ answer cluster_tenants(handler_context& c) {
   w.begin_object().key("tenants").begin_array();
   auto is_awake = awake->begin();
   for (const auto& line : *page) {
-    const auto state = state_name(c.tenants.keeper, c.door, line.tenant, *is_awake++, line.account.now.collections);
+    const auto state = state_name(c.keeper, c.door.suspended(line.tenant), line.tenant, *is_awake++, line.account.now.collections);
     // HiveHub has told this node neither the name nor the beginning.
     w.begin_object().member("tenant_id", to_string(line.tenant)).key("name").null().key("created_at").null();
     w.member("storage_used_bytes", line.account.now.bytes);
@@ -126,14 +131,14 @@ answer cluster_tenants(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer cluster_usage(handler_context& c) {
+answer cluster_usage(tenant_admin_context& c) {
   const auto tenant = tenant_asked_for(c, c.http().parameter("tenant_id"));
   if (!tenant) co_return tenant.error();
   const auto account = co_await account_of(c, *tenant);
   if (!account) co_return account.error();
-  const auto limits = co_await c.tenants.limits.find(*tenant);
+  const auto limits = co_await c.limits.find(*tenant);
   const auto rates = c.config.cluster.enabled ? limits.rates : rate_limits{};
-  const auto use = c.tenants.gates.use_of(*tenant, now_ms());
+  const auto use = c.gates.use_of(*tenant, now_ms());
   const auto& now = account->now;
   std::string out;
   json_writer w(out);
@@ -154,18 +159,18 @@ answer cluster_usage(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer tenant_stats(handler_context& c) {
+answer tenant_stats(tenant_admin_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
   const auto tenant = tenant_asked_for(c, c.scope.path_value(0));
   if (!tenant) co_return tenant.error();
   const auto account = co_await account_of(c, *tenant);
   if (!account) co_return account.error();
   // Of a quarantined tenant nobody can read the names; what it holds by its account is still shown.
-  auto names = co_await c.tenants.roll.collections(*tenant);
+  auto names = co_await c.roll.collections(*tenant);
   if (names) std::erase_if(*names, [&c](const std::string& name) { return !c.scope.may_use(name); });
   const bool unreadable = !names && names.error().code == ec::tenant_unavailable;
   if (!names && !unreadable) co_return names.error();
-  const auto limits = co_await c.tenants.limits.find(*tenant);
+  const auto limits = co_await c.limits.find(*tenant);
   const auto state = co_await state_of_tenant(c, *tenant);
   const auto backups = co_await count_backups(c, *tenant);
   if (!backups) co_return backups.error();
@@ -182,7 +187,7 @@ answer tenant_stats(handler_context& c) {
   const auto place = place_of(c.node, *tenant);
   w.member("leader", place.leader).key("replicas").value(place.replicas).key("quota");
   write_quota(w, *tenant, limits, *account, now_ms());
-  write_moment(w, "last_request_at", c.tenants.gates.use_of(*tenant, now_ms()).last_ms);
+  write_moment(w, "last_request_at", c.gates.use_of(*tenant, now_ms()).last_ms);
   w.end_object();
   co_return json_response(std::move(out));
 }

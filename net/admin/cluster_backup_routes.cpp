@@ -1,7 +1,6 @@
 // The routes below /cluster/backups. Whoever leads group 0 answers them.
 #include "actors/cluster_backup/cluster_keeper.hpp"
-#include "net/rest/cluster_handlers.hpp"
-#include "net/rest/tenant_services.hpp"
+#include "net/admin/handlers.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -21,9 +20,9 @@ void write_summary(json_writer& w, const cluster_summary& one) {
 }
 }  // namespace
 
-answer list_cluster_backups(handler_context& c) {
-  if (!c.tenants.cluster_backups) co_return failure(ec::backup_disabled);
-  auto& keeper = *c.tenants.cluster_backups;
+answer list_cluster_backups(cluster_backup_context& c) {
+  if (!c.cluster_backups) co_return failure(ec::backup_disabled);
+  auto& keeper = *c.cluster_backups;
   const auto all = co_await keeper.list();
   if (!all) co_return all.error();
   const auto jobs = co_await keeper.jobs();
@@ -45,17 +44,17 @@ answer list_cluster_backups(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer create_cluster_backup(handler_context& c) {
-  if (!c.tenants.cluster_backups) co_return failure(ec::backup_disabled);
+answer create_cluster_backup(cluster_backup_context& c) {
+  if (!c.cluster_backups) co_return failure(ec::backup_disabled);
   std::string key(c.scope.request_key());
-  const auto job = co_await c.tenants.cluster_backups->begin_backup(std::move(key));
+  const auto job = co_await c.cluster_backups->begin_backup(std::move(key));
   co_return begun(job);
 }
 
-answer show_cluster_backup(handler_context& c) {
-  if (!c.tenants.cluster_backups) co_return failure(ec::backup_disabled);
+answer show_cluster_backup(cluster_backup_context& c) {
+  if (!c.cluster_backups) co_return failure(ec::backup_disabled);
   std::string id(c.scope.path_value(0));
-  const auto there = co_await c.tenants.cluster_backups->find(std::move(id));
+  const auto there = co_await c.cluster_backups->find(std::move(id));
   if (!there) co_return there.error();
   const auto& m = there->manifest;
   std::string out;
@@ -68,33 +67,33 @@ answer show_cluster_backup(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer delete_cluster_backup(handler_context& c) {
-  if (!c.tenants.cluster_backups) co_return failure(ec::backup_disabled);
+answer delete_cluster_backup(cluster_backup_context& c) {
+  if (!c.cluster_backups) co_return failure(ec::backup_disabled);
   std::string id(c.scope.path_value(0));
-  const auto gone = co_await c.tenants.cluster_backups->remove(std::move(id));
+  const auto gone = co_await c.cluster_backups->remove(std::move(id));
   if (!gone) co_return gone.error();
   std::string out;
   json_writer(out).begin_object().member("message", "The backup is deleted").end_object();
   co_return json_response(std::move(out));
 }
 
-answer verify_cluster_backup(handler_context& c) {
-  if (!c.tenants.cluster_backups) co_return failure(ec::backup_disabled);
+answer verify_cluster_backup(cluster_backup_context& c) {
+  if (!c.cluster_backups) co_return failure(ec::backup_disabled);
   std::string id(c.scope.path_value(0));
-  const auto job = co_await c.tenants.cluster_backups->begin_verify(std::move(id));
+  const auto job = co_await c.cluster_backups->begin_verify(std::move(id));
   co_return begun(job);
 }
 
-answer restore_cluster_backup(handler_context& c) {
-  if (!c.tenants.cluster_backups) co_return failure(ec::backup_disabled);
+answer restore_cluster_backup(cluster_backup_context& c) {
+  if (!c.cluster_backups) co_return failure(ec::backup_disabled);
   std::string id(c.scope.path_value(0));
-  const auto job = co_await c.tenants.cluster_backups->begin_restore(std::move(id));
+  const auto job = co_await c.cluster_backups->begin_restore(std::move(id));
   co_return begun(job);
 }
 
-answer cancel_cluster_backup(handler_context& c) {
-  if (!c.tenants.cluster_backups) co_return failure(ec::backup_disabled);
-  const auto job = co_await c.tenants.cluster_backups->cancel();
+answer cancel_cluster_backup(cluster_backup_context& c) {
+  if (!c.cluster_backups) co_return failure(ec::backup_disabled);
+  const auto job = co_await c.cluster_backups->cancel();
   constexpr int ok = 200;
   co_return begun(job, ok);
 }

@@ -1,12 +1,12 @@
-#include "net/admin/encryption.hpp"
-
+// What an operator does about the keys of encrypted data.
+#include "actors/tenancy/tenant_keeper.hpp"
 #include "base/text_out.hpp"
-#include "net/rest/tenant_services.hpp"
+#include "net/admin/handlers.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle::rest {
 
-answer encryption_status(handler_context& c) {
+answer encryption_status(tenant_admin_context& c) {
   const auto guard = guard_of(c.config.data_dir);
   std::string out;
   json_writer w(out);
@@ -19,8 +19,8 @@ answer encryption_status(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer rotate_operator_key(handler_context& c) {
-  const auto done = co_await c.tenants.keeper.change_operator_key();
+answer rotate_operator_key(tenant_admin_context& c) {
+  const auto done = co_await c.keeper.change_operator_key();
   if (!done) co_return done.error();
   std::string out;
   json_writer(out).begin_object().member("key_id", done->now).member("previous_key_id", done->before).member("data_keys", done->keys).end_object();

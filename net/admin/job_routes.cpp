@@ -2,9 +2,8 @@
 #include <algorithm>
 
 #include "actors/backup/backup_keeper.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 using namespace backup_requests;
@@ -29,9 +28,9 @@ std::string_view job_status_text(const backup_job& job) {
   return {};
 }
 
-boost::asio::awaitable<result<backup_job>> job_of_path(handler_context& c) {
+boost::asio::awaitable<result<backup_job>> job_of_path(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id"), ec::job_not_found); !own) co_return own.error();
-  auto job = co_await c.tenants.backups->find_job(c.scope.who().tenant(), c.scope.path_value(0));
+  auto job = co_await c.backups->find_job(c.scope.who().tenant(), c.scope.path_value(0));
   if (job && !may_use(c, job->collections)) co_return failure(ec::job_not_found);
   co_return job;
 }
@@ -54,9 +53,9 @@ http_response backup_requests::begun(const backup_job& job) {
   return out;
 }
 
-answer list_backup_jobs(handler_context& c) {
+answer list_backup_jobs(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id"), ec::job_not_found); !own) co_return own.error();
-  const auto all = co_await c.tenants.backups->jobs(c.scope.who().tenant());
+  const auto all = co_await c.backups->jobs(c.scope.who().tenant());
   if (!all) co_return all.error();
   std::string list;
   json_writer w(list);
@@ -74,16 +73,16 @@ answer list_backup_jobs(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer get_backup_job(handler_context& c) {
+answer get_backup_job(backup_context& c) {
   const auto job = co_await job_of_path(c);
   if (!job) co_return job.error();
   co_return one_job(job_status_text(*job), *job);
 }
 
-answer cancel_backup_job(handler_context& c) {
+answer cancel_backup_job(backup_context& c) {
   const auto job = co_await job_of_path(c);
   if (!job) co_return job.error();
-  const auto now = co_await c.tenants.backups->cancel(c.scope.who().tenant(), job->id, c.scope.deadline_ms() - 100);
+  const auto now = co_await c.backups->cancel(c.scope.who().tenant(), job->id, c.scope.deadline_ms() - 100);
   if (!now) co_return now.error();
   co_return one_job(now->state == job_state::running ? "The job is being cancelled" : job_status_text(*now), *now);
 }

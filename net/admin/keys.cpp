@@ -1,9 +1,9 @@
 // Whether a key is good, and what it may do (contract rest.md §7, §8).
+#include "actors/tenancy/standing_book.hpp"
 #include "base/text_out.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/identity/credentials.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -12,12 +12,12 @@ namespace {
 bool is_no_verdict(ec code) { return code == ec::hub_unavailable || code == ec::auth_rate_limit; }
 
 /// A key that works now; none for any other. A failure when nobody can say.
-boost::asio::awaitable<result<principal_ptr>> owner_of(handler_context& c, const std::string& key) {
+boost::asio::awaitable<result<principal_ptr>> owner_of(identity_context& c, const std::string& key) {
   auto who = co_await c.door.check_key(c.http(), *c.who, key);
   if (!who && is_no_verdict(who.error().code)) co_return who.error();
   if (!who || (*who)->suspended) co_return principal_ptr();
   const auto& tenant = (*who)->tenant;
-  const auto state = tenant ? c.tenants.keeper.standings().state_of(*tenant) : tenant_state::active;
+  const auto state = tenant ? c.standings.state_of(*tenant) : tenant_state::active;
   if (state == tenant_state::suspended || state == tenant_state::deleting) co_return principal_ptr();
   co_return std::move(*who);
 }
@@ -50,7 +50,7 @@ void write_functions(json_writer& w, const principal& who) {
 
 }  // namespace
 
-answer validate_own_key(handler_context& c) {
+answer validate_own_key(identity_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::hub_disabled);
   auto body = read_body_of_anybody(c.http(), true);
   if (!body) co_return body.error();
@@ -78,7 +78,7 @@ answer validate_own_key(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer validate_key(handler_context& c) {
+answer validate_key(identity_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());

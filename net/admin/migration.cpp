@@ -1,14 +1,14 @@
-// A standalone node's collections become tenants' (contract tenancy.md §8). What works, and how, is net/tenants/tenant_migration.
+// A standalone node's collections become tenants' (contract tenancy.md §8). What works, and how, is actors/transfer/tenant_migration.
 
 #include <algorithm>
 #include <set>
 
+#include "actors/transfer/tenant_migration.hpp"
 #include "base/text_out.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/new_owner.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/http/types.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -68,7 +68,7 @@ result<http_response> job_answer(const result<migration_plan>& plan) {
 }
 
 /// The plan that the body names.
-result<std::string> read_plan_id(handler_context& c) {
+result<std::string> read_plan_id(transfer_context& c) {
   if (!c.config.cluster.enabled) return failure(ec::cluster_mode_disabled);
   auto body = body_json::parse(c);
   if (!body) return body.error();
@@ -80,10 +80,10 @@ result<std::string> read_plan_id(handler_context& c) {
 
 using job = tenant_migration::reply<migration_plan> (tenant_migration::*)(std::string id, int deadline_ms);
 
-answer run_job(handler_context& c, job run) {
+answer run_job(transfer_context& c, job run) {
   auto id = read_plan_id(c);
   if (!id) co_return id.error();
-  const auto plan = co_await (c.tenants.migration.*run)(std::move(*id), c.scope.deadline_ms() / 2);
+  const auto plan = co_await (c.migration.*run)(std::move(*id), c.scope.deadline_ms() / 2);
   co_return job_answer(plan);
 }
 
@@ -103,9 +103,9 @@ result<std::map<std::string, tenant_id>> read_owners(decoder& d) {
 
 }  // namespace
 
-answer migration_scan(handler_context& c) {
+answer migration_scan(transfer_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
-  const auto all = co_await c.tenants.migration.scan();
+  const auto all = co_await c.migration.scan();
   if (!all) co_return all.error();
   std::string out;
   json_writer w(out);
@@ -124,7 +124,7 @@ answer migration_scan(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer migration_make_plan(handler_context& c) {
+answer migration_make_plan(transfer_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
@@ -144,19 +144,19 @@ answer migration_make_plan(handler_context& c) {
   for (const auto& entry : wish.owners) named.insert(entry.second);
   for (const auto& tenant : named)
     if (const auto exists = co_await check_owner_exists(c, tenant); !exists) co_return exists.error();
-  const auto plan = co_await c.tenants.migration.plan(std::move(wish));
+  const auto plan = co_await c.migration.plan(std::move(wish));
   if (!plan) co_return plan.error();
   co_return plan_answer(*plan);
 }
 
-answer migration_execute(handler_context& c) { return run_job(c, &tenant_migration::execute); }
-answer migration_rollback(handler_context& c) { return run_job(c, &tenant_migration::rollback); }
-answer migration_finish(handler_context& c) { return run_job(c, &tenant_migration::finish); }
+answer migration_execute(transfer_context& c) { return run_job(c, &tenant_migration::execute); }
+answer migration_rollback(transfer_context& c) { return run_job(c, &tenant_migration::rollback); }
+answer migration_finish(transfer_context& c) { return run_job(c, &tenant_migration::finish); }
 
-answer migration_status(handler_context& c) {
+answer migration_status(transfer_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
   auto id = c.scope.path_value(0);
-  const auto plan = co_await c.tenants.migration.find(std::move(id));
+  const auto plan = co_await c.migration.find(std::move(id));
   if (!plan) co_return plan.error();
   co_return plan_answer(*plan);
 }

@@ -1,8 +1,5 @@
 // The nodes of the cluster, who leads them and how far each is (contract cluster.md §2). A node that is alone is a cluster of one.
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <map>
 
 #include "actors/cluster/audit_witness.hpp"
@@ -12,9 +9,8 @@
 #include "actors/cluster/state_comparison.hpp"
 #include "actors/protocol/groups.hpp"
 #include "base/text_out.hpp"
-#include "net/rest/handlers.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/rest/node_lines.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -26,52 +22,52 @@ std::size_t replicas_on(const node_state& node, std::uint64_t id) {
   return static_cast<std::size_t>(std::count_if(groups.begin(), groups.end(), [id](const auto& group) { return find_member(group.status->members(), id); }));
 }
 
-void write_node(json_writer& w, const node_state& node, const node_line& n) {
+void write_node(json_writer& w, const cluster_context& c, const node_line& n) {
   const auto [host, port] = parts_of(n.who.address);
   w.begin_object().member("id", std::to_string(n.who.id)).member("name", n.who.name).member("address", host);
   w.member("grpc_port", port).member("status", !n.alive ? "down" : n.who.draining ? "draining" : n.votes ? "active" : "joining");
-  w.member("role", n.leads ? "leader" : "follower").member("shard_count", replicas_on(node, n.who.id)).member("lag_operations", n.lag);
+  w.member("role", n.leads ? "leader" : "follower").member("shard_count", replicas_on(c.node, n.who.id)).member("lag_operations", n.lag);
   w.key("metadata").begin_object().member("version", n.who.version).key("capabilities").begin_array().end_array().end_object();
-  if (node.audit_ends) node.audit_ends->describe(n.who.id, w);
+  if (c.audit_ends) c.audit_ends->describe(n.who.id, w);
   w.end_object();
 }
 
 }  // namespace
 
-answer list_nodes(handler_context& c) {
+answer list_nodes(cluster_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object().key("nodes").begin_array();
-  for (const auto& n : lines_of(c.node)) write_node(w, c.node, n);
+  for (const auto& n : lines_of(c.node)) write_node(w, c, n);
   w.end_array().end_object();
   co_return json_response(std::move(out));
 }
 
-answer show_node(handler_context& c) {
+answer show_node(cluster_context& c) {
   const auto id = member_named(c.scope.path_value(0));
   if (!id) co_return id.error();
   for (const auto& n : lines_of(c.node)) {
     if (n.who.id != *id) continue;
     std::string out;
     json_writer w(out);
-    write_node(w, c.node, n);
+    write_node(w, c, n);
     co_return json_response(std::move(out));
   }
   co_return failure(ec::node_not_found);
 }
 
-answer remove_node(handler_context& c) {
+answer remove_node(cluster_context& c) {
   const auto id = member_named(c.scope.path_value(0));
   if (!id) co_return id.error();
-  if (!c.node.members) co_return alone();
+  if (!c.members) co_return alone();
   const bool force = c.http().parameter("force") == "true";
-  if (!force && c.node.places->has_last_replica(*id))
+  if (!force && c.places->has_last_replica(*id))
     co_return failure(ec::conflict, "Nobody else has all data of some shard that this node has; force=true removes it all the same");
-  if (*id == c.node.members->lines().self()) co_return failure(ec::conflict, "This node leads; let another one lead first");
+  if (*id == c.members->lines().self()) co_return failure(ec::conflict, "This node leads; let another one lead first");
   // Its groups let it go while everybody still listens to it.
-  static_cast<void>(co_await c.node.members->drain(*id, true));
-  if (const auto out = co_await c.node.places->take_out(*id); !out && !force) co_return out.error();
-  if (const auto removed = co_await c.node.members->remove(*id); !removed) co_return removed.error();
+  static_cast<void>(co_await c.members->drain(*id, true));
+  if (const auto out = co_await c.places->take_out(*id); !out && !force) co_return out.error();
+  if (const auto removed = co_await c.members->remove(*id); !removed) co_return removed.error();
   std::string out;
   json_writer(out).begin_object().member("success", true).member("message", "Node " + std::to_string(*id) + " was removed").end_object();
   co_return json_response(std::move(out));
@@ -79,16 +75,16 @@ answer remove_node(handler_context& c) {
 
 namespace {
 /// It can go when it leads nothing, and has nothing that another node could have instead.
-answer drain(handler_context& c, bool on) {
+answer drain(cluster_context& c, bool on) {
   const auto id = member_named(c.scope.path_value(0));
   if (!id) co_return id.error();
-  if (!c.node.members) co_return alone();
-  const auto idle = co_await c.node.members->drain(*id, on);
+  if (!c.members) co_return alone();
+  const auto idle = co_await c.members->drain(*id, on);
   if (!idle) co_return idle.error();
-  const auto left = on ? c.node.places->to_leave(*id) : std::vector<group_id>();
+  const auto left = on ? c.places->to_leave(*id) : std::vector<group_id>();
   tenant_roll::sums in_them;
   if (!left.empty())
-    if (const auto counted = co_await c.node.all_tenants->sums_in(left)) in_them = *counted;
+    if (const auto counted = co_await c.all_tenants->sums_in(left)) in_them = *counted;
   std::string out;
   json_writer(out).begin_object().member("job_id", "drain-" + std::to_string(*id))
       .member("status", !on ? "cancelled" : *idle && left.empty() ? "removable" : "running").member("tenants_to_move", in_them.tenants)
@@ -97,16 +93,16 @@ answer drain(handler_context& c, bool on) {
 }
 }  // namespace
 
-answer drain_node(handler_context& c) { return drain(c, true); }
-answer undrain_node(handler_context& c) { return drain(c, false); }
+answer drain_node(cluster_context& c) { return drain(c, true); }
+answer undrain_node(cluster_context& c) { return drain(c, false); }
 
 /// It does so itself, because its key never leaves it.
-answer add_node(handler_context&) {
+answer add_node(cluster_context&) {
   co_return failure(ec::conflict, "A node joins by itself: start it with cluster.peers and a token of POST /cluster/tokens");
 }
 
-answer create_join_token(handler_context& c) {
-  if (!c.node.members) co_return alone();
+answer create_join_token(cluster_context& c) {
+  if (!c.members) co_return alone();
   auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   constexpr std::uint64_t lifetime_s = 3600, lifetime_s_max = 7 * 86400;
@@ -114,7 +110,7 @@ answer create_join_token(handler_context& c) {
   const auto asked = body->root()["ttl_seconds"];
   if (!asked.missing() && (!asked.get_uint64(seconds) || seconds == 0 || seconds > lifetime_s_max))
     co_return failure::validation("ttl_seconds", "must be 1 to " + std::to_string(lifetime_s_max));
-  auto token = co_await c.node.members->make_token(static_cast<std::int64_t>(seconds));
+  auto token = co_await c.members->make_token(static_cast<std::int64_t>(seconds));
   if (!token) co_return token.error();
   std::string out;
   json_writer(out).begin_object().member("token", *token)
@@ -122,13 +118,13 @@ answer create_join_token(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer cluster_leader(handler_context& c) {
+answer cluster_leader(cluster_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object();
-  if (c.node.members) {
-    const auto& status = c.node.members->status();
-    const auto known = c.node.members->book().find(status.leader);
+  if (c.members) {
+    const auto& status = c.members->status();
+    const auto known = c.members->book().find(status.leader);
     w.member("leader_id", std::to_string(status.leader)).member("leader_address", known ? known->member.address : "");
     w.member("term", status.term.load()).member("commit_index", status.committed.load());
   } else {
@@ -138,8 +134,8 @@ answer cluster_leader(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer cluster_role(handler_context& c) {
-  const auto id = c.node.members ? c.node.members->lines().self() : 1;
+answer cluster_role(cluster_context& c) {
+  const auto id = c.members ? c.members->lines().self() : 1;
   std::string out;
   json_writer(out).begin_object().member("node_id", std::to_string(id)).member("name", c.node.node_id).member("role", role_of(c.node)).end_object();
   co_return json_response(std::move(out));
@@ -157,7 +153,7 @@ void write_comparison(json_writer& w, const std::optional<comparison>& last, std
 }  // namespace
 
 /// A shard here is a replication group. Without `tenant_id` all of them, else the one that the tenant is at home in.
-answer shard_distribution(handler_context& c) {
+answer shard_distribution(cluster_context& c) {
   const auto text = c.http().parameter("tenant_id");
   std::optional<tenant_id> tenant;
   if (text) {
@@ -166,7 +162,7 @@ answer shard_distribution(handler_context& c) {
     tenant = *id;
   }
   static const group_set one(1, true);
-  const auto& groups = c.node.members ? c.node.members->groups() : one;
+  const auto& groups = c.members ? c.members->groups() : one;
   std::map<std::uint64_t, std::size_t> by_node;
   std::string out;
   json_writer w(out);
@@ -174,9 +170,9 @@ answer shard_distribution(handler_context& c) {
   for (const auto& group : groups) {
     if (tenant && groups.home_of(*tenant).id != group.id) continue;
     auto replicas = group.status->members();
-    if (!c.node.members) replicas = {{1, true, 0}};
-    const auto leader = c.node.members ? group.status->leader.load() : 1;
-    const auto compared = c.node.states ? c.node.states->book().find(group.id) : std::nullopt;
+    if (!c.members) replicas = {{1, true, 0}};
+    const auto leader = c.members ? group.status->leader.load() : 1;
+    const auto compared = c.states ? c.states->book().find(group.id) : std::nullopt;
     for (const auto& replica : replicas) {
       ++by_node[replica.id];
       w.begin_object().member("shard_id", std::to_string(group.id.value)).member("node_id", std::to_string(replica.id)).key("tenant_id");
@@ -197,12 +193,9 @@ answer shard_distribution(handler_context& c) {
 
 namespace {
 boost::asio::awaitable<result<void>> wait_for_leader(const group_status& status, std::uint64_t id) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  for (const auto until = system_clock().steady_us() + handover_us_max; status.leader != id;) {
-    if (system_clock().steady_us() > until) co_return failure(ec::not_ready, "The node did not take over; the leader is who it was");
-    timer.expires_after(std::chrono::milliseconds(5));
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
+  auto waiting = status.role_changed.wait([&status, id] { return status.leader == id; }, wait_time(handover_us_max));
+  const bool leads = co_await std::move(waiting);
+  if (!leads) co_return failure(ec::not_ready, "The node did not take over; the leader is who it was");
   co_return result<void>();
 }
 
@@ -215,14 +208,14 @@ http_response promoted(std::uint64_t id, std::uint64_t committed, std::uint64_t 
 }
 
 /// Another replica of the tenant's shard leads it, and goes on doing so.
-answer lead_tenant(handler_context& c, std::string text, std::uint64_t id) {
+answer lead_tenant(cluster_context& c, std::string text, std::uint64_t id) {
   const auto tenant = read_tenant_id(text);
   if (!tenant) co_return tenant.error();
-  const auto& home = c.node.members->groups().home_of(*tenant);
+  const auto& home = c.members->groups().home_of(*tenant);
   const auto replicas = home.status->members();
   const auto* to = find_member(replicas, id);
   if (!to || !to->votes) co_return failure(ec::conflict, "The node has no replica of the tenant's shard; move the tenant there");
-  if (const auto asked = co_await c.node.places->move(home.id, id, 0); !asked) co_return asked.error();
+  if (const auto asked = co_await c.places->move(home.id, id, 0); !asked) co_return asked.error();
   const std::uint64_t committed = home.status->committed;
   if (const auto leads = co_await wait_for_leader(*home.status, id); !leads) co_return leads.error();
   co_return promoted(id, committed, 0);
@@ -230,22 +223,22 @@ answer lead_tenant(handler_context& c, std::string text, std::uint64_t id) {
 }  // namespace
 
 /// Answered when the other node leads.
-answer cluster_failover(handler_context& c) {
-  if (!c.node.members) co_return alone();
+answer cluster_failover(cluster_context& c) {
+  if (!c.members) co_return alone();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const auto named = body->root()["replica_id"];
   if (!named.is_string()) co_return failure::validation("replica_id", "is required");
   const auto id = member_named(std::string(named.as_string()));
   if (!id) co_return id.error();
-  auto& members = *c.node.members;
+  auto& members = *c.members;
   if (const auto text = body->root()["tenant_id"]; text.is_string()) co_return co_await lead_tenant(c, std::string(text.as_string()), *id);
   const auto& status = members.status();
   const auto list = lines_of(c.node);
   const auto to = std::find_if(list.begin(), list.end(), [&](const auto& n) { return n.who.id == *id; });
   if (to == list.end()) co_return failure(ec::node_not_found);
   const auto committed = status.committed.load();
-  if (const auto free = co_await c.node.places->forget_leader_of_control(); !free) co_return free.error();
+  if (const auto free = co_await c.places->forget_leader_of_control(); !free) co_return free.error();
   if (!to->leads) {
     if (const auto asked = co_await members.hand_over(*id, members.groups().control()); !asked) co_return asked.error();
     if (const auto leads = co_await wait_for_leader(status, *id); !leads) co_return leads.error();

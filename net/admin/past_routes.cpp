@@ -1,16 +1,15 @@
 // Going back in a tenant's own past: where to, and what a request says of it (contract backup.md §8).
 #include "actors/backup/backup_keeper.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/tenant_services.hpp"
 #include "storage/payload/datetime.hpp"
 
 namespace waggle::rest {
 using namespace backup_requests;
 
-answer list_restore_points(handler_context& c) {
+answer list_restore_points(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
-  const auto found = co_await c.tenants.backups->points_in_past(c.scope.who().tenant());
+  const auto found = co_await c.backups->points_in_past(c.scope.who().tenant());
   if (!found) co_return told(found.error(), ec::backup_list_error);
   std::string out;
   json_writer w(out);
@@ -42,8 +41,8 @@ std::optional<restore_point> backup_requests::read_restore_point(decoder& d) {
   return to;
 }
 
-boost::asio::awaitable<result<void>> backup_requests::find_in_past(handler_context& c, restore_point to, restore_wish& wish) {
-  const auto found = co_await c.tenants.backups->look_back(c.scope.who().tenant(), to);
+boost::asio::awaitable<result<void>> backup_requests::find_in_past(backup_context& c, restore_point to, restore_wish& wish) {
+  const auto found = co_await c.backups->look_back(c.scope.who().tenant(), to);
   if (!found) co_return found.error();
   wish.lsn = found->lsn;
   // A key that is limited to some collections goes back with those.

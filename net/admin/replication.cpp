@@ -3,8 +3,9 @@
 #include <optional>
 
 #include "base/text_out.hpp"
+#include "metrics/metrics.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/identity/authenticator.hpp"
-#include "net/rest/handlers.hpp"
 #include "net/rest/node_lines.hpp"
 
 namespace waggle::rest {
@@ -19,11 +20,11 @@ std::optional<std::int64_t> lag_ms(const group_status& status) {
 }
 
 /// Whoever may see the figures of the whole node, and where others are.
-bool sees_all(const handler_context& c) { return c.who->may.operator_scope || !c.door.mandatory(); }
+bool sees_all(const replication_context& c) { return c.who->may.operator_scope || !c.door.mandatory(); }
 
-std::uint64_t counted(handler_context& c, std::string_view name) { return c.metrics.counter(name, "").value(); }
+std::uint64_t counted(replication_context& c, std::string_view name) { return c.metrics.counter(name, "").value(); }
 
-void write_stats(json_writer& w, handler_context& c) {
+void write_stats(json_writer& w, replication_context& c) {
   const auto* members = c.node.members;
   w.begin_object();
   if (!members) {
@@ -71,7 +72,7 @@ std::string_view status_of(const node_line& n) {
 }
 
 /// The leader's; others have none. A tenant learns no addresses, and not how much all tenants write.
-std::size_t write_replicas(json_writer& w, handler_context& c) {
+std::size_t write_replicas(json_writer& w, replication_context& c) {
   std::size_t count = 0;
   const bool whole = sees_all(c);
   const auto committed = c.node.members ? c.node.members->status().committed.load() : 0;
@@ -101,7 +102,7 @@ std::size_t write_replicas(json_writer& w, handler_context& c) {
 }
 }  // namespace
 
-answer replication_status(handler_context& c) {
+answer replication_status(replication_context& c) {
   std::string out;
   json_writer w(out);
   const auto role = role_of(c.node);
@@ -114,14 +115,14 @@ answer replication_status(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer replication_stats(handler_context& c) {
+answer replication_stats(replication_context& c) {
   std::string out;
   json_writer w(out);
   write_stats(w, c);
   co_return json_response(std::move(out));
 }
 
-answer replication_replicas(handler_context& c) {
+answer replication_replicas(replication_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object().key("replicas");
@@ -130,7 +131,7 @@ answer replication_replicas(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer replication_configure(handler_context&) {
+answer replication_configure(replication_context&) {
   co_return failure(ec::conflict, "Replication follows membership: use wagglectl members, token, remove and failover");
 }
 

@@ -1,8 +1,8 @@
 // When a user's backups are made by themselves.
+#include "actors/backup/backup_keeper.hpp"
 #include "actors/backup/backup_schedules.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
-#include "net/rest/backup_handlers.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 using namespace backup_requests;
@@ -23,15 +23,15 @@ http_response one_schedule(std::string_view message, const std::optional<backup_
 }
 
 /// The one that there is. BACKUP_NOT_FOUND: it is about more than the key may see.
-boost::asio::awaitable<result<std::optional<backup_schedule>>> schedule_there(handler_context& c) {
-  auto there = co_await c.tenants.backups->schedules().find(c.scope.who().tenant());
+boost::asio::awaitable<result<std::optional<backup_schedule>>> schedule_there(backup_context& c) {
+  auto there = co_await c.backups->schedules().find(c.scope.who().tenant());
   if (!there) co_return told(there.error(), ec::backup_list_error);
   if (*there)
     if (const auto may = may_use(c, (*there)->collections.value_or(std::vector<std::string>())); !may) co_return may.error();
   co_return there;
 }
 
-backup_schedule read_schedule(handler_context& c, decoder& d) {
+backup_schedule read_schedule(backup_context& c, decoder& d) {
   backup_schedule s;
   s.user = c.scope.who().tenant();
   s.every_hours = static_cast<std::uint32_t>(d.integer({"every_hours"}, 0, 1, backup_schedule::every_hours_max));
@@ -54,14 +54,14 @@ backup_schedule read_schedule(handler_context& c, decoder& d) {
 }
 }  // namespace
 
-answer get_backup_schedule(handler_context& c) {
+answer get_backup_schedule(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto there = co_await schedule_there(c);
   if (!there) co_return there.error();
   co_return one_schedule(*there ? "Backups are made by themselves" : "There is no schedule", *there);
 }
 
-answer set_backup_schedule(handler_context& c) {
+answer set_backup_schedule(backup_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -70,16 +70,16 @@ answer set_backup_schedule(handler_context& c) {
   auto schedule = read_schedule(c, d);
   if (d.failed()) co_return d.fault();
   if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key with scopes sets no schedule: its backups would push out all others");
-  const auto set = co_await c.tenants.backups->schedules().set(std::move(schedule));
+  const auto set = co_await c.backups->schedules().set(std::move(schedule));
   if (!set) co_return told(set.error(), ec::backup_create_error);
   co_return one_schedule("Backups are made by themselves from now on", *set);
 }
 
-answer delete_backup_schedule(handler_context& c) {
+answer delete_backup_schedule(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto there = co_await schedule_there(c);
   if (!there) co_return there.error();
-  const auto gone = co_await c.tenants.backups->schedules().remove(c.scope.who().tenant());
+  const auto gone = co_await c.backups->schedules().remove(c.scope.who().tenant());
   if (!gone) co_return told(gone.error(), ec::backup_delete_error);
   co_return one_schedule("No backups are made by themselves any more", std::nullopt);
 }

@@ -1,7 +1,10 @@
-#include "net/rest/tenant_services.hpp"
+#include "net/admin/services.hpp"
 
+#include "actors/backup/backup_keeper.hpp"
+#include "actors/client/tenant_roll.hpp"
+#include "actors/tenancy/tenant_census.hpp"
+#include "actors/tenancy/tenant_keeper.hpp"
 #include "net/identity/authenticator.hpp"
-#include "net/rest/handler.hpp"
 #include "storage/apply/annex.hpp"
 
 namespace waggle::rest {
@@ -12,22 +15,19 @@ result<tenant_id> read_tenant_id(std::string_view text) {
   return tenant;
 }
 
-std::string_view state_name(const tenant_keeper& keeper, authenticator& door, const tenant_id& tenant, bool awake,
-                            std::uint64_t collections) {
-  const auto state = keeper.standings().state_of(tenant);
-  if (state == tenant_state::deleting) return "deleting";
-  if (keeper.quarantined(tenant)) return "quarantined";
-  if (state == tenant_state::suspended || door.suspended(tenant)) return "suspended";
-  if (state == tenant_state::deleted && collections == 0) return "deleted";
-  return awake ? "active" : "hibernated";
+boost::asio::awaitable<std::string_view> state_of_tenant(tenant_admin_context& c, tenant_id tenant) {
+  std::vector<tenant_id> one{tenant};
+  const auto awake = co_await c.keeper.awake(std::move(one));
+  const auto account = co_await c.roll.account(tenant);
+  const bool has_some = account && *account && (*account)->now.collections > 0;
+  co_return state_name(c.keeper, c.door.suspended(tenant), tenant, awake && awake->front(), has_some ? 1 : 0);
 }
 
-boost::asio::awaitable<std::string_view> state_of_tenant(handler_context& c, tenant_id tenant) {
-  std::vector<tenant_id> one{tenant};
-  const auto awake = co_await c.tenants.keeper.awake(std::move(one));
-  const auto account = co_await c.tenants.roll.account(tenant);
-  const bool has_some = account && *account && (*account)->now.collections > 0;
-  co_return state_name(c.tenants.keeper, c.door, tenant, awake && awake->front(), has_some ? 1 : 0);
+boost::asio::awaitable<result<std::size_t>> count_backups(tenant_admin_context& c, tenant_id tenant) {
+  if (!c.backups) co_return std::size_t{0};
+  const auto all = co_await c.backups->list(tenant);
+  if (!all) co_return all.error();
+  co_return all->size();
 }
 
 }  // namespace waggle::rest

@@ -2,13 +2,13 @@
 // itself where it can, or else with the shard that it is at home in.
 #include <algorithm>
 
+#include "actors/client/tenant_roll.hpp"
 #include "actors/cluster/placer.hpp"
 #include "actors/cluster/state_comparison.hpp"
 #include "actors/cluster/tenant_mover.hpp"
 #include "base/text_out.hpp"
-#include "net/rest/handlers.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/rest/node_lines.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -19,17 +19,17 @@ std::string job_of(group_id group) { return std::string(job_prefix) + std::to_st
 std::string job_of(const tenant_id& tenant) { return std::string(tenant_prefix) + to_string(tenant); }
 
 /// None: the path names no tenant that has moved.
-std::optional<tenant_move> tenant_move_of_job(handler_context& c) {
+std::optional<tenant_move> tenant_move_of_job(cluster_context& c) {
   const std::string job = c.scope.path_value(0);
   tenant_id tenant;
-  const bool named = c.node.mover && job.starts_with(tenant_prefix) && parse_uuid(job.substr(tenant_prefix.size()), tenant.bytes);
-  return named ? c.node.mover->book().find(tenant) : std::nullopt;
+  const bool named = c.mover && job.starts_with(tenant_prefix) && parse_uuid(job.substr(tenant_prefix.size()), tenant.bytes);
+  return named ? c.mover->book().find(tenant) : std::nullopt;
 }
 
-result<const group_set::group*> group_of_job(handler_context& c) {
+result<const group_set::group*> group_of_job(cluster_context& c) {
   const auto& text = c.scope.path_value(0);
-  if (!c.node.places) return alone();
-  for (const auto& group : c.node.members->groups())
+  if (!c.places) return alone();
+  for (const auto& group : c.members->groups())
     if (text == job_of(group.id)) return &group;
   return failure(ec::job_not_found);
 }
@@ -112,8 +112,8 @@ http_response balance_answer(const rebalancing& balance, std::string_view messag
 }
 }  // namespace
 
-answer rebalance(handler_context& c) {
-  if (!c.node.places) co_return alone();
+answer rebalance(cluster_context& c) {
+  if (!c.places) co_return alone();
   auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -121,7 +121,7 @@ answer rebalance(handler_context& c) {
   d.boolean({"force"}, false);
   if (pause + resume + dry_run > 1) d.refuse("pause", "one of pause, resume and dry_run at a time");
   if (d.failed()) co_return d.fault();
-  auto& places = *c.node.places;
+  auto& places = *c.places;
   if (dry_run) {
     const auto plan = places.plan(true);
     const auto now = places.balance().value_or(rebalancing{});
@@ -136,32 +136,32 @@ answer rebalance(handler_context& c) {
   co_return balance_answer(*done, pause ? "Moves that have begun end; no other begins" : "Replicas are shared out evenly", nullptr);
 }
 
-answer rebalance_status(handler_context& c) {
-  const auto balance = c.node.places ? c.node.places->balance() : std::nullopt;
+answer rebalance_status(cluster_context& c) {
+  const auto balance = c.places ? c.places->balance() : std::nullopt;
   if (balance) co_return balance_answer(*balance, "", nullptr);
   std::string out;
   json_writer(out).begin_object().member("status", "idle").end_object();
   co_return json_response(std::move(out));
 }
 
-answer list_migrations(handler_context& c) {
+answer list_migrations(cluster_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object().key("migrations").begin_array();
-  if (c.node.places)
-    for (const auto& move : c.node.places->moves()) write_move(w, move);
-  if (c.node.mover)
-    for (const auto& move : c.node.mover->book().all()) write_move(w, move);
+  if (c.places)
+    for (const auto& move : c.places->moves()) write_move(w, move);
+  if (c.mover)
+    for (const auto& move : c.mover->book().all()) write_move(w, move);
   w.end_array().end_object();
   co_return json_response(std::move(out));
 }
 
 namespace {
 /// How many copies a node has under way which an operator has ordered.
-answer show_copies(handler_context& c, std::string node) {
+answer show_copies(cluster_context& c, std::string node) {
   const auto id = member_named(node);
-  if (!id || !c.node.states) co_return failure(ec::job_not_found);
-  auto left = co_await c.node.states->copying(*id);
+  if (!id || !c.states) co_return failure(ec::job_not_found);
+  auto left = co_await c.states->copying(*id);
   if (!left && left.error().code == ec::node_not_found) co_return failure(ec::job_not_found);
   // Shard 0 is exchanged while the node starts again.
   if (!left && left.error().code == ec::not_ready) left = 1;
@@ -175,22 +175,22 @@ answer show_copies(handler_context& c, std::string node) {
 }
 }  // namespace
 
-answer resync_replica(handler_context& c) {
+answer resync_replica(cluster_context& c) {
   const auto name = c.scope.path_value(0);
   const auto id = member_named(name);
   if (!id) co_return id.error();
-  if (!c.node.states) co_return alone();
+  if (!c.states) co_return alone();
   auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto shard = d.optional_text({"shard_id"});
   if (d.failed()) co_return d.fault();
   std::optional<group_id> group;
-  for (const auto& one : c.node.members->groups())
+  for (const auto& one : c.members->groups())
     if (shard && *shard == std::to_string(one.id.value)) group = one.id;
   if (shard && !group) co_return failure::validation("shard_id", "is no shard of this cluster");
-  const std::uint64_t offset = c.node.members->status().committed;
-  const auto begun = co_await c.node.states->copy_anew(*id, group);
+  const std::uint64_t offset = c.members->status().committed;
+  const auto begun = co_await c.states->copy_anew(*id, group);
   if (!begun) co_return begun.error();
   if (*begun == 0) co_return failure(ec::conflict, "The node has none of it, or there is nobody to copy it from");
   std::string out;
@@ -199,35 +199,35 @@ answer resync_replica(handler_context& c) {
   co_return json_response(std::move(out), 202);
 }
 
-answer show_migration(handler_context& c) {
+answer show_migration(cluster_context& c) {
   if (const auto& job = c.scope.path_value(0); job.starts_with(copies_prefix)) co_return co_await show_copies(c, job.substr(copies_prefix.size()));
   if (const auto move = tenant_move_of_job(c)) co_return move_answer(*move);
   const auto group = group_of_job(c);
   if (!group) co_return group.error();
-  for (const auto& move : c.node.places->moves())
+  for (const auto& move : c.places->moves())
     if (move.group == (*group)->id) co_return move_answer(move);
   co_return failure(ec::job_not_found);
 }
 
-answer cancel_migration(handler_context& c) {
+answer cancel_migration(cluster_context& c) {
   const auto alone = tenant_move_of_job(c);
   const auto group = group_of_job(c);
   if (!alone && !group) co_return group.error();
   result<void> done;
   if (alone)
-    done = co_await c.node.mover->cancel(alone->tenant);
+    done = co_await c.mover->cancel(alone->tenant);
   else
-    done = co_await c.node.places->cancel((*group)->id);
+    done = co_await c.places->cancel((*group)->id);
   if (!done) co_return done.error();
   std::string out;
   json_writer(out).begin_object().member("success", true).member("message", alone ? "The tenant stays where it was" : "The shard stays where it was").end_object();
   co_return json_response(std::move(out));
 }
 
-answer move_tenant(handler_context& c) {
+answer move_tenant(cluster_context& c) {
   const auto tenant = read_tenant_id(c.scope.path_value(0));
   if (!tenant) co_return tenant.error();
-  if (!c.node.places) co_return alone();
+  if (!c.places) co_return alone();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -239,15 +239,15 @@ answer move_tenant(handler_context& c) {
   const auto from = replica ? member_named(*replica) : result<std::uint64_t>(0);
   if (!from) co_return from.error();
   if (!with_shard) {
-    const auto account = co_await c.tenants.roll.account(*tenant);
+    const auto account = co_await c.roll.account(*tenant);
     if (!account || !*account) co_return account ? failure(ec::tenant_not_found) : account.error();
   }
-  if (const auto group = with_shard ? std::nullopt : c.node.mover->group_for(*tenant, *to)) {
-    if (const auto begun = co_await c.node.mover->begin(*tenant, *group); !begun) co_return begun.error();
+  if (const auto group = with_shard ? std::nullopt : c.mover->group_for(*tenant, *to)) {
+    if (const auto begun = co_await c.mover->begin(*tenant, *group); !begun) co_return begun.error();
     co_return begun_answer(job_of(*tenant), *group);
   }
-  const auto home = c.node.members->groups().home_of(*tenant).id;
-  if (const auto begun = co_await c.node.places->move(home, *to, *from); !begun) co_return begun.error();
+  const auto home = c.members->groups().home_of(*tenant).id;
+  if (const auto begun = co_await c.places->move(home, *to, *from); !begun) co_return begun.error();
   co_return begun_answer(job_of(home), home);
 }
 

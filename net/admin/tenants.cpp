@@ -1,32 +1,34 @@
 // What operators do with whole tenants, and HiveHub's news of them (contract tenancy.md §5, §8, hub.md §8).
 #include <algorithm>
 
+#include "actors/client/tenant_roll.hpp"
+#include "actors/metering/limits_source.hpp"
 #include "actors/tenancy/hub_events.hpp"
+#include "actors/tenancy/tenant_keeper.hpp"
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/http/target.hpp"
 #include "net/http/types.hpp"
-#include "net/rest/handlers.hpp"
 #include "net/rest/node_lines.hpp"
 #include "net/rest/node_state.hpp"
-#include "net/rest/tenant_services.hpp"
 #include "storage/audit/audit_key.hpp"
 #include "storage/payload/datetime.hpp"
 
 namespace waggle::rest {
 namespace {
 
-result<tenant_id> tenant_of_path(handler_context& c) {
+result<tenant_id> tenant_of_path(tenant_admin_context& c) {
   if (!c.config.cluster.enabled) return failure(ec::cluster_mode_disabled);
   return read_tenant_id(c.scope.path_value(0));
 }
 
 /// One that has an account: what sleeps must have something to wake.
-boost::asio::awaitable<result<tenant_id>> known_tenant_of_path(handler_context& c) {
+boost::asio::awaitable<result<tenant_id>> known_tenant_of_path(tenant_admin_context& c) {
   const auto tenant = tenant_of_path(c);
   if (!tenant) co_return tenant.error();
-  const auto account = co_await c.tenants.roll.account(*tenant);
+  const auto account = co_await c.roll.account(*tenant);
   if (!account) co_return account.error();
   if (!*account) co_return failure(ec::tenant_not_found);
   co_return tenant;
@@ -58,25 +60,25 @@ std::optional<hub_event> read_event(decoder& d, const json_value& in) {
 
 }  // namespace
 
-answer tenant_suspend(handler_context& c) {
+answer tenant_suspend(tenant_admin_context& c) {
   const auto tenant = tenant_of_path(c);
   if (!tenant) co_return tenant.error();
-  if (const auto done = co_await c.tenants.keeper.suspend(*tenant); !done) co_return done.error();
+  if (const auto done = co_await c.keeper.suspend(*tenant); !done) co_return done.error();
   co_return state_answer(*tenant, "suspended");
 }
 
-answer tenant_resume(handler_context& c) {
+answer tenant_resume(tenant_admin_context& c) {
   const auto tenant = tenant_of_path(c);
   if (!tenant) co_return tenant.error();
-  if (const auto done = co_await c.tenants.keeper.resume(*tenant); !done) co_return done.error();
+  if (const auto done = co_await c.keeper.resume(*tenant); !done) co_return done.error();
   const auto state = co_await state_of_tenant(c, *tenant);
   co_return state_answer(*tenant, state);
 }
 
-answer tenant_hibernate(handler_context& c) {
+answer tenant_hibernate(tenant_admin_context& c) {
   const auto tenant = co_await known_tenant_of_path(c);
   if (!tenant) co_return tenant.error();
-  const auto asleep = co_await c.tenants.keeper.hibernate(*tenant);
+  const auto asleep = co_await c.keeper.hibernate(*tenant);
   if (!asleep) co_return asleep.error();
   if (!*asleep) {
     failure busy(ec::conflict, "The tenant is at work");
@@ -86,15 +88,15 @@ answer tenant_hibernate(handler_context& c) {
   co_return state_answer(*tenant, "hibernated");
 }
 
-answer tenant_wake(handler_context& c) {
+answer tenant_wake(tenant_admin_context& c) {
   const auto tenant = co_await known_tenant_of_path(c);
   if (!tenant) co_return tenant.error();
-  if (const auto awake = co_await c.tenants.keeper.wake(*tenant); !awake) co_return awake.error();
+  if (const auto awake = co_await c.keeper.wake(*tenant); !awake) co_return awake.error();
   const auto state = co_await state_of_tenant(c, *tenant);
   co_return state_answer(*tenant, state);
 }
 
-answer tenant_set_quota(handler_context& c) {
+answer tenant_set_quota(tenant_admin_context& c) {
   const auto tenant = tenant_of_path(c);
   if (!tenant) co_return tenant.error();
   auto body = co_await read_body(c);
@@ -124,17 +126,17 @@ answer tenant_set_quota(handler_context& c) {
   const auto& r = set.rates;
   const bool none = !q.collections && !q.points && !q.bytes && !q.requests_per_month && r.per_minute + r.per_hour + r.per_day == 0;
   const auto wanted = none ? std::nullopt : std::optional(set);
-  if (const auto done = co_await c.tenants.keeper.limit(*tenant, wanted); !done) co_return done.error();
-  const auto account = co_await c.tenants.roll.account(*tenant);
+  if (const auto done = co_await c.keeper.limit(*tenant, wanted); !done) co_return done.error();
+  const auto account = co_await c.roll.account(*tenant);
   if (!account) co_return account.error();
-  const auto limits = co_await c.tenants.limits.find(*tenant);
+  const auto limits = co_await c.limits.find(*tenant);
   std::string out;
   json_writer w(out);
   write_quota(w, *tenant, limits, account->value_or(tenant_record{}), system_clock().unix_ms());
   co_return json_response(std::move(out));
 }
 
-answer tenant_cleanup(handler_context& c) {
+answer tenant_cleanup(tenant_admin_context& c) {
   if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
@@ -144,7 +146,7 @@ answer tenant_cleanup(handler_context& c) {
   const auto mode = d.optional_text({"mode"}).value_or("auto");
   const bool backups_too = d.boolean({"delete_backups"}, false);
   if (mode != "auto" && mode != "erase" && mode != "crypto_shred") d.refuse("mode", "must be auto, erase or crypto_shred");
-  const bool shreds = c.tenants.keeper.shreds();
+  const bool shreds = c.keeper.shreds();
   if (mode == "crypto_shred" && !shreds) d.refuse("mode", "crypto_shred needs tenancy.encryption.enabled");
   if (d.failed()) co_return d.fault();
   const auto tenant = read_tenant_id(text);
@@ -162,7 +164,7 @@ answer tenant_cleanup(handler_context& c) {
   const auto key = co_await std::move(reading);
   if (!key) co_return key.error();
   std::string request(c.scope.request_key());
-  const auto done = co_await c.tenants.keeper.erase(*tenant, backups_too, std::move(request), c.scope.deadline_ms());
+  const auto done = co_await c.keeper.erase(*tenant, backups_too, std::move(request), c.scope.deadline_ms());
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);
@@ -175,8 +177,8 @@ answer tenant_cleanup(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer hub_events_route(handler_context& c) {
-  if (!c.tenants.events) co_return failure(ec::hub_disabled);
+answer hub_events_route(tenant_admin_context& c) {
+  if (!c.events) co_return failure(ec::hub_disabled);
   // HiveHub's own services only: an operator's key is no word of HiveHub.
   if (c.who->kind != principal_kind::service) co_return failure(ec::forbidden);
   auto body = co_await read_body(c);
@@ -192,7 +194,7 @@ answer hub_events_route(handler_context& c) {
       if (auto event = read_event(d, json_value(element))) events.push_back(std::move(*event));
     }
   if (d.failed()) co_return d.fault();
-  const auto done = co_await c.tenants.events->apply(std::move(events));
+  const auto done = co_await c.events->apply(std::move(events));
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);

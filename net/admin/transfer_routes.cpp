@@ -1,9 +1,11 @@
 // What is done with all that a tenant has: POST /hub/tenant/{id}/migrate (contract tenancy.md §8).
+#include "actors/client/tenant_roll.hpp"
+#include "actors/tenancy/standing_book.hpp"
 #include "actors/transfer/tenant_copies.hpp"
+#include "actors/transfer/tenant_migration.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/new_owner.hpp"
-#include "net/rest/handlers.hpp"
 #include "net/rest/node_state.hpp"
-#include "net/rest/tenant_services.hpp"
 #include "net/rest/write_support.hpp"
 
 namespace waggle::rest {
@@ -56,7 +58,7 @@ std::string sentence(const copy_wish& wish, const amounts& sum, bool dry_run) {
 }
 
 /// `dry_run`: what would become of them.
-http_response answer_about(const handler_context& c, const copy_job& job, bool dry_run) {
+http_response answer_about(const transfer_context& c, const copy_job& job, bool dry_run) {
   amounts sum;
   std::string list;
   json_writer rows(list);
@@ -79,7 +81,7 @@ http_response answer_about(const handler_context& c, const copy_job& job, bool d
   if (job.wish.kind != copy_kind::files)
     w.member("target_tenant_id", to_string(job.wish.target));
   else if (dry_run || sum.collections > 0 || job.moves.empty())
-    w.member("export_path", c.tenants.copies->directory_of(job).string()).member("node_id", c.node.node_id);
+    w.member("export_path", c.copies->directory_of(job).string()).member("node_id", c.node.node_id);
   w.member("collections_migrated", sum.collections).member("vectors_migrated", sum.vectors).member("message", sentence(job.wish, sum, dry_run));
   w.member("dry_run", dry_run).member("job_id", job.id).member_raw("collections", list).end_object();
   return json_response(std::move(out));
@@ -87,8 +89,8 @@ http_response answer_about(const handler_context& c, const copy_job& job, bool d
 
 }  // namespace
 
-answer tenant_migrate(handler_context& c) {
-  if (!c.tenants.copies) co_return failure(ec::cluster_mode_disabled);
+answer tenant_migrate(transfer_context& c) {
+  if (!c.copies) co_return failure(ec::cluster_mode_disabled);
   const auto from = read_tenant_id(c.scope.path_value(0));
   if (!from) co_return from.error();
   auto body = co_await read_body(c);
@@ -98,9 +100,9 @@ answer tenant_migrate(handler_context& c) {
   if (!wish) co_return wish.error();
   const bool dry_run = d.boolean({"dry_run"}, false);
   if (d.failed()) co_return d.fault();
-  const auto account = co_await c.tenants.roll.account(*from);
+  const auto account = co_await c.roll.account(*from);
   if (!account) co_return account.error();
-  if (!*account || c.tenants.keeper.standings().state_of(*from) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
+  if (!*account || c.standings.state_of(*from) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
   if (wish->kind != copy_kind::files) {
     if (wish->target == *from) co_return failure::validation("target_tenant_id", "is the tenant itself");
     // The source may be suspended: then nobody writes to it.
@@ -108,13 +110,42 @@ answer tenant_migrate(handler_context& c) {
     if (const auto known = all_know_newest_operations(c); !known) co_return known.error();
   }
   if (dry_run) {
-    const auto planned = co_await c.tenants.copies->plan(*from, *wish);
+    const auto planned = co_await c.copies->plan(*from, *wish);
     if (!planned) co_return planned.error();
     co_return answer_about(c, *planned, true);
   }
-  const auto done = co_await c.tenants.copies->run(*from, *wish, c.scope.deadline_ms() - 100);
+  const auto done = co_await c.copies->run(*from, *wish, c.scope.deadline_ms() - 100);
   if (!done) co_return done.error();
   co_return answer_about(c, *done, false);
+}
+
+answer set_owner(transfer_context& c) {
+  if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
+  auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  decoder fields(body->root());
+  const auto text = fields.text({"owner_id"});
+  if (fields.failed()) co_return fields.fault();
+  const auto owner = read_tenant_id(text);
+  if (!owner) co_return owner.error();
+  if (!c.who->tenant) co_return failure(ec::tenant_required);
+  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) co_return reader.error();
+  const auto& record = (*reader)->record();
+  if (record.owner == *owner) co_return failure::validation("owner_id", "is the owner already");
+  if (const auto may = co_await check_new_owner(c, *owner); !may) co_return may.error();
+  if (auto known = all_know_newest_operations(c); !known) co_return known.error();
+  collection_move move;
+  move.source = record.id;
+  move.name = record.config.name;
+  move.owner = *owner;
+  move.from = record.owner;
+  const auto given = co_await c.migration.hand_over(std::move(move), c.scope.deadline_ms());
+  if (!given) co_return given.error();
+  std::string out;
+  json_writer w(out);
+  write_collection(w, *given);
+  co_return json_response(std::move(out));
 }
 
 }  // namespace waggle::rest

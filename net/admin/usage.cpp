@@ -1,20 +1,21 @@
 // What a tenant holds, may have and used (contract rest.md §7).
+#include "actors/metering/limits_source.hpp"
+#include "actors/metering/usage_writer.hpp"
+#include "net/admin/handlers.hpp"
 #include "net/admin/usage_shapes.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/tenant_services.hpp"
 
 namespace waggle::rest {
 namespace {
 
 /// Of the tenant that asks, with what was read a moment ago: written down first, so every figure comes from one place.
-boost::asio::awaitable<result<tenant_record>> fresh_account(handler_context& c) {
+boost::asio::awaitable<result<tenant_record>> fresh_account(usage_context& c) {
   const auto tenant = c.scope.who().tenant();
-  co_await c.tenants.writer.flush(tenant);
+  co_await c.writer.flush(tenant);
   co_return co_await c.db.account(c.scope);
 }
 
 /// Rule U (rest.md §7): a tenant asks for itself. Whoever acts for a tenant is that tenant here.
-result<void> check_user(handler_context& c, std::string_view parameter = "user_id") {
+result<void> check_user(usage_context& c, std::string_view parameter = "user_id") {
   const auto text = c.http().parameter(parameter);
   if (!text) return {};
   tenant_id user;
@@ -23,11 +24,11 @@ result<void> check_user(handler_context& c, std::string_view parameter = "user_i
   return {};
 }
 
-std::string user_of(handler_context& c) { return to_string(c.scope.who().tenant()); }
+std::string user_of(usage_context& c) { return to_string(c.scope.who().tenant()); }
 
 }  // namespace
 
-answer usage_statistics(handler_context& c) {
+answer usage_statistics(usage_context& c) {
   if (auto own = check_user(c); !own) co_return own.error();
   auto account = co_await fresh_account(c);
   if (!account) co_return account.error();
@@ -56,11 +57,11 @@ answer usage_statistics(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer usage_quota(handler_context& c) {
+answer usage_quota(usage_context& c) {
   if (auto own = check_user(c); !own) co_return own.error();
   auto account = co_await fresh_account(c);
   if (!account) co_return account.error();
-  const auto limits = co_await c.tenants.limits.find(c.scope.who().tenant());
+  const auto limits = co_await c.limits.find(c.scope.who().tenant());
   std::string out;
   json_writer w(out);
   w.begin_object().member("success", true).member("message", "Quota").key("quota");

@@ -175,7 +175,7 @@ bool asks_for_encryption(const input& in) {
 
 const field_resolver& resolver_of(std::string_view field) { return *std::ranges::find(resolvers, field, &field_resolver::field); }
 
-result<route_call> call_of(const field_resolver& resolver, const graphql::input& arguments) {
+result<route_call> call_of(const route_table& table, const field_resolver& resolver, const graphql::input& arguments) {
   if (asks_for_encryption(arguments)) return failure(ec::not_implemented, "publicKey: payloads can't be encrypted yet");
   route_call call{.protocol = "graphql", .method = resolver.method, .segments = {}, .body = "", .parameters = {}};
   for (auto rest = resolver.path; !rest.empty();) {
@@ -185,7 +185,7 @@ result<route_call> call_of(const field_resolver& resolver, const graphql::input&
     rest.remove_prefix(part.size());
   }
   // No collection has a name that means something else in a path, as `cleanup` does.
-  if (const auto match = match_route(call.method, call.segments); !match.found || match.found->path != resolver.path)
+  if (const auto match = table.match(call.method, call.segments); !match.found || match.found->path != resolver.path)
     return failure(ec::collection_not_found);
   if (auto fine = resolver.ask(arguments, call); !fine) return fine.error();
   return call;

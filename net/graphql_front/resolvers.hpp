@@ -9,6 +9,9 @@
 
 namespace waggle::rest {
 
+/// /graphql and /graphiql.
+void add_graphql_routes(route_table& table);
+
 struct field_resolver {
   std::string_view field;
   std::string_view method, path;  ///< of the route, as the table has it
@@ -21,6 +24,6 @@ struct field_resolver {
 const field_resolver& resolver_of(std::string_view field);
 
 /// The call that a field stands for, or why it can't be made: names that mean another route, or what is not there yet.
-result<route_call> call_of(const field_resolver& resolver, const graphql::input& arguments);
+result<route_call> call_of(const route_table& table, const field_resolver& resolver, const graphql::input& arguments);
 
 }  // namespace waggle::rest

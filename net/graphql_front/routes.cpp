@@ -5,7 +5,6 @@
 #include "net/graphql_front/resolvers.hpp"
 #include "net/graphql_front/served_schema.hpp"
 #include "net/http/error_body.hpp"
-#include "net/rest/front_handlers.hpp"
 #include "net/rest/front_metrics.hpp"
 
 namespace waggle::rest {
@@ -43,9 +42,9 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
   for (const auto& field : plan.fields) {
     if (field.definition->name == "__typename") continue;
     const auto& resolver = resolver_of(field.definition->name);
-    const auto call = call_of(resolver, field.arguments);
+    const auto call = call_of(c.routes.table(), resolver, field.arguments);
     if (!call) continue;  // it fails when its turn comes
-    const auto& to = *match_route(call->method, call->segments).found;
+    const auto& to = *c.routes.table().match(call->method, call->segments).found;
     if (const auto admitted = c.routes.admit(*c.who, to); !admitted) {
       co_await c.routes.refused(c, to, admitted.error().code);
       out.add(field, told(c, admitted.error()));
@@ -58,7 +57,7 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
 /// False when the answer has no data any more.
 boost::asio::awaitable<bool> resolve(handler_context& c, const graphql::planned_field& field, graphql::answer_writer& out) {
   const auto& resolver = resolver_of(field.definition->name);
-  auto call = call_of(resolver, field.arguments);
+  auto call = call_of(c.routes.table(), resolver, field.arguments);
   if (!call) co_return out.add(field, told(c, call.error()));
   auto asked = std::move(*call);
   const auto answer = co_await c.routes.call(c, std::move(asked));
@@ -71,16 +70,6 @@ boost::asio::awaitable<bool> resolve(handler_context& c, const graphql::planned_
   const auto made = own.parse(resolver.value(field.arguments, *found));
   co_return out.add(field, made ? *made : json_value());
 }
-
-http_response text_answer(std::string body, std::string_view type, int status = 200) {
-  http_response response;
-  response.status = status;
-  response.content_type = type;
-  response.body = std::move(body);
-  return response;
-}
-
-}  // namespace
 
 answer graphql_route(handler_context& c) {
   const auto& config = c.config.graphql;
@@ -100,7 +89,7 @@ answer graphql_route(handler_context& c) {
   const auto plan = graphql::make_plan(served.types, {asked->document(), asked->operation(), asked->variables()}, limits_of(config));
   if (!plan) {
     counted.graphql_rejected("document");
-    co_return text_answer(graphql::refusal(plan.error(), context), *type, *type == json_media_type ? 200 : 400);
+    co_return text_response(graphql::refusal(plan.error(), context), *type == json_media_type ? 200 : 400, *type);
   }
   const bool changes = plan->kind == "mutation";
   if (changes && c.http().method == "GET") {
@@ -120,14 +109,35 @@ answer graphql_route(handler_context& c) {
     }
   }
   counted.graphql_done(changes ? "mutation" : "query", !out.has_errors());
-  co_return text_answer(out.take(), *type);
+  co_return text_response(out.take(), 200, *type);
 }
 
 answer graphql_page_route(handler_context& c) {
   if (!c.config.graphql.enabled || !c.config.graphql.graphiql) co_return failure(ec::route_not_found);
-  auto response = text_answer(std::string(graphql_page()), "text/html; charset=utf-8");
+  auto response = text_response(std::string(graphql_page()), 200, "text/html; charset=utf-8");
   response.headers.push_back({"Content-Security-Policy", std::string(graphql_page_policy())});
   co_return response;
+}
+
+http_response graphql_refusal(const failure& why, const http_request& request) {
+  auto response = error_response(why, request.correlation_id);
+  response.body = graphql::refusal(shown_to_clients(why), request.correlation_id);
+  return response;
+}
+
+// clang-format off
+constinit const route_group<handler_context> graphql_routes = {
+    {"POST", "/graphql", needs::identity, "graphql", graphql_route, "GraphQL operations", R"({"query":"{ collections { name vectorCount } }"})"},
+    {"GET", "/graphql", needs::identity, "graphql", graphql_route, "GraphQL queries, in the parameters", R"({"query":"{ collections { name } }"})"},
+    {"GET", "/graphiql", needs::identity, "graphql", graphql_page_route, "A page to write GraphQL operations in", ""},
+};
+// clang-format on
+
+}  // namespace
+
+void add_graphql_routes(route_table& table) {
+  table.add(graphql_routes);
+  for (const auto* segment : {"graphql", "graphiql"}) table.set_error_writer(segment, graphql_refusal);
 }
 
 }  // namespace waggle::rest

@@ -13,12 +13,9 @@
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/turn.hpp"
 #include "net/rest/route_caller.hpp"
-#include "net/rest/handlers.hpp"
-#include "net/rest/node_state.hpp"
 
 namespace waggle::mcp {
 namespace {
-using rest::handler_context;
 constexpr std::size_t batch_messages_max = 20;
 constexpr std::size_t body_bytes_max = 4 << 20;
 constexpr std::string_view session_header = "Mcp-Session-Id";
@@ -43,7 +40,7 @@ struct reply {
 reply refused(std::string_view id, const rpc_error& why) { return {write_error(id, why), why.http_status, why.retry_after_seconds, {}, false}; }
 std::int64_t now_s() { return system_clock().unix_ms() / 1000; }
 
-rpc_error invalid(const handler_context& c, int http_status, std::string_view why, std::string_view code) {
+rpc_error invalid(const endpoint_context& c, int http_status, std::string_view why, std::string_view code) {
   rpc_error e{rpc_code::invalid_request, std::string(why), {}, http_status};
   std::string data;
   json_writer(data).begin_object().member("code", code).member("request_id", c.scope.http().correlation_id).end_object();
@@ -51,14 +48,14 @@ rpc_error invalid(const handler_context& c, int http_status, std::string_view wh
   return e;
 }
 /// One answer for all that are not the sender's, whether they exist or not.
-rpc_error no_such_session(const handler_context& c) { return invalid(c, 404, "Session not found: send initialize again", "SESSION_NOT_FOUND"); }
+rpc_error no_such_session(const endpoint_context& c) { return invalid(c, 404, "Session not found: send initialize again", "SESSION_NOT_FOUND"); }
 
 /// Of a request of the older revisions: as its session has it, else as its header says.
-boost::system::result<revision, rpc_error> read_session(handler_context& c, bool initializes) {
+boost::system::result<revision, rpc_error> read_session(endpoint_context& c, bool initializes) {
   std::optional<revision> of_session;
   if (initializes) return revision{};
   if (const auto id = c.http().header(session_header)) {
-    const auto agreed = c.node.mcp->sessions.use(c.scope.who().tenant(), *id, owner_of(*c.who), now_s(), limits_of(c));
+    const auto agreed = c.state.sessions.use(c.scope.who().tenant(), *id, owner_of(*c.who), now_s(), limits_of(c));
     if (!agreed) return no_such_session(c);
     of_session = *agreed;
   } else if (c.config.mcp.require_session) {
@@ -75,7 +72,7 @@ rpc_result initialize(const turn& t, std::string& session) {
   const auto wanted = t.asked.params["protocolVersion"];
   if (!wanted.is_string()) return bad_params("protocolVersion: must be a string");
   const auto agreed = find_session_revision(wanted.as_string()).value_or(revision{session_revisions.front()});
-  session = c.node.mcp->sessions.open(c.scope.who().tenant(), owner_of(*c.who), agreed, now_s(), limits_of(c));
+  session = c.state.sessions.open(c.scope.who().tenant(), owner_of(*c.who), agreed, now_s(), limits_of(c));
   std::string out;
   json_writer(out).begin_object().member("protocolVersion", agreed.name).member_raw("capabilities", capabilities(t))
       .member_raw("serverInfo", implementation(c)).member("instructions", instructions).end_object();
@@ -111,7 +108,7 @@ rpc_answer answer_method(const turn& t, std::string& session) {
 }
 
 /// What every result of the stateless revision has.
-void say_who_answers(const handler_context& c, std::string& result) {
+void say_who_answers(const endpoint_context& c, std::string& result) {
   result.pop_back();
   result += result.size() > 1 ? "," : "";
   std::string more;
@@ -121,10 +118,10 @@ void say_who_answers(const handler_context& c, std::string& result) {
 }
 
 /// Stops a call of the sender's session; what else the notification may mean is none of this server's business.
-void note(handler_context& c, const message& told) {
+void note(endpoint_context& c, const message& told) {
   const auto session = c.http().header(session_header);
   if (told.method != "notifications/cancelled" || !session || !read_session(c, false)) return;
-  if (const auto id = told.params["requestId"]; id.is_string() || id.is_integer()) c.node.mcp->calls.stop(running_calls::name_of(*session, id.to_text()));
+  if (const auto id = told.params["requestId"]; id.is_string() || id.is_integer()) c.state.calls.stop(running_calls::name_of(*session, id.to_text()));
 }
 
 /// A tool call whose answer may become a stream of events.
@@ -140,7 +137,7 @@ boost::asio::awaitable<reply> answer_live(const turn& t) {
 }
 
 /// `of_batch`: the revision of all its messages; null: this one came alone.
-boost::asio::awaitable<reply> answer_message(handler_context& c, json_value json, const revision* of_batch, bool takes_events) {
+boost::asio::awaitable<reply> answer_message(endpoint_context& c, json_value json, const revision* of_batch, bool takes_events) {
   std::string id;
   const auto asked = read_message(json, id);
   if (!asked) co_return refused(id, asked.error());
@@ -177,7 +174,7 @@ boost::asio::awaitable<reply> answer_message(handler_context& c, json_value json
   co_return reply{write_result(id, *answer), 200, 0, std::move(session), false};
 }
 
-boost::asio::awaitable<reply> answer_batch(handler_context& c, json_value list) {
+boost::asio::awaitable<reply> answer_batch(endpoint_context& c, json_value list) {
   const auto rev = read_session(c, false);
   if (!rev) co_return refused("", rev.error());
   const auto size = list.size();
@@ -238,7 +235,7 @@ http_response as_http(reply r, const accepted_types& accepted) {
 }
 
 /// Tool calls have a time limit of their own; who sends X-Request-Timeout-Ms may want less.
-void set_deadline(handler_context& c) {
+void set_deadline(endpoint_context& c) {
   auto& http = c.http();
   const auto own = http.arrived_steady_us + c.config.mcp.call_seconds_max * 1'000'000;
   http.deadline_steady_us = http.header("X-Request-Timeout-Ms") ? std::min(http.deadline_steady_us, own) : own;
@@ -246,10 +243,10 @@ void set_deadline(handler_context& c) {
 
 }  // namespace
 
-std::string implementation(const handler_context& c) {
+std::string implementation(const endpoint_context& c) {
   std::string out;
   json_writer(out).begin_object().member("name", "waggle-server").member("title", "Waggle Vector Database")
-      .member("version", c.node.version).end_object();
+      .member("version", c.version).end_object();
   return out;
 }
 
@@ -258,70 +255,85 @@ std::string owner_of(const principal& who) {
   return std::string(to_string(who.kind)) + "/" + id;
 }
 
-session_limits limits_of(const handler_context& c) { return {c.config.mcp.session_idle_seconds, c.config.mcp.sessions_per_tenant_max}; }
+session_limits limits_of(const endpoint_context& c) { return {c.config.mcp.session_idle_seconds, c.config.mcp.sessions_per_tenant_max}; }
 
 rpc_error bad_params(std::string why) { return {rpc_code::invalid_params, std::move(why), R"("code":"VALIDATION_ERROR")"}; }
 
-}  // namespace waggle::mcp
+namespace {
+using rest::json_response;
+using rest::needs;
 
-namespace waggle::rest {
-
-answer mcp_message(handler_context& c) {
+rest::answer mcp_message(endpoint_context& c) {
   if (!c.config.mcp.enabled) co_return failure(ec::route_not_found);
-  const auto accepted = mcp::accepted_by(c.http());
+  const auto accepted = accepted_by(c.http());
   if (!accepted.json && !accepted.events) co_return failure(ec::not_acceptable, "Accept must allow application/json or text/event-stream");
-  if (c.http().body.size() > mcp::body_bytes_max) co_return failure(ec::payload_too_large, "A message may have 4 MiB");
-  if (c.http().parameter("error_codes") && !mcp::wants_unreserved_codes(c.http())) co_return failure::validation("error_codes", "must be unreserved, or left out");
+  if (c.http().body.size() > body_bytes_max) co_return failure(ec::payload_too_large, "A message may have 4 MiB");
+  if (c.http().parameter("error_codes") && !wants_unreserved_codes(c.http())) co_return failure::validation("error_codes", "must be unreserved, or left out");
   c.http().protocol = "mcp";
-  c.who = mcp::with_rights_of_mcp(c.who);
-  mcp::set_deadline(c);
-  const auto body = co_await read_body(c);
+  c.who = with_rights_of_mcp(c.who);
+  set_deadline(c);
+  const auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  mcp::reply said;
+  reply said;
   if (body->root().is_array())
-    said = co_await mcp::answer_batch(c, body->root());
+    said = co_await answer_batch(c, body->root());
   else
-    said = co_await mcp::answer_message(c, body->root(), nullptr, accepted.streams);
-  co_return mcp::as_http(std::move(said), accepted);
+    said = co_await answer_message(c, body->root(), nullptr, accepted.streams);
+  co_return as_http(std::move(said), accepted);
 }
 
-answer mcp_events(handler_context& c) {
+rest::answer mcp_events(endpoint_context& c) {
   if (!c.config.mcp.enabled) co_return failure(ec::route_not_found);
-  c.who = mcp::with_rights_of_mcp(c.who);
-  const auto id = c.http().header(mcp::session_header);
-  if (!id || mcp::seems_stateless(c.http())) co_return failure(ec::method_not_allowed);
-  if (!mcp::accepted_by(c.http()).events) co_return failure(ec::not_acceptable, "Accept must allow text/event-stream");
-  if (const auto rev = mcp::read_session(c, false); !rev) co_return json_response(mcp::write_error("", rev.error()), rev.error().http_status);
+  c.who = with_rights_of_mcp(c.who);
+  const auto id = c.http().header(session_header);
+  if (!id || seems_stateless(c.http())) co_return failure(ec::method_not_allowed);
+  if (!accepted_by(c.http()).events) co_return failure(ec::not_acceptable, "Accept must allow text/event-stream");
+  if (const auto rev = read_session(c, false); !rev) co_return json_response(write_error("", rev.error()), rev.error().http_status);
   std::string session(*id);
   if (const auto last = c.http().header("Last-Event-ID")) {
     std::string behind(*last);
-    co_return co_await mcp::resume(c, std::move(session), std::move(behind));
+    co_return co_await resume(c, std::move(session), std::move(behind));
   }
-  co_return co_await mcp::listen_to_session(c, std::move(session));
+  co_return co_await listen_to_session(c, std::move(session));
 }
 
-answer mcp_end_session(handler_context& c) {
+rest::answer mcp_end_session(endpoint_context& c) {
   if (!c.config.mcp.enabled) co_return failure(ec::route_not_found);
-  const auto id = c.http().header(mcp::session_header);
+  const auto id = c.http().header(session_header);
   if (!id) co_return failure(ec::bad_request, "Mcp-Session-Id is required");
   const auto& tenant = c.scope.who().tenant();
-  auto& sessions = c.node.mcp->sessions;
-  if (!sessions.use(tenant, *id, mcp::owner_of(*c.who), mcp::now_s(), mcp::limits_of(c)))
-    co_return json_response(mcp::write_error("", mcp::no_such_session(c)), 404);
+  auto& sessions = c.state.sessions;
+  if (!sessions.use(tenant, *id, owner_of(*c.who), now_s(), limits_of(c)))
+    co_return json_response(write_error("", no_such_session(c)), 404);
   sessions.close(tenant, *id);
-  c.node.mcp->events.forget(*id);
+  c.state.events.forget(*id);
   http_response gone;
   gone.status = 204;
   co_return gone;
 }
 
 http_response mcp_refusal(const failure& why, const http_request& request) {
-  auto e = mcp::numbered_for(request, mcp::error_of(why, request.correlation_id, "mcp"));
+  auto e = numbered_for(request, error_of(why, request.correlation_id, "mcp"));
   // The stateless revision keeps that number for what it meant before.
-  if (e.code == mcp::rpc_code::not_authenticated && mcp::seems_stateless(request)) e.code = mcp::rpc_code::authentication_failed;
+  if (e.code == rpc_code::not_authenticated && seems_stateless(request)) e.code = rpc_code::authentication_failed;
   auto response = error_response(why, request.correlation_id);
-  response.body = mcp::write_error("", e);
+  response.body = write_error("", e);
   return response;
 }
 
-}  // namespace waggle::rest
+// clang-format off
+constinit const rest::route_group<endpoint_context> endpoint_routes = {
+    {"POST", "/mcp", needs::identity, "mcp", mcp_message, "Model Context Protocol: one JSON-RPC message", R"({"jsonrpc":"2.0","id":1,"method":"tools/list"})"},
+    {"GET", "/mcp", needs::identity, "mcp", mcp_events, "What an MCP session is told without asking, as server-sent events", ""},
+    {"DELETE", "/mcp", needs::identity, "mcp", mcp_end_session, "End an MCP session", ""},
+};
+// clang-format on
+
+}  // namespace
+
+void add_routes(rest::route_table& table, const endpoint_services& services) {
+  table.add(endpoint_routes, services);
+  table.set_error_writer("mcp", mcp_refusal);
+}
+
+}  // namespace waggle::mcp

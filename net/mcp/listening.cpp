@@ -12,7 +12,6 @@
 #include "net/mcp/desk.hpp"
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/turn.hpp"
-#include "net/rest/node_state.hpp"
 #include "net/rest/open_stream.hpp"
 #include "net/rest/route_caller.hpp"
 
@@ -49,7 +48,7 @@ class patience {
 };
 
 /// The tools that the sender may call now; nothing when it may no longer be here.
-boost::asio::awaitable<std::optional<std::uint64_t>> tools_now(rest::handler_context& c, std::uint64_t before) {
+boost::asio::awaitable<std::optional<std::uint64_t>> tools_now(endpoint_context& c, std::uint64_t before) {
   const auto who = co_await c.routes.who_now(c);
   if (who) co_return digest_of_tools(c, *with_rights_of_mcp(*who));
   // That it can't be known now is no refusal.
@@ -58,7 +57,7 @@ boost::asio::awaitable<std::optional<std::uint64_t>> tools_now(rest::handler_con
 }
 
 /// `known`: the tools that the client knows of. `changed`: what it is told when they are others; "" = nothing.
-boost::asio::awaitable<void> tell_changes(rest::handler_context& c, rest::open_stream& stream, patience& p, std::atomic<std::uint64_t>& known,
+boost::asio::awaitable<void> tell_changes(endpoint_context& c, rest::open_stream& stream, patience& p, std::atomic<std::uint64_t>& known,
                                           std::string changed, std::function<bool()> goes_on) {
   auto said_us = now_us();
   do {
@@ -114,8 +113,8 @@ rpc_answer listen(const turn& t) {
   co_return end_of_subscription(t);
 }
 
-rest::answer listen_to_session(rest::handler_context& c, std::string session) {
-  auto& sessions = c.node.mcp->sessions;
+rest::answer listen_to_session(endpoint_context& c, std::string session) {
+  auto& sessions = c.state.sessions;
   const auto& tenant = c.scope.who().tenant();
   const auto notes = sessions.notes(tenant, session);
   if (!notes) co_return failure(ec::not_ready, "The session has just ended");
@@ -135,8 +134,8 @@ rest::answer listen_to_session(rest::handler_context& c, std::string session) {
   co_return http_response{};
 }
 
-rest::answer resume(rest::handler_context& c, std::string session, std::string last) {
-  const auto& events = c.node.mcp->events;
+rest::answer resume(endpoint_context& c, std::string session, std::string last) {
+  const auto& events = c.state.events;
   auto missed = events.after(session, last);
   if (!missed) co_return failure(ec::bad_request, "Last-Event-ID: what came behind it is not known any more");
   patience p(co_await boost::asio::this_coro::executor);

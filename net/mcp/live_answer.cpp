@@ -3,7 +3,6 @@
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
 #include "net/mcp/desk.hpp"
-#include "net/rest/node_state.hpp"
 
 namespace waggle::mcp {
 namespace {
@@ -33,7 +32,7 @@ http_response head_of_events() {
 
 live_answer::live_answer(const turn& t, const boost::asio::any_io_executor& here)
     : turn_(t), progress_token_(token_of(t.asked)), timer_(here), self_(std::make_shared<live_answer*>(this)) {
-  if (!t.session.empty()) running_.emplace(t.c.node.mcp->calls, running_calls::name_of(t.session, t.asked.id), *this);
+  if (!t.session.empty()) running_.emplace(t.c.state.calls, running_calls::name_of(t.session, t.asked.id), *this);
   t.c.scope.set_watcher(this);
   look_later(is_long);
 }
@@ -41,7 +40,7 @@ live_answer::live_answer(const turn& t, const boost::asio::any_io_executor& here
 live_answer::~live_answer() {
   turn_.c.scope.set_watcher(nullptr);
   *self_ = nullptr;
-  if (number_ > 0) turn_.c.node.mcp->events.end(turn_.session, number_);
+  if (number_ > 0) turn_.c.state.events.end(turn_.session, number_);
 }
 
 void live_answer::look_later(std::chrono::milliseconds in) {
@@ -59,7 +58,7 @@ void live_answer::look_later(std::chrono::milliseconds in) {
 
 void live_answer::begin() {
   auto head = head_of_events();
-  auto& events = turn_.c.node.mcp->events;
+  auto& events = turn_.c.state.events;
   if (!turn_.session.empty()) {
     number_ = events.open(turn_.session);
     // Older clients would take it for a message.
@@ -74,7 +73,7 @@ void live_answer::begin() {
 }
 
 void live_answer::send(std::string_view message) {
-  stream_->send(number_ > 0 ? turn_.c.node.mcp->events.add(turn_.session, number_, message) : write_event(message));
+  stream_->send(number_ > 0 ? turn_.c.state.events.add(turn_.session, number_, message) : write_event(message));
 }
 
 void live_answer::reached(std::size_t part, std::size_t parts) {
@@ -90,7 +89,7 @@ void live_answer::reached(std::size_t part, std::size_t parts) {
 
 std::string live_answer::last_event(std::string_view message) {
   if (stopped()) return {};
-  return number_ > 0 ? turn_.c.node.mcp->events.add(turn_.session, number_, message) : write_event(message);
+  return number_ > 0 ? turn_.c.state.events.add(turn_.session, number_, message) : write_event(message);
 }
 
 }  // namespace waggle::mcp

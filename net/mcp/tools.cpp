@@ -10,7 +10,6 @@
 #include "net/mcp/tool_call.hpp"
 #include "net/mcp/turn.hpp"
 #include "net/rest/front_metrics.hpp"
-#include "net/rest/node_state.hpp"
 #include "net/rest/request_shape.hpp"
 #include "net/rest/route_caller.hpp"
 
@@ -41,7 +40,7 @@ const rest::request_shape& arguments_shape(const tool& t) {
 }
 
 /// A key that is limited to some collections isn't shown what it may do in none of them.
-bool offers(const rest::handler_context& c, const principal& who, const tool& t) {
+bool offers(const endpoint_context& c, const principal& who, const tool& t) {
   if (!c.routes.admit(who, route_of(t))) return false;
   if (!who.scopes || t.permission == 'R') return true;
   return std::ranges::any_of(*who.scopes, [&](const collection_scope& one) {
@@ -65,7 +64,7 @@ result<void> check_rate(const rest::tenant_gates::passage& mine, const mcp_setti
   return f;
 }
 
-boost::asio::awaitable<result<std::string>> run(rest::handler_context& c, const tool& t, json_value arguments) {
+boost::asio::awaitable<result<std::string>> run(endpoint_context& c, const tool& t, json_value arguments) {
   const auto renamed = rest::normalize_members(arguments, arguments_shape(t));
   if (!renamed) co_return renamed.error();
   json_parser renamed_parser;
@@ -105,7 +104,7 @@ principal_ptr with_rights_of_mcp(principal_ptr who) {
   return more;
 }
 
-std::uint64_t digest_of_tools(const rest::handler_context& c, const principal& who) {
+std::uint64_t digest_of_tools(const endpoint_context& c, const principal& who) {
   std::string names;
   for (const auto& one : tool_table())
     if (offers(c, who, one)) names.append(one.name).push_back(' ');
@@ -123,7 +122,7 @@ rpc_answer list_tools(const turn& t) {
   if (t.rev.stateless()) out.append(",").append(list_hints);
   w.end_object();
   if (!t.session.empty())
-    if (const auto notes = t.c.node.mcp->sessions.notes(t.c.scope.who().tenant(), t.session)) notes->tools = digest_of_tools(t.c, *t.c.who);
+    if (const auto notes = t.c.state.sessions.notes(t.c.scope.who().tenant(), t.session)) notes->tools = digest_of_tools(t.c, *t.c.who);
   co_return out;
 }
 
@@ -141,7 +140,7 @@ rpc_answer call_tool(const turn& t) {
   const auto& limits = c.config.mcp;
   std::optional<rate_limits> rates;
   if (c.config.cluster.enabled && c.who->tenant) rates = limits.rates;
-  const rest::tenant_gates::passage mine(c.node.mcp->gates, c.scope.who().tenant(), rates, system_clock().unix_ms());
+  const rest::tenant_gates::passage mine(c.state.gates, c.scope.who().tenant(), rates, system_clock().unix_ms());
   if (rates)
     if (auto admitted = check_rate(mine, limits); !admitted) {
       c.routes.counted().tool_refused(wanted->name);

@@ -1,15 +1,15 @@
 #pragma once
 // One JSON-RPC request being answered: its revision is known, its sender may be here. The connection's thread.
+#include "net/mcp/desk.hpp"
 #include "net/mcp/message.hpp"
 #include "net/mcp/revision.hpp"
 #include "net/mcp/session_book.hpp"
 #include "net/mcp/tool.hpp"
-#include "net/rest/handler.hpp"
 
 namespace waggle::mcp {
 
 struct turn {
-  rest::handler_context& c;
+  endpoint_context& c;
   revision rev;
   const message& asked;
   std::string session;        ///< its id; "" = none
@@ -27,8 +27,8 @@ inline constexpr std::string_view list_hints = R"("ttlMs":60000,"cacheScope":"pr
 // endpoint.cpp
 /// The key or user behind a request. A new token of the same user is the same.
 std::string owner_of(const principal& who);
-session_limits limits_of(const rest::handler_context& c);
-std::string implementation(const rest::handler_context& c);
+session_limits limits_of(const endpoint_context& c);
+std::string implementation(const endpoint_context& c);
 
 // tools.cpp
 rpc_answer list_tools(const turn& t);
@@ -36,7 +36,7 @@ rpc_answer call_tool(const turn& t);
 /// Also what MCP keys may do, which is nothing elsewhere (contract mcp.md §4).
 principal_ptr with_rights_of_mcp(principal_ptr who);
 /// One number for the tools that `who` may call; never 0.
-std::uint64_t digest_of_tools(const rest::handler_context& c, const principal& who);
+std::uint64_t digest_of_tools(const endpoint_context& c, const principal& who);
 
 // merged_search.cpp
 /// What a tool of the table answers that no single route does.
@@ -54,8 +54,8 @@ http_response head_of_events();
 /// subscriptions/listen: the last event of the stream, or why there is none.
 rpc_answer listen(const turn& t);
 /// Tells a session when the tools that it may use are others. `session` is the sender's.
-rest::answer listen_to_session(rest::handler_context& c, std::string session);
+rest::answer listen_to_session(endpoint_context& c, std::string session);
 /// Goes on with a stream behind the event `last`.
-rest::answer resume(rest::handler_context& c, std::string session, std::string last);
+rest::answer resume(endpoint_context& c, std::string session, std::string last);
 
 }  // namespace waggle::mcp

@@ -1,21 +1,28 @@
 #pragma once
-// The routes below /qdrant, for Qdrant's own clients (contract qdrant.md). Their code is in net/qdrant, which builds on this folder.
-#include "net/rest/handler.hpp"
+// The routes below /qdrant, for Qdrant's own clients (contract qdrant.md).
+#include "net/rest/node_state.hpp"
+#include "net/rest/routes.hpp"
 
 namespace waggle::qdrant {
 
 using rest::answer;
 using rest::handler_context;
 
+struct node_facts {
+  const rest::node_state& node;
+};
+using service_context = rest::context_with<node_facts>;
+
+void add_routes(rest::route_table& table, const rest::node_state& node);
 /// A failure as these clients read it.
 http_response refusal(const failure& why, const http_request& request);
 
 // service.cpp
-answer version(handler_context& c);
-answer liveness(handler_context& c);
-answer readiness(handler_context& c);
-answer telemetry(handler_context& c);
-answer cluster(handler_context& c);
+answer version(service_context& c);
+answer liveness(service_context& c);
+answer readiness(service_context& c);
+answer telemetry(service_context& c);
+answer cluster(service_context& c);
 
 // collections.cpp
 answer list_collections(handler_context& c);

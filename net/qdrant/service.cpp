@@ -4,35 +4,24 @@
 #include "net/rest/node_state.hpp"
 
 namespace waggle::qdrant {
-namespace {
 
-http_response text_response(std::string body, int status) {
-  http_response response;
-  response.status = status;
-  response.content_type = "text/plain; charset=utf-8";
-  response.body = std::move(body);
-  return response;
-}
-
-}  // namespace
-
-answer version(handler_context& c) {
+answer version(service_context& c) {
   std::string out;
   json_writer(out).begin_object().member("title", "waggle - vector database").member("version", c.config.qdrant.compat_version)
       .member("commit", "").member("waggle_version", c.node.version).end_object();
   co_return rest::json_response(std::move(out));
 }
 
-answer liveness(handler_context& c) {
-  co_return text_response(c.http().segments.back() == "livez" ? "livez check passed" : "healthz check passed", 200);
+answer liveness(service_context& c) {
+  co_return rest::text_response(c.http().segments.back() == "livez" ? "livez check passed" : "healthz check passed", 200);
 }
 
-answer readiness(handler_context& c) {
+answer readiness(service_context& c) {
   const bool ready = c.node.takes_requests();
-  co_return text_response(ready ? "all shards are ready" : "some shards are not ready", ready ? 200 : 503);
+  co_return rest::text_response(ready ? "all shards are ready" : "some shards are not ready", ready ? 200 : 503);
 }
 
-answer telemetry(handler_context& c) {
+answer telemetry(service_context& c) {
   const auto list = co_await c.db.list(c.scope);
   if (!list) co_return list.error();
   std::string out;
@@ -45,7 +34,7 @@ answer telemetry(handler_context& c) {
   co_return enveloped(c.http(), out);
 }
 
-answer cluster(handler_context& c) {
+answer cluster(service_context& c) {
   if (!c.node.members) co_return enveloped(c.http(), R"({"status":"disabled"})");
   const auto& members = *c.node.members;
   const auto& status = members.status();

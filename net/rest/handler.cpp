@@ -77,4 +77,12 @@ http_response json_response(std::string body, int status) {
   return response;
 }
 
+http_response text_response(std::string body, int status, std::string_view type) {
+  http_response r;
+  r.status = status;
+  r.content_type = type;
+  r.body = std::move(body);
+  return r;
+}
+
 }  // namespace waggle::rest

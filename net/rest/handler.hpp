@@ -8,42 +8,30 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "config/settings.hpp"
-#include "metrics/metrics.hpp"
 #include "net/rest/request_scope.hpp"
 #include "storage/json/decoder.hpp"
 
-namespace waggle {
-class authenticator;
-class local_identity;
-}  // namespace waggle
-
 namespace waggle::rest {
 
-class audit_trail;
 class route_caller;
 struct request_shape;
-struct tenant_services;
-class node_state;  // server-wide facts: start time, version, connections (net/rest/node_state.hpp)
 
+/// The request, and the caller's own data. Any other service comes with the route's group (`context_with`).
 struct handler_context {
   request_scope& scope;
   database& db;
   const settings& config;
-  metric_registry& metrics;
-  node_state& node;
-  tenant_services& tenants;
-  principal_ptr who;         ///< none where nobody has to be known; a log-in sets it
-  local_identity* identity;  ///< none without auth.enabled
-  authenticator& door;
-  const audit_trail* audit;  ///< none where nothing is recorded
-  route_caller& routes;      ///< for handlers that speak another protocol
+  principal_ptr& who;    ///< without permissions where nobody has to be known; a log-in sets it
+  route_caller& routes;  ///< for handlers that speak another protocol
   const request_shape* body_shape = nullptr;  ///< set by the pipeline; null = members are not checked
 
   http_request& http() { return scope.http(); }
 };
 
+template <class Services>
+struct context_with : handler_context, Services {};
+
 using answer = boost::asio::awaitable<result<http_response>>;
-using handler_fn = answer (*)(handler_context&);
 
 /// A JSON body, parsed. The parser's memory lives as long as this object.
 class body_json {
@@ -69,5 +57,7 @@ result<std::uint64_t> query_number(const http_request& http, std::string_view na
                                    std::uint64_t least = 0);
 
 http_response json_response(std::string body, int status = 200);
+/// `type`: static storage.
+http_response text_response(std::string body, int status = 200, std::string_view type = "text/plain; charset=utf-8");
 
 }  // namespace waggle::rest

@@ -5,24 +5,18 @@ rest_requests_lib = static_library('waggle_rest_requests',
     'search_request.cpp', 'text_chunks.cpp', 'text_request.cpp']),
   include_directories: root_inc, dependencies: [json_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, text_dep])
-rest_deps = [rest_requests_dep, graphql_dep, audit_dep, client_dep, peers_dep, identity_dep, config_dep,
-  metrics_dep, tenancy_dep, transfer_dep, metering_dep]
+rest_deps = [rest_requests_dep, audit_dep, client_dep, peers_dep, identity_dep, config_dep,
+  metrics_dep, tenancy_dep, metering_dep]
 rest_lib = static_library('waggle_rest',
   custom_target(kwargs: hot_unit, output: 'pipeline.unity.cpp', input: [
     'audit_trail.cpp', 'handler.cpp', 'open_stream.cpp', 'pipeline.cpp', 'pipeline_records.cpp', 'route_caller.cpp',
-    'route_place.cpp', 'routes.cpp', 'server.cpp', 'slow_searches.cpp', 'tenant_census.cpp', 'tenant_gates.cpp',
-    'tenant_metrics.cpp', 'tenant_services.cpp', 'work_metrics.cpp', 'request_scope.cpp']),
+    'route_place.cpp', 'route_table.cpp', 'routes.cpp', 'node_lines.cpp', 'server.cpp', 'tenant_gates.cpp',
+    'request_scope.cpp']),
   custom_target(kwargs: async_unit, output: 'points.unity.cpp', input: [
-    'collections.cpp', 'expiry.cpp', 'insert.cpp', 'shapes.cpp', 'vector_pages.cpp', 'vectors.cpp',
+    'collections.cpp', 'expiry.cpp', 'insert.cpp', 'shapes.cpp', 'transfer.cpp', 'vector_pages.cpp', 'vectors.cpp',
     'write_support.cpp', 'chunked_texts.cpp']),
   custom_target(kwargs: async_unit, output: 'search.unity.cpp', input: [
     'discovery.cpp', 'growth.cpp', 'openapi.cpp', 'route_schemas.cpp', 'schema_notation.cpp', 'search.cpp',
     'search_support.cpp', 'route_shapes.cpp']),
-  custom_target(kwargs: async_unit, output: 'tenant_admin.unity.cpp', input: [
-    'auth_addresses.cpp', 'auth_keys.cpp', 'auth_sessions.cpp', 'auth_users.cpp', 'auth_wire.cpp', 'keys.cpp',
-    'migration.cpp', 'new_owner.cpp', 'tenants.cpp', 'transfer.cpp', 'usage.cpp', 'usage_shapes.cpp']),
-  custom_target(kwargs: async_unit, output: 'cluster_admin.unity.cpp', input: [
-    'audit.cpp', 'cluster.cpp', 'encryption.cpp', 'node_lines.cpp', 'nodes.cpp', 'replication.cpp',
-    'shard_moves.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: rest_deps)
 rest_dep = declare_dependency(link_with: rest_lib, dependencies: rest_deps)

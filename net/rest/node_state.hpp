@@ -12,18 +12,7 @@
 #include "base/clock.hpp"
 
 namespace waggle {
-class audit_heads;
-class cluster_audit;
-class cluster_roll;
 class membership;
-class placer;
-class request_forwarder;
-class state_comparison;
-class tenant_mover;
-}  // namespace waggle
-
-namespace waggle::mcp {
-struct desk;
 }
 
 namespace waggle::rest {
@@ -46,15 +35,7 @@ class node_state {
   /// connected, disconnected, or disabled in standalone mode.
   std::function<std::string()> hub_connection = [] { return std::string("disabled"); };
 
-  request_forwarder* forwarder = nullptr;  ///< none: this node is alone and answers everything
-  membership* members = nullptr;           ///< likewise, as the next ones
-  placer* places = nullptr;
-  tenant_mover* mover = nullptr;
-  state_comparison* states = nullptr;
-  cluster_roll* all_tenants = nullptr;
-  const audit_heads* audit_ends = nullptr;
-  cluster_audit* audit_records = nullptr;  ///< none: nothing is recorded
-  mcp::desk* mcp = nullptr;
+  const membership* members = nullptr;  ///< none on a single node
 
   /// Resident memory of the process, from the kernel; 0 when it doesn't say.
   std::uint64_t resident_bytes() const {

@@ -14,7 +14,7 @@ failure too_many(ec code, std::string why) {
 }  // namespace
 
 open_stream::open_stream(handler_context& c)
-    : c_(c), among_own_(c.tenants.streams, c.scope.who().tenant(), std::nullopt, system_clock().unix_ms()) {}
+    : c_(c), among_own_(c.routes.accounting().streams, c.scope.who().tenant(), std::nullopt, system_clock().unix_ms()) {}
 
 open_stream::~open_stream() {
   if (auto* stream = c_.http().stream) stream->tell_no_more();
@@ -36,7 +36,7 @@ result<std::unique_ptr<open_stream>> open_stream::begin(handler_context& c, http
 result<std::unique_ptr<open_stream>> open_stream::listen(handler_context& c, http_response head, std::function<void(news)> told) {
   if (c.http().from_peer) head.headers.push_back({std::string(endless_header), "1"});
   auto made = begin(c, std::move(head), std::nullopt, std::move(told));
-  if (made) (*made)->among_listeners_.emplace(c.tenants.listeners, c.scope.who().tenant(), std::nullopt, system_clock().unix_ms());
+  if (made) (*made)->among_listeners_.emplace(c.routes.accounting().listeners, c.scope.who().tenant(), std::nullopt, system_clock().unix_ms());
   return made;
 }
 
@@ -48,8 +48,8 @@ void open_stream::send(std::string_view piece) {
 void open_stream::meter(std::size_t bytes) {
   if (c_.config.cluster.enabled && !c_.who->tenant) return;
   const auto& tenant = c_.scope.who().tenant();
-  c_.tenants.meter.count_bytes(tenant, 0, bytes);
-  c_.tenants.metrics.bytes(tenant, 0, bytes);
+  c_.routes.accounting().meter.count_bytes(tenant, 0, bytes);
+  c_.routes.accounting().metrics.bytes(tenant, 0, bytes);
 }
 
 }  // namespace waggle::rest

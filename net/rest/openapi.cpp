@@ -7,7 +7,6 @@
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 #include "net/http/target.hpp"
-#include "net/rest/handlers.hpp"
 #include "net/rest/route_schemas.hpp"
 #include "net/rest/schema_notation.hpp"
 
@@ -138,9 +137,9 @@ void write_operation(json_writer& w, const route& r) {
   w.end_object().end_object().end_object();
 }
 
-std::map<std::string_view, std::vector<const route*>> by_path() {
+std::map<std::string_view, std::vector<const route*>> by_path(const route_table& table) {
   std::map<std::string_view, std::vector<const route*>> paths;
-  for (const auto& r : route_table())
+  for (const auto& r : table.all())
     if (is_delivered(r)) paths[r.path].push_back(&r);
   return paths;
 }
@@ -174,7 +173,7 @@ void append_route(std::string& out, const route& r) {
 
 }  // namespace
 
-std::string openapi_json(std::string_view version) {
+std::string openapi_json(const route_table& table, std::string_view version) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("openapi", "3.1.0");
@@ -183,7 +182,7 @@ std::string openapi_json(std::string_view version) {
   w.member_raw("license", R"({"name":"Apache-2.0","url":"https://www.apache.org/licenses/LICENSE-2.0"})").end_object();
   w.member_raw("servers", R"([{"url":"/","description":"This node"}])").member_raw("security", R"([{},{"bearer":[]},{"key":[]}])");
   w.key("paths").begin_object();
-  for (const auto& [path, routes] : by_path()) {
+  for (const auto& [path, routes] : by_path(table)) {
     w.key(path).begin_object();
     for (const auto* r : routes) write_operation(w, *r);
     w.end_object();
@@ -196,13 +195,13 @@ std::string openapi_json(std::string_view version) {
   return out;
 }
 
-std::string openapi_page(std::string_view version, std::string_view document) {
+std::string openapi_page(const route_table& table, std::string_view version, std::string_view document) {
   std::string out = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Waggle API</title><h1>Waggle ";
   append_html(out, version);
   out += "</h1><p>The same as data: <a href=\"" + std::string(document) + "\">openapi.json</a>. A <code>?</code> stands behind what may be missing; "
          "a capital begins a name that is <a href=\"#types\">below</a>.</p>";
   std::map<std::string_view, std::string> by_subject;
-  for (const auto& r : route_table())
+  for (const auto& r : table.all())
     if (is_delivered(r)) append_route(by_subject[tag_of(r.path)], r);
   for (const auto& [subject, text] : by_subject) out.append("<h2>").append(subject).append("</h2>").append(text);
   out += "<h2 id=\"types\">Types</h2><dl>";

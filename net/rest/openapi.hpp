@@ -5,8 +5,10 @@
 
 namespace waggle::rest {
 
-std::string openapi_json(std::string_view version);
+class route_table;
+
+std::string openapi_json(const route_table& table, std::string_view version);
 /// `document`: where the other is, as seen from the page.
-std::string openapi_page(std::string_view version, std::string_view document);
+std::string openapi_page(const route_table& table, std::string_view version, std::string_view document);
 
 }  // namespace waggle::rest

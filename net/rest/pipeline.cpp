@@ -5,18 +5,15 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/cluster/membership.hpp"
-#include "actors/cluster/tenant_mover.hpp"
+#include "actors/cluster/move_book.hpp"
 #include "actors/protocol/write_concern.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
-#include "graphql/answer.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
 #include "net/peers/request_forwarder.hpp"
-#include "net/qdrant/handlers.hpp"
-#include "net/rest/handlers.hpp"
 #include "net/rest/route_place.hpp"
 #include "net/rest/route_shapes.hpp"
 #include "storage/apply/annex.hpp"
@@ -64,6 +61,8 @@ boost::asio::awaitable<result<principal_ptr>> acting_by_body(principal_ptr who, 
   co_return acting_for(std::move(who), user);
 }
 
+answer answer_not_implemented() { co_return failure(ec::not_implemented); }
+
 bool is_operator_for_tenant(const principal& who) { return who.on_behalf && who.kind != principal_kind::service; }
 
 failure too_fast(const rate_verdict& rate) {
@@ -81,16 +80,19 @@ principal_ptr acting_by_name(principal_ptr who, const route_match& match) {
 }
 }  // namespace
 
-pipeline::pipeline(database& db, authenticator& door, const settings& config, metric_registry& metrics, node_state& node,
-                    tenant_services& tenants, audit_trail* audit, local_identity* identity)
-    : db_(db),
+pipeline::pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
+                   tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, const move_book* moves)
+    : table_(std::move(table)),
+      db_(db),
       door_(door),
       config_(config),
       metrics_(metrics),
       node_(node),
       tenants_(tenants),
       audit_(audit),
-      identity_(identity),
+      has_local_users_(has_local_users),
+      forwarder_(forwarder),
+      moves_(moves),
       scrape_token_(config.metrics.scrape_token),
       requests_(metrics.family(metric_kind::counter, "waggle_http_requests_total", "Requests answered",
                                {"endpoint", "method", "status"}, {}, 20000)),
@@ -103,7 +105,7 @@ pipeline::pipeline(database& db, authenticator& door, const settings& config, me
                                        "Requests for a function that the key's list does not have", {"function"})),
       work_(metrics),
       fronts_(metrics),
-      by_route_(route_table().size() + 1) {
+      by_route_(table_.all().size() + 1) {
   if (config.cluster.enabled)
     quota_seconds_ = &metrics.histogram("vectorizer_hub_quota_check_latency_seconds", "Time to know a tenant's limits and count its request",
                                         {1e-6, 1e-5, 1e-4, 1e-3, .01, .1});
@@ -111,18 +113,20 @@ pipeline::pipeline(database& db, authenticator& door, const settings& config, me
     rejected_.counter({error_type_of(code)});
   auto& seconds = metrics.family(metric_kind::histogram, "waggle_http_request_duration_seconds",
                                  "From the head of the request to its answer", {"endpoint"}, latency_bounds());
-  for (std::size_t i = 0; i < by_route_.size(); ++i) {
-    const bool matched = i < route_table().size();
-    auto& m = by_route_[i];
-    m.seconds = &seconds.histogram({matched ? route_table()[i].path : "unmatched"});
-    if (matched) m.work = work_kind_of(route_table()[i].function);
+  auto m = by_route_.begin();
+  for (const auto& to : table_.all()) {
+    m->seconds = &seconds.histogram({to.path});
+    m->work = work_kind_of(to.function);
+    m->labels = {to.method, to.path, to.function};
+    ++m;
   }
+  m->seconds = &seconds.histogram({"unmatched"});
 }
 
 boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
   in_flight_.add(1);
   const bool off = !config_.qdrant.enabled && !request.segments.empty() && request.segments.front() == "qdrant";
-  const auto match = off ? route_match() : match_route(request.method, request.segments);
+  const auto match = off ? route_match() : table_.match(request.method, request.segments);
   request_outcome outcome;
   http_response response;
   std::exception_ptr thrown;  // recorded and counted like any answer
@@ -151,26 +155,13 @@ boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
   co_return response;
 }
 
-namespace {
-/// Each protocol has its own.
-http_response error_in_words_of(std::string_view family, const failure& why, const http_request& request, error_style style) {
-  if (family == "mcp") return mcp_refusal(why, request);
-  if (family == "qdrant") return qdrant::refusal(why, request);
-  auto response = error_response(why, request.correlation_id, style);
-  if (family == "graphql" || family == "graphiql") response.body = graphql::refusal(shown_to_clients(why), request.correlation_id);
-  return response;
-}
-}  // namespace
-
 http_response pipeline::refuse(const failure& why, const http_request& request, const route_match& match,
                                request_outcome& outcome) const {
-  const std::string_view family = request.segments.empty() ? std::string_view() : request.segments.front();
-  const auto style = family == "hub" ? error_style::hub : family == "auth" ? error_style::auth : error_style::native;
   outcome.code = why.code;
   auto shown = why;
   if (why.code == ec::quota_exceeded && why.retry_after_seconds == 0)
     shown.retry_after_seconds = config_.quotas.retry_after_seconds;
-  auto response = error_in_words_of(family, shown, request, style);
+  auto response = table_.error_for(shown, request);
   // A route that is there and refuses the method does so for what a GET asks of it.
   if (why.code == ec::method_not_allowed) response.headers.push_back({"Allow", match.found ? "POST" : match.allow});
   tell_tenant(outcome, response);
@@ -193,7 +184,7 @@ boost::asio::awaitable<http_response> pipeline::answer_route(http_request& reque
 boost::asio::awaitable<http_response> pipeline::answer_once(http_request& request, const route_match& match,
                                                             request_outcome& outcome) {
   // A log-in's own credential is all that counts.
-  if (!identity_ || !match.found || !is_log_in(match.found->function)) {
+  if (!has_local_users_ || !match.found || !is_log_in(match.found->function)) {
     principal_ptr shown;
     auto who = co_await identify(request, shown);
     if (shown && !who && who.error().code == ec::ip_denied) {
@@ -237,7 +228,7 @@ boost::asio::awaitable<result<principal_ptr>> pipeline::who_now(handler_context&
   principal_ptr shown;
   auto who = co_await identify(request, shown);
   if (!who) co_return who;
-  if (auto may = admit(**who, *match_route(request.method, request.segments).found); !may) co_return may.error();
+  if (auto may = admit(**who, *table_.match(request.method, request.segments).found); !may) co_return may.error();
   co_return who;
 }
 
@@ -245,7 +236,7 @@ boost::asio::awaitable<result<principal_ptr>> pipeline::who_now(handler_context&
 bool pipeline::is_open(const route_match& match) const {
   if (!match.found) return door_.public_routes_open();
   const auto& to = *match.found;
-  if (is_log_in(to.function)) return identity_ != nullptr;
+  if (is_log_in(to.function)) return has_local_users_;
   if (config_.cluster.enabled) return is_probe(to.function) && !config_.auth.protect_health;
   return door_.public_routes_open() && to.permission == 'P';
 }
@@ -273,7 +264,7 @@ result<void> pipeline::admit(const principal& who, const route& to) const {
 result<void> pipeline::admit_tenant(const principal& who, const route& to) const {
   if (who.suspended) return failure(ec::tenant_suspended);
   if (!who.tenant) return {};
-  const auto state = tenants_.keeper.standings().state_of(*who.tenant);
+  const auto state = tenants_.standings.state_of(*who.tenant);
   if (state == tenant_state::deleting) return failure(ec::tenant_not_found);
   const bool suspended = state == tenant_state::suspended || door_.suspended(*who.tenant);
   const char needed = class_of(to);
@@ -300,7 +291,7 @@ boost::asio::awaitable<result<void>> pipeline::meter(request_scope& scope) {
   const auto most = scope.limits().requests_per_month;
   // Whoever led the tenant meanwhile has counted, too: in another term, or in another group.
   const std::uint64_t leadership =
-      most && node_.members ? node_.mover->book().epoch_of(tenant) << 32 | node_.members->groups().home_of(tenant).status->term.load() : 0;
+      most && node_.members ? moves_->epoch_of(tenant) << 32 | node_.members->groups().home_of(tenant).status->term.load() : 0;
   usage_meter::month_count written;
   // Also the storage that every answer shows is known from then on.
   const bool ask = !tenants_.accounts.bytes_of(tenant) || (most && !tenants_.meter.knows_month(tenant, month, leadership));
@@ -334,9 +325,9 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   if (!match.found) co_return failure(match.allow.empty() ? ec::route_not_found : ec::method_not_allowed);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);
-  const auto waits_for = node_.forwarder && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
+  const auto waits_for = forwarder_ && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
   if (waits_for) {
-    auto where = co_await node_.forwarder->find(request, *waits_for, calls_routes(*match.found) ? request_forwarder::reads_and_writes : match.found->permission);
+    auto where = co_await forwarder_->find(request, *waits_for, calls_routes(*match.found) ? request_forwarder::reads_and_writes : match.found->permission);
     if (!where) co_return where.error();
     outcome.elsewhere = where->answer.has_value();
     if (where->answer) co_return std::move(*where->answer);
@@ -396,7 +387,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (auto came = co_await request.unread->read(from); !came) co_return came.error();
   }
   outcome.body_bytes = request.body.size();
-  handler_context context{scope, db_, config_, metrics_, node_, tenants_, std::move(who), identity_, door_, audit_, *this};
+  handler_context context{scope, db_, config_, who, *this};
   co_return co_await run(*match.found, context, *copies, counts ? &limits : nullptr, outcome);
 }
 
@@ -437,12 +428,13 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   auto& scope = context.scope;
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
-  if (const auto* shape = shape_of(to)) {
+  if (const auto* shape = to.shape.get()) {
     if (shape->body) context.body_shape = &*shape->body;
     if (!context.http().parameters.empty() || !shape->reads_body)
       if (const auto checked = co_await check_unread_input(context, *shape); !checked) co_return checked.error();
   }
-  auto answer = co_await to.handler(context);
+  auto handling = to.handler ? to.handler(context) : answer_not_implemented();
+  auto answer = co_await std::move(handling);
   outcome.seen = scope.seen();
   if (const auto& seen = outcome.seen; seen.searches > 0)
     tenants_.slow.note(tenant, system_clock().steady_us() - began_us, seen.collection, seen.k);

@@ -25,13 +25,19 @@
 #include "net/rest/routes.hpp"
 #include "net/rest/tenant_services.hpp"
 
+namespace waggle {
+class move_book;
+class request_forwarder;
+}  // namespace waggle
+
 namespace waggle::rest {
 
 class pipeline final : public http_handler, public route_caller {
  public:
-  /// `audit`: none in standalone mode. `identity`: none without local keys.
-  pipeline(database& db, authenticator& door, const settings& config, metric_registry& metrics, node_state& node,
-           tenant_services& tenants, audit_trail* audit, local_identity* identity);
+  /// `table`: complete. `audit`: none in standalone mode. `forwarder`, `moves`: none on a single node.
+  pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
+           tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, const move_book* moves);
+  const route_table& table() const override { return table_; }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
   boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) override;
@@ -43,11 +49,13 @@ class pipeline final : public http_handler, public route_caller {
   front_metrics& counted() override { return fronts_; }
 
  private:
+  tenant_services& accounting() override { return tenants_; }
   /// Counts of one route; cells are looked up once per status.
   struct route_metrics {
     std::array<std::atomic<counter_cell*>, 600> by_status{};
     histogram_cell* seconds = nullptr;
     work_kind work = work_kind::none;
+    endpoint_labels labels;
   };
   /// What is counted of a request besides its answer.
   struct request_outcome {
@@ -96,14 +104,17 @@ class pipeline final : public http_handler, public route_caller {
   void tell_hub(const http_request& request, const route_match& match, int status, const request_outcome& outcome) const;
   void count(const route_match& match, const http_request& request, int status, const request_outcome& outcome);
 
+  const route_table table_;
   database& db_;
   authenticator& door_;
   const settings& config_;
   metric_registry& metrics_;
-  node_state& node_;
+  const node_state& node_;
   tenant_services& tenants_;
   audit_trail* const audit_;
-  local_identity* const identity_;
+  const bool has_local_users_;
+  request_forwarder* const forwarder_;
+  const move_book* const moves_;
   const scrape_token scrape_token_;
   metric_family& requests_;
   metric_family& errors_;

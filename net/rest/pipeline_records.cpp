@@ -109,19 +109,19 @@ void pipeline::tell_hub(const http_request& request, const route_match& match, i
 
 void pipeline::count(const route_match& match, const http_request& request, int status, const request_outcome& outcome) {
   const bool matched = match.found != nullptr;
-  const auto number = matched ? static_cast<std::size_t>(match.found - route_table().data()) : route_table().size();
+  const auto number = matched ? static_cast<std::size_t>(match.found - table_.all().data()) : table_.all().size();
   auto& m = by_route_[number];
   auto& by_status = m.by_status[static_cast<std::size_t>(status < 600 && status > 0 ? status : 500)];
   auto* cell = by_status.load(std::memory_order_acquire);
   if (!cell) {
     // Two threads may do this at once: they get the same cell.
     const auto text = std::to_string(status);
-    cell = matched ? &requests_.counter({route_table()[number].path, route_table()[number].method, text})
+    cell = matched ? &requests_.counter({match.found->path, match.found->method, text})
                    : &requests_.counter({"unmatched", "other", text});
     by_status.store(cell, std::memory_order_release);
   }
   cell->add();
-  if (outcome.billed && matched) tenants_.metrics.answered(*outcome.billed, route_table()[number], status);
+  if (outcome.billed && matched) tenants_.metrics.answered(*outcome.billed, m.labels, status);
   const auto answered_us = request.answered_steady_us > 0 ? request.answered_steady_us : system_clock().steady_us();
   const auto us = answered_us - request.arrived_steady_us;
   const double seconds = static_cast<double>(us) / 1e6;
@@ -137,14 +137,14 @@ void pipeline::count(const route_match& match, const http_request& request, int 
     count_backup_operation(metrics_, match.found->function.substr(backups.size()), status < 400);
   if (status >= 400) {
     const auto type = error_type_of(outcome.code);
-    errors_.counter({matched ? route_table()[number].path : "unmatched", type, std::to_string(status)}).add();
+    errors_.counter({matched ? match.found->path : "unmatched", type, std::to_string(status)}).add();
     if (is_auth_failure(outcome.code))
-      tenants_.metrics.auth_failed(outcome.who ? outcome.who->tenant : std::nullopt, outcome.code);
+      tenants_.metrics.auth_failed(outcome.who ? outcome.who->tenant : std::nullopt, type);
     if (outcome.code == ec::function_not_allowed && matched)
-      functions_denied_.counter({route_table()[number].function}).add();
+      functions_denied_.counter({match.found->function}).add();
     const bool limit = outcome.code == ec::queue_full || outcome.code == ec::concurrency_limit ||
                        outcome.code == ec::storage_full;
-    if (limit && matched && is_write(route_table()[number].permission)) rejected_.counter({type}).add();
+    if (limit && matched && is_write(match.found->permission)) rejected_.counter({type}).add();
   }
   if (log_enabled(log_level::debug))
     log_event(log_level::debug, "http", "request",

@@ -31,7 +31,7 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
     request.write_id.append(key).append("\n").append(std::to_string(what)).append(".").append(std::to_string(outer.scope.called_before(what)));
     request.headers.push_back({id_name, request.write_id});
   }
-  const auto match = match_route(request.method, request.segments);
+  const auto match = table_.match(request.method, request.segments);
   const bool named = !what.fixed_path && request.segments.size() > 1 && request.segments.front() == "collections";
   if (named && match.found && !match.found->path.starts_with("/collections/{name}")) co_return failure(ec::collection_not_found);
   auto known_as = match;
@@ -85,7 +85,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run_called(handler_conte
   scope.set_watcher(outer.scope.watcher());
   std::optional<tenant_limits> limits;
   if (is_billed(who, to)) limits = co_await limits_of(scope.who().tenant(), request);
-  handler_context context{scope, db_, config_, metrics_, node_, tenants_, outer.who, identity_, door_, audit_, *this};
+  handler_context context{scope, db_, config_, outcome.who, *this};
   co_return co_await run(to, context, *copies, limits ? &*limits : nullptr, outcome);
 }
 

@@ -11,6 +11,7 @@
 namespace waggle::rest {
 
 class front_metrics;
+struct tenant_services;
 
 struct route_call {
   std::string_view protocol;  ///< for the audit log: "mcp"; static storage
@@ -38,10 +39,15 @@ class route_caller {
   /// Whether `who` may call the route at all: class, list of functions, tenant.
   virtual result<void> admit(const principal& who, const route& to) const = 0;
 
+  virtual const route_table& table() const = 0;
   virtual front_metrics& counted() = 0;
 
  protected:
   ~route_caller() = default;
+
+ private:
+  friend class open_stream;
+  virtual tenant_services& accounting() = 0;
 };
 
 }  // namespace waggle::rest

@@ -107,6 +107,7 @@ constexpr named_schema named[] = {
 
 constexpr std::string_view text_batch = "{collection: string, texts: [NewText | string], config?: BatchOptions, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}";
 
+// The order is that of the route table, and so of /docs and of the header Allow.
 constexpr route_schema schemas[] = {
     {"GET /", "{name: string, version: string, api: [string]}", "", ""},
     {"GET /health", "{status: string, timestamp: string, version: string, reason?: string, cache?: object, hub?: object, backup?: object, cluster?: object}", "", ""},
@@ -122,6 +123,9 @@ constexpr route_schema schemas[] = {
     {"GET /prometheus/metrics", "text", "", ""},
     {"GET /indexing/progress", "{is_indexing: boolean, overall_status: string, collections: [{collection_name: string, status: string, progress: number, vector_count: integer, last_updated: string | null}]}", "", ""},
     // collections
+    {"GET /slow_queries", "{entries: [{timestamp: string, collection: string, k: integer, duration_ms: number}], threshold_ms: integer, capacity: integer}", "", ""},
+    {"POST /slow_queries/config", "{threshold_ms: integer, capacity: integer}", "{threshold_ms?: integer, capacity?: integer}", ""},
+    // local identity
     {"GET /collections", "{collections: [Collection], total_collections: integer, total: integer}", "", "limit?: integer, offset?: integer"},
     {"POST /collections", "Collection", "NewCollection", ""},
     {"GET /collections/empty", "{collections: [string], count: integer, total: integer}", "", ""},
@@ -130,10 +134,6 @@ constexpr route_schema schemas[] = {
     {"PUT /collections/{name}", "Collection", "{description?: string, hnsw|hnsw_config?: {ef_search: integer}, replication_factor?: integer,"
      " name|new_name?: string, dimension?: integer, metric|similarity_metric?: string, embedding_provider?: string, write_consistency_factor?: integer}", ""},
     {"PATCH /collections/{name}", "Collection", "{owner_id: string}", ""},
-    {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, progress: number}", "Hnsw", ""},
-    {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
-     "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
-    {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
     {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer}", "", ""},
     {"POST /collections/{name}/force-save", "{success: boolean, message: string, flushed: boolean}", "", ""},
     {"POST /collections/{name}/rename", "{old_name: string, new_name: string, alias_retained: boolean, status: string}", "{new_name: string}", ""},
@@ -141,6 +141,10 @@ constexpr route_schema schemas[] = {
     {"GET /collections/{name}/snapshots", "{collection: string, snapshots: [Snapshot], total: integer}", "", ""},
     {"POST /collections/{name}/snapshots/{id}/restore", "{collection: string, snapshot_id: string, status: string}", "", ""},
     // insert
+    {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, progress: number}", "Hnsw", ""},
+    {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
+     "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
+    {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
     {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}",
      "{collection: string, text: string, id|client_id?: Id, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}", ""},
     {"POST /insert_texts", "Batch", text_batch, ""},
@@ -170,9 +174,9 @@ constexpr route_schema schemas[] = {
     {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: [number]," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},
     {"POST /collections/{name}/search/text", "Found", "TextSearch", ""},
-    {"POST /collections/{name}/search/file", "Found", "{file_path: string, within_file?: boolean," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/hybrid_search", "Found", "{query|text?: string, vector?: [number], query_sparse?: SparseVector, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
      " dense_k?: integer, sparse_k?: integer, final_k?: integer," WAGGLE_SEARCHING "}", ""},
+    {"POST /collections/{name}/search/file", "Found", "{file_path: string, within_file?: boolean," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/explain", "{collection: string, k: integer, results: [Hit], trace: {visited_nodes: integer, ef_search: integer, total_ms: number}}", "{vector: [number]," WAGGLE_MATCHING " k|limit|top_k?: integer, offset?: integer}", ""},
     {"POST /batch_search", "{collection: string, success: boolean, count: integer, succeeded: integer, failed: integer, total_queries: integer, successful_queries: integer, failed_queries: integer,"
      " duration_ms: number, errors: [string], results: [{index: integer, status: string, query?: string | null, results?: [Hit], total_results?: integer, error?: string}]}",
@@ -185,9 +189,10 @@ constexpr route_schema schemas[] = {
      " semantic_reranking?: boolean}", ""},
     {"POST /contextual_search", "TextsFound", "{query: string, collection: string, context_filters?: object, context_weight?: number, context_reranking?: boolean," WAGGLE_MATCHING
      " max_results|limit|k|top_k?: integer, offset?: integer}", ""},
-    {"GET /slow_queries", "{entries: [{timestamp: string, collection: string, k: integer, duration_ms: number}], threshold_ms: integer, capacity: integer}", "", ""},
-    {"POST /slow_queries/config", "{threshold_ms: integer, capacity: integer}", "{threshold_ms?: integer, capacity?: integer}", ""},
-    // local identity
+    {"POST /graphql", "{data?: object | null, errors?: [object]}", "{query: string, operationName?: string | null, variables?: object | null, extensions?: object | null}", ""},
+    {"GET /graphql", "{data?: object | null, errors?: [object]}", "", "query: string, operationName?: string, variables?: string"},
+    {"GET /graphiql", "text", "", ""},
+    // Qdrant's clients
     {"POST /auth/login", "Session", "{username: string, password: string}", ""},
     {"GET /auth/me", "{kind: string, user_id: string, username: string, roles: [string], permissions: [string], tenant_id: string | null, key_id?: string}", "", ""},
     {"POST /auth/logout", "Done", "", ""},
@@ -209,6 +214,9 @@ constexpr route_schema schemas[] = {
     {"GET /auth/audit", "{entries: [AuditEntry], total: integer, complete?: boolean, next_cursor?: string}", "",
      "from|since?: string, to|until?: string, actor?: string, action?: string, tenant_id?: string, limit?: integer, cursor?: string"},
     // HiveHub and tenants
+    {"POST /mcp", "any", "any", "error_codes?: string"},
+    {"GET /mcp", "text", "", ""},
+    {"DELETE /mcp", "204", "", ""},
     {"GET /hub/backups", "{success: boolean, message: string, backups: [Backup]}", "", "user_id?: string"},
     {"POST /hub/backups", "OneBackup", "{user_id?: string, name: string, description?: string | null, collections?: [string] | null, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\", base_id?: string}", "", "OneJob"},
     {"GET /hub/backups/{id}", "OneBackup", "", "user_id?: string"},
@@ -292,13 +300,6 @@ constexpr route_schema schemas[] = {
     {"POST /replication/configure", "object", "object", ""},
     {"POST /cluster/keys/validate", "{valid: boolean, error?: string, tenant_id?: string | null, permissions?: [string], expires_at?: string | null}", "{api_key: string}", ""},
     // other protocols, whose errors are their own
-    {"POST /mcp", "any", "any", "error_codes?: string"},
-    {"GET /mcp", "text", "", ""},
-    {"DELETE /mcp", "204", "", ""},
-    {"POST /graphql", "{data?: object | null, errors?: [object]}", "{query: string, operationName?: string | null, variables?: object | null, extensions?: object | null}", ""},
-    {"GET /graphql", "{data?: object | null, errors?: [object]}", "", "query: string, operationName?: string, variables?: string"},
-    {"GET /graphiql", "text", "", ""},
-    // Qdrant's clients
     {"GET /qdrant", "{title: string, version: string}", "", ""},
     {"GET /qdrant/healthz", "text", "", ""},
     {"GET /qdrant/livez", "text", "", ""},

@@ -1,9 +1,7 @@
 #include "net/rest/route_shapes.hpp"
 
 #include <algorithm>
-#include <map>
 
-#include "net/rest/handlers.hpp"
 #include "net/rest/member_names.hpp"
 #include "net/rest/route_schemas.hpp"
 #include "net/rest/schema_notation.hpp"
@@ -56,22 +54,13 @@ route_shape derive_shape(const route& to) {
 
 /// HiveHub's events are exempt: a member that it adds must never keep a revocation from arriving.
 bool has_native_requests(const route& to) {
-  return to.handler != not_implemented && !calls_routes(to) && !to.path.starts_with("/qdrant") &&
-         to.function != "hub.events";
+  return to.handler && !calls_routes(to) && !to.path.starts_with("/qdrant") && to.function != "hub.events";
 }
 
 }  // namespace
 
-const route_shape* shape_of(const route& to) {
-  // A route may be a copy of its row, but its texts are always those of the table, so their addresses identify it.
-  static const auto shapes = [] {
-    std::map<std::pair<const char*, const char*>, route_shape> all;
-    for (const auto& row : route_table())
-      if (has_native_requests(row)) all.emplace(std::pair(row.path.data(), row.method.data()), derive_shape(row));
-    return all;
-  }();
-  const auto found = shapes.find({to.path.data(), to.method.data()});
-  return found == shapes.end() ? nullptr : &found->second;
+std::shared_ptr<const route_shape> shape_of(const route& to) {
+  return has_native_requests(to) ? std::make_shared<const route_shape>(derive_shape(to)) : nullptr;
 }
 
 boost::asio::awaitable<result<void>> check_unread_input(handler_context& c, const route_shape& shape) {

@@ -14,7 +14,7 @@ struct route_shape {
 };
 
 /// Null for the routes of other protocols, which have their own rules.
-const route_shape* shape_of(const route& to);
+std::shared_ptr<const route_shape> shape_of(const route& to);
 
 /// Checks the query parameters, and a body that the handler will not read. `read_body` checks all other bodies.
 boost::asio::awaitable<result<void>> check_unread_input(handler_context& c, const route_shape& shape);

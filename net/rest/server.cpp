@@ -1,10 +1,12 @@
 // Health, status, statistics, metrics, documentation (contract rest.md §2).
 #include <algorithm>
 
+#include "actors/metering/slow_searches.hpp"
 #include "metrics/metrics.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/openapi.hpp"
+#include "net/rest/route_caller.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/index/product_codes.hpp"
 
@@ -12,20 +14,12 @@ namespace waggle::rest {
 namespace {
 std::int64_t now_ms() { return system_clock().unix_ms(); }
 
-http_response text_response(std::string body, int status, std::string_view type = "text/plain; charset=utf-8") {
-  http_response r;
-  r.status = status;
-  r.content_type = type;
-  r.body = std::move(body);
-  return r;
-}
-
 std::string_view isolation_of(const settings& config) {
   return config.tenancy.isolation == "storage" ? "Storage" : config.cluster.enabled ? "Collection" : "None";
 }
 }  // namespace
 
-answer health(handler_context& c) {
+answer health(server_context& c) {
   auto fault = c.node.store_fault();
   if (fault.empty() && c.node.bucket_failing())
     fault = "Backups cannot be copied to or deleted from the S3 bucket; see the log and check backup.s3";
@@ -52,7 +46,7 @@ answer health(handler_context& c) {
   co_return json_response(std::move(out), ready ? 200 : 503);
 }
 
-answer server_info(handler_context& c) {
+answer server_info(server_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("name", "waggle").member("version", c.node.version).key("api").begin_array().value("rest").value("qdrant");
@@ -62,7 +56,7 @@ answer server_info(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer server_status(handler_context& c) {
+answer server_status(server_context& c) {
   auto list = co_await c.db.list(c.scope);
   if (!list) co_return list.error();
   std::string out;
@@ -71,7 +65,7 @@ answer server_status(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer get_database_stats(handler_context& c) {
+answer get_database_stats(server_context& c) {
   auto list = co_await c.db.list(c.scope);
   if (!list) co_return list.error();
   std::uint64_t vectors = 0, bytes = 0;
@@ -105,7 +99,7 @@ answer get_database_stats(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer metrics_text(handler_context& c) {
+answer metrics_text(server_context& c) {
   if (!c.config.metrics.enabled) co_return failure(ec::route_not_found);
   const auto format = choose_exposition(c.http().header("accept").value_or(""));
   // It looks at every tenant: longer than a worker's sockets may wait.
@@ -115,7 +109,7 @@ answer metrics_text(handler_context& c) {
   co_return text_response(std::move(*text), 200, content_type(format));
 }
 
-answer indexing_progress(handler_context& c) {
+answer indexing_progress(server_context& c) {
   auto list = co_await c.db.list(c.scope);
   if (!list) co_return list.error();
   const bool busy = std::any_of(list->begin(), list->end(), [](const auto& s) { return s.indexing; });
@@ -134,20 +128,48 @@ answer indexing_progress(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer liveness(handler_context&) { co_return text_response("ok", 200); }
+answer liveness(server_context&) { co_return text_response("ok", 200); }
 
-answer readiness(handler_context& c) {
+answer readiness(server_context& c) {
   const bool ready = c.node.takes_requests();
   co_return text_response(ready ? "ok" : "unavailable", ready ? 200 : 503);
 }
 
-answer openapi_document(handler_context& c) { co_return json_response(openapi_json(c.node.version)); }
+answer openapi_document(server_context& c) { co_return json_response(openapi_json(c.routes.table(), c.node.version)); }
 
-answer docs_page(handler_context& c) {
+answer docs_page(server_context& c) {
   const std::string_view document = c.http().raw_path.ends_with('/') ? "../openapi.json" : "openapi.json";
-  co_return text_response(openapi_page(c.node.version, document), 200, "text/html; charset=utf-8");
+  co_return text_response(openapi_page(c.routes.table(), c.node.version, document), 200, "text/html; charset=utf-8");
 }
 
-answer not_implemented(handler_context&) { co_return failure(ec::not_implemented); }
+answer slow_queries(server_context& c) {
+  const auto [rule, entries] = c.slow.of(c.scope.who().tenant());
+  std::string out;
+  json_writer w(out);
+  w.begin_object().key("entries").begin_array();
+  for (const auto& e : entries) {
+    if (!c.scope.may_use(e.collection)) continue;
+    w.begin_object().member("timestamp", format_rfc3339(e.unix_ms)).member("collection", e.collection).member("k", e.k)
+        .member("duration_ms", static_cast<double>(e.took_us) / 1000).end_object();
+  }
+  w.end_array().member("threshold_ms", rule.threshold_ms).member("capacity", rule.capacity).end_object();
+  co_return json_response(std::move(out));
+}
+
+answer set_slow_queries(server_context& c) {
+  constexpr std::uint64_t threshold_ms_max = 3'600'000;
+  const auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  const auto& tenant = c.scope.who().tenant();
+  auto rule = c.slow.of(tenant).first;
+  decoder d(body->root());
+  rule.threshold_ms = static_cast<std::int64_t>(d.integer({"threshold_ms"}, static_cast<std::uint64_t>(rule.threshold_ms), 0, threshold_ms_max, false));
+  rule.capacity = d.integer({"capacity"}, rule.capacity, 1, slow_searches::capacity_max, false);
+  if (d.failed()) co_return d.fault();
+  c.slow.set(tenant, rule);
+  std::string out;
+  json_writer(out).begin_object().member("threshold_ms", rule.threshold_ms).member("capacity", rule.capacity).end_object();
+  co_return json_response(std::move(out));
+}
 
 }  // namespace waggle::rest

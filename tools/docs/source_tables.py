@@ -84,9 +84,10 @@ def code_list(words: list[str]) -> str:
 
 
 def routes() -> Table:
-    found = re.findall(r'\{"([A-Z]+)",\s*"(/[^"]*)",\s*\'(\w)\',\s*"([^"]+)",\s*([\w:]+),', sources("net/rest"))
+    letters = dict(re.findall(r"(\w+) = '([A-Z])'", read("net/rest/routes.hpp")))
+    found = re.findall(r'\{"([A-Z]+)",\s*"(/[^"]*)",\s*needs::(\w+),\s*"([^"]+)",\s*([\w:]+),', sources("net"))
     rows = {
-        f"{method} {path}": [permission, f"`{function}`"]
+        f"{method} {path}": [letters[permission], f"`{function}`"]
         for method, path, permission, function, handler in found
         if handler != "not_implemented"
     }

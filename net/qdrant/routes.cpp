@@ -1,0 +1,113 @@
+// The routes for Qdrant's clients.
+#include "net/qdrant/handlers.hpp"
+
+namespace waggle::qdrant {
+
+using rest::needs;
+using rest::not_implemented;
+using rest::route_group;
+
+namespace {
+// clang-format off
+constinit const route_group<service_context> service_routes = {
+    {"GET", "/qdrant", needs::nothing, "server_info", version, "Name and API level", ""},
+    {"GET", "/qdrant/healthz", needs::nothing, "health", liveness, "The process answers", ""},
+    {"GET", "/qdrant/livez", needs::nothing, "health", liveness, "The process answers", ""},
+    {"GET", "/qdrant/readyz", needs::nothing, "health", readiness, "Recovered and able to write", ""},
+    {"GET", "/qdrant/telemetry", needs::read, "get_database_stats", telemetry, "API level and number of collections", ""},
+    {"GET", "/qdrant/cluster", needs::node_operator, "cluster.health", cluster, "Nodes and who leads", ""},
+};
+
+constinit const route_group<handler_context> collection_routes = {
+    {"GET", "/qdrant/collections", needs::read, "list_collections", list_collections, "Names of all collections", ""},
+    {"PUT", "/qdrant/collections/{name}", needs::manage, "create_collection", create_collection, "Create a collection",
+     R"({"vectors":{"size":4,"distance":"Cosine"}})"},
+    {"GET", "/qdrant/collections/{name}", needs::read, "get_collection_info", show_collection, "One collection", ""},
+    {"PATCH", "/qdrant/collections/{name}", needs::manage, "update_collection", change_collection, "Change parameters and metadata",
+     R"({"metadata":{"owner":"library"}})"},
+    {"DELETE", "/qdrant/collections/{name}", needs::manage, "delete_collection", delete_collection, "Delete a collection and its points", ""},
+    {"GET", "/qdrant/collections/{name}/exists", needs::read, "get_collection_info", collection_exists, "Whether there is such a collection", ""},
+    {"PUT", "/qdrant/collections/{name}/index", needs::manage, "update_collection", create_index, "Declare an index of a payload's key",
+     R"({"field_name":"kind","field_schema":"keyword"})"},
+    {"DELETE", "/qdrant/collections/{name}/index/{id}", needs::manage, "update_collection", delete_index, "Take that back", ""},
+    {"POST", "/qdrant/collections/aliases", needs::manage, "rename_collection", change_aliases, "Make, move and delete further names",
+     R"({"actions":[{"create_alias":{"alias_name":"docs_now","collection_name":"docs"}}]})"},
+    {"GET", "/qdrant/aliases", needs::read, "list_collections", list_aliases, "All further names", ""},
+    {"GET", "/qdrant/collections/{name}/aliases", needs::read, "get_collection_info", collection_aliases, "Those of one collection", ""},
+    {"PUT", "/qdrant/collections/{name}/points", needs::write, "insert_vectors", upsert, "Upsert points",
+     R"({"points":[{"id":1,"vector":[0.9,0.1,0.1,0.1],"payload":{"kind":"b"}}]})"},
+    {"POST", "/qdrant/collections/{name}/points", needs::read, "get_vector", retrieve, "Points by id", R"({"ids":["v1"]})"},
+    {"GET", "/qdrant/collections/{name}/points", needs::read, "get_vector", retrieve_listed, "Points by id", R"({"ids":"v1,v2"})"},
+    {"GET", "/qdrant/collections/{name}/points/{id}", needs::read, "get_vector", show_point, "One point", ""},
+    {"POST", "/qdrant/collections/{name}/points/delete", needs::erase, "batch_delete", delete_points, "Delete points", R"({"points":["v1"]})"},
+    {"PUT", "/qdrant/collections/{name}/points/vectors", needs::write, "batch_update", update_vectors, "Replace vectors",
+     R"({"points":[{"id":"v1","vector":[0.4,0.3,0.2,0.1]}]})"},
+    {"POST", "/qdrant/collections/{name}/points/vectors/delete", needs::erase, "batch_update", not_implemented, "Delete vectors, keep the points", ""},
+    {"POST", "/qdrant/collections/{name}/points/payload", needs::write, "bulk_update_metadata", set_payload, "Set parts of payloads",
+     R"({"payload":{"seen":true},"points":["v1"]})"},
+    {"PUT", "/qdrant/collections/{name}/points/payload", needs::write, "bulk_update_metadata", overwrite_payload, "Replace payloads",
+     R"({"payload":{"kind":"c"},"points":["v1"]})"},
+    {"POST", "/qdrant/collections/{name}/points/payload/delete", needs::write, "bulk_update_metadata", delete_payload, "Delete keys of payloads",
+     R"({"keys":["kind"],"points":["v1"]})"},
+    {"POST", "/qdrant/collections/{name}/points/payload/clear", needs::write, "bulk_update_metadata", clear_payload, "Empty payloads",
+     R"({"points":["v1"]})"},
+    {"POST", "/qdrant/collections/{name}/points/batch", needs::write, "batch_update", update_batch, "Several writes",
+     R"({"operations":[{"set_payload":{"payload":{"seen":true},"points":["v1"]}},{"delete":{"points":["v2"]}}]})"},
+    {"POST", "/qdrant/collections/{name}/points/scroll", needs::read, "list_vectors", scroll, "Page through the points by id", R"({"limit":2})"},
+    {"POST", "/qdrant/collections/{name}/points/count", needs::read, "list_vectors", count, "How many points match", R"({"exact":true})"},
+    {"POST", "/qdrant/collections/{name}/facet", needs::read, "list_vectors", facet, "How many points have each value of a key", R"({"key":"kind"})"},
+    {"POST", "/qdrant/collections/{name}/points/search", needs::read, "search", search, "Nearest points to a vector",
+     R"({"vector":[0.1,0.2,0.3,0.4],"limit":3})"},
+    {"POST", "/qdrant/collections/{name}/points/search/batch", needs::read, "batch_search", search_batch, "Many of these",
+     R"({"searches":[{"vector":[0.1,0.2,0.3,0.4],"limit":3}]})"},
+    {"POST", "/qdrant/collections/{name}/points/search/groups", needs::read, "search", search_groups, "The same by a value of the payload",
+     R"({"vector":[0.1,0.2,0.3,0.4],"group_by":"kind","limit":3})"},
+    {"POST", "/qdrant/collections/{name}/points/query", needs::read, "search", query, "Points by vector, id, fusion, formula or order",
+     R"({"query":[0.1,0.2,0.3,0.4],"limit":3})"},
+    {"POST", "/qdrant/collections/{name}/points/query/batch", needs::read, "batch_search", query_batch, "Many of these",
+     R"({"searches":[{"query":"v1","limit":3}]})"},
+    {"POST", "/qdrant/collections/{name}/points/query/groups", needs::read, "search", query_groups, "The same by a value of the payload",
+     R"({"query":[0.1,0.2,0.3,0.4],"group_by":"kind","limit":3})"},
+    {"POST", "/qdrant/collections/{name}/points/recommend", needs::read, "search", recommend, "Points like some and unlike others",
+     R"({"positive":["v1"],"limit":3})"},
+    {"POST", "/qdrant/collections/{name}/points/recommend/batch", needs::read, "batch_search", recommend_batch, "Many of these",
+     R"({"searches":[{"positive":["v1"],"limit":3}]})"},
+    {"GET", "/qdrant/collections/{name}/snapshots", needs::read, "list_snapshots", list_snapshots, "Snapshots of a collection", ""},
+    {"POST", "/qdrant/collections/{name}/snapshots", needs::manage, "create_snapshot", create_snapshot, "Keep the points under a snapshot's name", ""},
+    {"PUT", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Bring a snapshot back",
+     R"({"location":"55555555-5555-4555-8555-555555555555"})"},
+    {"POST", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Bring a snapshot back",
+     R"({"location":"55555555-5555-4555-8555-555555555555"})"},
+    {"GET", "/qdrant/collections/{name}/snapshots/{id}", needs::read, "list_snapshots", not_implemented, "A snapshot as a file", ""},
+    {"DELETE", "/qdrant/collections/{name}/snapshots/{id}", needs::manage, "create_snapshot", not_implemented, "Delete a snapshot", ""},
+    {"POST", "/qdrant/collections/{name}/points/discover", needs::read, "search", not_implemented, "Points by pairs of examples", ""},
+    {"POST", "/qdrant/collections/{name}/points/discover/batch", needs::read, "batch_search", not_implemented, "Many of these", ""},
+    {"POST", "/qdrant/collections/{name}/points/search/matrix/pairs", needs::read, "search", not_implemented, "Distances between points", ""},
+    {"POST", "/qdrant/collections/{name}/points/search/matrix/offsets", needs::read, "search", not_implemented, "Distances between points", ""},
+    {"PUT", "/qdrant/collections/{name}/vectors/{id}", needs::manage, "update_collection", not_implemented, "Another vector for every point", ""},
+    {"DELETE", "/qdrant/collections/{name}/vectors/{id}", needs::manage, "update_collection", not_implemented, "Delete one of the vectors", ""},
+    {"GET", "/qdrant/collections/{name}/cluster", needs::read, "get_collection_info", not_implemented, "Where its shards are", ""},
+    {"POST", "/qdrant/collections/{name}/cluster", needs::node_operator, "cluster.rebalance", not_implemented, "Move its shards", ""},
+    {"GET", "/qdrant/collections/{name}/shards", needs::read, "get_collection_info", not_implemented, "Keys of its shards", ""},
+    {"PUT", "/qdrant/collections/{name}/shards", needs::manage, "update_collection", not_implemented, "Make a shard for a key", ""},
+    {"POST", "/qdrant/collections/{name}/shards/delete", needs::manage, "update_collection", not_implemented, "Delete a key's shard", ""},
+    {"GET", "/qdrant/snapshots", needs::node_operator, "admin.backups", not_implemented, "Snapshots of the whole node", ""},
+    {"POST", "/qdrant/snapshots", needs::node_operator, "admin.backups", not_implemented, "Back up the whole node", ""},
+    {"DELETE", "/qdrant/snapshots/{id}", needs::node_operator, "admin.backups", not_implemented, "Delete a snapshot of the whole node", ""},
+    {"DELETE", "/qdrant/cluster/peer/{id}", needs::node_operator, "cluster.nodes.remove", not_implemented, "Remove a node", ""},
+    {"POST", "/qdrant/cluster/recover", needs::node_operator, "cluster.rebalance", not_implemented, "Recover this node", ""},
+    {"GET", "/qdrant/issues", needs::node_operator, "admin.runtime", not_implemented, "Reports of what is wrong", ""},
+    {"DELETE", "/qdrant/issues", needs::node_operator, "admin.runtime", not_implemented, "Forget them", ""},
+    {"GET", "/qdrant/quotas", needs::node_operator, "tenant.quota", not_implemented, "Limits of the node", ""},
+};
+// clang-format on
+
+}  // namespace
+
+void add_routes(rest::route_table& table, const rest::node_state& node) {
+  table.add(service_routes, {node});
+  table.add(collection_routes);
+  table.set_error_writer("qdrant", refusal);
+}
+
+}  // namespace waggle::qdrant

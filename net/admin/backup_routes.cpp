@@ -3,7 +3,7 @@
 #include <cctype>
 #include <charconv>
 
-#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_service.hpp"
 #include "base/crypto.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
@@ -19,7 +19,7 @@ constexpr std::int64_t ask_again_us = 1'000'000;
 constexpr std::uint64_t piece_bytes = 1u << 20;  ///< of a download that is in memory
 
 boost::asio::awaitable<result<backup_record>> find_backup(backup_context& c, std::string id) {
-  auto backup = co_await c.backups->find(c.scope.who().tenant(), std::move(id));
+  auto backup = co_await c.backups->catalog.find(c.scope.who().tenant(), std::move(id));
   if (backup && !may_use(c, backup->collections)) co_return failure(ec::backup_not_found);
   co_return backup;
 }
@@ -34,7 +34,7 @@ boost::asio::awaitable<result<backup_record>> backup_of_path(backup_context& c, 
 boost::asio::awaitable<result<spared_backups>> out_of_reach(backup_context& c) {
   spared_backups spared;
   if (!c.scope.is_limited()) co_return spared;
-  const auto all = co_await c.backups->list(c.scope.who().tenant());
+  const auto all = co_await c.backups->catalog.list(c.scope.who().tenant());
   if (!all) co_return all.error();
   for (const auto& one : *all)
     if (!may_use(c, one.collections)) spared.insert(one.id);
@@ -150,7 +150,7 @@ http_response piece_received(std::uint64_t have, std::uint64_t size) {
 }
 
 answer job_of_backup(backup_context& c, const backup_record& made) {
-  const auto job = co_await c.backups->find_job(c.scope.who().tenant(), made.id);
+  const auto job = co_await c.backups->journal.find_job(c.scope.who().tenant(), made.id);
   if (!job && job.error().code != ec::job_not_found) co_return job.error();
   co_return begun(job ? *job : job_made_of(made));  // it is not on record yet, or no longer
 }
@@ -191,7 +191,7 @@ std::optional<std::vector<std::string>> backup_requests::read_names(backup_conte
 
 answer list_backups(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
-  const auto all = co_await c.backups->list(c.scope.who().tenant());
+  const auto all = co_await c.backups->catalog.list(c.scope.who().tenant());
   if (!all) co_return told(all.error(), ec::backup_list_error);
   std::string list;
   json_writer w(list);
@@ -245,7 +245,7 @@ answer create_backup(backup_context& c) {
   wish.spared = std::move(*spared);
   const auto& tenant = c.scope.who().tenant();
   const bool only_job = wants_job(c.http());
-  const auto made = co_await c.backups->create(tenant, std::move(wish), c.scope.deadline_ms() - 100, only_job);
+  const auto made = co_await c.backups->creator.create(tenant, std::move(wish), c.scope.deadline_ms() - 100, only_job);
   if (!made) co_return told(made.error(), ec::backup_create_error);
   if (only_job) co_return co_await job_of_backup(c, *made);
   const bool done = made->status == backup_status::active;
@@ -259,7 +259,7 @@ answer consolidate_backup(backup_context& c) {
   std::string key(c.scope.request_key());
   auto spared = co_await out_of_reach(c);
   if (!spared) co_return told(spared.error(), ec::backup_create_error);
-  const auto made = co_await c.backups->consolidate(*top, std::move(key), std::move(*spared), c.scope.deadline_ms() - 100, only_job);
+  const auto made = co_await c.backups->creator.consolidate(*top, std::move(key), std::move(*spared), c.scope.deadline_ms() - 100, only_job);
   if (!made) co_return told(made.error(), ec::backup_create_error);
   if (only_job) co_return co_await job_of_backup(c, *made);
   if (made->id == top->id) co_return one_backup("Backup " + top->id + " has everything already", *made);
@@ -270,7 +270,7 @@ answer consolidate_backup(backup_context& c) {
 answer delete_backup(backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_delete_error);
   if (!backup) co_return backup.error();
-  const auto gone = co_await c.backups->remove(c.scope.who().tenant(), backup->id);
+  const auto gone = co_await c.backups->retention.remove(c.scope.who().tenant(), backup->id);
   if (!gone) co_return told(gone.error(), ec::backup_delete_error);
   std::string out;
   json_writer(out).begin_object().member("success", true).member("message", "Backup " + backup->id + " deleted successfully").end_object();
@@ -288,7 +288,7 @@ boost::asio::awaitable<result<void>> send_pieces(backup_context& c, const backup
       if (!who && info(who.error().code).http_status < 500) co_return who.error();
       asked_us = system_clock().steady_us();
     }
-    const auto piece = co_await c.backups->read(backup, rest.from, piece_bytes);
+    const auto piece = co_await c.backups->files.read(backup, rest.from, piece_bytes);
     if (!piece) co_return piece.error();
     (*stream)->send(*piece);
     rest.from += piece->size();
@@ -321,14 +321,14 @@ answer download_backup(backup_context& c) {
     out.headers.push_back({"Content-Range", "bytes " + std::to_string(range->from) + "-" + std::to_string(range->to - 1) + "/" +
                                                 std::to_string(backup->bytes)});
   // Whatever is wrong with the file is said before the first byte. Who goes on with a download has had that.
-  if (range->from == 0) c.backups->doubt(*backup);
-  auto first = co_await c.backups->read(*backup, range->from, 1);
+  if (range->from == 0) c.backups->files.doubt(*backup);
+  auto first = co_await c.backups->files.read(*backup, range->from, 1);
   if (!first) co_return told(first.error(), ec::backup_download_error);
   if (range->to - range->from > piece_bytes) {
     if (const auto sent = co_await send_pieces(c, *backup, *range, out); !sent) co_return told(sent.error(), ec::backup_download_error);
     out = {};
   }
-  auto last = co_await c.backups->read(*backup, range->from, range->to - range->from);
+  auto last = co_await c.backups->files.read(*backup, range->from, range->to - range->from);
   if (!last) co_return told(last.error(), ec::backup_download_error);
   out.body = std::move(*last);
   co_return out;
@@ -337,7 +337,7 @@ answer download_backup(backup_context& c) {
 answer verify_backup(backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_download_error);
   if (!backup) co_return backup.error();
-  const auto verdict = co_await c.backups->verify(*backup);
+  const auto verdict = co_await c.backups->files.verify(*backup);
   if (!verdict) co_return told(verdict.error(), ec::backup_download_error);
   std::string out;
   json_writer w(out);
@@ -392,11 +392,11 @@ answer restore_backup(backup_context& c) {
   const auto& tenant = c.scope.who().tenant();
   if (wants_job(c.http())) {
     std::string key(c.scope.request_key());
-    const auto job = co_await c.backups->begin_restore(tenant, std::move(wish), std::move(key), c.scope.deadline_ms() - 100);
+    const auto job = co_await c.backups->restorer.begin_restore(tenant, std::move(wish), std::move(key), c.scope.deadline_ms() - 100);
     if (!job) co_return told(job.error(), ec::backup_restore_error);
     co_return begun(*job);
   }
-  const auto done = co_await c.backups->restore(tenant, std::move(wish), c.scope.deadline_ms() - 100);
+  const auto done = co_await c.backups->restorer.restore(tenant, std::move(wish), c.scope.deadline_ms() - 100);
   if (!done) co_return told(done.error(), ec::backup_restore_error);
   std::string out;
   json_writer w(out);
@@ -422,7 +422,7 @@ answer upload_backup(backup_context& c) {
   if (!spared) co_return told(spared.error(), ec::backup_upload_error);
   upload_wish wish{name, std::move(checksum), std::move(*spared)};
   const bool only_job = wants_job(http);
-  const auto taken = co_await c.backups->upload(c.scope.who().tenant(), std::move(*piece), std::move(wish), c.scope.deadline_ms() - 100, only_job);
+  const auto taken = co_await c.backups->uploads.upload(c.scope.who().tenant(), std::move(*piece), std::move(wish), c.scope.deadline_ms() - 100, only_job);
   if (!taken) co_return told(taken.error(), ec::backup_upload_error);
   if (!*taken) co_return piece_received(have, size);
   const auto& backup = **taken;

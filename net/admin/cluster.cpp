@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/client/tenant_grants.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/metering/usage_writer.hpp"
@@ -39,6 +40,14 @@ boost::asio::awaitable<result<tenant_record>> account_of(tenant_admin_context& c
   co_return account->value_or(tenant_record{});
 }
 
+/// Empty for a tenant that is being erased.
+boost::asio::awaitable<result<std::vector<std::string>>> collection_names(tenant_admin_context& c, tenant_id tenant) {
+  const auto owner = co_await c.grants.grant(tenant);
+  if (!owner && owner.error().code == ec::tenant_not_found) co_return std::vector<std::string>();
+  if (!owner) co_return owner.error();
+  co_return co_await c.roll.collections(*owner);
+}
+
 void write_rate(json_writer& w, std::string_view name, const rate_use::window& use, std::uint64_t limit) {
   w.key(name).begin_object().member("used", use.used);
   write_quota_limit(w, "limit", limit > 0 ? std::optional(limit) : std::nullopt);
@@ -63,12 +72,10 @@ boost::asio::awaitable<result<std::vector<bool>>> awake_anywhere(tenant_admin_co
   for (const auto& [node, places] : elsewhere) {
     std::vector<tenant_id> asked;
     for (const auto i : places) asked.push_back(tenants[i]);
-    http_client_request request;
-    request.body = peer_wire::write_tenants(asked);
-    request.timeout_ms = 1000;
-    const auto reply = co_await members.lines().call(node, "awake", std::move(request));
-    const bool told = reply && reply->status == 200 && reply->body.size() == places.size();
-    for (std::size_t n = 0; n < places.size(); ++n) (*awake)[places[n]] = told && reply->body[n] != 0;
+    auto body = peer_wire::write_tenants(asked);
+    const auto reply = co_await members.lines().call(node, "awake", std::move(body), 1000);
+    const bool told = reply && reply->size() == places.size();
+    for (std::size_t n = 0; n < places.size(); ++n) (*awake)[places[n]] = told && (*reply)[n] != 0;
   }
   co_return awake;
 }
@@ -166,7 +173,7 @@ answer tenant_stats(tenant_admin_context& c) {
   const auto account = co_await account_of(c, *tenant);
   if (!account) co_return account.error();
   // Of a quarantined tenant nobody can read the names; what it holds by its account is still shown.
-  auto names = co_await c.roll.collections(*tenant);
+  auto names = co_await collection_names(c, *tenant);
   if (names) std::erase_if(*names, [&c](const std::string& name) { return !c.scope.may_use(name); });
   const bool unreadable = !names && names.error().code == ec::tenant_unavailable;
   if (!names && !unreadable) co_return names.error();

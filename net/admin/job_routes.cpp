@@ -1,7 +1,7 @@
 // Backups and restores at work: asked for and cancelled.
 #include <algorithm>
 
-#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_service.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
 
@@ -30,7 +30,7 @@ std::string_view job_status_text(const backup_job& job) {
 
 boost::asio::awaitable<result<backup_job>> job_of_path(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id"), ec::job_not_found); !own) co_return own.error();
-  auto job = co_await c.backups->find_job(c.scope.who().tenant(), c.scope.path_value(0));
+  auto job = co_await c.backups->journal.find_job(c.scope.who().tenant(), c.scope.path_value(0));
   if (job && !may_use(c, job->collections)) co_return failure(ec::job_not_found);
   co_return job;
 }
@@ -55,7 +55,7 @@ http_response backup_requests::begun(const backup_job& job) {
 
 answer list_backup_jobs(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id"), ec::job_not_found); !own) co_return own.error();
-  const auto all = co_await c.backups->jobs(c.scope.who().tenant());
+  const auto all = co_await c.backups->journal.jobs(c.scope.who().tenant());
   if (!all) co_return all.error();
   std::string list;
   json_writer w(list);
@@ -82,7 +82,7 @@ answer get_backup_job(backup_context& c) {
 answer cancel_backup_job(backup_context& c) {
   const auto job = co_await job_of_path(c);
   if (!job) co_return job.error();
-  const auto now = co_await c.backups->cancel(c.scope.who().tenant(), job->id, c.scope.deadline_ms() - 100);
+  const auto now = co_await c.backups->journal.cancel(c.scope.who().tenant(), job->id, c.scope.deadline_ms() - 100);
   if (!now) co_return now.error();
   co_return one_job(now->state == job_state::running ? "The job is being cancelled" : job_status_text(*now), *now);
 }

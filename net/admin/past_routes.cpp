@@ -1,5 +1,5 @@
 // Going back in a tenant's own past: where to, and what a request says of it (contract backup.md §8).
-#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_service.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
 #include "storage/payload/datetime.hpp"
@@ -9,7 +9,7 @@ using namespace backup_requests;
 
 answer list_restore_points(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
-  const auto found = co_await c.backups->points_in_past(c.scope.who().tenant());
+  const auto found = co_await c.backups->restorer.points_in_past(c.scope.who().tenant());
   if (!found) co_return told(found.error(), ec::backup_list_error);
   std::string out;
   json_writer w(out);
@@ -42,7 +42,7 @@ std::optional<restore_point> backup_requests::read_restore_point(decoder& d) {
 }
 
 boost::asio::awaitable<result<void>> backup_requests::find_in_past(backup_context& c, restore_point to, restore_wish& wish) {
-  const auto found = co_await c.backups->look_back(c.scope.who().tenant(), to);
+  const auto found = co_await c.backups->restorer.look_back(c.scope.who().tenant(), to);
   if (!found) co_return found.error();
   wish.lsn = found->lsn;
   // A key that is limited to some collections goes back with those.

@@ -1,5 +1,5 @@
 // When a user's backups are made by themselves.
-#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_service.hpp"
 #include "actors/backup/backup_schedules.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
@@ -24,7 +24,7 @@ http_response one_schedule(std::string_view message, const std::optional<backup_
 
 /// The one that there is. BACKUP_NOT_FOUND: it is about more than the key may see.
 boost::asio::awaitable<result<std::optional<backup_schedule>>> schedule_there(backup_context& c) {
-  auto there = co_await c.backups->schedules().find(c.scope.who().tenant());
+  auto there = co_await c.backups->schedules.find(c.scope.who().tenant());
   if (!there) co_return told(there.error(), ec::backup_list_error);
   if (*there)
     if (const auto may = may_use(c, (*there)->collections.value_or(std::vector<std::string>())); !may) co_return may.error();
@@ -70,7 +70,7 @@ answer set_backup_schedule(backup_context& c) {
   auto schedule = read_schedule(c, d);
   if (d.failed()) co_return d.fault();
   if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key with scopes sets no schedule: its backups would push out all others");
-  const auto set = co_await c.backups->schedules().set(std::move(schedule));
+  const auto set = co_await c.backups->schedules.set(std::move(schedule));
   if (!set) co_return told(set.error(), ec::backup_create_error);
   co_return one_schedule("Backups are made by themselves from now on", *set);
 }
@@ -79,7 +79,7 @@ answer delete_backup_schedule(backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto there = co_await schedule_there(c);
   if (!there) co_return there.error();
-  const auto gone = co_await c.backups->schedules().remove(c.scope.who().tenant());
+  const auto gone = co_await c.backups->schedules.remove(c.scope.who().tenant());
   if (!gone) co_return told(gone.error(), ec::backup_delete_error);
   co_return one_schedule("No backups are made by themselves any more", std::nullopt);
 }

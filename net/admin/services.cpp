@@ -1,6 +1,6 @@
 #include "net/admin/services.hpp"
 
-#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_service.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/tenancy/tenant_census.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
@@ -25,7 +25,7 @@ boost::asio::awaitable<std::string_view> state_of_tenant(tenant_admin_context& c
 
 boost::asio::awaitable<result<std::size_t>> count_backups(tenant_admin_context& c, tenant_id tenant) {
   if (!c.backups) co_return std::size_t{0};
-  const auto all = co_await c.backups->list(tenant);
+  const auto all = co_await c.backups->catalog.list(tenant);
   if (!all) co_return all.error();
   co_return all->size();
 }

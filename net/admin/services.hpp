@@ -6,7 +6,7 @@
 namespace waggle {
 class audit_heads;
 class authenticator;
-class backup_keeper;
+class backup_service;
 class cluster_audit;
 class cluster_keeper;
 class cluster_roll;
@@ -65,7 +65,7 @@ struct tenant_admin_route_services {
   usage_writer& writer;
   const tenant_gates& gates;
   hub_events* events;      ///< null without HiveHub
-  backup_keeper* backups;  ///< null without backup.enabled
+  backup_service* backups;  ///< null without backup.enabled
 };
 using tenant_admin_context = context_with<tenant_admin_route_services>;
 extern const route_group<tenant_admin_context> tenant_admin_routes;
@@ -82,7 +82,7 @@ using transfer_context = context_with<transfer_route_services>;
 extern const route_group<transfer_context> transfer_routes;
 
 struct backup_route_services {
-  backup_keeper* backups;  ///< null without backup.enabled
+  backup_service* backups;  ///< null without backup.enabled
 };
 using backup_context = context_with<backup_route_services>;
 extern const route_group<backup_context> backup_routes;

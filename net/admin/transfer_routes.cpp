@@ -6,7 +6,7 @@
 #include "net/admin/handlers.hpp"
 #include "net/admin/new_owner.hpp"
 #include "net/rest/node_state.hpp"
-#include "net/rest/write_support.hpp"
+#include "net/rest/shapes.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -107,7 +107,7 @@ answer tenant_migrate(transfer_context& c) {
     if (wish->target == *from) co_return failure::validation("target_tenant_id", "is the tenant itself");
     // The source may be suspended: then nobody writes to it.
     if (const auto may = co_await check_new_owner(c, wish->target); !may) co_return may.error();
-    if (const auto known = all_know_newest_operations(c); !known) co_return known.error();
+    if (const auto known = ops::all_know_newest_operations(c); !known) co_return known.error();
   }
   if (dry_run) {
     const auto planned = co_await c.copies->plan(*from, *wish);
@@ -134,7 +134,7 @@ answer set_owner(transfer_context& c) {
   const auto& record = (*reader)->record();
   if (record.owner == *owner) co_return failure::validation("owner_id", "is the owner already");
   if (const auto may = co_await check_new_owner(c, *owner); !may) co_return may.error();
-  if (auto known = all_know_newest_operations(c); !known) co_return known.error();
+  if (auto known = ops::all_know_newest_operations(c); !known) co_return known.error();
   collection_move move;
   move.source = record.id;
   move.name = record.config.name;

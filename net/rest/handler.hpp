@@ -3,11 +3,9 @@
 // write the answer. It throws nothing; a failure becomes the contract's error body in the pipeline.
 #include <boost/asio/awaitable.hpp>
 
-#include "actors/client/database.hpp"
-#include "auth/principal.hpp"
+#include "actors/operations/context.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
-#include "config/settings.hpp"
 #include "net/rest/request_scope.hpp"
 #include "storage/json/decoder.hpp"
 
@@ -17,11 +15,8 @@ class route_caller;
 struct request_shape;
 
 /// The request, and the caller's own data. Any other service comes with the route's group (`context_with`).
-struct handler_context {
+struct handler_context : ops::context {
   request_scope& scope;
-  database& db;
-  const settings& config;
-  principal_ptr& who;    ///< without permissions where nobody has to be known; a log-in sets it
   route_caller& routes;  ///< for handlers that speak another protocol
   const request_shape* body_shape = nullptr;  ///< set by the pipeline; null = members are not checked
 

@@ -20,19 +20,6 @@
 
 namespace waggle::rest {
 namespace {
-/// Liveness probes: with cluster.protect_health off they are open to everybody.
-bool is_probe(std::string_view function) { return function == "health"; }
-
-bool saves_or_drops_backups(std::string_view function) {
-  return function == "backup.create" || function == "backup.cancel" || function == "backup.delete" || function == "backup.consolidate" ||
-         function == "backup.set_schedule";
-}
-
-/// Classes that touch a tenant's data.
-bool needs_tenant(const route& to, char permission) {
-  return permission != 'P' && permission != 'A' && permission != 'O' && !is_about_identity(to.function);
-}
-
 /// `?user_id=`: the operator names the user it acts for.
 result<principal_ptr> acting_by_parameter(principal_ptr who, const http_request& request) {
   if (!who->may.operator_scope || who->tenant) return who;
@@ -63,8 +50,6 @@ boost::asio::awaitable<result<principal_ptr>> acting_by_body(principal_ptr who, 
 
 answer answer_not_implemented() { co_return failure(ec::not_implemented); }
 
-bool is_operator_for_tenant(const principal& who) { return who.on_behalf && who.kind != principal_kind::service; }
-
 failure too_fast(const rate_verdict& rate) {
   failure f(ec::rate_limit_exceeded);
   f.retry_after_seconds = rate.retry_after_seconds;
@@ -90,7 +75,8 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
       node_(node),
       tenants_(tenants),
       audit_(audit),
-      has_local_users_(has_local_users),
+      admission_(config, {door.mandatory(), door.public_routes_open(), has_local_users, [&door](const tenant_id& id) { return door.suspended(id); }},
+                 tenants.standings, tenants.adviser),
       forwarder_(forwarder),
       moves_(moves),
       scrape_token_(config.metrics.scrape_token),
@@ -184,7 +170,7 @@ boost::asio::awaitable<http_response> pipeline::answer_route(http_request& reque
 boost::asio::awaitable<http_response> pipeline::answer_once(http_request& request, const route_match& match,
                                                             request_outcome& outcome) {
   // A log-in's own credential is all that counts.
-  if (!has_local_users_ || !match.found || !is_log_in(match.found->function)) {
+  if (!match.found || !ops::is_log_in(match.found->function) || !is_open(match)) {
     principal_ptr shown;
     auto who = co_await identify(request, shown);
     if (shown && !who && who.error().code == ec::ip_denied) {
@@ -234,48 +220,17 @@ boost::asio::awaitable<result<principal_ptr>> pipeline::who_now(handler_context&
 
 /// What is answered to nobody in particular, too.
 bool pipeline::is_open(const route_match& match) const {
-  if (!match.found) return door_.public_routes_open();
-  const auto& to = *match.found;
-  if (is_log_in(to.function)) return has_local_users_;
-  if (config_.cluster.enabled) return is_probe(to.function) && !config_.auth.protect_health;
-  return door_.public_routes_open() && to.permission == 'P';
+  return match.found ? admission_.is_open(match.found->permission, match.found->function) : door_.public_routes_open();
 }
 
 /// An operator who acts for nobody has no limits and no bill; outside cluster mode the routes without data have none.
 bool pipeline::is_billed(const principal& who, const route& to) const {
-  return config_.cluster.enabled ? who.tenant.has_value() : needs_tenant(to, to.permission) || calls_routes(to);
-}
-
-char pipeline::class_of(const route& to) const { return config_.cluster.enabled ? cluster_class(to) : to.permission; }
-
-/// Whether `who` may call the route at all.
-result<void> pipeline::admit(const principal& who, const route& to) const {
-  if (who.tenant && is_annex(*who.tenant)) return failure(ec::invalid_user_id);
-  if (!door_.mandatory() || is_open({&to, {}, {}})) return {};
-  const char needed = class_of(to);
-  if (auto may = admit_tenant(who, to); !may) return may;
-  if (auto may = check_rights(who.may, needed, to.function, config_.auth.read_write_manages_collections); !may)
-    return may.error();
-  if (needs_tenant(to, needed) && !who.tenant && !operator_names_tenant(to)) return failure(ec::tenant_required);
-  return {};
-}
-
-/// Who acts for a suspended tenant may read, save and delete what it has.
-result<void> pipeline::admit_tenant(const principal& who, const route& to) const {
-  if (who.suspended) return failure(ec::tenant_suspended);
-  if (!who.tenant) return {};
-  const auto state = tenants_.standings.state_of(*who.tenant);
-  if (state == tenant_state::deleting) return failure(ec::tenant_not_found);
-  const bool suspended = state == tenant_state::suspended || door_.suspended(*who.tenant);
-  const char needed = class_of(to);
-  const bool changes_nothing = needed == 'R' || needed == 'D' || needed == 'O' || saves_or_drops_backups(to.function);
-  const bool operator_looks = is_operator_for_tenant(who) && changes_nothing;
-  return suspended && !operator_looks ? failure(ec::tenant_suspended) : result<void>();
+  return config_.cluster.enabled ? who.tenant.has_value() : ops::needs_tenant(to.permission, to.function) || calls_routes(to);
 }
 
 /// Only cluster mode has rate limits for tenants; an operator has none, and uses up nobody's.
 std::optional<rate_limits> pipeline::rates_of(const principal& who, const tenant_limits& limits) const {
-  if (!config_.cluster.enabled || !who.tenant || is_operator_for_tenant(who)) return std::nullopt;
+  if (!config_.cluster.enabled || !who.tenant || ops::is_operator_for_tenant(who)) return std::nullopt;
   return lower_of(limits.rates, who.rate_limits_of_key);
 }
 
@@ -339,8 +294,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const auto key = request.header("X-Waggle-Request-Id");
   if (key && !is_header_id(*key, limits::correlation_id_bytes_max))
     co_return failure::validation("X-Waggle-Request-Id", "must be 1 to 128 visible ASCII characters");
-  const scoped_access access{who->scopes ? &*who->scopes : nullptr, class_of(*match.found), match.found->function,
-                             config_.auth.read_write_manages_collections};
+  const auto access = admission_.access_of(*who, match.found->permission, match.found->function);
   const auto copies = copies_wanted(*match.found, request, subject_of(match, *who, request));
   if (!copies) co_return copies.error();
   request_scope scope(request, context_of(*who), match.values, access);
@@ -387,7 +341,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (auto came = co_await request.unread->read(from); !came) co_return came.error();
   }
   outcome.body_bytes = request.body.size();
-  handler_context context{scope, db_, config_, who, *this};
+  handler_context context{{scope, db_, config_, std::move(who), admission_}, scope, *this};
   co_return co_await run(*match.found, context, *copies, counts ? &limits : nullptr, outcome);
 }
 
@@ -439,7 +393,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   if (const auto& seen = outcome.seen; seen.searches > 0)
     tenants_.slow.note(tenant, system_clock().steady_us() - began_us, seen.collection, seen.k);
   if (answer && answer->status == 400) outcome.code = ec::bad_request;  // in the protocol's own words
-  if (is_log_in(to.function) && answer) outcome.who = context.who;
+  if (ops::is_log_in(to.function) && answer) outcome.who = context.who;
   if (!answer && info(answer.error().code).http_status >= 500 && answer.error().code != ec::not_implemented)
     log_event(log_level::error, "http", "request failed",
               {{"endpoint", to.path}, {"code", info(answer.error().code).name}, {"why", answer.error().log_text},

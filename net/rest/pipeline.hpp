@@ -45,7 +45,7 @@ class pipeline final : public http_handler, public route_caller {
   boost::asio::awaitable<result<void>> count_another(handler_context& outer) override;
   boost::asio::awaitable<result<principal_ptr>> who_now(handler_context& outer) override;
   void tell_tenant(const handler_context& outer, http_response& head) const override;
-  result<void> admit(const principal& who, const route& to) const override;
+  result<void> admit(const principal& who, const route& to) const override { return admission_.authorize(who, to.permission, to.function); }
   front_metrics& counted() override { return fronts_; }
 
  private:
@@ -77,9 +77,7 @@ class pipeline final : public http_handler, public route_caller {
                                                           const route_match& match, request_outcome& outcome);
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request, principal_ptr& shown) const;
   bool is_open(const route_match& match) const;
-  char class_of(const route& to) const;
   bool is_billed(const principal& who, const route& to) const;
-  result<void> admit_tenant(const principal& who, const route& to) const;
   std::optional<rate_limits> rates_of(const principal& who, const tenant_limits& limits) const;
   boost::asio::awaitable<tenant_limits> limits_of(const tenant_id& tenant, const http_request& request);
   /// Counts the request as its tenant's, unless the month's are used up.
@@ -112,7 +110,7 @@ class pipeline final : public http_handler, public route_caller {
   const node_state& node_;
   tenant_services& tenants_;
   audit_trail* const audit_;
-  const bool has_local_users_;
+  const ops::admission admission_;
   request_forwarder* const forwarder_;
   const move_book* const moves_;
   const scrape_token scrape_token_;

@@ -38,7 +38,7 @@ bool is_recorded_standalone(const route_match& match, int status) {
   if (status == 401 || status == 403) return true;
   if (!match.found) return false;
   const auto& to = *match.found;
-  return (is_about_identity(to.function) && to.method != "GET") || to.function == "delete_collection" ||
+  return (ops::is_about_identity(to.function) && to.method != "GET") || to.function == "delete_collection" ||
          to.function == "cleanup_empty_collections" || (to.permission == 'O' && to.method != "GET");
 }
 }  // namespace
@@ -86,7 +86,7 @@ void pipeline::tell_tenant(const handler_context& outer, http_response& head) co
 std::optional<audited_request> pipeline::to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const {
   if (!audit_ || outcome.elsewhere || outcome.seen.calls > 0) return std::nullopt;
   if (!config_.cluster.enabled && !is_recorded_standalone(match, status)) return std::nullopt;
-  const bool open = is_open(match) && !(match.found && is_log_in(match.found->function));
+  const bool open = is_open(match) && !(match.found && ops::is_log_in(match.found->function));
   return audited_request{request, match, outcome.who.get(), open, status, outcome.code, outcome.seen.named};
 }
 

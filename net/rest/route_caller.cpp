@@ -79,13 +79,13 @@ boost::asio::awaitable<result<http_response>> pipeline::run_called(handler_conte
   if (audit_ && audit_->must_refuse(to)) co_return failure(ec::audit_unavailable);
   const auto copies = copies_wanted(to, request, context_of(who).tenant());
   if (!copies) co_return copies.error();
-  const scoped_access access{who.scopes ? &*who.scopes : nullptr, class_of(to), to.function, config_.auth.read_write_manages_collections};
+  const auto access = admission_.access_of(who, to.permission, to.function);
   request_scope scope(request, context_of(who), match.values, access);
   scope.set_limits(outer.scope.limits());
   scope.set_watcher(outer.scope.watcher());
   std::optional<tenant_limits> limits;
   if (is_billed(who, to)) limits = co_await limits_of(scope.who().tenant(), request);
-  handler_context context{scope, db_, config_, outcome.who, *this};
+  handler_context context{{scope, db_, config_, outer.who, admission_}, scope, *this};
   co_return co_await run(to, context, *copies, limits ? &*limits : nullptr, outcome);
 }
 

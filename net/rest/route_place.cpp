@@ -11,7 +11,7 @@ tenant_id subject_of(const route_match& match, const principal& who, const http_
   if (to.function.starts_with("replication.")) return named;
   if (!who.may.operator_scope) return who.tenant.value_or(named);
   if (to.path.starts_with("/hub/tenant/{id}/") && parse_uuid(match.values.front(), named.bytes)) return named;
-  const bool may_name = operator_names_tenant(to) || to.function == "audit.read";
+  const bool may_name = ops::operator_names_tenant(to.function) || to.function == "audit.read";
   if (const auto text = request.parameter("tenant_id"); may_name && text && parse_uuid(*text, named.bytes)) return named;
   return who.tenant.value_or(tenant_id{});
 }

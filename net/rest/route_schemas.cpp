@@ -122,10 +122,9 @@ constexpr route_schema schemas[] = {
     {"GET /metrics", "text", "", ""},
     {"GET /prometheus/metrics", "text", "", ""},
     {"GET /indexing/progress", "{is_indexing: boolean, overall_status: string, collections: [{collection_name: string, status: string, progress: number, vector_count: integer, last_updated: string | null}]}", "", ""},
-    // collections
     {"GET /slow_queries", "{entries: [{timestamp: string, collection: string, k: integer, duration_ms: number}], threshold_ms: integer, capacity: integer}", "", ""},
     {"POST /slow_queries/config", "{threshold_ms: integer, capacity: integer}", "{threshold_ms?: integer, capacity?: integer}", ""},
-    // local identity
+    // collections
     {"GET /collections", "{collections: [Collection], total_collections: integer, total: integer}", "", "limit?: integer, offset?: integer"},
     {"POST /collections", "Collection", "NewCollection", ""},
     {"GET /collections/empty", "{collections: [string], count: integer, total: integer}", "", ""},
@@ -140,11 +139,11 @@ constexpr route_schema schemas[] = {
     {"POST /collections/{name}/snapshot", "Snapshot", "", ""},
     {"GET /collections/{name}/snapshots", "{collection: string, snapshots: [Snapshot], total: integer}", "", ""},
     {"POST /collections/{name}/snapshots/{id}/restore", "{collection: string, snapshot_id: string, status: string}", "", ""},
-    // insert
     {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, progress: number}", "Hnsw", ""},
     {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
      "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
     {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
+    // insert
     {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}",
      "{collection: string, text: string, id|client_id?: Id, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}", ""},
     {"POST /insert_texts", "Batch", text_batch, ""},
@@ -189,10 +188,11 @@ constexpr route_schema schemas[] = {
      " semantic_reranking?: boolean}", ""},
     {"POST /contextual_search", "TextsFound", "{query: string, collection: string, context_filters?: object, context_weight?: number, context_reranking?: boolean," WAGGLE_MATCHING
      " max_results|limit|k|top_k?: integer, offset?: integer}", ""},
+    // GraphQL
     {"POST /graphql", "{data?: object | null, errors?: [object]}", "{query: string, operationName?: string | null, variables?: object | null, extensions?: object | null}", ""},
     {"GET /graphql", "{data?: object | null, errors?: [object]}", "", "query: string, operationName?: string, variables?: string"},
     {"GET /graphiql", "text", "", ""},
-    // Qdrant's clients
+    // local identity
     {"POST /auth/login", "Session", "{username: string, password: string}", ""},
     {"GET /auth/me", "{kind: string, user_id: string, username: string, roles: [string], permissions: [string], tenant_id: string | null, key_id?: string}", "", ""},
     {"POST /auth/logout", "Done", "", ""},
@@ -213,10 +213,11 @@ constexpr route_schema schemas[] = {
     {"PUT /auth/users/{name}/password", "Done", "{password|new_password: string, current_password|old_password?: string}", ""},
     {"GET /auth/audit", "{entries: [AuditEntry], total: integer, complete?: boolean, next_cursor?: string}", "",
      "from|since?: string, to|until?: string, actor?: string, action?: string, tenant_id?: string, limit?: integer, cursor?: string"},
-    // HiveHub and tenants
+    // MCP
     {"POST /mcp", "any", "any", "error_codes?: string"},
     {"GET /mcp", "text", "", ""},
     {"DELETE /mcp", "204", "", ""},
+    // HiveHub and tenants
     {"GET /hub/backups", "{success: boolean, message: string, backups: [Backup]}", "", "user_id?: string"},
     {"POST /hub/backups", "OneBackup", "{user_id?: string, name: string, description?: string | null, collections?: [string] | null, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\", base_id?: string}", "", "OneJob"},
     {"GET /hub/backups/{id}", "OneBackup", "", "user_id?: string"},
@@ -299,7 +300,7 @@ constexpr route_schema schemas[] = {
     {"GET /replication/replicas", "{replicas: [object], count: integer, message: string}", "", ""},
     {"POST /replication/configure", "object", "object", ""},
     {"POST /cluster/keys/validate", "{valid: boolean, error?: string, tenant_id?: string | null, permissions?: [string], expires_at?: string | null}", "{api_key: string}", ""},
-    // other protocols, whose errors are their own
+    // Qdrant's clients
     {"GET /qdrant", "{title: string, version: string}", "", ""},
     {"GET /qdrant/healthz", "text", "", ""},
     {"GET /qdrant/livez", "text", "", ""},

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/operations/admission.hpp"
 #include "net/rest/handler.hpp"
 
 namespace waggle::rest {
@@ -47,24 +48,12 @@ struct route_row {
 template <class Context>
 using route_group = std::initializer_list<route_row<Context>>;
 
-/// The class that cluster mode asks for: figures of the whole node are the operator's.
-inline char cluster_class(const route& to) { return to.function == "metrics" ? 'O' : to.permission; }
+inline char cluster_class(const route& to) { return ops::multi_tenant_class(to.permission, to.function); }
 
 inline bool is_write(char permission) { return permission == 'W' || permission == 'D' || permission == 'C'; }
 
-/// A log-in carries its own credential.
-inline bool is_log_in(std::string_view function) { return function == "auth.login"; }
-
-/// Functions about whom the node lets in. The operator needs no tenant for them.
-inline bool is_about_identity(std::string_view function) { return function.starts_with("auth.") || function == "audit.read"; }
-
 /// Whatever it is asked for, other routes do.
 inline bool calls_routes(const route& to) { return to.function == "mcp" || to.function == "graphql"; }
-
-/// A tenant asks about itself; an operator who acts for nobody says whom it asks about.
-inline bool operator_names_tenant(const route& to) {
-  return to.function == "cluster.usage" || to.function == "tenant.stats";
-}
 
 struct route_match {
   const route* found = nullptr;
@@ -104,7 +93,9 @@ class route_table {
   template <class Services>
   static answer call_with(answer (*handler)(context_with<Services>&), const Services& services, handler_context& c) {
     context_with<Services> context{c, services};
-    co_return co_await handler(context);
+    auto response = co_await handler(context);
+    c.who = std::move(context.who);  // a log-in sets it
+    co_return response;
   }
   void insert(route added);
 

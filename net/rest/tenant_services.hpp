@@ -1,5 +1,6 @@
 #pragma once
 // What the pipeline admits and meters requests with; no handler sees it. Made by the node; members are thread-safe.
+#include "actors/metering/growth_adviser.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/metering/operation_log.hpp"
 #include "actors/metering/slow_searches.hpp"
@@ -17,6 +18,7 @@ struct tenant_services {
   usage_meter& meter;
   tenant_metrics& metrics;
   const standing_book& standings;
+  growth_adviser* adviser;    ///< none without hub.use_check_quota
   operation_log* operations;  ///< none without hub.logs.enabled
   tenant_gates gates = {};
   tenant_gates streams = {};    ///< answers that are sent while they are made

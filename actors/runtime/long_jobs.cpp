@@ -19,11 +19,11 @@ class long_jobs::turn final : public blocking_pool::task {
 };
 
 // The turns need no bound of their own: jobs have one.
-long_jobs::long_jobs(const runtime_options& options, std::size_t threads, spent tell, blocking_pool::rank as)
+long_jobs::long_jobs(const runtime_options& options, std::size_t threads, spent tell, blocking_pool::rank as, const char* thread_name)
     : jobs_per_tenant_max_(options.jobs_per_tenant_max),
       tell_(std::move(tell)),
       queue_(options.quantum_us * 1000, 1),
-      threads_("long-job", threads, std::numeric_limits<std::size_t>::max(), as) {}
+      threads_(thread_name, threads, std::numeric_limits<std::size_t>::max(), as) {}
 
 long_jobs::~long_jobs() { stop(); }
 

@@ -18,7 +18,8 @@ class long_jobs {
   /// Called on one of the threads after each job of `tenant`: the CPU time that it took, and how long it had waited.
   using spent = std::function<void(const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns)>;
 
-  long_jobs(const runtime_options& options, std::size_t threads, spent tell, blocking_pool::rank as = blocking_pool::rank::of_requests);
+  long_jobs(const runtime_options& options, std::size_t threads, spent tell, blocking_pool::rank as = blocking_pool::rank::of_requests,
+            const char* thread_name = "long-job");
   ~long_jobs();
   long_jobs(const long_jobs&) = delete;
   long_jobs& operator=(const long_jobs&) = delete;

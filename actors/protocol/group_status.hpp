@@ -1,5 +1,6 @@
 #pragma once
 // What others may watch of a group's replica on this node. Thread-safe.
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstdint>
@@ -53,7 +54,7 @@ struct group_status {
   std::atomic<std::uint64_t> collections{0};  ///< of all tenants
   std::atomic<std::uint64_t> points{0};
   std::array<std::atomic<std::uint64_t>, billed_counters.size()> used{};  ///< by all tenants since the start, in that order
-  mutable async_event role_changed;  ///< of `elsewhere`, `ready`, `leads`, `leader`, `term`, `failed` or who is a member
+  mutable async_event role_changed;  ///< of `elsewhere`, `ready`, `leads`, `leader`, `term`, `failed`, who is a member, or a tenant's home or door
   mutable async_event progressed;    ///< of those, or of an index or a time above: with every write and heartbeat
 
   /// Whether a question that came at `asked_us` (steady clock) may be answered by this leader now, with what it has: nobody else
@@ -68,8 +69,15 @@ struct group_status {
   /// `index`: the committed entry that made them; 0: they are about to change, or were told.
   void set_members(std::vector<group_member> now, std::uint64_t index) {
     const std::lock_guard guard(lock_);
+    const bool same = std::ranges::equal(members_, now, [](const auto& a, const auto& b) { return a.id == b.id && a.votes == b.votes; });
     members_ = std::move(now);
     members_index_ = index;
+    if (!same) notify(true);
+  }
+  /// For whoever has changed something. Waiters resume later, on their own threads.
+  void notify(bool new_role) const {
+    if (new_role) role_changed.notify();
+    progressed.notify();
   }
   /// For others, by the node that leads it; none while the members change.
   std::optional<group_news> news() const {

@@ -47,6 +47,7 @@ class group_set {
     const std::unique_lock guard(lock_);
     moved_[tenant] = {home, now};
     ++changes_;
+    for (const auto& one : all_) one.status->notify(true);
   }
   /// Another number whenever a home may have changed; none while a tenant crosses.
   std::optional<std::uint64_t> homes_version() const {

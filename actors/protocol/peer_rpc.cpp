@@ -19,4 +19,10 @@ int timeout_ms_until(std::int64_t steady_us) {
   return static_cast<int>(std::max<std::int64_t>(1, (steady_us - system_clock().steady_us()) / 1000));
 }
 
+std::chrono::microseconds peer_retry_delay(std::int64_t began_steady_us) {
+  // A handover takes milliseconds, an election a second.
+  const auto waited_us = system_clock().steady_us() - began_steady_us;
+  return std::chrono::microseconds(std::clamp<std::int64_t>(waited_us / 20, 1000, 10'000));
+}
+
 }  // namespace waggle

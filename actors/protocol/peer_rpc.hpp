@@ -1,6 +1,7 @@
 #pragma once
 // Calls to the other members of the cluster, and what is known of their health. net/peers implements it. Any thread.
 #include <boost/asio/awaitable.hpp>
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -43,5 +44,7 @@ class peer_rpc {
 
 /// The timeout for a call that must end by a time of the steady clock; at least 1.
 int timeout_ms_until(std::int64_t steady_us);
+/// The pause before a leader that has refused or failed is tried again, for a call that began at that time.
+std::chrono::microseconds peer_retry_delay(std::int64_t began_steady_us);
 
 }  // namespace waggle

@@ -4,19 +4,11 @@
 #include <algorithm>
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/protocol/call_context.hpp"
 #include "actors/protocol/group_status.hpp"
 #include "actors/protocol/peer_rpc.hpp"
 
 namespace waggle {
-
-/// The staleness bound of an eventually consistent read.
-inline constexpr std::int64_t any_age_ms = std::int64_t{1} << 52;
-
-struct write_concern {
-  bool all = false;        ///< on every node that answers
-  std::size_t copies = 0;  ///< on so many; 0: a majority will do
-  bool more_than_majority() const { return all || copies > 1; }
-};
 
 /// How many nodes can have a write of this group.
 inline std::size_t copies_of(const group_status& status) {

@@ -43,6 +43,11 @@ void replica::drive(function_ref<void()> step) {
   pump();
 }
 
+void replica::notify_waiters() {
+  const decltype(notified_role_) role{status_.elsewhere, status_.ready, status_.leads, status_.failed, status_.leader, status_.term};
+  status_.notify(std::exchange(notified_role_, role) != role);
+}
+
 void replica::start() {
   open();
   tick_later();
@@ -159,6 +164,7 @@ void replica::show_failed() {
   status_.lease_until_us = 0;
   status_.leader = 0;
   status_.disk_full = failed_by_.code == ec::storage_full;
+  notify_waiters();
 }
 
 /// Nothing is acked from here on until the log and the store are read again from disk: the same path as at boot. But when the
@@ -181,6 +187,7 @@ void replica::fail(failure why) {
 void replica::begin_anew(const failure& why) {
   status_.ready = false;
   status_.fresh_us = 0;  // the store may have gone back
+  notify_waiters();
   fresh_when_shown_.clear();
   ++generation_;
   core_.reset();
@@ -316,6 +323,7 @@ void replica::pump() {
   } else {
     show_leadership(status_, *core_, node_.place.member, all_shown, had_state_);
   }
+  notify_waiters();
   if (status_.leader != 0) led_us_ = node_.time.steady_us();
   if (dozes_ && !is_quiet()) tick_later();
 }
@@ -434,7 +442,7 @@ void replica::tell_and_answer(applied_batch batch) {
          it = fresh_when_shown_.erase(it))
       status_.fresh_us = std::max(status_.fresh_us.load(), it->second);
     for (auto& [answer, outcome] : answers) answer(std::move(outcome));
-    if (telling_ == 0) pump();
+    telling_ == 0 ? pump() : notify_waiters();
   });
 }
 

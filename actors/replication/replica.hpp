@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <tuple>
 #include <vector>
 
 #include "actors/protocol/group_status.hpp"
@@ -98,6 +99,7 @@ class replica {
   void pass_on(const propose& what, writer answer);
   void drive(function_ref<void()> step);
   void pump();
+  void notify_waiters();
   bool enough_gathered();
   void append();
   void go_on_forgetting();
@@ -122,6 +124,7 @@ class replica {
   std::unique_ptr<rocks_raft_storage> storage_;
   std::unique_ptr<raft_core> core_;
   std::unique_ptr<state_machine> machine_;
+  std::tuple<bool, bool, bool, bool, std::uint64_t, std::uint64_t> notified_role_;
   failure failed_by_;
   std::int64_t not_before_us_ = 0;  ///< it is opened again
   std::function<result<void>()> exchange_;  ///< before the store is read

@@ -1,8 +1,5 @@
 #include "net/peers/peer_door.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <charconv>
 #include <map>
 
@@ -11,10 +8,10 @@
 #include "actors/cluster/membership.hpp"
 #include "actors/cluster/state_comparison.hpp"
 #include "actors/cluster/state_copy.hpp"
+#include "actors/protocol/peer_wire.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/codec.hpp"
 #include "net/http/error_body.hpp"
-#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {
@@ -25,6 +22,8 @@ http_response plain(int status, std::string body = {}) {
   response.body = std::move(body);
   return response;
 }
+
+http_response body_or(int error_status, result<std::string>&& body) { return body ? plain(200, std::move(*body)) : plain(error_status); }
 
 /// Whose leader a client's request is for; null: no such group.
 const group_set::group* group_of(const http_request& request, const group_set& groups) {
@@ -104,38 +103,19 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     if (group->status->term > 0 && group->status->applied < log_begins) copies_.fetch(from, group->id);
     co_return plain(200);
   }
-  if (call == "state") {
-    auto part = co_await copies_.part(std::move(request.body));
-    if (!part) co_return plain(503);
-    co_return plain(200, std::move(*part));
-  }
+  if (call == "state") co_return body_or(503, co_await copies_.part(std::move(request.body)));
   if (call == "news") co_return co_await take_news(from, request.body);
   if (call == "awake" && members_.load()) co_return co_await tell_awake(request.body);
-  if (call == "roll" && members_.load()) {
-    auto told = co_await roll_->answer(std::move(request.body));
-    co_return told ? plain(200, std::move(*told)) : plain(503);
-  }
-  if (call == "audit" && members_.load() && audit_) {
-    auto told = co_await audit_->tell(std::move(request.body));
-    co_return told ? plain(200, std::move(*told)) : plain(503);
-  }
+  if (call == "roll" && members_.load()) co_return body_or(503, co_await roll_->answer(std::move(request.body)));
+  if (call == "audit" && members_.load() && audit_) co_return body_or(503, co_await audit_->tell(std::move(request.body)));
   if (call == "digest" && members_.load()) {
     auto told = co_await states_->digest(std::move(request.body));
     co_return told ? plain(200, std::move(*told)) : plain(told.error().code == ec::conflict ? 409 : 503);
   }
-  if (call == "copy" && members_.load()) {
-    auto told = states_->take_order(request.body);
-    co_return told ? plain(200, std::move(*told)) : plain(400);
-  }
-  if (call == "backup" && members_.load() && backups_) {
-    auto told = co_await backups_(from, std::move(request.body));
-    co_return told ? plain(200, std::move(*told)) : plain(503);
-  }
+  if (call == "copy" && members_.load()) co_return body_or(400, states_->take_order(request.body));
+  if (call == "backup" && members_.load() && backups_) co_return body_or(503, co_await backups_(from, std::move(request.body)));
   if (call == "cluster-backup" && !members_.load()) co_return plain(503);  // 404 is an earlier version's answer
-  if (call == "cluster-backup" && cluster_backups_) {
-    auto told = co_await cluster_backups_(from, std::move(request.body));
-    co_return told ? plain(200, std::move(*told)) : plain(400);
-  }
+  if (call == "cluster-backup" && cluster_backups_) co_return body_or(400, co_await cluster_backups_(from, std::move(request.body)));
   if ((call == "move" || call == "shard") && members_.load()) {
     const auto& answer = call == "move" ? moves_ : shards_;
     auto told = co_await answer(from, std::move(request.body));
@@ -199,18 +179,13 @@ boost::asio::awaitable<http_response> peer_door::propose_for(std::string_view bo
 }
 
 boost::asio::awaitable<http_response> peer_door::wait_until_shown(std::string_view body) {
-  constexpr std::chrono::milliseconds look_again{1};
-  constexpr int looks_max = 1000;
   byte_reader r(body);
   const auto index = r.fixed<std::uint64_t>();
   if (!r.done()) co_return plain(400);
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  for (int i = 0; i < looks_max; ++i) {
-    if (groups_.control().status->applied >= index) co_return plain(200);
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
-  co_return plain(503);
+  const auto& status = *groups_.control().status;
+  auto waiting = status.progressed.wait([&] { return status.applied >= index; }, std::chrono::seconds(1));
+  const bool shown = co_await std::move(waiting);
+  co_return plain(shown ? 200 : 503);
 }
 
 boost::asio::awaitable<http_response> peer_door::tell_awake(std::string_view body) {

@@ -1,17 +1,9 @@
 #include "net/peers/peer_lines.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/cluster/state_copy.hpp"
 #include "base/clock.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
-#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {
@@ -27,16 +19,17 @@ std::int64_t steady_now_us() { return system_clock().steady_us(); }
 peer_lines::peer_lines(runtime& rt, const member_book& book, std::uint64_t self, std::string mode,
                        std::shared_ptr<boost::asio::ssl::context> tls,
                        metric_registry& metrics)
-    : rt_(rt),
-      book_(book),
+    : book_(book),
       self_(self),
       mode_(std::move(mode)),
       client_(std::move(tls)),
       sent_bytes_(metrics.counter("vectorizer_replication_bytes_sent_total", "Bytes of log entries and raft messages sent to other nodes")),
-      dropped_(metrics.counter("waggle_peer_messages_dropped_total", "Raft messages that could not be sent; raft says them again")) {}
+      dropped_(metrics.counter("waggle_peer_messages_dropped_total", "Raft messages that could not be sent; raft says them again")) {
+  for (std::size_t i = 0; i < rt.workers(); ++i) tasks_.emplace_back(rt, "peer_transport", &rt.context(i));
+}
 
-boost::asio::awaitable<result<http_client_reply>> peer_lines::call(std::uint64_t peer, std::string_view call,
-                                                                   http_client_request request) {
+boost::asio::awaitable<result<http_client_reply>> peer_lines::send_http(std::uint64_t peer, std::string_view call,
+                                                                        http_client_request request) {
   const auto known = book_.find(peer);
   if (!known || known->member.address.empty()) co_return failure(ec::io_error, "the node's address is not known");
   auto url = parse_http_url("https://" + known->member.address);
@@ -53,6 +46,17 @@ boost::asio::awaitable<result<http_client_reply>> peer_lines::call(std::uint64_t
     lines_[peer].heard_us = steady_now_us();
   }
   co_return reply;
+}
+
+boost::asio::awaitable<result<peer_reply>> peer_lines::exchange(std::uint64_t peer, std::string_view method, std::string body, int timeout_ms,
+                                                                std::string_view proof) {
+  http_client_request request;
+  request.body = std::move(body);
+  request.timeout_ms = timeout_ms;
+  if (!proof.empty()) request.headers.push_back({std::string(peer_wire::proof_header), std::string(proof)});
+  auto reply = co_await send_http(peer, method, std::move(request));
+  if (!reply) co_return reply.error();
+  co_return peer_reply{reply->status, std::move(reply->body), find_header(reply->headers, peer_wire::proof_header)};
 }
 
 std::int64_t peer_lines::heard_us(std::uint64_t peer) const {
@@ -86,7 +90,8 @@ void peer_lines::send(std::uint64_t peer, group_id group, std::string raft_messa
     to.waiting.push_back({group, std::move(raft_message)});
     if (std::exchange(to.busy, true)) return;
   }
-  boost::asio::co_spawn(rt_.context(peer % rt_.workers()), deliver(peer), boost::asio::detached);
+  // Groups speak in the same moment: the task starts later, so the first one waits for the others.
+  tasks(peer).supervise([this, peer] { return deliver(peer); });
 }
 
 std::vector<peer_wire::raft_message> peer_lines::take(std::uint64_t peer) {
@@ -118,16 +123,13 @@ void peer_lines::drop(std::uint64_t peer) {
 
 /// One request at a time: what comes meanwhile goes together in the next.
 boost::asio::awaitable<void> peer_lines::deliver(std::uint64_t peer) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  // Groups speak in the same moment: the first one waits for the others.
-  co_await boost::asio::post(timer.get_executor(), boost::asio::use_awaitable);
   auto pause = first_pause;
   for (auto batch = take(peer); !batch.empty(); batch = take(peer)) {
     http_client_request request;
     request.body = peer_wire::write_messages(batch);
     request.timeout_ms = raft_call_ms_max;
     const auto bytes = request.body.size();
-    const auto reply = co_await call(peer, "raft", std::move(request));
+    const auto reply = co_await send_http(peer, "raft", std::move(request));
     if (reply && reply->status == 200) {
       sent_bytes_.add(bytes);
       if (turns(peer, true)) log_event(log_level::info, "cluster", "a node can be reached again", {{"member", peer}});
@@ -138,8 +140,7 @@ boost::asio::awaitable<void> peer_lines::deliver(std::uint64_t peer) {
       log_event(log_level::warn, "cluster", "a node can't be reached",
                 {{"member", peer}, {"why", !reply ? reply.error().log_text : reply->status == 403 ? reply->body : "status " + std::to_string(reply->status)}});
     dropped_.add(batch.size());
-    timer.expires_after(pause);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await tasks(peer).sleep(pause);
     pause = std::min(2 * pause, last_pause);
     drop(peer);  // old by now
   }
@@ -153,17 +154,15 @@ void peer_lines::offer_state(std::uint64_t peer, group_id group, std::uint64_t l
     if (offered_us > 0 && steady_now_us() - offered_us < every_us) return;
     offered_us = steady_now_us();
   }
-  http_client_request request;
-  byte_writer w(request.body);
+  std::string body;
+  byte_writer w(body);
   w.fixed(group.value);
   w.fixed(log_begins);
-  request.timeout_ms = raft_call_ms_max;
-  boost::asio::co_spawn(
-      rt_.next_context(),
-      [this, peer, request = std::move(request)]() mutable -> boost::asio::awaitable<void> {
-        static_cast<void>(co_await call(peer, "fetch", std::move(request)));
-      },
-      boost::asio::detached);
+  tasks(peer).spawn(ask_to_fetch(peer, std::move(body)));
+}
+
+boost::asio::awaitable<void> peer_lines::ask_to_fetch(std::uint64_t peer, std::string body) {
+  static_cast<void>(co_await call(peer, "fetch", std::move(body), raft_call_ms_max));
 }
 
 bool peer_lines::wants_state(group_id group) const {
@@ -176,16 +175,13 @@ void peer_lines::take_state(group_id group, state_snapshot now) { copies_.load()
 // ---- proposals of this node, made by the leader -------------------------------------------------------------------------
 
 void peer_lines::propose_at(std::uint64_t leader, group_id group, const propose& what, proposed done) {
-  boost::asio::co_spawn(rt_.next_context(), carry(leader, peer_wire::write_proposal(group, what), std::move(done)), boost::asio::detached);
+  tasks(next_worker_++).spawn(carry(leader, peer_wire::write_proposal(group, what), std::move(done)));
 }
 
 boost::asio::awaitable<void> peer_lines::carry(std::uint64_t leader, std::string body, proposed done) {
-  http_client_request request;
-  request.body = std::move(body);
-  request.timeout_ms = limits::ask_deadline_ms_max;
-  const auto reply = co_await call(leader, "propose", std::move(request));
-  if (reply && reply->status == 200) {
-    done(peer_wire::read_outcome(reply->body));
+  const auto reply = co_await call(leader, "propose", std::move(body), limits::ask_deadline_ms_max);
+  if (reply) {
+    done(peer_wire::read_outcome(*reply));
     co_return;
   }
   failure unknown(ec::no_quorum, "The node that leads did not answer; the write may have happened");

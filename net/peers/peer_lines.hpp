@@ -9,17 +9,19 @@
 #include <mutex>
 
 #include "actors/protocol/peer_network.hpp"
+#include "actors/protocol/peer_rpc.hpp"
+#include "actors/protocol/peer_wire.hpp"
 #include "actors/runtime/runtime.hpp"
+#include "actors/runtime/task_group.hpp"
 #include "cluster/control/member_book.hpp"
 #include "metrics/metrics.hpp"
 #include "net/http/client.hpp"
-#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 
 class state_copy;
 
-class peer_lines final : public peer_network {
+class peer_lines final : public peer_network, public peer_rpc {
  public:
   /// `tls`: of peer_trust. `mode`: of the node (peer_wire).
   peer_lines(runtime& rt, const member_book& book, std::uint64_t self, std::string mode, std::shared_ptr<boost::asio::ssl::context> tls,
@@ -34,16 +36,15 @@ class peer_lines final : public peer_network {
   void give_copies(state_copy& copies) { copies_ = &copies; }
 
   /// One request to a member's inter-node listener; `call` names it, "" for a client's request. IO_ERROR, DEADLINE_EXCEEDED.
-  boost::asio::awaitable<result<http_client_reply>> call(std::uint64_t peer, std::string_view call, http_client_request request);
+  boost::asio::awaitable<result<http_client_reply>> send_http(std::uint64_t peer, std::string_view call, http_client_request request);
 
-  std::uint64_t self() const { return self_; }
-  const std::string& mode() const { return mode_; }
-  /// Steady microseconds of a peer's last answer; 0: none since the start.
-  std::int64_t heard_us(std::uint64_t peer) const;
-  /// peer_wire::speaks of its program.
-  std::uint32_t speaks(std::uint64_t peer) const;
-  /// It has answered in the last three seconds, or is this node.
-  bool reaches(std::uint64_t peer) const;
+  boost::asio::awaitable<result<peer_reply>> exchange(std::uint64_t peer, std::string_view method, std::string body, int timeout_ms,
+                                                      std::string_view proof = {}) override;
+  std::uint64_t self() const override { return self_; }
+  const std::string& mode() const override { return mode_; }
+  std::int64_t heard_us(std::uint64_t peer) const override;
+  std::uint32_t speaks(std::uint64_t peer) const override;
+  bool reaches(std::uint64_t peer) const override;
 
  private:
   struct line {
@@ -56,13 +57,16 @@ class peer_lines final : public peer_network {
   };
   boost::asio::awaitable<void> deliver(std::uint64_t peer);
   boost::asio::awaitable<void> carry(std::uint64_t leader, std::string body, proposed done);
+  boost::asio::awaitable<void> ask_to_fetch(std::uint64_t peer, std::string body);
+  const task_group& tasks(std::size_t n) const { return tasks_[n % tasks_.size()]; }
   /// None: the line is quiet from now on.
   std::vector<peer_wire::raft_message> take(std::uint64_t peer);
   void drop(std::uint64_t peer);
   /// Whether that is news.
   bool turns(std::uint64_t peer, bool reached);
 
-  runtime& rt_;
+  std::vector<task_group> tasks_;  ///< one per worker; never cancelled, because raft needs them until the runtime stops
+  std::atomic<std::size_t> next_worker_{0};
   const member_book& book_;
   const std::uint64_t self_;
   const std::string mode_;

@@ -1,22 +1,20 @@
 #include "net/peers/request_forwarder.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <charconv>
 
-#include "base/uuid.hpp"
 #include "actors/protocol/peer_wire.hpp"
+#include "actors/runtime/task_group.hpp"
+#include "base/uuid.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::int64_t patience_us = 10'000'000;  ///< for somebody to lead
 constexpr std::int64_t farewell_us = 1'000'000;    ///< who led a moment ago may still answer
-constexpr std::int64_t look_again_us_min = 1000, look_again_us_max = 10'000;
 
 std::int64_t now_us() { return system_clock().steady_us(); }
 
@@ -110,7 +108,7 @@ boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::u
   out.url.target = request.target;
   out.headers = std::move(headers);
   out.body = request.body;
-  out.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, (request.deadline_steady_us - now_us()) / 1000));
+  out.timeout_ms = timeout_ms_until(request.deadline_steady_us);
   out.headers.push_back({"X-Request-Timeout-Ms", std::to_string(out.timeout_ms)});
   out.sink = pieces;
   struct waiting {
@@ -123,7 +121,7 @@ boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::u
   auto ask = [this, leader, state, pieces, out = std::move(out)]() mutable -> boost::asio::awaitable<void> {
     result<http_client_reply> reply = failure(ec::internal_error);
     try {
-      reply = co_await lines_.call(leader, "", std::move(out));
+      reply = co_await lines_.send_http(leader, "", std::move(out));
     } catch (const std::exception& e) {
       reply = failure::internal(e.what());
     }
@@ -131,14 +129,14 @@ boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::u
     state->reply.emplace(std::move(reply));
     state->timer.cancel();
   };
-  boost::asio::co_spawn(here, std::move(ask), boost::asio::detached);
+  spawn_logged(here, "request_forwarder", std::move(ask));
   boost::system::error_code ignored;
   for (std::int64_t led_us = now_us(); !state->reply;) {
     if (status.leader == leader) led_us = now_us();
     if (!pieces->begun() && now_us() - led_us > farewell_us) {
       http_client_request hello;
       hello.timeout_ms = static_cast<int>(farewell_us / 1000);
-      if (const auto alive = co_await lines_.call(leader, "ready", std::move(hello)); !alive && !state->reply && !pieces->begun())
+      if (const auto alive = co_await lines_.send_http(leader, "ready", std::move(hello)); !alive && !state->reply && !pieces->begun())
         co_return failure(ec::io_error, "the node that led stands still");
       led_us = now_us();
       continue;
@@ -189,16 +187,19 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
   const bool in_doubt = !knows_who_may_come_in();
   std::vector<http_header> headers;
   const auto until = std::min(arrived + patience_us, request.deadline_steady_us - 100'000);
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (bool sent = false;;) {
     const bool open = is_open();  // first: when it opens, the home is final
     const auto& group = groups_.home_of(about);
     const auto& status = *group.status;
+    const bool led_here = status.leads;
+    const std::uint64_t known_leader = status.leader;
+    // A write is decided by the log; what is read must be as new as the question.
+    const auto can_answer = [&] { return knows_who_may_come_in() && (!reads || status.may_answer(arrived, now_us())); };
+    bool retries = age->has_value();  // no event says that another node has become ready, or reachable
     if (!open) {
       // Its tenant crosses into another group.
-    } else if (status.leads) {
-      // A write is decided by the log; what is read must be as new as the question.
-      if (knows_who_may_come_in() && (!reads || status.may_answer(arrived, now_us()))) co_return place{.was_in_doubt = in_doubt};
+    } else if (led_here) {
+      if (can_answer()) co_return place{.was_in_doubt = in_doubt};
     } else if (request.from_peer) {
       co_return place{.answer = misdirected()};
     } else if (const auto [leader, leads] = whom_to_ask(status, age->has_value()); leader != 0 && leader != lines_.self()) {
@@ -231,13 +232,18 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
                                [](const auto& h) { return equals_ignoring_case(h.name, peer_wire::refused_header); }))
         co_return failure(ec::not_ready, "This node is no longer one of its cluster, or configured in another way than the others");
       if (reply && reply->status != 421) co_return place{.answer = response_of(std::move(*reply))};
+      retries = true;
       sent = sent || !reply;
       if (sent && (permission == 'T' || permission == 'O')) co_return nobody_leads(true);
     }
     if (now_us() >= until) co_return nobody_leads(sent && (writes || !reads));
-    // A handover takes milliseconds, an election a second.
-    timer.expires_after(std::chrono::microseconds(std::clamp((now_us() - arrived) / 20, look_again_us_min, look_again_us_max)));
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    const auto changed = [&] {
+      return open != is_open() || &group != &groups_.home_of(about) || led_here != status.leads || known_leader != status.leader ||
+             (open && led_here && can_answer());
+    };
+    const auto timeout = retries ? peer_retry_delay(arrived) : wait_time(until - now_us());
+    auto waiting = open && led_here ? status.progressed.wait(changed, timeout, &groups_.control().status->progressed) : status.role_changed.wait(changed, timeout);
+    co_await std::move(waiting);
   }
 }
 

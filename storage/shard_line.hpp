@@ -1,6 +1,7 @@
 #pragma once
 // The way to the shards of a collection that is spread over several replication groups (ADR 0046), for code that reads it as if it were here.
-// Blocks until all have answered: never on a worker or the blocking pool. Any thread.
+// Suspends the calling fiber, or blocks, until all have answered: never on a worker or the blocking pool, and never with a lock or
+// thread-local scratch data in use (ADR 0064). Any thread.
 #include <string>
 #include <vector>
 

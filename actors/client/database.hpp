@@ -110,7 +110,7 @@ class database {
   }
 
  private:
-  /// On a thread that may wait for them.
+  /// In a fiber, which may wait for them.
   template <class F>
   auto with_other_nodes(call_context& scope, F fn) -> boost::asio::awaitable<std::invoke_result_t<F&>> {
     std::invoke_result_t<F&> done = failure(ec::internal_error);

@@ -1,5 +1,5 @@
 #pragma once
-// What the bridge needs for collections that are spread over groups (ADR 0046); net/spread has it. Coroutines; any worker's.
+// What the bridge needs for collections that are spread over groups (ADR 0046); actors/sharding has it. Coroutines; any worker's.
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <memory>
@@ -18,7 +18,7 @@ class spread_access {
 
   /// With the request's deadline and consistency; good while that lives.
   virtual std::shared_ptr<const shard_line> line_to(call_context& scope, const collection_record& of) = 0;
-  /// Runs `work`, which uses such lines, on a thread that may wait. It stops at the deadline.
+  /// Runs `work`, which uses such lines, in a fiber (see `fiber_pool::await` for its rules). It stops at the deadline.
   virtual reply<void> run_waiting(call_context& scope, const std::function<void()>& work) = 0;
   /// Atomic for each shard. The items of one that refuses have its code; the outcome has it when all do, or when there are no items.
   /// NO_QUORUM: any part may have happened.

@@ -1,10 +1,6 @@
 #include "actors/sharding/shard_calls.hpp"
 
-#include <boost/asio/detached.hpp>
-#include <boost/asio/redirect_error.hpp>
-
 #include "actors/runtime/lanes.hpp"
-#include "actors/sharding/inner_request.hpp"
 
 namespace waggle {
 namespace {
@@ -21,23 +17,17 @@ bool passes(ec code) {
   return code == ec::not_ready || code == ec::no_quorum || code == ec::shutting_down || code == ec::tenant_unavailable || code == ec::deadline_exceeded;
 }
 
-result<shard_reply> reply_in(const result<http_client_reply>& answer) {
-  if (!answer || answer->status != 200) return failure(ec::not_ready, "The node that has a shard does not answer");
-  return decode_reply(answer->body);
-}
-
-http_client_request request_of(const shard_call& call, std::int64_t until_us) {
-  http_client_request request;
-  request.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, (until_us - steady_now_us()) / 1000));
-  request.body = encode_call(call, request.timeout_ms);
-  return request;
+result<shard_reply> reply_in(const result<std::string>& answer) {
+  if (!answer) return failure(ec::not_ready, "The node that has a shard does not answer");
+  return decode_reply(*answer);
 }
 }  // namespace
 
-shard_calls::shard_calls(const group_set& groups, peer_lines& lines, shard_host& here, metric_registry& metrics)
+shard_calls::shard_calls(const group_set& groups, peer_rpc& lines, shard_host& here, const task_group& service, metric_registry& metrics)
     : groups_(groups),
       lines_(lines),
       here_(here),
+      service_(service),
       answered_here_(calls_that(metrics, "local")),
       answered_elsewhere_(calls_that(metrics, "remote")),
       unanswered_(calls_that(metrics, "unanswered")) {}
@@ -66,10 +56,12 @@ std::uint64_t shard_calls::whom_to_ask(const shard_call& call, unsigned attempt)
 
 shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::int64_t until_us) {
   if (what.body.size() > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
-  const auto began_us = steady_now_us();
+  const auto began_us = steady_now_us(), give_up_us = std::min(until_us, began_us + patience_us);
+  const auto& status = *groups_.find(what.group)->status;
   const bool writes = what.what == shard_call::kind::write;
   bool in_doubt = false;
-  for (unsigned attempt = 0; !stopping_; ++attempt) {
+  for (unsigned attempt = 0; !stopping(); ++attempt) {
+    const std::uint64_t leader = status.leader;
     if (const auto node = whom_to_ask(what, attempt); node != 0) {
       auto asking = node == lines_.self() ? call_at(node, what, until_us) : call_leader(node, what, until_us);
       auto answer = co_await std::move(asking);
@@ -83,9 +75,12 @@ shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::i
       in_doubt = writes;
     }
     const auto now_us = steady_now_us();
-    if (now_us >= std::min(until_us, began_us + patience_us)) break;
-    // A handover takes milliseconds, an election a second.
-    if (attempt > 0) co_await pause_for_us(std::clamp<std::int64_t>((now_us - began_us) / 20, 1000, 10'000));
+    if (now_us >= give_up_us) break;
+    if (attempt == 0) continue;
+    // No event says that another node has become ready, so one that was asked is retried.
+    const auto timeout = leader == 0 && !what.age_ms ? wait_time(give_up_us - now_us) : peer_retry_delay(began_us);
+    auto waiting = status.role_changed.wait([&] { return status.leader != leader; }, timeout);
+    co_await std::move(waiting);
   }
   unanswered_.add();
   failure nobody(ec::no_quorum, writes ? "The write could not be confirmed; it may have happened. Repeat it with the same request id"
@@ -99,33 +94,33 @@ shard_calls::reply<shard_reply> shard_calls::call_at(std::uint64_t node, const s
     auto own = call;
     co_return co_await here_.answer(std::move(own), until_us);
   }
-  auto request = request_of(call, until_us);
-  const auto answer = co_await lines_.call(node, "shard", std::move(request));
+  const auto timeout_ms = timeout_ms_until(until_us);
+  auto body = encode_call(call, timeout_ms);
+  const auto answer = co_await lines_.call(node, "shard", std::move(body), timeout_ms);
   co_return reply_in(answer);
 }
 
 shard_calls::reply<shard_reply> shard_calls::call_leader(std::uint64_t node, const shard_call& call, std::int64_t until_us) {
   struct waiting {
-    explicit waiting(const boost::asio::any_io_executor& here) : timer(here) {}
     std::optional<result<shard_reply>> reply;
-    boost::asio::steady_timer timer;  ///< ends early when the reply is there
+    async_event replied;
   };
   const auto here = co_await boost::asio::this_coro::executor;
-  const auto state = std::make_shared<waiting>(here);
-  auto ask = [&lines = lines_, node, state, request = request_of(call, until_us)]() mutable -> boost::asio::awaitable<void> {
-    const auto answer = co_await lines.call(node, "shard", std::move(request));
+  const auto state = std::make_shared<waiting>();
+  const auto timeout_ms = timeout_ms_until(until_us);
+  auto ask = [&lines = lines_, node, state, timeout_ms, body = encode_call(call, timeout_ms)]() mutable -> boost::asio::awaitable<void> {
+    const auto answer = co_await lines.call(node, "shard", std::move(body), timeout_ms);
     state->reply.emplace(reply_in(answer));
-    state->timer.cancel();
+    state->replied.notify();
   };
-  boost::asio::co_spawn(here, std::move(ask), boost::asio::detached);
+  spawn_logged(here, "shard_calls", std::move(ask));
   const auto& status = *groups_.find(call.group)->status;
-  boost::system::error_code ignored;
   for (auto led_us = steady_now_us(); !state->reply;) {
     const auto now_us = steady_now_us();
     if (status.leader == node || (call.age_ms && lines_.reaches(node))) led_us = now_us;
-    if (now_us - led_us > farewell_us || now_us > until_us || stopping_) co_return failure(ec::not_ready);
-    state->timer.expires_after(std::chrono::milliseconds(100));
-    co_await state->timer.async_wait(boost::asio::redirect_error(boost::asio::use_awaitable, ignored));
+    if (now_us - led_us > farewell_us || now_us > until_us || stopping()) co_return failure(ec::not_ready);
+    auto watching = state->replied.wait([&state] { return state->reply.has_value(); }, std::chrono::milliseconds(100));
+    co_await std::move(watching);
   }
   co_return std::move(*state->reply);
 }

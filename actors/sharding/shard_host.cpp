@@ -2,9 +2,8 @@
 
 #include <bit>
 
-#include "actors/sharding/inner_request.hpp"
+#include "base/log.hpp"
 #include "base/uuid.hpp"
-#include "net/peers/request_forwarder.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/shard/scatter.hpp"
@@ -50,23 +49,27 @@ shard_host::reply<std::optional<std::int64_t>> shard_host::may_answer(const grou
     if (const auto ms = fresh_us == 0 ? any_age_ms : std::max<std::int64_t>(0, (asked_us - fresh_us) / 1000); ms <= *age_ms) co_return std::optional(ms);
   }
   if (age_ms == any_age_ms && status.leads) co_return std::nullopt;
-  while (!status.may_answer(asked_us, steady_now_us())) {
-    if (!status.leads || steady_now_us() - asked_us > confirmed_within_us) co_return failure(ec::not_ready);
-    co_await pause_for_us(1000);
+  bool confirmed = false;
+  const auto decided = [&] { return (confirmed = status.may_answer(asked_us, steady_now_us())) || !status.leads; };
+  if (!decided()) {
+    auto waiting = status.progressed.wait(decided, wait_time(confirmed_within_us));
+    co_await std::move(waiting);
   }
+  if (!confirmed) co_return failure(ec::not_ready);
   co_return std::nullopt;
 }
 
-result<shard_account> shard_host::account_of(const tenant_id& annex, collection_id shard, const kv_snapshot* at) const {
+result<shard_account> shard_host::account_of(const tenant_context& annex, collection_id shard, const kv_snapshot* at) const {
   std::string bytes;
-  const auto found = with_.node.kv.get(kv_family::meta, tenant_keyspace::of_verified_owner(annex).shard_account(shard), bytes, at);
+  const auto found = with_.node.kv.get(kv_family::meta, tenant_keyspace(annex).shard_account(shard), bytes, at);
   if (!found) return found.error();
   if (!*found) return failure(ec::collection_not_found);
   return decode_shard_account(bytes);
 }
 
 shard_host::reply<shard_reply> shard_host::carry_out(shard_call& call, tenant_id annex, std::int64_t until_us) {
-  inner_request request(annex, until_us);
+  // The caller is an authenticated member of the cluster, and vouches for the tenant.
+  call_context request(context_mint::tenant(annex), until_us);
   shard_reply out;
   if (call.what == kind::step) {
     log_entry entry;
@@ -77,25 +80,25 @@ shard_host::reply<shard_reply> shard_host::carry_out(shard_call& call, tenant_id
     co_return done ? result<shard_reply>(out) : done.error();
   }
   if (call.what == kind::ask && call.topic != shard_topic::keys) {
-    auto text = co_await ask(call, request.scope);
+    auto text = co_await ask(call, request);
     if (!text) co_return text.error();
     out.body = std::move(*text);
     co_return out;
   }
   if (call.what == kind::flush) {
-    const auto flushed = co_await with_.db.flush(request.scope, to_string(call.shard));
+    const auto flushed = co_await with_.db.flush(request, to_string(call.shard));
     if (!flushed) co_return flushed.error();
     out.number = *flushed;
     co_return out;
   }
   if (call.what == kind::write) {
-    auto written = co_await write(call, request.scope);
+    auto written = co_await write(call, request);
     if (!written) co_return written;
     out = std::move(*written);
   }
   auto read = [&]() -> result<shard_reply> {
     const auto at = call.what == kind::pin ? with_.node.kv.snapshot(annex) : nullptr;
-    const auto account = account_of(annex, call.shard, at.get());
+    const auto account = account_of(request.who(), call.shard, at.get());
     if (!account) return account.error();
     out.account = *account;
     if (call.what == kind::ask) {
@@ -115,7 +118,7 @@ shard_host::reply<shard_reply> shard_host::carry_out(shard_call& call, tenant_id
   co_return done;
 }
 
-shard_host::reply<shard_reply> shard_host::write(shard_call& call, request_scope& scope) {
+shard_host::reply<shard_reply> shard_host::write(shard_call& call, call_context& scope) {
   auto read = [&call] { return decode_entry(call.body); };
   result<log_entry> entry = failure(ec::bad_request);
   if (call.body.size() <= limits::body_bytes_on_worker_max)
@@ -137,12 +140,12 @@ shard_host::reply<shard_reply> shard_host::write(shard_call& call, request_scope
   if (out.outcome.code != ec::ok || !call.copies.more_than_majority()) co_return out;
   const auto& status = *with_.book.groups().find(call.group)->status;
   call.copies.copies = std::min(call.copies.copies, copies_of(status));
-  const auto there = co_await wait_for_copies(call.copies, status, with_.lines, scope.http().deadline_steady_us - 100'000);
+  const auto there = co_await wait_for_copies(call.copies, status, with_.lines, scope.deadline_us() - 100'000);
   if (!there) co_return there.error();
   co_return out;
 }
 
-shard_host::reply<std::string> shard_host::ask(const shard_call& call, request_scope& scope) {
+shard_host::reply<std::string> shard_host::ask(const shard_call& call, call_context& scope) {
   const auto reader = co_await with_.db.open(scope, to_string(call.shard), call.topic != shard_topic::summary);
   if (!reader) co_return reader.error();
   if (call.topic == shard_topic::summary) {
@@ -150,8 +153,8 @@ shard_host::reply<std::string> shard_host::ask(const shard_call& call, request_s
     auto work = with_.db.read_disk(scope, [&reader] { return (*reader)->answer_summary(); });
     co_return co_await std::move(work);
   }
-  inner_request of_owner(call.owner, scope.http().deadline_steady_us);
-  auto work = with_.db.compute(of_owner.scope, [&] {
+  call_context of_owner(context_mint::tenant(call.owner), scope.deadline_us());
+  auto work = with_.db.compute(of_owner, [&] {
     const auto views = (*reader)->views_to_search();
     return call.topic == shard_topic::rows ? scatter::answer(views, call.body) : with_.qdrant(views, call.body);
   });

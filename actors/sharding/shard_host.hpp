@@ -8,8 +8,11 @@
 #include "actors/client/ledger.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/sharding/shard_wire.hpp"
+#include "base/clock.hpp"
 
 namespace waggle {
+
+inline std::int64_t steady_now_us() { return system_clock().steady_us(); }
 
 class shard_host {
  public:
@@ -21,7 +24,7 @@ class shard_host {
     node_services& node;
     database& db;
     ledger& book;
-    const peer_lines& lines;
+    const peer_rpc& lines;
     front_end qdrant;
   };
   explicit shard_host(parts with) : with_(std::move(with)) {}
@@ -38,10 +41,10 @@ class shard_host {
   /// How old its data are, if this node does not lead.
   reply<std::optional<std::int64_t>> may_answer(const group_status& status, std::optional<std::int64_t> age_ms);
   reply<shard_reply> carry_out(shard_call& call, tenant_id annex, std::int64_t until_us);
-  reply<shard_reply> write(shard_call& call, request_scope& scope);
-  reply<std::string> ask(const shard_call& call, request_scope& scope);
+  reply<shard_reply> write(shard_call& call, call_context& scope);
+  reply<std::string> ask(const shard_call& call, call_context& scope);
   reply<shard_reply> use_pin(const shard_call& call, tenant_id annex);
-  result<shard_account> account_of(const tenant_id& annex, collection_id shard, const kv_snapshot* at = nullptr) const;
+  result<shard_account> account_of(const tenant_context& annex, collection_id shard, const kv_snapshot* at = nullptr) const;
 
   struct pinned {
     std::shared_ptr<const kv_snapshot> at;

@@ -1,11 +1,8 @@
 #include "actors/sharding/shard_lines.hpp"
 
-#include <boost/asio/detached.hpp>
 #include <future>
 
 #include "actors/runtime/lanes.hpp"
-#include "actors/sharding/inner_request.hpp"
-#include "net/peers/request_forwarder.hpp"
 
 namespace waggle {
 namespace {
@@ -20,27 +17,17 @@ result<std::vector<std::string>> bodies_of(std::vector<result<shard_reply>>& rep
   }
   return all;
 }
-
-template <class F>
-class task_of final : public blocking_pool::task {
- public:
-  explicit task_of(F fn) : fn_(std::move(fn)) {}
-  void run() override { fn_(); }
-
- private:
-  F fn_;
-};
 }  // namespace
 
 class shard_lines::request_line final : public shard_line {
  public:
-  request_line(shard_lines& lines, request_scope& scope, const collection_record& of)
+  request_line(shard_lines& lines, call_context& scope, const collection_record& of)
       : shard_line(of.config.shard_count), lines_(lines), scope_(scope), of_(of) {}
 
   shard_key collection() const override { return {of_.owner, of_.id, shard_id(0)}; }
 
   result<std::vector<std::string>> ask(shard_topic topic, std::vector<question> questions) const override {
-    const auto age_ms = scope_.only_reads() ? allowed_age_ms(scope_.http()) : std::optional<std::int64_t>();
+    const auto age_ms = scope_.only_reads() ? scope_.max_staleness_ms() : std::optional<std::int64_t>();
     if (!age_ms) return age_ms.error();
     if (scope_.deadline_ms() <= 0) return failure(ec::deadline_exceeded);
     std::vector<shard_call> calls;
@@ -50,7 +37,7 @@ class shard_lines::request_line final : public shard_line {
       call.body = std::move(text);
       call.age_ms = *age_ms;
     }
-    auto asking = [&to = lines_.calls_, calls = std::move(calls), until_us = scope_.http().deadline_steady_us]() mutable { return to.call_all(std::move(calls), until_us); };
+    auto asking = [&to = lines_.calls_, calls = std::move(calls), until_us = scope_.deadline_us()]() mutable { return to.call_all(std::move(calls), until_us); };
     auto all = lines_.wait_for(std::move(asking), questions.size());
     for (const auto& one : all)
       if (one && one->staleness_ms) scope_.saw_staleness(*one->staleness_ms);
@@ -59,7 +46,7 @@ class shard_lines::request_line final : public shard_line {
 
  private:
   shard_lines& lines_;
-  request_scope& scope_;
+  call_context& scope_;
   const collection_record of_;
 };
 
@@ -100,6 +87,10 @@ shard_lines::replies shard_lines::wait_for(std::function<boost::asio::awaitable<
     auto all = co_await asking();
     told->set_value(std::move(all));
   };
+  if (fiber_pool::in_fiber()) {
+    fiber_pool::await(std::move(run));
+    return answer.get();
+  }
   boost::asio::co_spawn(rt_.next_context(), std::move(run), [told](std::exception_ptr thrown) {
     if (thrown) told->set_exception(thrown);
   });
@@ -108,49 +99,19 @@ shard_lines::replies shard_lines::wait_for(std::function<boost::asio::awaitable<
   return answer.get();
 }
 
-std::shared_ptr<const shard_line> shard_lines::line_to(request_scope& scope, const collection_record& of) {
+std::shared_ptr<const shard_line> shard_lines::line_to(call_context& scope, const collection_record& of) {
   return std::make_shared<const request_line>(*this, scope, of);
 }
 
-void shard_lines::turns::leave(const tenant_id& tenant) {
-  const std::lock_guard guard(lock);
-  auto& own = tenants[tenant];
-  if (own.waiting.empty()) {
-    if (--own.running == 0) tenants.erase(tenant);
-    return;
-  }
-  own.waiting.front()->put(0, true);
-  own.waiting.pop_front();
-}
-
-shard_lines::reply<void> shard_lines::run_waiting(request_scope& scope, const std::function<void()>& work) {
-  const auto tenant = scope.who().tenant();
-  std::shared_ptr<answers<bool>> turn;
-  {
-    const std::lock_guard guard(turns_->lock);
-    if (auto& own = turns_->tenants[tenant]; own.running < threads_of_tenant_max)
-      ++own.running;
-    else
-      turn = own.waiting.emplace_back(std::make_shared<answers<bool>>(1));
-  }
-  if (turn) co_await completion::wait(turn, completion::no_deadline);
-  const auto run = [&]() -> result<void> {
+shard_lines::reply<void> shard_lines::run_waiting(call_context& scope, const std::function<void()>& work) {
+  return fibers_.run(scope.who().tenant(), std::chrono::milliseconds(scope.deadline_ms()), [&work]() -> result<void> {
     try {
-      const work_limit limit(std::chrono::steady_clock::now() + std::chrono::milliseconds(scope.deadline_ms()), calls_.stopping());
       work();
       return {};
-    } catch (const work_stopped&) {
-      return failure(calls_.stopping() ? ec::shutting_down : ec::deadline_exceeded);
     } catch (const shards_failed& thrown) {
       return thrown.why;
     }
-  };
-  const auto ended = std::make_shared<answers<void>>(1);
-  job_detail::answering what{run, owed_answer<void>(ended, 0, ec::shutting_down)};
-  const auto queued = threads_.submit(std::make_unique<task_of<decltype(what)>>(std::move(what)));
-  if (queued) co_await completion::wait(ended, completion::no_deadline);
-  turns_->leave(tenant);
-  co_return queued ? ended->take_one(ec::shutting_down) : queued;
+  });
 }
 
 result<std::shared_ptr<const shard_line>> shard_lines::pin(const collection_record& of) {

@@ -1,9 +1,5 @@
 #include "actors/sharding/spread_collections.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-
-#include "actors/sharding/inner_request.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"
@@ -23,7 +19,7 @@ counter_cell& spread_that(metric_registry& metrics, std::string_view ended) {
 spread_collections::spread_collections(parts with)
     : with_(std::move(with)),
       host_({with_.node, with_.db, with_.book, with_.lines, with_.qdrant}),
-      calls_(with_.book.groups(), with_.lines, host_, with_.metrics),
+      calls_(with_.book.groups(), with_.lines, host_, tasks_, with_.metrics),
       lines_(with_.node.rt, calls_),
       writer_(with_.node, with_.book, calls_, with_.metrics),
       spreader_(with_.node, with_.db, with_.book.groups(), calls_, writer_),
@@ -31,38 +27,43 @@ spread_collections::spread_collections(parts with)
       failed_(spread_that(with_.metrics, "failed")) {}
 
 void spread_collections::start() {
-  boost::asio::co_spawn(with_.node.rt.context(0), run(), boost::asio::detached);
-  boost::asio::co_spawn(with_.node.rt.context(0), tend_pins(), boost::asio::detached);
+  tasks_.supervise([this] { return run(); });
+  tasks_.every(wait_time(round_us), [this] {
+    host_.forget_old_pins();
+    return lines_.tend_pins();
+  });
 }
 
 void spread_collections::stop() {
-  calls_.stop();
+  tasks_.cancel();
   lines_.stop();
 }
 
 // ---- for requests -------------------------------------------------------------------------------------------------------
 
-spread_collections::reply<bool> spread_collections::flush(request_scope& scope, const collection_record& of) {
+spread_collections::reply<bool> spread_collections::flush(call_context& scope, const collection_record& of) {
   std::vector<shard_call> calls;
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) calls.push_back(call_to(shard_call::kind::flush, of, s));
-  const auto replies = co_await calls_.call_all(std::move(calls), scope.http().deadline_steady_us);
+  const auto replies = co_await calls_.call_all(std::move(calls), scope.deadline_us());
   if (const auto asked = unless_failed(replies); !asked) co_return asked.error();
   co_return std::ranges::all_of(replies, [](const auto& one) { return one->number != 0; });
 }
 
-boost::asio::awaitable<void> spread_collections::made(request_scope& scope, const collection_record& record) {
+boost::asio::awaitable<void> spread_collections::made(call_context& scope, const collection_record& record) {
   if (record.config.shard_count == 1 || !may_spread() || with_.stays_at_home(record)) co_return;
   // Nobody's request waits for a group that nobody leads.
-  if (claim(record)) boost::asio::co_spawn(with_.node.rt.context(0), spread(record), boost::asio::detached);
-  const auto until_us = steady_now_us() + std::min<std::int64_t>(catch_up_us_max, std::int64_t{500} * scope.deadline_ms());
-  while (is_claimed(record.owner, record.id) && steady_now_us() < until_us) co_await pause_for_us(2000);
+  if (claim(record)) tasks_.spawn(spread(scope.who(), record));
+  const wait_time timeout(std::min<std::int64_t>(catch_up_us_max, std::int64_t{500} * scope.deadline_ms()));
+  auto waiting = claim_ended_.wait([&] { return !is_claimed(record.owner, record.id); }, timeout);
+  co_await std::move(waiting);
 }
 
-boost::asio::awaitable<void> spread_collections::changed(request_scope& scope, const collection_record& record) {
-  static_cast<void>(co_await writer_.catch_up(record, std::min(scope.http().deadline_steady_us, steady_now_us() + catch_up_us_max)));
+boost::asio::awaitable<void> spread_collections::changed(call_context& scope, const collection_record& record) {
+  static_cast<void>(co_await writer_.catch_up(record, std::min(scope.deadline_us(), steady_now_us() + catch_up_us_max)));
 }
 
-spread_collections::reply<void> spread_collections::drop_all(tenant_id owner) {
+spread_collections::reply<void> spread_collections::drop_all(tenant_context who) {
+  const auto owner = who.tenant();
   auto read = [this, owner] { return spread_states_of(write_overlay(with_.node.kv), owner); };
   auto states = co_await run_blocking(with_.node.rt, std::move(read));
   if (!states) co_return states.error();
@@ -93,16 +94,17 @@ bool spread_collections::is_claimed(const tenant_id& owner, collection_id collec
   return claimed_.contains({owner, collection});
 }
 
-result<spread_collections::chores> spread_collections::find_chores(const tenant_id& tenant) const {
+result<spread_collections::chores> spread_collections::find_chores(const tenant_context& who) const {
+  const auto& tenant = who.tenant();
   const write_overlay store(with_.node.kv);
-  const auto keys = tenant_keyspace::of_verified_owner(tenant);
+  const tenant_keyspace keys(who);
   auto states = spread_states_of(store, tenant);
   if (!states) return states.error();
   auto records = collections_of(store, keys);
   if (!records) return records.error();
   const auto past = load_history(store, tenant);
   if (!past) return past.error();
-  chores found{std::move(*states), {}, {}};
+  chores found{who, std::move(*states), {}, {}};
   for (auto& record : *records) {
     if (record.spread) {
       found.spread.push_back(std::move(record));
@@ -120,12 +122,28 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
   return found;
 }
 
-result<void> spread_collections::find_tenants() {
-  return visit_accounts(with_.node.kv, std::nullopt, [this](const tenant_id& tenant, const tenant_record& account) {
-    if (!with_.book.groups().leads(tenant) || (account.annexes == 0 && (account.now.collections == 0 || !may_spread()))) return true;
-    if (const auto found = find_chores(tenant); !found || !found->states.empty() || !found->to_spread.empty()) note(tenant);
-    return !calls_.stopping();
-  });
+spread_collections::reply<void> spread_collections::find_tenants() {
+  std::vector<tenant_id> led;
+  auto list = [&] {
+    return visit_accounts(with_.node.kv, std::nullopt, [&](const tenant_id& tenant, const tenant_record& account) {
+      if (with_.book.groups().leads(tenant) && (account.annexes != 0 || (account.now.collections != 0 && may_spread()))) led.push_back(tenant);
+      return !calls_.stopping();
+    });
+  };
+  if (const auto listed = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(list)); !listed) co_return listed;
+  for (const auto& tenant : led) {
+    if (calls_.stopping()) break;
+    const auto found = co_await load_chores(tenant);
+    if (!found || !found->states.empty() || !found->to_spread.empty()) note(tenant);
+  }
+  co_return result<void>();
+}
+
+spread_collections::reply<spread_collections::chores> spread_collections::load_chores(tenant_id tenant) const {
+  const auto who = co_await with_.grants.grant(tenant);
+  if (!who) co_return who.error();
+  auto look = [&] { return find_chores(*who); };
+  co_return co_await run_blocking(with_.node.rt, std::move(look));
 }
 
 /// Another number when this node leads others, or may do more for them.
@@ -138,10 +156,10 @@ std::uint64_t spread_collections::leadership() const {
 
 boost::asio::awaitable<void> spread_collections::run() {
   constexpr std::int64_t rest_per_round = 10, rest_us_max = 30'000'000;
+  std::optional<std::uint64_t> scanned_for;  // A restart scans again, and so finds the tenants of the round that failed.
   while (!calls_.stopping()) {
-    if (const auto now = leadership(); now != leadership_ && with_.book.groups().size() > 2) {
-      auto look = [this] { return find_tenants(); };
-      if (const auto found = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(look))) leadership_ = now;
+    if (const auto now = leadership(); now != scanned_for && with_.book.groups().size() > 2) {
+      if (const auto found = co_await find_tenants()) scanned_for = now;
     }
     std::set<tenant_id> tenants;
     {
@@ -156,21 +174,13 @@ boost::asio::awaitable<void> spread_collections::run() {
       if (calls_.stopping() || !with_.book.groups().leads(tenant)) continue;
       if (with_.is_left_alone(tenant) || co_await tend(tenant)) note(tenant);
     }
-    co_await pause_for_us(std::clamp(rest_per_round * (steady_now_us() - began_us), round_us, rest_us_max));
-  }
-}
-
-boost::asio::awaitable<void> spread_collections::tend_pins() {
-  while (!calls_.stopping()) {
-    host_.forget_old_pins();
-    co_await lines_.tend_pins();
-    co_await pause_for_us(round_us);
+    const wait_time rest(std::clamp(rest_per_round * (steady_now_us() - began_us), round_us, rest_us_max));
+    co_await tasks_.sleep(rest);
   }
 }
 
 boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
-  auto look = [this, tenant] { return find_chores(tenant); };
-  auto found = co_await run_blocking(with_.node.rt, std::move(look));
+  auto found = co_await load_chores(tenant);
   if (!found) co_return true;
   // What fails is found again in the next round.
   for (const auto& state : found->states) {
@@ -184,17 +194,22 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
   for (const auto& record : found->spread) static_cast<void>(co_await writer_.catch_up(record, steady_now_us() + catch_up_us_max));
   std::erase_if(not_before_us_, [now_us = steady_now_us()](const auto& one) { return one.second <= now_us; });
   // One at a time: it is as much work as writing the collection was.
-  if (!found->to_spread.empty() && !is_spreading_ && !not_before_us_.contains(tenant) && claim(found->to_spread.front())) {
-    is_spreading_ = true;
-    boost::asio::co_spawn(with_.node.rt.context(0), spread(found->to_spread.front()), [this](std::exception_ptr) { is_spreading_ = false; });
+  if (!found->to_spread.empty() && !is_claimed(last_claim_.first, last_claim_.second) && !not_before_us_.contains(tenant) && claim(found->to_spread.front())) {
+    last_claim_ = {tenant, found->to_spread.front().id};
+    tasks_.spawn(spread(found->who, found->to_spread.front()));
   }
   co_return !found->states.empty() || !found->to_spread.empty();
 }
 
 /// Of one that is claimed; on the upkeep's worker.
-boost::asio::awaitable<void> spread_collections::spread(collection_record record) {
+boost::asio::awaitable<void> spread_collections::spread(tenant_context who, collection_record record) {
   const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
-  const auto done = co_await spreader_.spread(record, shards);
+  result<void> done;
+  try {
+    done = co_await spreader_.spread(who, record, shards);
+  } catch (const std::exception& error) {
+    done = failure::internal(error.what());
+  }
   (done ? completed_ : failed_).add();
   if (!done) not_before_us_[record.owner] = steady_now_us() + after_failure_us;
   log_event(done ? log_level::info : log_level::warn, "cluster", done ? "a collection was spread over groups" : "a collection was not spread over groups",
@@ -202,6 +217,7 @@ boost::asio::awaitable<void> spread_collections::spread(collection_record record
   const std::lock_guard guard(lock_);
   claimed_.erase({record.owner, record.id});
   noted_.insert(record.owner);
+  claim_ended_.notify();
 }
 
 }  // namespace waggle

@@ -3,6 +3,7 @@
 // drops the shards of what is gone, and counts what no writer has: points that ended, writes whose leader died. Owned by the node; any thread.
 #include <set>
 
+#include "actors/client/tenant_grants.hpp"
 #include "actors/sharding/shard_lines.hpp"
 #include "actors/sharding/spreader.hpp"
 
@@ -14,7 +15,8 @@ class spread_collections final : public spread_access {
     node_services& node;
     database& db;
     ledger& book;
-    peer_lines& lines;
+    const tenant_grants& grants;
+    peer_rpc& lines;
     metric_registry& metrics;
     shard_host::front_end qdrant;
     std::uint64_t split_points;        ///< a collection with more is spread, whatever it was made with
@@ -32,35 +34,36 @@ class spread_collections final : public spread_access {
   reply<std::string> answer(std::string question) { return host_.answer(std::move(question)); }
   result<std::shared_ptr<const shard_line>> pin(const collection_record& of) { return lines_.pin(of); }
   /// Drops all shards of a tenant that is being erased.
-  reply<void> drop_all(tenant_id owner);
+  reply<void> drop_all(tenant_context who);
   /// On a group's thread.
   void take(const std::vector<catalog_change>& changes);
 
-  std::shared_ptr<const shard_line> line_to(request_scope& scope, const collection_record& of) override { return lines_.line_to(scope, of); }
-  reply<void> run_waiting(request_scope& scope, const std::function<void()>& work) override { return lines_.run_waiting(scope, work); }
-  reply<write_outcome> write(request_scope& scope, const collection_record& to, std::shared_ptr<write_command> command) override {
+  std::shared_ptr<const shard_line> line_to(call_context& scope, const collection_record& of) override { return lines_.line_to(scope, of); }
+  reply<void> run_waiting(call_context& scope, const std::function<void()>& work) override { return lines_.run_waiting(scope, work); }
+  reply<write_outcome> write(call_context& scope, const collection_record& to, std::shared_ptr<write_command> command) override {
     return writer_.write(scope, to, std::move(command));
   }
-  reply<bool> flush(request_scope& scope, const collection_record& of) override;
+  reply<bool> flush(call_context& scope, const collection_record& of) override;
   reply<void> recall(tenant_id owner, std::int64_t until_us) override { return writer_.recall(owner, until_us); }
-  boost::asio::awaitable<void> made(request_scope& scope, const collection_record& record) override;
-  boost::asio::awaitable<void> changed(request_scope& scope, const collection_record& record) override;
+  boost::asio::awaitable<void> made(call_context& scope, const collection_record& record) override;
+  boost::asio::awaitable<void> changed(call_context& scope, const collection_record& record) override;
 
  private:
   /// What there is to do for a tenant.
   struct chores {
+    tenant_context who;
     std::vector<spread_state> states;
     std::vector<collection_record> spread, to_spread;
   };
-  result<chores> find_chores(const tenant_id& tenant) const;
+  result<chores> find_chores(const tenant_context& who) const;
+  reply<chores> load_chores(tenant_id tenant) const;
   /// All whom this node leads, after the lead has changed.
-  result<void> find_tenants();
+  reply<void> find_tenants();
   std::uint64_t leadership() const;
   boost::asio::awaitable<void> run();
-  boost::asio::awaitable<void> tend_pins();
   /// False: there is nothing.
   boost::asio::awaitable<bool> tend(tenant_id tenant);
-  boost::asio::awaitable<void> spread(collection_record record);
+  boost::asio::awaitable<void> spread(tenant_context who, collection_record record);
   /// False: it is being spread already.
   bool claim(const collection_record& record);
   bool is_claimed(const tenant_id& owner, collection_id collection);
@@ -68,6 +71,7 @@ class spread_collections final : public spread_access {
   bool may_spread() const { return with_.book.groups().size() > 2 && with_.may_spread(); }
 
   const parts with_;
+  task_group tasks_{with_.node.rt, "distributed_collections"};
   shard_host host_;
   shard_calls calls_;
   shard_lines lines_;
@@ -77,9 +81,9 @@ class spread_collections final : public spread_access {
   std::mutex lock_;
   std::set<tenant_id> noted_;  ///< who may have chores
   std::set<std::pair<tenant_id, collection_id>> claimed_;
+  async_event claim_ended_;
   // The upkeep's own:
-  std::optional<std::uint64_t> leadership_;
-  bool is_spreading_ = false;
+  std::pair<tenant_id, collection_id> last_claim_;
   std::map<tenant_id, std::int64_t> not_before_us_;  ///< after it has failed
 };
 

@@ -3,7 +3,6 @@
 #include "actors/client/refusal.hpp"
 #include "actors/data/collection_state.hpp"
 #include "actors/data/write_split.hpp"
-#include "actors/sharding/inner_request.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/log/entry_codec.hpp"
@@ -102,7 +101,7 @@ shard_call spread_writer::write_call(shard_call to, std::vector<operation> ops, 
   return to;
 }
 
-spread_writer::reply<spread_writer::at_home> spread_writer::look(const collection_record& of, request_id request) {
+spread_writer::reply<spread_writer::at_home> spread_writer::look(const collection_record& of, std::string_view request_record) {
   auto read = [&]() -> result<at_home> {
     const write_overlay store(node_.kv);
     auto state = find_spread_state(store, of.owner, of.spread->first);
@@ -111,8 +110,8 @@ spread_writer::reply<spread_writer::at_home> spread_writer::look(const collectio
     const auto account = load_account(store, of.owner);
     if (!account) return account.error();
     at_home found{std::move(**state), account->value_or(tenant_record{}), {}};
-    if (request.is_nil()) return found;
-    const auto bytes = store.get(kv_family::meta, tenant_keyspace::of_verified_owner(of.owner).request_record(request));
+    if (request_record.empty()) return found;
+    const auto bytes = store.get(kv_family::meta, std::string(request_record));
     if (!bytes || !*bytes) return bytes ? result<at_home>(std::move(found)) : bytes.error();
     auto before = decode_outcome(**bytes);
     if (!before) return before.error();
@@ -131,7 +130,7 @@ spread_writer::reply<write_outcome> spread_writer::offer(log_entry entry, spread
     // The tenant, or the lead of its group, is changing hands.
     const auto code = done ? done->code : done.error().code;
     if ((code != ec::not_ready && code != ec::no_quorum) || steady_now_us() >= until_us || calls_.stopping()) co_return done;
-    co_await pause_for_us(20'000);
+    co_await sleep_for(std::chrono::milliseconds(20));
   }
 }
 
@@ -145,11 +144,11 @@ spread_writer::reply<write_outcome> spread_writer::take_step(tenant_id owner, sp
 
 // ---- a client's write ---------------------------------------------------------------------------------------------------
 
-spread_writer::reply<void> spread_writer::send(request_scope& scope, const collection_record& to, const write_command& command, at_home home,
+spread_writer::reply<void> spread_writer::send(call_context& scope, const collection_record& to, const write_command& command, at_home home,
                                                std::vector<part>& parts) {
-  const auto until_us = scope.http().deadline_steady_us;
+  const auto until_us = scope.deadline_us();
   const auto& limits = command.limits;
-  auto copies = read_write_concern(scope.http());
+  auto copies = scope.requested_write_concern();
   if (!copies) co_return copies.error();
   copies->copies = std::max<std::size_t>(copies->copies, to.config.write_consistency_factor);
   const auto key = command.request_key.empty() ? new_uuid_v4() : command.request_key;
@@ -178,8 +177,7 @@ spread_writer::reply<void> spread_writer::send(request_scope& scope, const colle
         if (done->code != ec::ok && !guessing && *one.answer && std::exchange((*one.answer)->wants, std::nullopt)) (*one.answer)->outcome = *done;
     }
     if (too_much || grants) {
-      const request_id none;
-      auto now = co_await look(to, none);
+      auto now = co_await look(to);
       if (!now) co_return now.error();
       home = std::move(*now);
     }
@@ -199,7 +197,7 @@ spread_writer::reply<void> spread_writer::send(request_scope& scope, const colle
   }
 }
 
-spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, const collection_record& to, std::shared_ptr<write_command> command) {
+spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, const collection_record& to, std::shared_ptr<write_command> command) {
   // It was made for a collection at home.
   if (std::ranges::any_of(command->ops, [](const auto& op) { return std::holds_alternative<copy_points_op>(op); })) co_return failure(ec::not_ready);
   const bool keyed = !command->request_key.empty();
@@ -210,7 +208,8 @@ spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, c
   entry.limits = command->limits;
   auto split = split_write(write_command{std::move(command->ops), command->request_key, 0, 1, command->by_filter, {}}, to.config.shard_count);
   if (split.parts.empty()) co_return write_outcome{};
-  auto home = co_await look(to, entry.request);
+  const auto request_record = entry.request.is_nil() ? std::string() : tenant_keyspace(scope.who()).request_record(entry.request);
+  auto home = co_await look(to, request_record);
   if (!home) co_return home.error();
   // Outcomes are remembered in the order in which they were before it was spread: a request may be repeated across that.
   const bool in_clients_order = home->state.shards_before == 1;
@@ -254,7 +253,7 @@ spread_writer::reply<write_outcome> spread_writer::write(request_scope& scope, c
   // Only what is whole is remembered: a repeated request goes on with the shards that have not done their part.
   if (refusal) entry.request = {};
   if (!entry.request.is_nil()) told.outcome = encode_outcome(all, entry.fingerprint);
-  const auto settled = co_await offer(std::move(entry), std::move(told), scope.http().deadline_steady_us - 100'000);
+  const auto settled = co_await offer(std::move(entry), std::move(told), scope.deadline_us() - 100'000);
   if (!settled || settled->code == ec::not_ready || in_doubt) co_return unconfirmed();
   if (settled->code != ec::ok) co_return settled;
   if (refusal && !has_items) co_return *refusal;
@@ -304,8 +303,7 @@ spread_writer::reply<void> spread_writer::recall(tenant_id owner, std::int64_t u
 }
 
 spread_writer::reply<void> spread_writer::catch_up(const collection_record& of, std::int64_t until_us) {
-  const request_id none;
-  const auto home = co_await look(of, none);
+  const auto home = co_await look(of);
   if (!home) co_return home.error();
   std::vector<spread_step::line> lines;
   std::vector<shard_call> calls;

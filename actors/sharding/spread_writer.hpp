@@ -16,7 +16,7 @@ class spread_writer {
   spread_writer(node_services& node, ledger& book, shard_calls& calls, metric_registry& metrics);
 
   /// As `spread_access` says.
-  reply<write_outcome> write(request_scope& scope, const collection_record& to, std::shared_ptr<write_command> command);
+  reply<write_outcome> write(call_context& scope, const collection_record& to, std::shared_ptr<write_command> command);
   reply<void> recall(tenant_id owner, std::int64_t until_us);
   /// The shards have the collection's settings, and its home knows what they hold.
   reply<void> catch_up(const collection_record& of, std::int64_t until_us);
@@ -29,9 +29,10 @@ class spread_writer {
  private:
   struct at_home;
   struct part;
-  reply<at_home> look(const collection_record& of, request_id request);
+  /// `request_record`: the key of a request's remembered outcome, if that is wanted.
+  reply<at_home> look(const collection_record& of, std::string_view request_record = {});
   /// Until each has an answer that is not for want of room.
-  reply<void> send(request_scope& scope, const collection_record& to, const write_command& command, at_home home, std::vector<part>& parts);
+  reply<void> send(call_context& scope, const collection_record& to, const write_command& command, at_home home, std::vector<part>& parts);
   /// A refusal is the outcome.
   reply<write_outcome> offer(log_entry entry, spread_step step, std::int64_t until_us);
   /// What the replies tell, for the shards in `lines`.

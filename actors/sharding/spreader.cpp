@@ -2,7 +2,6 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/data/write_split.hpp"
-#include "actors/sharding/inner_request.hpp"
 
 namespace waggle {
 namespace {
@@ -30,9 +29,9 @@ struct page {
 };
 
 /// `copied`: the last change of each shard that was read before; it goes on.
-result<page> read_changes(const kv_store& kv, const collection_record& of, std::vector<seq_no>& copied) {
+result<page> read_changes(const kv_store& kv, const tenant_context& who, const collection_record& of, std::vector<seq_no>& copied) {
   const auto at = kv.snapshot(of.owner);
-  const auto keys = tenant_keyspace::of_verified_owner(of.owner);
+  const tenant_keyspace keys(who);
   const collection_store store(kv, at.get(), of);
   page out;
   out.command.ops = {upsert_points_op{}, delete_points_op{}};
@@ -69,6 +68,7 @@ result<page> read_changes(const kv_store& kv, const collection_record& of, std::
 }  // namespace
 
 struct spreader::copying {
+  tenant_context who;
   collection_record record;
   spread_state state;
   std::vector<seq_no> copied;
@@ -88,12 +88,12 @@ boost::asio::awaitable<std::vector<result<shard_reply>>> spreader::call_shards(k
   return calls_.call_all(std::move(calls), in_time());
 }
 
-spreader::reply<void> spreader::spread(collection_record record, std::uint32_t shards) {
+spreader::reply<void> spreader::spread(tenant_context who, collection_record record, std::uint32_t shards) {
   // Group 0 is on every node, and has what all of them wait for. Collections begin in different groups.
   spread_step begin{spread_step::kind::begin, record.id};
   const auto offset = std::hash<tenant_id>{}(record.owner) % 1'000'003 + record.id.value;
   for (std::uint32_t s = 0; s < shards; ++s) begin.groups.emplace_back(static_cast<std::uint32_t>(1 + (offset + s) % (groups_.size() - 1)));
-  copying work{record, {}, std::vector<seq_no>(record.config.shard_count)};
+  copying work{who, record, {}, std::vector<seq_no>(record.config.shard_count)};
   for (const auto group : begin.groups) work.state.shards.push_back({group, {}, {}});
   const auto begun = co_await writer_.take_step(record.owner, std::move(begin), in_time());
   if (!begun) co_return begun.error();
@@ -135,7 +135,7 @@ spreader::reply<void> spreader::found_shards(copying& work) {
 spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t most, pool_kind where) {
   for (std::size_t changes = 0;;) {
     if (!groups_.leads(work.record.owner) || calls_.stopping()) co_return failure(ec::not_ready, "Another node leads the tenant now");
-    auto read = [&] { return read_changes(node_.kv, work.record, work.copied); };
+    auto read = [&] { return read_changes(node_.kv, work.who, work.record, work.copied); };
     auto next = co_await run_on(node_.rt, where, std::move(read));
     if (!next) co_return next.error();
     std::vector<shard_call> calls;
@@ -165,12 +165,12 @@ spreader::reply<void> spreader::build_graphs(const copying& work) {
 spreader::reply<void> spreader::cut_over(copying& work) {
   constexpr int hold_ms = 2000;
   const auto owner = work.record.owner;
-  inner_request request(owner, in_time());
+  call_context request(work.who, in_time());
   const auto finish = [&]() -> reply<void> {
     for (const auto until_us = steady_now_us() + 1000 * hold_ms; steady_now_us() < until_us;) {
-      const auto quiet = co_await db_.hold(request.scope, work.record.config.name, hold_ms);
+      const auto quiet = co_await db_.hold(request, work.record.config.name, hold_ms);
       if (!quiet || *quiet) break;
-      co_await pause_for_us(1000);
+      co_await sleep_for(std::chrono::milliseconds(1));
     }
     if (const auto copied = co_await copy_changes(work, 8 * page_changes, pool_kind::blocking); !copied) co_return copied.error();
     const auto replies = co_await call_shards(kind::look, owner, work.state, nullptr);
@@ -188,7 +188,7 @@ spreader::reply<void> spreader::cut_over(copying& work) {
     co_return done ? result<void>() : done.error();
   };
   const auto done = co_await finish();
-  if (!done) static_cast<void>(co_await db_.hold(request.scope, work.record.config.name, 0));
+  if (!done) static_cast<void>(co_await db_.hold(request, work.record.config.name, 0));
   co_return done;
 }
 

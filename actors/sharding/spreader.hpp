@@ -17,7 +17,7 @@ class spreader {
       : node_(node), db_(db), groups_(groups), calls_(calls), writer_(writer) {}
 
   /// Over `shards`, no fewer than it has. On the node that leads its tenant; it fails when that ends.
-  reply<void> spread(collection_record record, std::uint32_t shards);
+  reply<void> spread(tenant_context who, collection_record record, std::uint32_t shards);
   /// Its shards go, and its state unless it is serving: then its tenant is being erased.
   reply<void> drop(tenant_id owner, spread_state state);
 

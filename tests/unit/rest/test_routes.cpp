@@ -4,20 +4,68 @@
 #include <set>
 
 #include "base/json.hpp"
+#include "net/admin/services.hpp"
+#include "net/graphql_front/resolvers.hpp"
+#include "net/mcp/desk.hpp"
+#include "net/qdrant/handlers.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/openapi.hpp"
+#include "net/rest/route_schemas.hpp"
 #include "net/rest/routes.hpp"
 #include "storage/json/decoder.hpp"
 
 using namespace waggle;
 using namespace waggle::rest;
 
-TEST_CASE("every route has a permission, a function and a handler, and is listed once") {
+namespace {
+/// Without the group's services: no test here calls a handler.
+template <class... Groups>
+void add_unbound(route_table& table, const Groups&... groups) {
+  const auto add = [&table](const auto& group) {
+    for (const auto& row : group) table.add(row, list_collections);
+  };
+  (add(groups), ...);
+}
+
+const route_table& whole_table() {
+  static const node_state node;
+  static const auto whole = [] {
+    route_table table;
+    qdrant::add_routes(table, node);
+    add_graphql_routes(table);
+    add_unbound(table, identity_routes, audit_routes, usage_routes, tenant_admin_routes, transfer_routes, backup_routes,
+                cluster_backup_routes, cluster_routes, replication_routes, server_routes, mcp::endpoint_routes);
+    table.add(data_routes);
+    return table;
+  }();
+  return whole;
+}
+
+template <class Context, class... Permission>
+constexpr bool makes_data_route = std::is_constructible_v<route_row<handler_context>, const char*, const char*, Permission...,
+                                                          const char*, answer (*)(Context&), const char*, const char*>;
+static_assert(makes_data_route<handler_context, needs>);
+static_assert(!makes_data_route<handler_context> && !makes_data_route<handler_context, char>, "a route needs a permission");
+static_assert(!makes_data_route<backup_context, needs>, "a handler gets only its group's services");
+}  // namespace
+
+TEST_CASE("the order of routes does not depend on the order of their groups") {
+  CHECK(whole_table().all().front().path == "/");
+  CHECK(whole_table().match("POST", {"collections", "docs"}).allow == "GET, PUT, PATCH, DELETE");
+}
+
+TEST_CASE("a route is refused if it is there already, or has no schema") {
+  auto table = whole_table();
+  CHECK_THROWS(table.add({{"GET", "/collections/{other}", needs::nothing, "f", not_implemented, "", ""}}));
+  CHECK_THROWS(table.add({{"GET", "/undescribed", needs::read, "f", list_collections, "", ""}}));
+}
+
+TEST_CASE("every route has a permission, a function and a schema, and is listed once") {
   std::set<std::string> seen;
-  for (const auto& r : route_table()) {
+  for (const auto& r : whole_table().all()) {
     CHECK(std::string_view("PARWDCTO").find(r.permission) != std::string_view::npos);
     CHECK(!r.function.empty());
-    CHECK(static_cast<bool>(r.handler));
+    if (r.handler) CHECK_NOTHROW(schema_of(r));
     CHECK(r.path.front() == '/');
     CHECK(seen.insert(std::string(r.method) + ' ' + std::string(r.path)).second);
     json_parser parser;
@@ -26,29 +74,29 @@ TEST_CASE("every route has a permission, a function and a handler, and is listed
 }
 
 TEST_CASE("a literal part beats a parameter; values come decoded") {
-  CHECK(match_route("GET", {"collections", "empty"}).found->function == "list_empty_collections");
-  const auto m = match_route("GET", {"collections", "a b"});
+  CHECK(whole_table().match("GET", {"collections", "empty"}).found->function == "list_empty_collections");
+  const auto m = whole_table().match("GET", {"collections", "a b"});
   REQUIRE(m.found != nullptr);
   CHECK(m.values == std::vector<std::string>{"a b"});
-  CHECK(match_route("GET", {"collections", "c", "vectors", "copy"}).found->function == "get_vector");
+  CHECK(whole_table().match("GET", {"collections", "c", "vectors", "copy"}).found->function == "get_vector");
 }
 
 TEST_CASE("a wrong method names the right ones; an unknown path names none") {
-  const auto wrong = match_route("DELETE", {"search"});
+  const auto wrong = whole_table().match("DELETE", {"search"});
   CHECK(wrong.found == nullptr);
   CHECK(wrong.allow == "POST");
-  const auto unknown = match_route("GET", {"nothing", "here"});
+  const auto unknown = whole_table().match("GET", {"nothing", "here"});
   CHECK(unknown.found == nullptr);
   CHECK(unknown.allow.empty());
-  CHECK(match_route("GET", {"a", "b", "c", "d", "e", "f", "g"}).found == nullptr);
+  CHECK(whole_table().match("GET", {"a", "b", "c", "d", "e", "f", "g"}).found == nullptr);
 }
 
 TEST_CASE("the OpenAPI document is JSON and has every route that does something") {
   json_parser parser;
-  const auto text = openapi_json("1");
+  const auto text = openapi_json(whole_table(), "1");
   const auto doc = parser.parse(text);
   REQUIRE(doc.has_value());
-  for (const auto& r : route_table())
+  for (const auto& r : whole_table().all())
     if (r.handler != not_implemented) CHECK((*doc)["paths"][r.path].is_object());
 }
 

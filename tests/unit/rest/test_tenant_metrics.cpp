@@ -10,9 +10,8 @@ using namespace waggle::rest;
 
 namespace {
 void request(tenant_metrics& metrics, const tenant_id& who, std::string_view function) {
-  const auto routes = route_table();
-  const auto to = std::find_if(routes.begin(), routes.end(), [&](const auto& route) { return route.function == function; });
-  metrics.answered(who, *to, 200);
+  static std::map<std::string_view, endpoint_labels> by_function;
+  metrics.answered(who, by_function[function] = {"POST", "/search", function}, 200);
 }
 
 

@@ -18,10 +18,4 @@ inline bool was_removed(const member_book& book, std::uint64_t id) {
   return known && known->member.removed;
 }
 
-/// Null: it has no replica.
-inline const group_member* find_member(const std::vector<group_member>& all, std::uint64_t id) {
-  const auto it = std::find_if(all.begin(), all.end(), [id](const auto& m) { return m.id == id; });
-  return it == all.end() ? nullptr : &*it;
-}
-
 }  // namespace waggle

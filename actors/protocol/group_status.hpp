@@ -9,16 +9,10 @@
 #include <vector>
 
 #include "actors/runtime/async_event.hpp"
+#include "cluster/control/group_member.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle {
-
-/// A member as the leader knows it; the others know only who there is.
-struct group_member {
-  std::uint64_t id = 0;
-  bool votes = false;
-  std::uint64_t matched = 0;  ///< how far its log is the leader's
-};
 
 /// What the leader of a group tells nodes that have no part in it.
 struct group_news {

@@ -162,18 +162,6 @@ struct peer_said {
   std::uint64_t peer = 0;
   std::shared_ptr<const std::vector<std::string>> messages;
 };
-/// Who belongs to the group. The leader's only; answered when it is committed.
-struct change_member {
-  enum class act : std::uint8_t {
-    add,     ///< gets nothing yet
-    vote,    ///< gets the log, and votes when it has caught up
-    remove,
-    lead,    ///< is asked to take over; answered at once
-  };
-  act what = act::add;
-  std::uint64_t member = 0;
-  std::string address;  ///< to add
-};
 /// From the node that leads the group, where this one has no part in it.
 struct group_is_elsewhere {
   std::shared_ptr<const group_news> news;

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "net/peers/peer_identity.hpp"
+#include "cluster/control/peer_identity.hpp"
 
 namespace waggle {
 

@@ -1,7 +1,7 @@
 peer_files_deps = [control_dep, net_http_dep, openssl_dep]
 peer_files_lib = static_library('waggle_peer_files',
   custom_target(kwargs: async_unit, output: 'peer_files.unity.cpp', input: [
-    'first_contact.cpp', 'join.cpp', 'peer_identity.cpp']),
+    'first_contact.cpp', 'join.cpp']),
   include_directories: root_inc, dependencies: peer_files_deps)
 peer_files_dep = declare_dependency(link_with: peer_files_lib, dependencies: peer_files_deps)
 peers_deps = [cluster_dep, peer_files_dep]

@@ -1,4 +1,4 @@
-#include "net/peers/peer_identity.hpp"
+#include "cluster/control/peer_identity.hpp"
 
 #include <openssl/ec.h>
 #include <openssl/pem.h>
@@ -8,7 +8,6 @@
 #include <memory>
 
 #include "base/crypto.hpp"
-#include "net/http/tls.hpp"
 
 namespace waggle {
 namespace {
@@ -132,7 +131,9 @@ std::string first_certificate(const std::string& certificates) {
 }
 
 std::string digest_of_certificate(const std::string& certificate) {
-  return certificate_shown(read_certificate(certificate).get()).digest;
+  const auto read = read_certificate(certificate);
+  const memory out(BIO_new(BIO_s_mem()));
+  return read && out && i2d_X509_bio(out.get(), read.get()) == 1 ? sha256_hex(written(out)) : std::string();
 }
 
 }  // namespace waggle

@@ -137,6 +137,11 @@ using job_runner_actor = caf::typed_actor<
     /// This job asks for its slot, has been given a body to run, or has ended. The runner answers through the job.
     tells<std::shared_ptr<durable_job>>>;
 
+struct control_event;
+using cluster_controller_actor = caf::typed_actor<
+    /// A tick, or the end of a batch of effects: it takes the next step in membership, placement and tenant moves.
+    tells<control_event>>;
+
 }  // namespace waggle
 
 WAGGLE_MESSAGE(waggle::attach_shard)

@@ -1,11 +1,5 @@
 #include "actors/cluster_backup/cluster_calls.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
 
@@ -14,8 +8,7 @@ namespace {
 constexpr std::size_t part_bytes = 4u << 20;
 constexpr std::uint64_t held_bytes_max = std::uint64_t{1} << 30;  ///< of what is read into memory: a manifest, the control plane
 constexpr int call_timeout_ms = 30'000;
-constexpr std::int64_t answered_after_us = 2'000'000;  ///< that it goes on
-constexpr std::chrono::milliseconds call_poll_interval{2};
+constexpr std::chrono::seconds answered_after{2};  ///< that it goes on
 
 enum class state : std::uint8_t { done, at_work, failed };
 
@@ -93,18 +86,15 @@ cluster_calls::reply<std::string> cluster_calls::ask(std::uint64_t node, questio
   auto body = write(q);
   if (node == self()) co_return co_await answer(std::move(body));
   if (!lines_ || !lines_->reaches(node)) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " does not answer now");
-  http_client_request request;
-  request.body = std::move(body);
-  request.timeout_ms = call_timeout_ms;
-  auto reply = co_await lines_->call(node, "cluster-backup", std::move(request));
+  auto reply = co_await lines_->exchange(node, "cluster-backup", std::move(body), call_timeout_ms);
   if (!reply) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " does not answer now");
-  if (reply->status == 404) co_return failure(ec::conflict, "Node " + std::to_string(node) + " is of an earlier version, or has no backups (backup.enabled)");
-  if (reply->status != 200) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is not ready");
+  if (reply->status == peer_reply::unknown_method) co_return failure(ec::conflict, "Node " + std::to_string(node) + " is of an earlier version, or has no backups (backup.enabled)");
+  if (reply->status != peer_reply::ok) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is not ready");
   co_return std::move(reply->body);
 }
 
 cluster_calls::reply<std::string> cluster_calls::ask_for_work(std::uint64_t node, question q) {
-  while (!stopping_) {
+  while (!stop_) {
     const auto body = co_await ask(node, q);
     if (!body) co_return body.error();
     auto outcome = outcome_in(*body);
@@ -186,7 +176,7 @@ cluster_calls::reply<void> cluster_calls::check(std::uint64_t node, cluster_file
     out = std::move(*made);
   }
   for (std::uint64_t have = 0; have < facts.bytes;) {
-    if (stopping_) co_return failure(ec::shutting_down);
+    if (stop_) co_return failure(ec::shutting_down);
     const auto part = co_await read(node, file, have);
     if (!part && part.error().code == ec::not_ready) co_return part.error();
     if (!part || part->empty()) co_return damaged_file(file.name());
@@ -226,40 +216,27 @@ cluster_calls::reply<std::optional<std::string>> cluster_calls::carry_on(questio
   }
   const auto name = write(q);
   std::shared_ptr<work> mine;
-  bool fresh = false;
   {
     const std::lock_guard guard(lock_);
     auto& now = works_[name];
-    fresh = !now;
-    if (fresh) now = std::make_shared<work>();
+    if (!now) tasks_.spawn(run(std::move(q), now = std::make_shared<work>()));
     mine = now;
   }
-  if (fresh) boost::asio::co_spawn(rt_.context(0), run(std::move(q), mine), boost::asio::detached);
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  const auto until_us = system_clock().steady_us() + answered_after_us;
-  while (system_clock().steady_us() < until_us) {
-    std::optional<result<std::string>> outcome;
-    {
-      const std::lock_guard guard(mine->lock);
-      outcome = mine->outcome;
-    }
-    if (outcome) {
-      // Who asks again, because this answer was lost, has it done again: it may be.
-      const std::lock_guard guard(lock_);
-      works_.erase(name);
-      if (!*outcome) co_return outcome->error();
-      co_return std::move(**outcome);
-    }
-    pause.expires_after(call_poll_interval);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-  co_return std::nullopt;
+  auto waiting = mine->ended.wait([&mine] { return mine->done.load(); }, answered_after);
+  if (const bool done = co_await std::move(waiting); !done) co_return std::nullopt;
+  // Who asks again, because this answer was lost, has it done again: it may be.
+  const std::lock_guard guard(lock_);
+  works_.erase(name);
+  if (!mine->outcome) co_return mine->outcome.error();
+  co_return *mine->outcome;
 }
 
 boost::asio::awaitable<void> cluster_calls::run(question q, std::shared_ptr<work> mine) {
-  auto done = co_await do_work(q);
-  const std::lock_guard guard(mine->lock);
-  mine->outcome = std::move(done);
+  const std::shared_ptr<work> on_exit(mine.get(), [](work* one) {
+    one->done = true;
+    one->ended.notify();
+  });
+  mine->outcome = co_await do_work(q);
 }
 
 cluster_calls::reply<std::string> cluster_calls::do_work(const question& q) {

@@ -7,7 +7,8 @@
 #include <mutex>
 
 #include "actors/cluster_backup/tenant_packer.hpp"
-#include "net/peers/peer_lines.hpp"
+#include "actors/protocol/peer_rpc.hpp"
+#include "actors/runtime/task_group.hpp"
 #include "storage/backup/cluster_folder.hpp"
 
 namespace waggle {
@@ -25,8 +26,8 @@ class cluster_calls {
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
   /// `lines`: null where this node is alone; its number is 0 then.
-  cluster_calls(runtime& rt, peer_lines* lines, tenant_packer& packer, cluster_folder folder)
-      : rt_(rt), lines_(lines), packer_(packer), folder_(std::move(folder)) {}
+  cluster_calls(runtime& rt, peer_rpc* lines, tenant_packer& packer, cluster_folder folder, const std::atomic<bool>& stop)
+      : rt_(rt), lines_(lines), packer_(packer), folder_(std::move(folder)), stop_(stop) {}
   std::uint64_t self() const { return lines_ ? lines_->self() : 0; }
 
   /// NOT_READY: the node does not lead the tenant, or does not answer. CONFLICT: it is of an earlier version.
@@ -46,7 +47,6 @@ class cluster_calls {
 
   /// What another node asks.
   reply<std::string> answer(std::string question);
-  void stop() { stopping_ = true; }
 
  private:
   enum class kind : std::uint8_t { pack, unpack, read, list, remove };
@@ -57,8 +57,9 @@ class cluster_calls {
     std::string text;
   };
   struct work {
-    std::mutex lock;
-    std::optional<result<std::string>> outcome;
+    result<std::string> outcome = failure(ec::internal_error);  ///< stays so after an exception
+    std::atomic<bool> done{false};
+    async_event ended;
   };
   static std::string write(const question& q);
   static std::optional<question> read_question(std::string_view body);
@@ -72,10 +73,11 @@ class cluster_calls {
   reply<std::string> unpack_here(const question& q);
 
   runtime& rt_;
-  peer_lines* const lines_;
+  peer_rpc* const lines_;
   tenant_packer& packer_;
   const cluster_folder folder_;
-  std::atomic<bool> stopping_{false};
+  const std::atomic<bool>& stop_;
+  const task_group tasks_{rt_, "cluster_backup_calls"};
   std::mutex lock_;
   std::map<std::string, std::shared_ptr<work>> works_;  ///< by what was asked
 };

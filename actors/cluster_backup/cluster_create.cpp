@@ -72,8 +72,8 @@ cluster_keeper::reply<void> cluster_keeper::find_tenants(running& mine) {
     for (const auto& line : *page)
       if (!line.tenant.is_nil() || all.empty()) all.emplace_back().tenant = line.tenant;
     after = page->empty() ? std::nullopt : std::optional(page->back().tenant);
-  } while (after && !mine.stop);
-  mine.tenants = all.size();
+  } while (after && !mine.attempt.stopped());
+  mine.attempt.total = all.size();
   co_return result<void>();
 }
 
@@ -166,7 +166,7 @@ cluster_keeper::reply<void> cluster_keeper::finish(running& mine) {
     const auto written = write_whole(folder_.path({manifest.id, cluster_file_kind::manifest, {}, true}), encode_manifest(manifest));
     return written ? folder_.finish(manifest.id) : written.error();
   };
-  if (mine.stop) co_return failure(ec::shutting_down);
+  if (!mine.attempt.commit()) co_return failure(ec::shutting_down);
   co_return co_await run_blocking(with_.node.rt, std::move(write));
 }
 

@@ -2,11 +2,6 @@
 #include "actors/cluster_backup/cluster_keeper.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/jobs.hpp"
 #include "actors/runtime/lanes.hpp"
@@ -17,7 +12,7 @@ namespace waggle {
 namespace {
 constexpr std::int64_t hour_ms = 3'600'000;
 constexpr std::int64_t patience_us = 120'000'000;  ///< for somebody to lead a tenant
-constexpr std::chrono::milliseconds look_again{20};
+constexpr job_slot cluster_slot{job_class::cluster_backup};
 
 bool passes(ec code) {
   return code == ec::not_ready || code == ec::no_quorum || code == ec::shutting_down || code == ec::deadline_exceeded || code == ec::queue_full;
@@ -33,8 +28,8 @@ failure at_work(const cluster_job& other) {
 cluster_keeper::cluster_keeper(parts with)
     : with_(std::move(with)),
       folder_(with_.config.directory),
-      packer_({with_.node, with_.book, with_.roll, with_.bounds}),
-      calls_(with_.node.rt, with_.lines, packer_, folder_),
+      packer_({with_.node, with_.book, with_.roll, with_.bounds, with_.grants, with_.runners.stop_flag()}),
+      calls_(with_.node.rt, with_.lines, packer_, folder_, with_.runners.stop_flag()),
       started_ms_(with_.node.time.unix_ms()) {
   const auto gauge = [this](std::string_view name, std::string_view help, std::function<double()> now) {
     with_.metrics.family(metric_kind::gauge, std::string(name), std::string(help)).sampled({}, std::move(now));
@@ -69,11 +64,11 @@ cluster_keeper::reply<std::vector<cluster_job>> cluster_keeper::jobs() {
   };
   auto all = co_await run_blocking(with_.node.rt, std::move(read));
   if (!all) co_return all;
-  const std::lock_guard guard(lock_);
+  const auto now = with_.runners.find(cluster_slot);
   for (auto& job : *all)
-    if (now_ && now_->job.id == job.id && job.state == job_state::running) {
-      job.tenants = now_->tenants;
-      job.tenants_done = now_->done;
+    if (now && now->id == job.id && job.state == job_state::running) {
+      job.tenants = now->total;
+      job.tenants_done = now->done;
     }
   co_return all;
 }
@@ -88,8 +83,7 @@ cluster_keeper::reply<cluster_job> cluster_keeper::begin(cluster_job_kind kind, 
   if (!with_.all_understand()) co_return failure(ec::conflict, "A node of an earlier version is in the cluster, which can't help with that");
   const auto others = co_await jobs();
   if (!others) co_return others.error();
-  auto mine = std::make_shared<running>();
-  auto& job = mine->job;
+  cluster_job job;
   for (const auto& other : *others) {
     if (other.state == job_state::running) co_return at_work(other);
     if (other.kind == kind) job.succeeded_ms = other.succeeded_ms;
@@ -99,97 +93,64 @@ cluster_keeper::reply<cluster_job> cluster_keeper::begin(cluster_job_kind kind, 
   job.backup = std::move(backup);
   job.node = calls_.self();
   job.begun_ms = with_.node.time.unix_ms();
-  mine->source = source;
-  mine->manifest = std::move(manifest);
-  mine->tenants = job.tenants = mine->manifest.tenants.size();
-  if (const auto other = co_await take_turn(mine)) co_return at_work(*other);
-  const auto kept = co_await keep(job);
-  if (!kept) {
-    const std::lock_guard guard(lock_);
-    now_ = nullptr;
-    co_return kept.error();
+  job.tenants = manifest.tenants.size();
+  // Work that has ended on record may take a moment to leave.
+  auto claiming = with_.runners.claim(cluster_slot, std::chrono::seconds(1), job.id);
+  const auto claim = co_await std::move(claiming);
+  if (!claim) {
+    const auto all = co_await jobs();
+    const auto& other = all && !all->empty() ? *std::ranges::max_element(*all, {}, &cluster_job::begun_ms) : job;
+    co_return at_work(other);
   }
-  boost::asio::co_spawn(with_.node.rt.context(0), run(mine), boost::asio::detached);
+  claim->total = job.tenants;
+  if (const auto kept = co_await keep(job); !kept) co_return kept.error();
+  with_.runners.run(claim, [this, job, source, manifest = std::move(manifest)](durable_job& attempt) { return run({job, attempt, source, manifest}); });
   co_return job;
 }
 
-/// None: it is `mine` now. Work that has ended on record may take a moment to leave.
-boost::asio::awaitable<std::optional<cluster_job>> cluster_keeper::take_turn(turn mine) {
-  constexpr int looks_max = 50;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  std::optional<cluster_job> other;
-  for (int look = 0; look < looks_max; ++look) {
-    {
-      const std::lock_guard guard(lock_);
-      if (!now_) {
-        now_ = mine;
-        co_return std::nullopt;
-      }
-      other = now_->job;
-    }
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-  co_return other;
-}
-
-boost::asio::awaitable<void> cluster_keeper::run(turn mine) {
-  auto job = mine->job;
+cluster_keeper::reply<void> cluster_keeper::run(running mine) {
+  auto job = mine.job;
   result<void> outcome;
   if (job.kind == cluster_job_kind::backup)
-    outcome = co_await make(*mine);
+    outcome = co_await make(mine);
   else if (job.kind == cluster_job_kind::verify)
-    outcome = co_await check_all(*mine);
+    outcome = co_await check_all(mine);
   else
-    outcome = co_await bring_back(*mine);
-  job.tenants = mine->tenants;
-  job.tenants_done = mine->done;
-  job.missing = mine->manifest.missing();
-  job.end_with(outcome, !outcome && mine->stop && !stopping_, with_.node.time.unix_ms());
+    outcome = co_await bring_back(mine);
+  if (!outcome && mine.attempt.interrupted()) co_return outcome;
+  job.tenants = mine.attempt.total;
+  job.tenants_done = mine.attempt.done;
+  job.missing = mine.manifest.missing();
+  job.end_with(outcome, !outcome && mine.attempt.cancelled(), with_.node.time.unix_ms());
   const std::string_view what = name_of(job.kind);
   if (outcome)
     log_event(log_level::info, "backups", "work on a backup of the cluster is done", {{"kind", what}, {"backup", job.backup}, {"tenants", job.tenants}});
   else
     log_event(log_level::error, "backups", "work on a backup of the cluster did not succeed",
               {{"kind", what}, {"backup", job.backup}, {"why", job.error}, {"detail", outcome.error().log_text}});
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  // Neither a cancellation nor a fault ends this wait, and no outcome is an error of the attempt: the job must not run again.
   auto kept = co_await keep(job);
-  while (!kept && !stopping_) {
-    pause.expires_after(std::chrono::seconds(1));
-    co_await pause.async_wait(boost::asio::use_awaitable);
+  while (!kept && !with_.runners.stop_flag()) {
+    co_await sleep_for(std::chrono::seconds(1));
     kept = co_await keep(job);
   }
-  const std::lock_guard guard(lock_);
-  now_ = nullptr;
+  co_return result<void>();
 }
 
 cluster_keeper::reply<cluster_job> cluster_keeper::cancel() {
-  constexpr std::int64_t wait_us = 10'000'000;
-  turn mine;
-  {
-    const std::lock_guard guard(lock_);
-    mine = now_;
+  const auto mine = with_.runners.find(cluster_slot);
+  if (mine) {
+    mine->cancel();
+    static_cast<void>(co_await mine->wait(std::chrono::seconds(10)));
   }
-  if (!mine) {
-    auto all = co_await jobs();
-    if (!all) co_return all.error();
-    const auto last = std::ranges::max_element(*all, {}, &cluster_job::begun_ms);
-    if (last == all->end()) co_return failure(ec::job_not_found);
-    if (last->state == job_state::running) co_return at_work(*last);  // on a node that leads no more
-    co_return std::move(*last);
-  }
-  mine->stop = true;
-  const auto until_us = with_.node.time.steady_us() + wait_us;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (true) {
-    auto all = co_await jobs();
-    if (!all) co_return all.error();
-    const auto job = std::ranges::find(*all, mine->job.id, &cluster_job::id);
-    if (job == all->end()) co_return failure(ec::job_not_found);
-    if (job->state != job_state::running || with_.node.time.steady_us() > until_us) co_return std::move(*job);
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
+  auto all = co_await jobs();
+  if (!all) co_return all.error();
+  for (const auto& job : *all)
+    if (mine && job.id == mine->id) co_return job;
+  const auto last = std::ranges::max_element(*all, {}, &cluster_job::begun_ms);
+  if (last == all->end()) co_return failure(ec::job_not_found);
+  if (last->state == job_state::running) co_return at_work(*last);  // on a node that leads no more
+  co_return std::move(*last);
 }
 
 // ---- what there is ----------------------------------------------------------------------------------------------------
@@ -260,9 +221,8 @@ std::optional<std::uint64_t> cluster_keeper::leader_of(const tenant_id& tenant) 
 
 cluster_keeper::reply<void> cluster_keeper::where_led(running& mine, tenant_id tenant, std::function<reply<void>(std::uint64_t)> what) {
   const auto until_us = with_.node.time.steady_us() + patience_us;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   result<void> done = failure(ec::not_ready, "No node leads the tenant now");
-  while (!mine.stop) {
+  while (!mine.attempt.stopped()) {
     const auto leader = leader_of(tenant);
     if (leader) done = co_await what(*leader);
     if (done) co_return done;
@@ -271,8 +231,7 @@ cluster_keeper::reply<void> cluster_keeper::where_led(running& mine, tenant_id t
       why.message = "Tenant " + to_string(tenant) + ": " + why.message;
       co_return why;
     }
-    pause.expires_after(std::chrono::milliseconds(200));
-    co_await pause.async_wait(boost::asio::use_awaitable);
+    co_await mine.attempt.sleep(std::chrono::milliseconds(200));
   }
   co_return failure(ec::shutting_down);
 }
@@ -282,66 +241,56 @@ cluster_keeper::reply<void> cluster_keeper::for_each_tenant(running& mine, std::
   mine.outcome = {};
   auto lane = [this, &mine, &what] { return take_next(mine, what); };
   co_await run_lanes(std::min(lanes, mine.manifest.tenants.size()), std::move(lane));
-  if (mine.stop) co_return failure(ec::shutting_down);
+  if (mine.attempt.stopped()) co_return failure(ec::shutting_down);
+  if (mine.outcome && mine.attempt.done != mine.manifest.tenants.size()) co_return failure::internal("an exception ended the work on a tenant");
   co_return mine.outcome;
 }
 
 boost::asio::awaitable<void> cluster_keeper::take_next(running& mine, const std::function<reply<void>(std::size_t)>& what) {
-  while (mine.outcome && !mine.stop && mine.next < mine.manifest.tenants.size()) {
+  while (mine.outcome && !mine.attempt.stopped() && mine.next < mine.manifest.tenants.size()) {
     const auto done = co_await what(mine.next++);
     if (!done && mine.outcome) mine.outcome = done;
-    if (done) ++mine.done;
+    if (done) ++mine.attempt.done;
   }
 }
 
 // ---- by itself --------------------------------------------------------------------------------------------------------
 
-void cluster_keeper::start() { boost::asio::co_spawn(with_.node.rt.context(0), beat(), boost::asio::detached); }
-
-void cluster_keeper::stop() {
-  stopping_ = true;
-  packer_.stop();
-  calls_.stop();
-  const std::lock_guard guard(lock_);
-  if (now_) now_->stop = true;
+void cluster_keeper::start() {
+  with_.runners.resume(cluster_slot.type, std::chrono::seconds(2), [this] { return look_at_jobs(); }, [this](durable_job&) { return fail_lost_jobs(); });
 }
 
-boost::asio::awaitable<void> cluster_keeper::beat() {
-  constexpr std::chrono::seconds beat_every{2};
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    co_await look_at_jobs();
-    timer.expires_after(beat_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+bool cluster_keeper::may_be_lost(const cluster_job& job) const {
+  const auto& groups = with_.book.groups();
+  return job.state == job_state::running && (job.node == calls_.self() || (groups.leads(groups.control()) && with_.lines && !with_.lines->reaches(job.node)));
+}
+
+/// Runs in the cluster's slot, so no other job runs on this node.
+cluster_keeper::reply<void> cluster_keeper::fail_lost_jobs() {
+  auto all = co_await jobs();
+  if (!all) co_return all.error();
+  for (auto& job : *all) {
+    if (!may_be_lost(job)) continue;
+    const result<void> stopped = failure(ec::shutting_down, "Interrupted: the node that worked on it has stopped");
+    job.end_with(stopped, false, with_.node.time.unix_ms());
+    if (job.kind == cluster_job_kind::backup) failed_ = true;
+    if (const auto kept = co_await keep(job); !kept) co_return kept;
   }
+  co_return result<void>();
 }
 
-/// Ends what nobody works on any more, and begins the backup that is due.
-boost::asio::awaitable<void> cluster_keeper::look_at_jobs() {
+/// Finds what nobody works on any more, and begins the backup that is due.
+boost::asio::awaitable<std::vector<tenant_id>> cluster_keeper::look_at_jobs() {
   constexpr std::int64_t after_failure_ms = 600'000;
   const auto all = co_await jobs();
-  if (!all) co_return;
+  std::vector<tenant_id> lost;
+  if (!all) co_return lost;
   const auto& groups = with_.book.groups();
   const bool leads = groups.leads(groups.control());
   auto due_ms = started_ms_;
   bool busy = false;
-  for (auto job : *all) {
-    bool here = false;
-    {
-      const std::lock_guard guard(lock_);
-      here = now_ && now_->job.id == job.id;
-    }
-    const bool lost = !here && (job.node == calls_.self() || (leads && with_.lines && !with_.lines->reaches(job.node)));
-    if (job.state == job_state::running && lost) {
-      // It may have ended just now.
-      const auto again = co_await jobs();
-      if (!again) co_return;
-      const auto same = std::ranges::find(*again, job.id, &cluster_job::id);
-      if (same == again->end() || same->state != job_state::running) co_return;
-      const result<void> stopped = failure(ec::shutting_down, "Interrupted: the node that worked on it has stopped");
-      job.end_with(stopped, false, with_.node.time.unix_ms());
-      static_cast<void>(co_await keep(job));
-    }
+  for (const auto& job : *all) {
+    if (may_be_lost(job)) lost.assign(1, cluster_slot.owner);
     busy = busy || job.state == job_state::running;
     if (job.kind != cluster_job_kind::backup) continue;
     succeeded_ms_ = job.succeeded_ms;
@@ -350,10 +299,11 @@ boost::asio::awaitable<void> cluster_keeper::look_at_jobs() {
     due_ms = job.begun_ms + with_.config.every_hours * hour_ms;
     if (failed_) due_ms = std::min(due_ms, job.ended_ms + after_failure_ms);
   }
-  if (with_.config.every_hours == 0 || !leads || busy || with_.restoring.on() || with_.node.time.unix_ms() < due_ms) co_return;
+  if (with_.config.every_hours == 0 || !leads || busy || with_.restoring.on() || with_.node.time.unix_ms() < due_ms) co_return lost;
   const auto begun = co_await begin_backup("");
   if (!begun)
     log_event(log_level::warn, "backups", "the backup of the cluster that is due can't begin", {{"why", begun.error().message}});
+  co_return lost;
 }
 
 }  // namespace waggle

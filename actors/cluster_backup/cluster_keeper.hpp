@@ -1,6 +1,6 @@
 #pragma once
 // Backups of the whole cluster (ADR 0027): made, checked, brought back onto an empty cluster of any size. Coroutines; any worker's. One per node;
-// ends before the runtime does. Requests come to the node that leads group 0, which does the work with the help of those that lead the tenants.
+// it stops with the job runners. Requests come to the node that leads group 0, which does the work with the help of those that lead the tenants.
 //
 //   backup:  each tenant packed where it is led ─▶ its file comes here ─▶ control plane ─▶ manifest, last
 //   restore: all files checked ─▶ control plane, its tenants kept out ─▶ each tenant unpacked where it is led ─▶ let in
@@ -9,6 +9,7 @@
 
 #include "actors/client/node_records.hpp"
 #include "actors/cluster_backup/cluster_calls.hpp"
+#include "actors/jobs/job_runner.hpp"
 #include "cluster/control/member_book.hpp"
 #include "config/cluster_backup_settings.hpp"
 #include "metrics/metrics.hpp"
@@ -26,7 +27,7 @@ class cluster_keeper {
     ledger& book;
     node_records& records;
     tenant_roll& roll;
-    peer_lines* lines;  ///< null: this node is alone
+    peer_rpc* lines;  ///< null: this node is alone
     const member_book& members;
     cluster_backup_settings config;
     archive_reader::bounds bounds;
@@ -34,6 +35,8 @@ class cluster_keeper {
     metric_registry& metrics;
     std::function<bool()> all_understand;  ///< no node of an earlier version is left
     const restore_watch& restoring;
+    job_supervisor& runners;
+    const tenant_grants& grants;
   };
   explicit cluster_keeper(parts with);
 
@@ -66,24 +69,20 @@ class cluster_keeper {
   /// What another node asks.
   reply<std::string> answer(std::string question) { return calls_.answer(std::move(question)); }
   void start();
-  void stop();
 
  private:
-  /// What is at work here.
+  /// The state of one attempt.
   struct running {
     cluster_job job;  ///< as it began
-    std::atomic<bool> stop{false};
-    std::atomic<std::uint64_t> tenants{0}, done{0};
+    durable_job& attempt;  ///< counts progress in tenants
     std::uint64_t source = 0;  ///< node that has the files
     cluster_manifest manifest;
     // of the lanes, which are on one worker:
     std::size_t next = 0;
     result<void> outcome;
   };
-  using turn = std::shared_ptr<running>;
   reply<cluster_job> begin(cluster_job_kind kind, std::string backup, std::uint64_t source, cluster_manifest manifest);
-  boost::asio::awaitable<std::optional<cluster_job>> take_turn(turn mine);
-  boost::asio::awaitable<void> run(turn mine);
+  reply<void> run(running mine);
   reply<void> keep(const cluster_job& job);
   std::vector<std::uint64_t> nodes() const;
   /// Who leads the tenant; none: nobody now.
@@ -118,20 +117,19 @@ class cluster_keeper {
   reply<void> bring_control(running& mine, const std::vector<control_record>& saved, std::uint64_t from);
   reply<void> unpack_one(running& mine, const saved_tenant& tenant, const std::map<std::string, std::string>& standings);
 
-  boost::asio::awaitable<void> beat();
-  boost::asio::awaitable<void> look_at_jobs();
+  /// It is recorded as running, on this node or on one that does not answer.
+  bool may_be_lost(const cluster_job& job) const;
+  reply<void> fail_lost_jobs();
+  boost::asio::awaitable<std::vector<tenant_id>> look_at_jobs();
 
   const parts with_;
   const cluster_folder folder_;
   tenant_packer packer_;
   cluster_calls calls_;
-  std::atomic<bool> stopping_{false};
   const std::int64_t started_ms_;
   std::atomic<std::int64_t> succeeded_ms_{0};
   std::atomic<bool> failed_{false};
   std::atomic<std::uint64_t> missing_{0};
-  std::mutex lock_;
-  turn now_;  ///< none: nothing is at work here
 };
 
 }  // namespace waggle

@@ -130,7 +130,7 @@ cluster_keeper::reply<cluster_job> cluster_keeper::begin_restore(std::string bac
 cluster_keeper::reply<void> cluster_keeper::bring_back(running& mine) {
   const auto& id = mine.job.backup;
   if (const auto whole = co_await check_all(mine); !whole) co_return whole;
-  mine.done = 0;
+  mine.attempt.done = 0;
   cluster_file control{id, cluster_file_kind::control};
   const auto text = co_await calls_.read_all(mine.source, std::move(control), &mine.manifest.control);
   if (!text) co_return text.error();
@@ -208,7 +208,7 @@ cluster_keeper::reply<void> cluster_keeper::bring_control(running& mine, const s
   const auto users = co_await run_blocking(with_.node.rt, std::move(read));
   if (!users) co_return users.error();
   while (from < all.size()) {
-    if (mine.stop) co_return failure(ec::shutting_down);
+    if (mine.attempt.stopped()) co_return failure(ec::shutting_down);
     std::vector<operation> entry;
     for (std::size_t n = 0; n < records_per_entry && from < all.size(); ++n, ++from) {
       const auto& one = all[from];

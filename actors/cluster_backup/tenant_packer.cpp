@@ -9,16 +9,17 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint64_t small = 0;  ///< nobody waits for a turn: there are few tenants at a time
+constexpr auto own_pool = pool_kind::cluster_backup;  ///< all that takes long: tenants' own work and restores find theirs free
 
 saved_account account_of(const tenant_record& record) {
   const auto& used = record.now.total;
   return {record.month, record.month_requests, used.api_requests, used.search_count, used.cpu_us, used.bytes_in, used.bytes_out};
 }
 
-result<saved_tenant> write_file(const node_services& node, const std::string& backup, const tenant_id& tenant, const std::filesystem::path& into,
+result<saved_tenant> write_file(const node_services& node, const std::string& backup, const tenant_context& who, const std::filesystem::path& into,
                                 const work_watch& watch) {
-  auto view = tenant_view::take(node.kv, tenant, node.time.unix_ms());
+  const auto& tenant = who.tenant();
+  auto view = tenant_view::take(node.kv, who, node.time.unix_ms());
   if (!view) return view.error();
   if (const auto pinned = view->pin(node.pin_shards); !pinned) return pinned.error();
   saved_tenant out;
@@ -105,8 +106,19 @@ tenant_packer::reply<void> tenant_packer::wait_for_all(tenant_id tenant) {
 
 tenant_packer::reply<saved_tenant> tenant_packer::pack(std::string backup, tenant_id tenant, std::filesystem::path into) {
   if (const auto all = co_await wait_for_all(tenant); !all) co_return all.error();
-  auto write = [this, backup = std::move(backup), tenant, into = std::move(into)]() -> result<saved_tenant> {
-    auto written = write_file(with_.node, backup, tenant, into, work_watch(stopping_, nullptr, &pace_));
+  const auto granted = co_await with_.grants.grant(tenant);
+  if (!granted && granted.error().code != ec::tenant_not_found) co_return granted.error();
+  if (!granted) {
+    // It is being erased, and only its account remains.
+    const auto account = co_await with_.roll.account(tenant);
+    if (!account) co_return account.error();
+    saved_tenant erased;
+    erased.tenant = tenant;
+    if (*account) erased.account = account_of(**account);
+    co_return erased;
+  }
+  auto write = [this, backup = std::move(backup), who = *granted, into = std::move(into)]() -> result<saved_tenant> {
+    auto written = write_file(with_.node, backup, who, into, work_watch(with_.stop, nullptr, &pace_));
     if (written) return written;
     auto why = written.error();
     // Whose data is damaged holds up nobody else. An error of the disk, which has details that name the collection, may pass, or another node lead.
@@ -118,7 +130,7 @@ tenant_packer::reply<saved_tenant> tenant_packer::pack(std::string backup, tenan
     }
     return why;
   };
-  co_return co_await threads_.run(tenant, small, std::move(write), stopping_);
+  co_return co_await run_on(with_.node.rt, own_pool, std::move(write));
 }
 
 tenant_packer::reply<void> tenant_packer::unpack(std::string backup, saved_tenant saved, std::filesystem::path from) {
@@ -130,24 +142,26 @@ tenant_packer::reply<void> tenant_packer::unpack(std::string backup, saved_tenan
 }
 
 tenant_packer::reply<void> tenant_packer::bring_collections(const saved_tenant& saved, std::filesystem::path from) {
+  const auto who = co_await with_.grants.grant(saved.tenant);
+  if (!who) co_return failure(ec::not_ready, who.error().message);
   // An attempt that broke off may have left some.
-  if (const auto dropped = co_await entries_.drop_all_aside(saved.tenant); !dropped) co_return dropped;
+  if (const auto dropped = co_await entries_.drop_all_aside(*who); !dropped) co_return dropped;
   auto read = [this, from] {
     auto hashed = with_.bounds;
     hashed.hash = true;
-    return contents_of(archive_reader::open({from}, hashed), stopping_);
+    return contents_of(archive_reader::open({from}, hashed), with_.stop);
   };
-  const auto all = co_await threads_.run(saved.tenant, small, std::move(read), stopping_);
+  const auto all = co_await run_on(with_.node.rt, own_pool, std::move(read));
   if (!all) co_return all.error();
   auto open = [this, from] { return archive_reader::open({from}, with_.bounds); };
   const auto reader = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(open));
   if (!reader) co_return reader.error();
   for (const auto& one : *all)
-    if (const auto brought = co_await bring_one(saved, **reader, one); !brought) co_return brought;
+    if (const auto brought = co_await bring_one(*who, saved, **reader, one); !brought) co_return brought;
   co_return result<void>();
 }
 
-tenant_packer::reply<void> tenant_packer::bring_one(const saved_tenant& saved, archive_reader& reader, const archived_collection& one) {
+tenant_packer::reply<void> tenant_packer::bring_one(tenant_context who, const saved_tenant& saved, archive_reader& reader, const archived_collection& one) {
   const auto& name = one.config.name;
   if (!one.problem.empty()) co_return failure(ec::invalid_backup, "Collection '" + name + "': " + one.problem);
   auto is_like_saved = [this, &one](const collection_record& there) {
@@ -155,14 +169,14 @@ tenant_packer::reply<void> tenant_packer::bring_one(const saved_tenant& saved, a
       const auto line = line_to(with_.node, there);
       if (!line) return line.error();
       point_cursor points(with_.node.kv, there, *line);
-      const work_watch watch(stopping_, nullptr, &pace_);
+      const work_watch watch(with_.stop, nullptr, &pace_);
       const auto now = merkle_root_of(points, watch);
       if (!now) return now.error();
       return now->first == one.points && now->second == one.merkle_root;
     };
   };
-  auto look = [this, &saved, &name]() -> result<std::optional<collection_record>> {
-    auto all = collections_of(write_overlay(with_.node.kv), tenant_keyspace::of_verified_owner(saved.tenant));
+  auto look = [this, who, &name]() -> result<std::optional<collection_record>> {
+    auto all = collections_of(write_overlay(with_.node.kv), tenant_keyspace(who));
     if (!all) return all.error();
     for (auto& there : *all)
       if (there.config.name == name) return std::optional(std::move(there));
@@ -172,10 +186,10 @@ tenant_packer::reply<void> tenant_packer::bring_one(const saved_tenant& saved, a
   if (!there) co_return there.error();
   if (*there) {
     auto compare = is_like_saved(**there);
-    const auto same = co_await threads_.run(saved.tenant, small, std::move(compare), stopping_);
+    const auto same = co_await run_on(with_.node.rt, own_pool, std::move(compare));
     if (!same) co_return same.error();
     if (*same) {
-      if (const auto passed = co_await entries_.pour(reader, nullptr, stopping_); !passed) co_return passed;
+      if (const auto passed = co_await entries_.pour(reader, nullptr, with_.stop); !passed) co_return passed;
       co_return co_await adopt_uuid(**there, saved);
     }
     // Other tenants are kept out until they have everything.
@@ -185,14 +199,14 @@ tenant_packer::reply<void> tenant_packer::bring_one(const saved_tenant& saved, a
   auto config = one.config;
   const auto aside = co_await entries_.build_aside(saved.tenant, std::move(config));
   if (!aside) co_return aside.error();
-  if (const auto filled = co_await entries_.pour(reader, &*aside, stopping_); !filled) co_return filled;
+  if (const auto filled = co_await entries_.pour(reader, &*aside, with_.stop); !filled) co_return filled;
   if (!with_.book.groups().leads(saved.tenant)) co_return failure(ec::not_ready, "Another node leads the tenant now");
   auto compare = is_like_saved(*aside);
-  const auto same = co_await threads_.run(saved.tenant, small, std::move(compare), stopping_);
+  const auto same = co_await run_on(with_.node.rt, own_pool, std::move(compare));
   if (!same) co_return same.error();
   if (!*same) co_return failure(ec::invalid_backup, "Collection '" + name + "': what was built is not what was saved");
   const tenant_entries::belongings with{one.notes, one.ttl_seconds, one.aliases};
-  if (const auto placed = co_await entries_.take_place(*aside, name, there->has_value(), with); !placed) co_return placed.error();
+  if (const auto placed = co_await entries_.take_place(who, *aside, name, there->has_value(), with); !placed) co_return placed.error();
   auto now = *aside;
   now.config.name = name;
   now.uuid = *there ? (*there)->uuid : collection_uuid(saved.tenant, name);

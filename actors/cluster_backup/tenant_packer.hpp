@@ -6,6 +6,7 @@
 //   unpack: file read and checked ─▶ each collection built aside, compared, put in its place ─▶ usage as it was, none of it to be reported
 #include "actors/backup/backup_threads.hpp"
 #include "actors/backup/tenant_entries.hpp"
+#include "actors/client/tenant_grants.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "storage/backup/archive_reader.hpp"
 #include "storage/backup/cluster_manifest.hpp"
@@ -23,36 +24,32 @@ class tenant_packer {
     ledger& book;
     tenant_roll& roll;
     archive_reader::bounds bounds;
+    const tenant_grants& grants;
+    const std::atomic<bool>& stop;
   };
   explicit tenant_packer(parts with)
       : with_(std::move(with)),
-        entries_(with_.node, with_.book, unlimited_, stopping_),
+        entries_(with_.node, with_.book, unlimited_, with_.stop),
         pace_(0, [&rt = with_.node.rt] { return has_no_core_left(rt); }) {}
 
   /// NOT_READY: this node does not lead the tenant. TENANT_UNAVAILABLE: its data can't be read; a damaged collection is named.
   reply<saved_tenant> pack(std::string backup, tenant_id tenant, std::filesystem::path into);
   /// May be repeated: what is there already, point by point, stays. CONFLICT: a collection of that name has other points.
   reply<void> unpack(std::string backup, saved_tenant saved, std::filesystem::path from);
-  void stop() {
-    stopping_ = true;
-    threads_.stop();
-  }
 
  private:
   reply<void> wait_for_all(tenant_id tenant);
   reply<void> bring_collections(const saved_tenant& saved, std::filesystem::path from);
-  reply<void> bring_one(const saved_tenant& saved, archive_reader& reader, const archived_collection& one);
+  reply<void> bring_one(tenant_context who, const saved_tenant& saved, archive_reader& reader, const archived_collection& one);
   reply<void> adopt_uuid(const collection_record& placed, const saved_tenant& saved);
   reply<void> bring_usage(const std::string& backup, const saved_tenant& saved);
   /// HiveHub is not told again what it was told by the cluster that is gone.
   reply<void> settle_usage(tenant_id tenant);
 
   const parts with_;
-  std::atomic<bool> stopping_{false};
   default_limits unlimited_{tenant_limits{}};  ///< what a tenant had it gets back, whatever it may have now
   tenant_entries entries_;
   reading_pace pace_;
-  backup_threads threads_;  ///< all that takes long: tenants' own work and restores find theirs free
 };
 
 }  // namespace waggle

@@ -21,6 +21,7 @@ void standing_book::take(const std::vector<record_change>& changes) {
     known = {*read, change.value ? change.version : 0, change.version};
     any_.store(true, std::memory_order_release);
   }
+  changed.notify();
 }
 
 standing_book::entry standing_book::find(const tenant_id& tenant) const {

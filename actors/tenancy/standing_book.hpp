@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/runtime/async_event.hpp"
 #include "actors/tenancy/tenant_standing.hpp"
 #include "storage/apply/state_machine.hpp"
 
@@ -29,6 +30,8 @@ class standing_book {
   std::optional<limits_override> limits_of(const tenant_id& tenant, std::int64_t now_unix_ms) const;
   /// Those for which `wanted` holds.
   std::vector<tenant_id> select(const std::function<bool(const tenant_standing&)>& wanted) const;
+
+  mutable async_event changed;  ///< notified after each change
 
  private:
   mutable std::shared_mutex mutex_;

@@ -1,12 +1,8 @@
 #include "actors/tenancy/tenant_keeper.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
+#include "actors/jobs/job_output.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "actors/runtime/lanes.hpp"
@@ -153,29 +149,21 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::erase(tenant_id tenant, boo
   const auto decided = co_await change(tenant, std::move(decide));
   if (!decided || decided->state != tenant_state::deleting) co_return decided;
   if (with_.groups.leads(tenant)) {
-    auto waiting = std::make_shared<answers<tenant_standing>>(1);
-    begin_erasure(tenant, waiting);
-    co_await completion::wait(waiting, std::max(1, static_cast<int>((until_us - with_.node.time.steady_us()) / 1000)));
-    const auto own = waiting->take_one(ec::deadline_exceeded);
+    const auto job = with_.jobs.join_or_run({job_class::erasure, tenant}, erasure_);
+    const auto own = co_await output_of<tenant_standing>(job, wait_time(until_us - with_.node.time.steady_us()));
     if (own ? own->deletions > decided->deletions : own.error().code != ec::tenant_not_found) co_return own;
   }
   co_return co_await wait_for_erasure(tenant, decided->deletions, until_us);
 }
 
 tenant_keeper::reply<tenant_standing> tenant_keeper::wait_for_erasure(tenant_id tenant, std::uint64_t before, std::int64_t until_us) {
-  constexpr std::chrono::milliseconds look_again{20};
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (with_.node.time.steady_us() < until_us) {
-    auto now = with_.standings.find(tenant).standing;
-    if (now.deletions > before) {
-      auto as_it_is = [](tenant_standing&) { return result<void>(); };  // who writes it waits until all nodes show it
-      static_cast<void>(co_await change(tenant, std::move(as_it_is)));
-      co_return now;
-    }
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
-  co_return failure(ec::deadline_exceeded);
+  tenant_standing now;
+  auto erased = with_.standings.changed.wait([&] { return (now = with_.standings.find(tenant).standing).deletions > before; },
+                                             wait_time(until_us - with_.node.time.steady_us()));
+  if (const bool in_time = co_await std::move(erased); !in_time) co_return failure(ec::deadline_exceeded);
+  auto as_it_is = [](tenant_standing&) { return result<void>(); };  // who writes it waits until all nodes show it
+  static_cast<void>(co_await change(tenant, std::move(as_it_is)));
+  co_return now;
 }
 
 tenant_keeper::reply<void> tenant_keeper::erase_at(tenant_id tenant, std::int64_t unix_ms, bool delete_backups) {
@@ -189,40 +177,31 @@ tenant_keeper::reply<void> tenant_keeper::erase_at(tenant_id tenant, std::int64_
   };
   const auto changed = co_await change(tenant, std::move(edit));
   if (!changed) co_return changed.error();
-  if (unix_ms <= with_.node.time.unix_ms() && with_.groups.leads(tenant)) begin_erasure(tenant, nullptr);
+  if (unix_ms <= with_.node.time.unix_ms() && with_.groups.leads(tenant)) with_.jobs.join_or_run({job_class::erasure, tenant}, erasure_);
   co_return result<void>();
 }
 
-void tenant_keeper::begin_erasure(const tenant_id& tenant, done waiting) {
-  {
-    const std::lock_guard guard(lock_);
-    const auto [running, first] = running_.try_emplace(tenant);
-    if (waiting) running->second.push_back(std::move(waiting));
-    if (!first) return;
-  }
-  boost::asio::co_spawn(with_.node.rt.context(0), run_erasure(tenant), boost::asio::detached);
-}
-
-boost::asio::awaitable<void> tenant_keeper::run_erasure(tenant_id tenant) {
+tenant_keeper::reply<void> tenant_keeper::run_erasure(durable_job& job) {
+  const auto tenant = job.slot.owner;
   const auto before = with_.standings.find(tenant).standing.deletions;
-  result<tenant_standing> outcome = failure(ec::conflict);
-  for (int attempt = 0; attempt < changes_max && !outcome && outcome.error().code == ec::conflict; ++attempt) outcome = co_await carry_out(tenant, before);
+  // Refused if an attempt threw while the tenant was barred. That is undone below, and the next scan resumes the erasure.
+  const auto who = co_await with_.grants.grant(tenant);
+  result<tenant_standing> outcome = who ? failure(ec::conflict) : who.error();
+  for (int attempt = 0; who && attempt < changes_max && !outcome && outcome.error().code == ec::conflict; ++attempt)
+    outcome = co_await carry_out(job, *who, before);
   if (!outcome) {
     admit_tenant admit{tenant};  // another node may finish it; until then the door keeps everybody out
     static_cast<void>(co_await tell_directory(std::move(admit)));
   }
-  if (!outcome && outcome.error().code != ec::tenant_not_found)
+  if (!outcome && outcome.error().code != ec::tenant_not_found && !job.stopped())
     log_event(log_level::error, "tenants", "a tenant's erasure did not finish; whoever leads the tenant goes on with it",
               {{"tenant", to_string(tenant)}, {"why", outcome.error().log_text + outcome.error().message}});
-  std::vector<done> waiting;
-  {
-    const std::lock_guard guard(lock_);
-    waiting = std::move(running_.extract(tenant).mapped());
-  }
-  for (auto& w : waiting) w->put(0, outcome);
+  co_return set_output(job, std::move(outcome));
 }
 
-tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant, std::uint64_t before) {
+tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job, tenant_context who, std::uint64_t before) {
+  const auto tenant = who.tenant();
+  if (const bool going = co_await job.checkpoint(); !going) co_return failure(ec::shutting_down);
   auto fence = [before, now = with_.node.time.unix_ms()](tenant_standing& s) {
     if (const auto due = std::exchange(s.delete_at_ms, 0); due > 0 && due <= now) begin_deleting(s, now);
     return unless_over(s, before);
@@ -239,12 +218,13 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant,
   std::shared_ptr<void> no_backups;  // a restore would bring back what goes now
   bool done_with_backups = !end_backups_ || standing->delete_backups;
   if (end_backups_) {
-    auto ended = co_await end_backups_(tenant, standing->delete_backups);
-    while (!ended && ended.error().code == ec::conflict && !stopping_) ended = co_await end_backups_(tenant, standing->delete_backups);
+    auto ended = co_await end_backups_(who, standing->delete_backups);
+    while (!ended && ended.error().code == ec::conflict && !job.stopped()) ended = co_await end_backups_(who, standing->delete_backups);
     if (!ended) co_return ended.error();
     no_backups = std::move(*ended);
   }
 
+  if (job.stopped()) co_return failure(ec::shutting_down);
   const auto account = co_await with_.roll.account(tenant);
   if (!account) co_return account.error();
   // On record before it happens: a second attempt finds nothing to count. Once that is written, the account is known to be of this erasure.
@@ -256,19 +236,19 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(tenant_id tenant,
   if (standing = co_await change(tenant, std::move(note)); !standing) co_return standing.error();
   // Whoever begins to spread a collection from here on takes new ids, and the entry of the erasure is refused.
   if (held.annexes != 0)
-    if (const auto gone = co_await erase_annexes(tenant, held.annexes); !gone) co_return gone.error();
+    if (const auto gone = co_await erase_annexes(who, held.annexes); !gone) co_return gone.error();
   auto erased = co_await enter_erasure(tenant, held.last_collection);
   if (!erased && erased.error().code == ec::tenant_unavailable) {
-    if (const auto gone = co_await drop_unusable(tenant); !gone) co_return gone.error();
+    if (const auto gone = co_await drop_unusable(who); !gone) co_return gone.error();
     done_with_backups = !end_backups_;  // its account could not say so
     erased = co_await enter_erasure(tenant, held.last_collection);
   }
   if (!erased) co_return erased.error();
   end_tenant end{tenant};
   if (const auto ended = co_await tell_directory(std::move(end)); !ended) co_return ended.error();
-  auto removed = co_await remove_from_disk(tenant, erased->index);
+  auto removed = co_await remove_from_disk(who, erased->index);
   // Somebody still reads it, as a backup of the whole cluster does.
-  while (!removed && removed.error().code == ec::not_ready && !stopping_) removed = co_await remove_from_disk(tenant, erased->index);
+  while (!removed && removed.error().code == ec::not_ready && !job.stopped()) removed = co_await remove_from_disk(who, erased->index);
   if (removed && with_.node.peers) removed = co_await note_cleaned(tenant, standing->deletions + 1);
   if (!removed) co_return removed.error();
   // Until it is `deleted` the door keeps everybody out.
@@ -300,11 +280,11 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::finish_erasure(tenant_id te
   co_return standing;
 }
 
-tenant_keeper::reply<void> tenant_keeper::erase_annexes(tenant_id tenant, std::uint64_t in_groups) {
-  result<void> done = co_await drop_shards_(tenant);
+tenant_keeper::reply<void> tenant_keeper::erase_annexes(tenant_context who, std::uint64_t in_groups) {
+  result<void> done = co_await drop_shards_(who);
   std::vector<tenant_id> annexes;
   for (const auto& group : with_.groups)
-    if (done && (in_groups >> group.id.value & 1) != 0) annexes.push_back(annex_of(tenant, group.id, with_.groups.size()));
+    if (done && (in_groups >> group.id.value & 1) != 0) annexes.push_back(annex_of(who.tenant(), group.id, with_.groups.size()));
   const auto erase_one = [&](tenant_id annex) -> boost::asio::awaitable<void> {
     std::string no_key;
     const auto erased = co_await erase(annex, false, std::move(no_key), limits::ask_deadline_ms_max);
@@ -337,18 +317,18 @@ tenant_keeper::reply<key_ring::rotation> tenant_keeper::change_operator_key() {
 }
 
 /// No entry reaches a database that is damaged. It goes as it is; what is left is an account, which can be erased like any other.
-tenant_keeper::reply<void> tenant_keeper::drop_unusable(tenant_id tenant) {
+tenant_keeper::reply<void> tenant_keeper::drop_unusable(tenant_context who) {
+  const auto tenant = who.tenant();
   const request_id once;
   count_reads_op nothing;  // all that the log has about the tenant is before this
   const auto now = co_await with_.book.enter_reads(with_.groups.home_of(tenant).id, std::move(nothing), once);
   if (!now) co_return now.error();
   end_tenant end{tenant};
   if (const auto ended = co_await tell_directory(std::move(end)); !ended) co_return ended.error();
-  co_return co_await remove_from_disk(tenant, now->index);
+  co_return co_await remove_from_disk(who, now->index);
 }
 
 boost::asio::awaitable<void> tenant_keeper::exchange_state(group_id group, std::function<result<void>()> how, bool only_dismissed) {
-  constexpr std::chrono::milliseconds look_again{10};
   close_group close{group};
   const auto awake = co_await ask<std::vector<tenant_id>>(with_.node.rt, with_.directory, std::move(close), limits::ask_deadline_ms_max);
   if (awake)
@@ -357,11 +337,12 @@ boost::asio::awaitable<void> tenant_keeper::exchange_state(group_id group, std::
       static_cast<void>(co_await tell_directory(std::move(end)));
     }
   auto done = std::make_shared<std::atomic<bool>>(false);
-  auto once = [how = std::move(how), done]() -> result<void> {
+  auto once = [this, how = std::move(how), done]() -> result<void> {
     if (*done) return {};
     try {
       auto outcome = how();
       if (outcome) *done = true;
+      exchanged_.notify();
       return outcome;
     } catch (const std::exception& thrown) {  // the group would wait for ever
       failure why(ec::io_error);
@@ -372,17 +353,14 @@ boost::asio::awaitable<void> tenant_keeper::exchange_state(group_id group, std::
   waggle::exchange_state exchange{std::make_shared<const std::function<result<void>()>>(std::move(once)), only_dismissed};
   const auto begun = co_await ask<bool>(with_.node.rt, with_.groups.find(group)->actor, std::move(exchange), limits::ask_deadline_ms_max);
   const bool refused = !begun && begun.error().code == ec::conflict;
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!refused && !*done && !stopping_) {
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
+  auto exchanged = exchanged_.wait([&] { return refused || *done || tasks_.cancelled(); }, no_timeout);
+  co_await std::move(exchanged);
   with_.node.accounts.forget([&](const tenant_id& tenant) { return with_.groups.home_of(tenant).id == group; });
   reopen_group reopen{group};
   static_cast<void>(co_await tell_directory(std::move(reopen)));
 }
 
-// ---- the node's start and beat ----------------------------------------------------------------------------------------
+// ---- the node's start and stop ----------------------------------------------------------------------------------------
 
 result<void> tenant_keeper::open() {
   const auto list = with_.records.read(standings_space);
@@ -393,29 +371,19 @@ result<void> tenant_keeper::open() {
 
 void tenant_keeper::start() {
   resume_purges();
-  boost::asio::co_spawn(with_.node.rt.context(0), beat(), boost::asio::detached);
-  if (with_.node.peers) boost::asio::co_spawn(with_.node.rt.context(0), clean_up_now_and_then(), boost::asio::detached);
-}
-
-boost::asio::awaitable<void> tenant_keeper::beat() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
+  auto due = [this]() -> boost::asio::awaitable<std::vector<tenant_id>> {
     const auto now = with_.node.time.unix_ms();
-    const auto due = with_.standings.select([&](const auto& s) { return s.state == tenant_state::deleting || (s.delete_at_ms > 0 && s.delete_at_ms <= now); });
-    for (const auto& tenant : due)
-      if (with_.groups.leads(tenant)) begin_erasure(tenant, nullptr);
-    timer.expires_after(beat_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
+    auto all = with_.standings.select([now](const auto& s) { return s.state == tenant_state::deleting || (s.delete_at_ms > 0 && s.delete_at_ms <= now); });
+    std::erase_if(all, [this](const tenant_id& tenant) { return !with_.groups.leads(tenant); });
+    co_return all;
+  };
+  with_.jobs.resume(job_class::erasure, beat_every, due, erasure_);
+  if (with_.node.peers) tasks_.every(beat_every, [this] { return clean_up(); });
 }
 
-boost::asio::awaitable<void> tenant_keeper::clean_up_now_and_then() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    co_await clean_up();
-    timer.expires_after(beat_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
+void tenant_keeper::stop() {
+  tasks_.cancel();
+  exchanged_.notify();
 }
 
 }  // namespace waggle

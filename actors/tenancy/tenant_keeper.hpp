@@ -1,6 +1,6 @@
 #pragma once
 // What operators and HiveHub do with a whole tenant: suspend, put to sleep, limit, erase. Coroutines; any worker's. One per
-// node; ends before the runtime does.
+// node; stopped before the runtime is.
 //
 //   erase: standing `deleting` (nobody gets in) ─▶ tenant barred ─▶ reads written down ─▶ erase_tenant in the log
 //          ─▶ actor ended ─▶ log forgotten ─▶ files removed, keys purged from the disk ─▶ standing `deleted`, receipt
@@ -12,11 +12,12 @@
 #include <filesystem>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <vector>
 
 #include "actors/client/node_records.hpp"
+#include "actors/client/tenant_grants.hpp"
 #include "actors/client/tenant_roll.hpp"
+#include "actors/jobs/job_runner.hpp"
 #include "actors/metering/usage_writer.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
@@ -40,6 +41,8 @@ class tenant_keeper {
     tenant_roll& roll;
     usage_writer& reads;
     std::string node_id;
+    job_supervisor& jobs;
+    const tenant_grants& grants;
   };
   explicit tenant_keeper(parts with) : with_(std::move(with)) {}
 
@@ -79,44 +82,41 @@ class tenant_keeper {
   void end_access_by(std::function<reply<void>(tenant_id)> how) { end_access_ = std::move(how); }
   /// Ends what is at work on a tenant's backups, and deletes them if they go with it: nothing else begins while what is given back lives.
   /// Before `start`.
-  using backup_end = std::function<reply<std::shared_ptr<void>>(tenant_id, bool delete_them)>;
+  using backup_end = std::function<reply<std::shared_ptr<void>>(tenant_context, bool delete_them)>;
   void end_backups_by(backup_end how) { end_backups_ = std::move(how); }
   /// Deletes this node's files of backups that are not on record, and were written before that moment. Before `start`.
   using backup_sweep = std::function<reply<void>(tenant_id, std::int64_t unix_ms)>;
   void sweep_backups_by(backup_sweep how) { sweep_backups_ = std::move(how); }
   /// Drops the shards that a tenant has in other groups; their annexes are erased after that, like tenants. Before `start`.
-  void drop_shards_by(std::function<reply<void>(tenant_id)> how) { drop_shards_ = std::move(how); }
+  void drop_shards_by(std::function<reply<void>(tenant_context)> how) { drop_shards_ = std::move(how); }
   /// Reads the standings. Blocking: before anybody is let in.
   result<void> open();
   /// Goes on with what was interrupted, and begins what is due.
   void start();
-  void stop() { stopping_ = true; }
+  void stop();
 
  private:
-  using done = std::shared_ptr<answers<tenant_standing>>;
   /// `edit` changes what stands now, or refuses.
   reply<tenant_standing> change(tenant_id tenant, std::function<result<void>(tenant_standing&)> edit);
   template <class Message>
   reply<bool> tell_directory(Message message) {
-    co_return co_await ask<bool>(with_.node.rt, with_.directory, std::move(message), limits::ask_deadline_ms_max);
+    return ask<bool>(with_.node.rt, with_.directory, std::move(message), limits::ask_deadline_ms_max);
   }
-  void begin_erasure(const tenant_id& tenant, done waiting);
-  boost::asio::awaitable<void> run_erasure(tenant_id tenant);
+  /// The job's output is the tenant's standing.
+  reply<void> run_erasure(durable_job& job);
   /// `before`: how many erasures the tenant has had. TENANT_NOT_FOUND: the next one is not due, or over. CONFLICT: begin again.
-  reply<tenant_standing> carry_out(tenant_id tenant, std::uint64_t before);
-  reply<void> erase_annexes(tenant_id tenant, std::uint64_t in_groups);
+  reply<tenant_standing> carry_out(durable_job& job, tenant_context who, std::uint64_t before);
+  reply<void> erase_annexes(tenant_context who, std::uint64_t in_groups);
   reply<write_outcome> enter_erasure(tenant_id tenant, collection_id last);
   reply<tenant_standing> finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups);
-  reply<void> drop_unusable(tenant_id tenant);
+  reply<void> drop_unusable(tenant_context who);
   /// What the tenant had up to that entry of its group leaves the log and the store; its directory, too, while it `is_barred`.
-  reply<void> remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred = true);
+  reply<void> remove_from_disk(tenant_context who, log_index erased_at, bool is_barred = true);
   /// When nobody reads the store as it was before `position` any more.
   boost::asio::awaitable<void> purge_again(tenant_id tenant, std::uint64_t position);
   void resume_purges();
   /// Until the node that leads the tenant has done it.
   reply<tenant_standing> wait_for_erasure(tenant_id tenant, std::uint64_t before, std::int64_t until_us);
-  boost::asio::awaitable<void> beat();
-  boost::asio::awaitable<void> clean_up_now_and_then();
   boost::asio::awaitable<void> clean_up();
   reply<void> clean_up_after(tenant_id tenant, standing_book::entry erased);
   /// In a cluster: this node's disk has nothing left of the tenant's n-th erasure.
@@ -127,12 +127,12 @@ class tenant_keeper {
   std::function<void(const tenant_id&, const tenant_standing&)> tell_ = [](const tenant_id&, const tenant_standing&) {};
   std::function<void(const tenant_id&)> forget_ = [](const tenant_id&) {};
   std::function<reply<void>(tenant_id)> end_access_;  ///< none where it gives none
-  std::function<reply<void>(tenant_id)> drop_shards_;  ///< none on a node that is alone
+  std::function<reply<void>(tenant_context)> drop_shards_;  ///< none on a node that is alone
   backup_end end_backups_;  ///< none where there are no backups
-  std::mutex lock_;
-  std::map<tenant_id, std::vector<done>> running_;  ///< erasures, and who waits for each
-  std::atomic<bool> stopping_{false};
-  /// Erasures of a tenant are counted by its standing. The first worker's.
+  const job_body erasure_ = [this](durable_job& job) { return run_erasure(job); };
+  const task_group tasks_{with_.node.rt, "tenant_cleanup"};
+  async_event exchanged_;  ///< a group's state was replaced, or the keeper stops
+  /// Erasures of a tenant are counted by its standing. Only `clean_up` uses this.
   struct cleaning {
     std::uint64_t done = 0;    ///< the one of which nothing is left here
     std::uint64_t seen = 0;    ///< the newest one

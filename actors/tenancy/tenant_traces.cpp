@@ -1,9 +1,5 @@
 // What an erased tenant has left on this node's disk goes: at once on the node that erases it, a beat later on the others. Each node keeps a note of
 // the erasures that it is done with, so neither a restart nor a change of the lead lets it pass one over.
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
 #include <fstream>
 #include <thread>
 
@@ -47,9 +43,9 @@ std::vector<std::filesystem::path> contents_of(const std::filesystem::path& dire
   return found;
 }
 
-result<void> purge(kv_store& kv, const tenant_id& tenant) {
+result<void> purge(kv_store& kv, const tenant_context& who) {
   // What HiveHub was told has lost the collections' names; what it was before is still on the disk. So are records of keys, users and backups.
-  for (const auto& [begin, end] : {tenant_route::reported(tenant), tenant_keyspace::node_records_range(""), tenant_keyspace::of_verified_owner(tenant).owner_range()})
+  for (const auto& [begin, end] : {tenant_route::reported(who.tenant()), tenant_keyspace::node_records_range(""), tenant_keyspace(who).owner_range()})
     if (auto purged = kv.purge(begin, end); !purged) return purged;
   return {};
 }
@@ -76,7 +72,8 @@ boost::asio::awaitable<void> tenant_keeper::stir(group_id group) {
   static_cast<void>(co_await with_.book.enter_reads(group, std::move(nothing), once));
 }
 
-tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log_index erased_at, bool is_barred) {
+tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_context who, log_index erased_at, bool is_barred) {
+  const auto tenant = who.tenant();
   forget_(tenant);
   // The logs of groups that it has left may still end in its writes.
   auto find_logs = [&kv = with_.node.kv, &groups = with_.groups, tenant, erased_at]() -> result<std::map<group_id, log_index>> {
@@ -96,13 +93,13 @@ tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log
   for (const auto& [group, upto] : *logs) {
     result<bool> forgotten = failure(ec::deadline_exceeded);
     for (int waited = 0; waited < limits::ask_deadline_ms_max && !forgotten && forgotten.error().code == ec::deadline_exceeded; waited += stir_every_ms) {
-      boost::asio::co_spawn(with_.node.rt.context(0), stir(group), boost::asio::detached);
+      tasks_.spawn(stir(group));
       forget_log message{upto};
       forgotten = co_await ask<bool>(with_.node.rt, with_.groups.find(group)->actor, std::move(message), stir_every_ms);
     }
     if (!forgotten) co_return forgotten.error();
   }
-  auto work = [this, &node = with_.node, tenant, erased_at, is_barred]() -> result<void> {
+  auto work = [this, &node = with_.node, who, tenant, erased_at, is_barred]() -> result<void> {
     // First the key: whatever stops this later, the data is noise. In a shared database it went with the entry of the erasure, and the tenant may
     // have come back since.
     if (const auto guard = guard_of(node.data_dir); guard && !node.kv.has_tenant_keys())
@@ -111,22 +108,21 @@ tenant_keeper::reply<void> tenant_keeper::remove_from_disk(tenant_id tenant, log
     // Nobody's erasure waits for another's backup.
     if (const auto now = node.kv.position(); node.kv.is_read_before(now)) {
       if (auto noted = write_note(note_of(node, unpurged, tenant, now)); !noted) return noted;
-      boost::asio::co_spawn(node.rt.context(0), purge_again(tenant, now), boost::asio::detached);
+      tasks_.supervise([this, tenant, now] { return purge_again(tenant, now); });
     }
-    if (auto purged = purge(node.kv, tenant); !purged) return purged;
+    if (auto purged = purge(node.kv, who); !purged) return purged;
     return is_barred ? remove_files(node.data_dir / to_string(tenant)) : result<void>();
   };
   co_return co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
 }
 
 boost::asio::awaitable<void> tenant_keeper::purge_again(tenant_id tenant, std::uint64_t position) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    timer.expires_after(std::chrono::seconds(1));
-    co_await timer.async_wait(boost::asio::use_awaitable);
-    auto work = [&node = with_.node, tenant, position]() -> result<void> {
+  while (co_await tasks_.sleep(std::chrono::seconds(1))) {
+    const auto granted = co_await with_.grants.grant(tenant);
+    if (!granted) continue;  // the erasure itself has not finished
+    auto work = [&node = with_.node, who = *granted, tenant, position]() -> result<void> {
       if (node.kv.is_read_before(position)) return failure(ec::not_ready);
-      auto purged = purge(node.kv, tenant);
+      auto purged = purge(node.kv, who);
       if (purged) std::filesystem::remove(note_of(node, unpurged, tenant, position));
       return purged;
     };
@@ -141,7 +137,7 @@ boost::asio::awaitable<void> tenant_keeper::purge_again(tenant_id tenant, std::u
 void tenant_keeper::resume_purges() {
   for (const auto& note : contents_of(with_.node.data_dir / "_node" / unpurged))
     if (tenant_id tenant; note.has_extension() && parse_uuid(note.stem().string(), tenant.bytes))
-      boost::asio::co_spawn(with_.node.rt.context(0), purge_again(tenant, std::strtoull(note.extension().c_str() + 1, nullptr, 10)), boost::asio::detached);
+      tasks_.supervise([this, tenant, note] { return purge_again(tenant, std::strtoull(note.extension().c_str() + 1, nullptr, 10)); });
 }
 
 tenant_keeper::reply<void> tenant_keeper::note_cleaned(tenant_id tenant, std::uint64_t deletion) {
@@ -172,6 +168,8 @@ tenant_keeper::reply<void> tenant_keeper::clean_up_after(tenant_id tenant, stand
   const auto noted = co_await run_blocking(with_.node.rt, std::move(look));
   if (!noted) co_return noted.error();
   if (*noted) co_return result<void>();
+  const auto who = co_await with_.grants.grant(tenant);
+  if (!who) co_return who.error();
   const auto& home = with_.groups.home_of(tenant);
   // It may come back at any moment: only what was there while it had no collection goes.
   const auto directory = with_.node.data_dir / to_string(tenant);
@@ -198,7 +196,7 @@ tenant_keeper::reply<void> tenant_keeper::clean_up_after(tenant_id tenant, stand
     if (const auto swept = co_await sweep_backups_(tenant, erased.standing.since_ms); !swept) co_return swept;
   // No more of the log than has to go: a member that lacks any of it needs a copy of the state. In group 0 the standing follows the erasure.
   const log_index erased_at(home.id == group_id{} ? erased.version - 1 : home.status->applied.load());
-  if (const auto removed = co_await remove_from_disk(tenant, erased_at, false); !removed) co_return removed;
+  if (const auto removed = co_await remove_from_disk(*who, erased_at, false); !removed) co_return removed;
   co_return co_await note_cleaned(tenant, erased.standing.deletions);
 }
 

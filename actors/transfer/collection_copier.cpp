@@ -9,15 +9,15 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t page_bytes = 512u << 10;
-constexpr std::size_t page_points = 512;
+constexpr std::size_t copy_page_bytes = 512u << 10;
+constexpr std::size_t copy_page_points = 512;
 constexpr std::uint64_t hashed_at_once = 10'000;  ///< others' long work waits for them
 constexpr int copies_max = 5;                      ///< of a collection that is written to meanwhile
 
 /// The next points, hashed as they go by. None: that was all.
 result<std::vector<point>> next_page(point_cursor& points, content_digest& hash) {
   std::vector<point> page;
-  for (std::size_t bytes = 0; bytes < page_bytes && page.size() < page_points;) {
+  for (std::size_t bytes = 0; bytes < copy_page_bytes && page.size() < copy_page_points;) {
     const auto p = points.next();
     if (!p) return p.error();
     if (!*p) break;
@@ -46,10 +46,10 @@ collection_copier::reply<collection_copier::content> collection_copier::hash(poi
       }
       return true;
     };
-    const auto more = co_await run_patiently(node_.rt, stop_, some);
+    const auto more = co_await run_patiently(node_.rt, job_, some);
     if (!more) co_return more.error();
     if (!*more) break;
-    if (stop_) co_return failure(ec::shutting_down);
+    if (job_.stopped()) co_return failure(ec::shutting_down);
   }
   const auto count = so_far.points();
   co_return content(count, so_far.take_hex());
@@ -62,7 +62,7 @@ collection_copier::reply<collection_copier::content> collection_copier::fill(con
   while (true) {
     if (const auto may = by.may_go_on(); !may) co_return may.error();
     auto read = [&points, &so_far] { return next_page(points, so_far); };
-    auto page = co_await run_patiently(node_.rt, stop_, read);
+    auto page = co_await run_patiently(node_.rt, job_, read);
     if (!page) co_return page.error();
     if (page->empty()) break;
     if (const auto written = co_await entries_.fill(aside, std::move(*page)); !written) co_return written.error();
@@ -102,14 +102,14 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
     done = there ? by.may_go_on() : result<void>(there.error());
   }
   if (done && written) {
-    auto measure = [&kv = node_.kv, &move] { return measure_stored(kv, move.from, move.source); };
+    auto measure = [this, &move] { return measure_stored(node_.kv, from_, move.source); };
     const auto now = co_await run_blocking(node_.rt, std::move(measure));
     if (!now || now->last_seqs != *written || now->record.updated_ms != source.updated_ms) done = failure(ec::precondition_failed);
   }
   if (done) done = co_await by.write_down(move);
   if (done) {
     const tenant_entries::belongings with{source.notes, source.ttl_seconds, source.aliases};
-    const auto taken = co_await entries_.take_place(*aside, move.name, false, with);
+    const auto taken = co_await entries_.take_place(to_, *aside, move.name, false, with);
     if (taken) co_return done;
     done = taken.error();
   }
@@ -123,7 +123,7 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
 
 // ---- handing over -----------------------------------------------------------------------------------------------------
 
-collection_copier::reply<collection_copier::sight> collection_copier::look_at(tenant_id owner, collection_id collection, std::int64_t now_ms) {
+collection_copier::reply<collection_copier::sight> collection_copier::look_at(tenant_context owner, collection_id collection, std::int64_t now_ms) {
   sight out;
   // First what tells of writes: the view may have more than that says, never less.
   auto measure = [&kv = node_.kv, owner, collection] { return measure_stored(kv, owner, collection); };
@@ -146,7 +146,7 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
       if (may.error().code == ec::tenant_not_found) static_cast<void>(co_await is_in_place(move));
       co_return may.error();
     }
-    const auto source = co_await look_at(move.from, move.source, node_.time.unix_ms());
+    const auto source = co_await look_at(from_, move.source, node_.time.unix_ms());
     if (!source) co_return source.error();
     const auto there = co_await is_in_place(move);
     if (!there) co_return there.error();
@@ -169,7 +169,7 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
 
 /// Both have it: a crash came between the two, or a write to the source.
 collection_copier::reply<bool> collection_copier::settle(const sight& source, collection_move& move) {
-  const auto copy = co_await look_at(move.owner, move.copy, source.view.now_ms());
+  const auto copy = co_await look_at(to_, move.copy, source.view.now_ms());
   if (!copy) co_return copy.error();
   if (!copy->record) co_return false;
   point_cursor theirs(source.view, *source.record), ours(copy->view, *copy->record);
@@ -189,7 +189,7 @@ collection_copier::reply<bool> collection_copier::settle(const sight& source, co
 
 collection_copier::reply<bool> collection_copier::is_in_place(collection_move& move) {
   if (move.copy.value == 0) co_return false;
-  auto look = [&kv = node_.kv, &move] { return find_stored(kv, move.owner, move.copy); };
+  auto look = [this, &move] { return find_stored(node_.kv, to_, move.copy); };
   const auto found = co_await run_blocking(node_.rt, std::move(look));
   if (!found) co_return found.error();
   if (*found) co_return true;

@@ -1,5 +1,5 @@
 #pragma once
-// One collection of a tenant becomes another tenant's, too, or only that one's. Coroutines; any number of jobs at a time; outlives them.
+// One collection of a tenant becomes another tenant's, too, or only that one's. Made by one attempt of a job.
 //
 //   a view of the store ─▶ built aside, through the target's log ─▶ same count and hash? ─▶ gets its name in one entry
 //                                   handing over: ─▶ the source goes in one entry, unless it was written to since the view ─▶ again
@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "actors/backup/tenant_entries.hpp"
+#include "actors/jobs/durable_job.hpp"
 #include "storage/backup/migration_plan.hpp"
 #include "storage/backup/tenant_view.hpp"
 
@@ -31,8 +32,8 @@ class collection_copier {
     std::function<result<void>()> may_go_on;
   };
 
-  collection_copier(node_services& node, ledger& book, limits_source& limits, const std::atomic<bool>& stop)
-      : node_(node), stop_(stop), entries_(node, book, limits, stop) {}
+  collection_copier(node_services& node, tenant_entries& entries, durable_job& job, tenant_context from, tenant_context to)
+      : node_(node), entries_(entries), job_(job), from_(from), to_(to) {}
 
   /// The target has the collection, whole, or nothing of it. COLLECTION_ALREADY_EXISTS.
   reply<void> copy(const tenant_view& view, const collection_record& source, collection_move& move, const employer& by);
@@ -50,7 +51,7 @@ class collection_copier {
     tenant_view view;
     std::optional<collection_record> record;  ///< none: it is gone
   };
-  reply<sight> look_at(tenant_id owner, collection_id collection, std::int64_t now_ms);
+  reply<sight> look_at(tenant_context owner, collection_id collection, std::int64_t now_ms);
   /// Of all that is still to come.
   reply<content> hash(point_cursor& points);
   /// The copy, while it has no name. Both sides were found to have the same.
@@ -61,8 +62,9 @@ class collection_copier {
   reply<bool> settle(const sight& source, collection_move& move);
 
   node_services& node_;
-  const std::atomic<bool>& stop_;
-  tenant_entries entries_;
+  tenant_entries& entries_;
+  durable_job& job_;
+  const tenant_context from_, to_;
 };
 
 }  // namespace waggle

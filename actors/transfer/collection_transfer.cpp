@@ -1,9 +1,5 @@
 #include "actors/transfer/collection_transfer.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/crypto.hpp"
@@ -21,9 +17,10 @@ bool passes(ec code) {
 }  // namespace
 
 collection_transfer::reply<void> collection_transfer::copy(std::string plan, collection_move& move, note write_down) {
+  if (!to_) co_return to_.error();
   if (book_.groups().home_of(move.owner).status->elsewhere)
     co_return failure(ec::conflict, "The tenant's shard is on other nodes: move it to the node that leads shard 0 first");
-  auto look = [&kv = node_.kv, &move] { return find_stored(kv, move.from, move.source); };
+  auto look = [this, &move] { return find_stored(node_.kv, from_, move.source); };
   const auto source = co_await run_blocking(node_.rt, std::move(look));
   if (!source) co_return source.error();
   if (!*source) co_return failure(ec::collection_not_found, "The collection is gone");
@@ -43,9 +40,9 @@ collection_transfer::reply<void> collection_transfer::copy(std::string plan, col
   const auto limits = co_await limits_.find(move.owner);
   if (move.digest.empty()) {
     if (const auto filled = co_await fill(**source, copy, limits.quota); !filled) co_return filled.error();
-    const auto there = co_await digest(**source);
+    const auto there = co_await digest(from_, **source);
     if (!there) co_return there.error();
-    const auto here = co_await digest(copy);
+    const auto here = co_await digest(*to_, copy);
     if (!here) co_return here.error();
     if (*there != *here) co_return failure(ec::conflict, "The copy has other points: source or copy was written to");
     move.digest = there->sha256.empty() ? "empty" : there->sha256;
@@ -66,7 +63,9 @@ collection_transfer::reply<void> collection_transfer::copy(std::string plan, col
 
 collection_transfer::reply<std::optional<collection_record>> collection_transfer::find_copy(std::string plan,
                                                                                             const collection_move& move) {
-  auto look = [&kv = node_.kv, owner = move.owner, id = move.copy, name = unfinished_name(plan, move.source)] {
+  if (!to_ && to_.error().code == ec::tenant_not_found) co_return std::nullopt;
+  if (!to_) co_return to_.error();
+  auto look = [&kv = node_.kv, owner = *to_, id = move.copy, name = unfinished_name(plan, move.source)] {
     return id.value > 0 ? find_stored(kv, owner, id) : find_stored(kv, owner, name);
   };
   co_return co_await run_blocking(node_.rt, std::move(look));
@@ -79,12 +78,12 @@ collection_transfer::reply<collection_record> collection_transfer::make_copy(std
     tenant_record account;
     stored_collection source;
   };
-  auto look = [&kv = node_.kv, owner = move.owner, name = move.name, &source]() -> result<room> {
+  auto look = [this, &kv = node_.kv, owner = *to_, name = move.name, &source]() -> result<room> {
     auto taken = find_stored(kv, owner, name);
     if (!taken) return taken.error();
-    auto account = load_account(write_overlay(kv), owner);
+    auto account = load_account(write_overlay(kv), owner.tenant());
     if (!account) return account.error();
-    auto size = measure_stored(kv, source.owner, source.id);
+    auto size = measure_stored(kv, from_, source.id);
     if (!size) return size.error();
     return room{taken->has_value(), account->value_or(tenant_record{}), std::move(*size)};
   };
@@ -117,11 +116,11 @@ collection_transfer::reply<void> collection_transfer::fill(const collection_reco
   const collection_store store(node_.kv, nullptr, source, *line);
   for (std::uint32_t s = 0; s < source.config.shard_count; ++s) {
     const shard_id shard(s);
-    auto last = [&kv = node_.kv, &copy, shard] { return last_id(kv, copy, shard); };
+    auto last = [this, &copy, shard] { return last_id(node_.kv, *to_, copy, shard); };
     auto after = co_await run_blocking(node_.rt, std::move(last));
     if (!after) co_return after.error();
-    while (!stop_) {
-      auto read = [&store, &source, shard, &after] { return next_points(store, source, shard, *after); };
+    while (!job_.stopped()) {
+      auto read = [this, &store, &source, shard, &after] { return next_points(store, from_, source, shard, *after); };
       auto page = co_await run_on(node_.rt, where, std::move(read));
       if (!page) co_return page.error();
       if (page->empty()) break;
@@ -135,13 +134,13 @@ collection_transfer::reply<void> collection_transfer::fill(const collection_reco
       if (!written) co_return written.error();
     }
   }
-  co_return stop_ ? failure(ec::shutting_down) : result<void>();
+  co_return job_.stopped() ? failure(ec::shutting_down) : result<void>();
 }
 
-collection_transfer::reply<point_digest> collection_transfer::digest(const collection_record& of) {
-  auto work = [this, &of] {
+collection_transfer::reply<point_digest> collection_transfer::digest(tenant_context owner, const collection_record& of) {
+  auto work = [this, owner, &of] {
     const auto line = line_to(node_, of);
-    return line ? digest_of(collection_store(node_.kv, nullptr, of, *line), of, stop_) : line.error();
+    return line ? digest_of(collection_store(node_.kv, nullptr, of, *line), owner, of, job_.stop_flag()) : line.error();
   };
   co_return co_await run_on(node_.rt, pool_kind::long_work, std::move(work));
 }
@@ -162,11 +161,11 @@ collection_transfer::reply<void> collection_transfer::drop_copy(std::string plan
 }
 
 collection_transfer::reply<void> collection_transfer::delete_source(const collection_move& move) {
-  auto look = [&kv = node_.kv, &move] { return find_stored(kv, move.from, move.source); };
+  auto look = [this, &move] { return find_stored(node_.kv, from_, move.source); };
   const auto source = co_await run_blocking(node_.rt, std::move(look));
   if (!source) co_return source.error();
   if (*source) {
-    const auto now = co_await digest(**source);
+    const auto now = co_await digest(from_, **source);
     if (!now) co_return now.error();
     if ((now->sha256.empty() ? "empty" : now->sha256) != move.digest)
       co_return failure(ec::conflict, "The collection was written to after it was copied; it is kept");
@@ -190,7 +189,7 @@ collection_transfer::reply<collection_summary> collection_transfer::hand_over(co
   const auto plan = sha256_hex(to_string(move.from)).substr(0, 32);
   // A half copy of an attempt that was interrupted is older than what was written since.
   if (const auto cleared = co_await drop_copy(plan, move); !cleared) co_return cleared.error();
-  auto measure = [&kv = node_.kv, &move] { return measure_stored(kv, move.from, move.source); };
+  auto measure = [this, &move] { return measure_stored(node_.kv, from_, move.source); };
   const auto before = co_await run_blocking(node_.rt, std::move(measure));
   if (!before) co_return before.error();
   const note nothing = [](collection_move) -> reply<void> { co_return result<void>(); };
@@ -213,7 +212,7 @@ collection_transfer::reply<collection_summary> collection_transfer::hand_over(co
     co_return given.error();
   }
   auto look = [this, &move]() -> result<collection_summary> {
-    auto record = find_stored(node_.kv, move.owner, move.copy);
+    auto record = find_stored(node_.kv, *to_, move.copy);
     if (!record) return record.error();
     if (!*record) return failure(ec::collection_not_found);
     return collection_reader(std::make_shared<const collection_record>(std::move(**record)), node_.kv, node_.time, {}).summary();
@@ -230,13 +229,11 @@ collection_transfer::reply<write_outcome> collection_transfer::enter(const tenan
   if (!std::holds_alternative<upsert_points_op>(part.ops.front())) entry.request.bytes = random_uuid_v4();
   entry.limits = allowed;
   entry.parts.push_back(std::move(part));
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (int attempt = 1;; ++attempt) {
-    if (stop_) co_return failure(ec::shutting_down);
+    if (job_.stopped()) co_return failure(ec::shutting_down);
     auto done = co_await book_.enter(entry, grows);
     if (done || !passes(done.error().code) || attempt == attempts_max) co_return done;
-    timer.expires_after(between_attempts);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await job_.sleep(between_attempts);
   }
 }
 

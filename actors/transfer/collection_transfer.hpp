@@ -1,6 +1,5 @@
 #pragma once
-// Gives a collection to another tenant, by copying it through the log. Coroutines of one job at a time;
-// outlives them.
+// Gives a collection to another tenant, by copying it through the log. Made for one collection, by the job that it is part of.
 //
 //   named "migration-…" ─▶ points, page by page ─▶ both sides have the same digest ─▶ renamed: now it is the owner's
 //
@@ -10,6 +9,7 @@
 
 #include "actors/client/ledger.hpp"
 #include "actors/data/collection_reader.hpp"
+#include "actors/jobs/durable_job.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/transfer/stored_collection.hpp"
@@ -24,8 +24,9 @@ class collection_transfer {
   /// Writes a move down; it is durable when this returns.
   using note = std::function<reply<void>(collection_move)>;
 
-  collection_transfer(node_services& node, ledger& book, limits_source& limits, const std::atomic<bool>& stop)
-      : node_(node), book_(book), limits_(limits), stop_(stop) {}
+  /// `to` is TENANT_NOT_FOUND for a tenant that is being erased: it gets nothing, and its erasure removes any copy.
+  collection_transfer(node_services& node, ledger& book, limits_source& limits, durable_job& job, tenant_context from, result<tenant_context> to)
+      : node_(node), book_(book), limits_(limits), job_(job), from_(from), to_(std::move(to)) {}
 
   /// `move` is noted as it changes. COLLECTION_ALREADY_EXISTS: the owner has one of that name. Any failure leaves what there is.
   reply<void> copy(std::string plan, collection_move& move, note write_down);
@@ -40,14 +41,16 @@ class collection_transfer {
   reply<std::optional<collection_record>> find_copy(std::string plan, const collection_move& move);
   reply<collection_record> make_copy(std::string plan, const collection_record& source, const collection_move& move);
   reply<void> fill(const collection_record& source, const collection_record& copy, const quota_limits& limits);
-  reply<point_digest> digest(const collection_record& of);
+  reply<point_digest> digest(tenant_context owner, const collection_record& of);
   /// Of the given part of a collection, or 0; tries again while the node can't write.
   reply<write_outcome> enter(const tenant_id& owner, collection_id collection, shard_ops part, quota_limits limits, bool grows);
 
   node_services& node_;
   ledger& book_;
   limits_source& limits_;
-  const std::atomic<bool>& stop_;
+  durable_job& job_;
+  const tenant_context from_;
+  const result<tenant_context> to_;
 };
 
 }  // namespace waggle

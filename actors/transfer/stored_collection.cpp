@@ -11,10 +11,8 @@ namespace {
 constexpr std::size_t page_bytes = 512u << 10;
 constexpr std::size_t page_points = 512;
 
-tenant_keyspace keys_of(const tenant_id& owner) { return tenant_keyspace::of_verified_owner(owner); }
-
-result<void> add_up(const kv_store& kv, stored_collection& to) {
-  const auto keys = keys_of(to.record.owner);
+result<void> add_up(const kv_store& kv, const tenant_context& owner, stored_collection& to) {
+  const auto keys = tenant_keyspace(owner);
   for (std::uint32_t s = 0; s < to.record.config.shard_count; ++s) {
     std::string bytes;
     const auto found = kv.get(kv_family::points, keys.counters(to.record.id, shard_id(s)), bytes);
@@ -40,51 +38,51 @@ void append_content(std::string& out, const point& p) {
 }
 }  // namespace
 
-result<std::vector<stored_collection>> stored_collections(const kv_store& kv, const tenant_id& owner) {
-  auto records = collections_of(write_overlay(kv), keys_of(owner));
+result<std::vector<stored_collection>> stored_collections(const kv_store& kv, const tenant_context& owner) {
+  auto records = collections_of(write_overlay(kv), tenant_keyspace(owner));
   if (!records) return records.error();
   std::vector<stored_collection> list;
   for (auto& record : *records) {
     auto& one = list.emplace_back();
     one.record = std::move(record);
-    if (auto counted = add_up(kv, one); !counted) return counted.error();
+    if (auto counted = add_up(kv, owner, one); !counted) return counted.error();
   }
   std::sort(list.begin(), list.end(), [](const auto& a, const auto& b) { return a.record.config.name < b.record.config.name; });
   return list;
 }
 
-result<std::optional<collection_record>> find_stored(const kv_store& kv, const tenant_id& owner, collection_id id) {
+result<std::optional<collection_record>> find_stored(const kv_store& kv, const tenant_context& owner, collection_id id) {
   std::string bytes;
-  const auto found = kv.get(kv_family::meta, keys_of(owner).collection_record(id), bytes);
+  const auto found = kv.get(kv_family::meta, tenant_keyspace(owner).collection_record(id), bytes);
   if (!found) return found.error();
   if (!*found) return std::optional<collection_record>();
   auto record = decode_collection(bytes);
   if (!record) return record.error();
-  if (record->owner != owner) return failure(ec::corrupt_data);
+  if (record->owner != owner.tenant()) return failure(ec::corrupt_data);
   return std::optional(std::move(*record));
 }
 
-result<std::optional<collection_record>> find_stored(const kv_store& kv, const tenant_id& owner, std::string_view name) {
+result<std::optional<collection_record>> find_stored(const kv_store& kv, const tenant_context& owner, std::string_view name) {
   std::string bytes;
-  const auto found = kv.get(kv_family::meta, keys_of(owner).name_record(name), bytes);
+  const auto found = kv.get(kv_family::meta, tenant_keyspace(owner).name_record(name), bytes);
   if (!found) return found.error();
   if (!*found) return std::optional<collection_record>();
   return find_stored(kv, owner, collection_id(tenant_keyspace::read_be64(bytes)));
 }
 
-result<stored_collection> measure_stored(const kv_store& kv, const tenant_id& owner, collection_id id) {
+result<stored_collection> measure_stored(const kv_store& kv, const tenant_context& owner, collection_id id) {
   auto record = find_stored(kv, owner, id);
   if (!record) return record.error();
   if (!*record) return failure(ec::collection_not_found);
   stored_collection one;
   one.record = std::move(**record);
-  if (auto counted = add_up(kv, one); !counted) return counted.error();
+  if (auto counted = add_up(kv, owner, one); !counted) return counted.error();
   return one;
 }
 
-result<std::vector<point>> next_points(const collection_store& store, const collection_record& of, shard_id shard,
+result<std::vector<point>> next_points(const collection_store& store, const tenant_context& owner, const collection_record& of, shard_id shard,
                                        const std::optional<std::string>& after) {
-  const auto keys = keys_of(of.owner);
+  const auto keys = tenant_keyspace(owner);
   auto [begin, end] = keys.range(of.id, shard, 'P');
   if (after) begin = keys.point(of.id, shard, *after) + '\0';
   std::vector<point> page;
@@ -105,8 +103,8 @@ result<std::vector<point>> next_points(const collection_store& store, const coll
   return page;
 }
 
-result<std::optional<std::string>> last_id(const kv_store& kv, const collection_record& of, shard_id shard) {
-  const auto [begin, end] = keys_of(of.owner).range(of.id, shard, 'P');
+result<std::optional<std::string>> last_id(const kv_store& kv, const tenant_context& owner, const collection_record& of, shard_id shard) {
+  const auto [begin, end] = tenant_keyspace(owner).range(of.id, shard, 'P');
   std::optional<std::string> last;
   const auto scanned = kv.scan_reverse(kv_family::points, begin, end, [&last](std::string_view key, std::string_view) {
     last.emplace(tenant_keyspace::rest(key));
@@ -116,13 +114,13 @@ result<std::optional<std::string>> last_id(const kv_store& kv, const collection_
   return last;
 }
 
-result<point_digest> digest_of(const collection_store& store, const collection_record& of, const std::atomic<bool>& stop) {
+result<point_digest> digest_of(const collection_store& store, const tenant_context& owner, const collection_record& of, const std::atomic<bool>& stop) {
   point_digest digest;
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) {
     std::optional<std::string> after;
     while (true) {
       if (stop) return failure(ec::shutting_down);
-      auto page = next_points(store, of, shard_id(s), after);
+      auto page = next_points(store, owner, of, shard_id(s), after);
       if (!page) return page.error();
       if (page->empty()) break;
       std::string text;

@@ -1,17 +1,12 @@
-#include "actors/backup/whole_view.hpp"
 #include "actors/transfer/tenant_copies.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <set>
 
+#include "actors/backup/whole_view.hpp"
 #include "actors/client/refusal.hpp"
+#include "actors/jobs/job_output.hpp"
 #include "actors/runtime/jobs.hpp"
-#include "actors/transfer/collection_transfer.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
@@ -30,10 +25,10 @@ struct target_state {
   usage_mark account;
 };
 
-result<target_state> state_of(const node_services& node, const tenant_id& target) {
+result<target_state> state_of(const node_services& node, const tenant_context& target) {
   const auto view = tenant_view::take(node.kv, target, node.time.unix_ms());
   if (!view) return view.error();
-  const auto account = load_account(write_overlay(node.kv), target);
+  const auto account = load_account(write_overlay(node.kv), target.tenant());
   if (!account) return account.error();
   target_state out;
   if (*account) out.account = (*account)->now;
@@ -58,19 +53,20 @@ std::string name_at(std::int64_t now_ms) {
   return name;
 }
 
-result<std::vector<collection_move>> moves_for(const node_services& node, const tenant_id& from, const tenant_id& to, const quota_limits& limits) {
+result<std::vector<collection_move>> moves_for(const node_services& node, const tenant_context& from, const std::optional<tenant_context>& to,
+                                               const quota_limits& limits) {
   const auto view = tenant_view::take(node.kv, from, node.time.unix_ms());
   if (!view) return view.error();
   if (view->collections().size() > collections_max) return failure(ec::payload_too_large, "More than 20000 collections can't be copied at once");
-  auto target = to.is_nil() ? result<target_state>(target_state()) : state_of(node, to);
+  auto target = to ? state_of(node, *to) : result<target_state>(target_state());
   if (!target) return target.error();
   std::vector<collection_move> moves;
   for (const auto& source : view->collections()) {
     auto& move = moves.emplace_back();
     move.source = source.record.id;
     move.name = source.record.config.name;
-    move.from = from;
-    move.owner = to;
+    move.from = from.tenant();
+    if (to) move.owner = to->tenant();
     move.points = source.points;
     if (const auto taken = taken_name(source.record, target->names); !taken.empty()) {
       move.status = move_status::skipped;
@@ -99,7 +95,7 @@ tenant_copies::tenant_copies(parts with)
     : with_(std::move(with)),
       ended_(with_.metrics.family(metric_kind::counter, "waggle_tenant_copies_total", "Clones, transfers and exports of tenants that have ended",
                                   {"type", "result"})),
-      copier_(with_.node, with_.book, with_.limits, stopping_) {
+      entries_(with_.node, with_.book, with_.limits, with_.jobs.stop_flag()) {
   export_folder::remove_unfinished(with_.exports);  // before anybody can ask for one
 }
 
@@ -160,9 +156,17 @@ tenant_copies::reply<copy_job> tenant_copies::plan(tenant_id from, copy_wish wis
     co_return failure(ec::conflict, "The two tenants' data are on different nodes: `wagglectl move " + to_string(wish.target) + " --to " + here +
                                         "` brings them together, then ask again");
   }
+  const auto source = co_await with_.grants.grant(from);
+  if (!source) co_return source.error();
+  std::optional<tenant_context> target;
   tenant_limits limits;
-  if (wish.kind != copy_kind::files) limits = co_await with_.limits.find(wish.target);
-  auto look = [this, from, &wish, &limits] { return moves_for(with_.node, from, wish.target, limits.quota); };
+  if (wish.kind != copy_kind::files) {
+    const auto granted = co_await with_.grants.grant(wish.target);
+    if (!granted) co_return granted.error();
+    target = *granted;
+    limits = co_await with_.limits.find(wish.target);
+  }
+  auto look = [this, &source, &target, &limits] { return moves_for(with_.node, *source, target, limits.quota); };
   auto moves = co_await run_blocking(with_.node.rt, std::move(look));
   if (!moves) co_return moves.error();
   copy_job job;
@@ -205,26 +209,13 @@ tenant_copies::reply<copy_job> tenant_copies::begin(tenant_id from, const copy_w
 }
 
 tenant_copies::reply<copy_job> tenant_copies::run(tenant_id from, copy_wish wish, int deadline_ms) {
-  constexpr std::chrono::milliseconds look_again{5};
   const auto until_us = with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms;
   auto job = co_await begin(from, wish);
   if (!job) co_return job.error();
   if (job->ended_ms == 0) {
-    const auto mine = work_on(from);
-    boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-    while (true) {
-      {
-        const std::lock_guard guard(lock_);
-        if (mine->outcome) {
-          job = *mine->outcome;
-          break;
-        }
-      }
-      if (with_.node.time.steady_us() >= until_us)
-        co_return failure(ec::deadline_exceeded, "It goes on. The same request waits for it again");
-      pause.expires_after(look_again);
-      co_await pause.async_wait(boost::asio::use_awaitable);
-    }
+    const auto mine = with_.jobs.join_or_run({job_class::copy, from}, body_);
+    const wait_time left(until_us - with_.node.time.steady_us());
+    job = co_await output_of<copy_job>(mine, left, "It goes on. The same request waits for it again");
     if (!job) co_return job.error();
   }
   const auto gone = co_await forget(*job);
@@ -234,37 +225,30 @@ tenant_copies::reply<copy_job> tenant_copies::run(tenant_id from, copy_wish wish
 
 // ---- working ----------------------------------------------------------------------------------------------------------
 
-std::shared_ptr<tenant_copies::work> tenant_copies::work_on(const tenant_id& from) {
-  const std::lock_guard guard(lock_);
-  auto& mine = working_[from];
-  if (mine) return mine;
-  mine = std::make_shared<work>();
-  boost::asio::co_spawn(with_.node.rt.context(0), run_job(from, mine), boost::asio::detached);
-  return mine;
-}
-
-boost::asio::awaitable<void> tenant_copies::run_job(tenant_id from, std::shared_ptr<work> mine) {
-  auto done = co_await run_to_the_end(from);
-  if (!done && !stopping_)
+tenant_copies::reply<void> tenant_copies::run_job(durable_job& attempt) {
+  auto done = co_await run_to_the_end(attempt);
+  if (!done && !attempt.stopped())
     log_event(log_level::warn, "tenants", "a tenant was not copied to the end; it goes on by itself",
-              {{"tenant", to_string(from)}, {"why", done.error().message}, {"detail", done.error().log_text}});
-  const std::lock_guard guard(lock_);
-  working_.erase(from);
-  mine->outcome = std::move(done);
+              {{"tenant", to_string(attempt.slot.owner)}, {"why", done.error().message}, {"detail", done.error().log_text}});
+  co_return set_output(attempt, std::move(done));
 }
 
-tenant_copies::reply<copy_job> tenant_copies::run_to_the_end(tenant_id from) {
+tenant_copies::reply<copy_job> tenant_copies::run_to_the_end(durable_job& attempt) {
+  const auto from = attempt.slot.owner;
   // As it is now: another one may have ended since somebody looked.
   auto job = co_await load(from);
   if (!job) co_return job.error();
   if (!*job) co_return failure(ec::conflict, "The job has just ended. Ask again");
   if ((*job)->ended_ms == 0) {
+    // While a tenant is being erased this fails, and a later attempt ends the job.
+    const auto who = co_await with_.grants.grant(from);
+    if (!who) co_return who.error();
     const bool files = (*job)->wish.kind == copy_kind::files;
     result<void> done;
     if (files)
-      done = co_await export_all(**job);
+      done = co_await export_all(attempt, *who, **job);
     else
-      done = co_await copy_all(**job);
+      done = co_await copy_all(attempt, *who, **job);
     if (!done) co_return done.error();
   }
   job = co_await load(from);
@@ -273,8 +257,8 @@ tenant_copies::reply<copy_job> tenant_copies::run_to_the_end(tenant_id from) {
   co_return std::move(**job);
 }
 
-result<void> tenant_copies::may_go_on(const copy_job& job) const {
-  if (stopping_) return failure(ec::shutting_down);
+result<void> tenant_copies::may_go_on(const durable_job& attempt, const copy_job& job) const {
+  if (attempt.stopped()) return failure(ec::shutting_down);
   // Whoever leads the source works; the next one goes on with what is written down.
   if (!with_.book.groups().leads(job.from)) return failure(ec::no_quorum, "Another node leads the tenant now. The same request goes on there");
   for (const auto& [tenant, erasures] : {std::pair(job.from, job.from_erasures), std::pair(job.wish.target, job.target_erasures)}) {
@@ -295,13 +279,16 @@ tenant_copies::reply<void> tenant_copies::finish(copy_job& job) {
   co_return co_await write_down(job, false);
 }
 
-tenant_copies::reply<void> tenant_copies::copy_all(copy_job& job) {
+tenant_copies::reply<void> tenant_copies::copy_all(durable_job& attempt, tenant_context from, copy_job& job) {
+  const auto to = co_await with_.grants.grant(job.wish.target);
+  if (!to) co_return to.error();
+  collection_copier copier(with_.node, entries_, attempt, from, *to);
   // What changes hands is compared with what it was: points that end meanwhile end with their new owner.
   std::shared_ptr<void> spared;
   if (job.wish.delete_source) spared = with_.ending.spare(job.from);
   // All of them as they are now, whatever is written meanwhile. What changes hands does so one by one, as it is then.
   result<tenant_view> view = tenant_view();
-  if (!job.wish.delete_source) view = co_await take_whole_view(with_.node, job.from, with_.node.time.unix_ms());
+  if (!job.wish.delete_source) view = co_await take_whole_view(with_.node, from, with_.node.time.unix_ms());
   if (!view && is_about_the_node(view.error().code)) co_return view.error();
   for (auto& move : job.moves) {
     if (is_done(move)) continue;
@@ -310,7 +297,7 @@ tenant_copies::reply<void> tenant_copies::copy_all(copy_job& job) {
       move.error = text_of(view.error());
       continue;
     }
-    const auto copied = co_await copy_one(job, *view, move);
+    const auto copied = co_await copy_one(attempt, copier, job, *view, move);
     if (!copied) co_return copied.error();
   }
   if (!view)
@@ -319,28 +306,29 @@ tenant_copies::reply<void> tenant_copies::copy_all(copy_job& job) {
 }
 
 /// A failure of the node ends this try. What goes wrong with one collection is written down, and the others go on.
-tenant_copies::reply<void> tenant_copies::copy_one(const copy_job& job, const tenant_view& view, collection_move& move) {
+tenant_copies::reply<void> tenant_copies::copy_one(durable_job& attempt, collection_copier& copier, const copy_job& job, const tenant_view& view,
+                                                   collection_move& move) {
   const auto note = [this](const collection_move& now) -> reply<void> {
     std::vector<operation> changes;
     changes.push_back(put(copy_moves_space(now.from), now));
     co_return co_await with_.records.write(std::move(changes), false);
   };
-  const collection_copier::employer me{note, [this, &job] { return may_go_on(job); }};
-  if (const auto may = may_go_on(job); !may && is_about_the_node(may.error().code)) co_return may;
+  const collection_copier::employer me{note, [this, &attempt, &job] { return may_go_on(attempt, job); }};
+  if (const auto may = may_go_on(attempt, job); !may && is_about_the_node(may.error().code)) co_return may;
   move.status = move_status::in_progress;
   result<void> done;
   if (job.wish.delete_source) {
-    done = co_await copier_.hand_over(move, me);
+    done = co_await copier.hand_over(move, me);
     move.source_deleted = done.has_value();
   } else {
-    const auto there = co_await copier_.is_in_place(move);
+    const auto there = co_await copier.is_in_place(move);
     const auto source = std::ranges::find(view.collections(), move.source, [](const viewed_collection& one) { return one.record.id; });
     if (!there)
       done = there.error();
     else if (!*there && source == view.collections().end())
       done = failure(ec::collection_not_found, "The collection is gone");
     else if (!*there)
-      done = co_await copier_.copy(view, source->record, move, me);
+      done = co_await copier.copy(view, source->record, move, me);
   }
   if (!done && is_about_the_node(done.error().code)) co_return done;
   move.status = done ? move_status::completed : move_status::failed;
@@ -352,33 +340,26 @@ tenant_copies::reply<void> tenant_copies::copy_one(const copy_job& job, const te
 // ---- going on ---------------------------------------------------------------------------------------------------------
 
 void tenant_copies::start() {
-  boost::asio::co_spawn(with_.node.rt.context(0), beat(), boost::asio::detached);
-}
-
-boost::asio::awaitable<void> tenant_copies::beat() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    co_await look_after_jobs();
-    timer.expires_after(beat_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
+  with_.jobs.resume(job_class::copy, beat_every, [this] { return look_after_jobs(); }, body_);
 }
 
 /// Those that a node has left which died or leads the tenant no more; and outcomes that nobody came for.
-boost::asio::awaitable<void> tenant_copies::look_after_jobs() {
+boost::asio::awaitable<std::vector<tenant_id>> tenant_copies::look_after_jobs() {
+  std::vector<tenant_id> unfinished;
   auto read = [this] { return with_.records.read(copy_jobs_space); };
   const auto jobs = co_await run_blocking(with_.node.rt, std::move(read));
-  if (!jobs) co_return;
+  if (!jobs) co_return unfinished;
   for (const auto& record : *jobs) {
     tenant_id from;
     if (!parse_uuid(record.key, from.bytes) || !with_.book.groups().leads(from)) continue;
     const auto job = co_await load(from);
     if (!job || !*job) continue;
     if ((*job)->ended_ms == 0)
-      work_on(from);
+      unfinished.push_back(from);
     else if ((*job)->ended_ms + kept_ms < with_.node.time.unix_ms())
       static_cast<void>(co_await forget(**job));
   }
+  co_return unfinished;
 }
 
 }  // namespace waggle

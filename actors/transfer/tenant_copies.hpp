@@ -1,16 +1,15 @@
 #pragma once
-// What operators do with all that a tenant has (contract tenancy.md §8, `migrate`). Coroutines; any worker's. One per node; ends before the runtime does.
+// What operators do with all that a tenant has (contract tenancy.md §8, `migrate`). Coroutines; any worker's. One per node.
 // The node that leads the tenant does all of it.
 //
 //   request ─▶ plan: names taken? room? ─▶ job on record ─▶ one collection after the other (collection_copier) ─▶ outcome on record ─▶ answer
 //
 // A job outlives the request and the node: whoever leads the tenant goes on with it, and the same request waits for it again.
 #include <functional>
-#include <map>
-#include <memory>
-#include <mutex>
 
 #include "actors/client/node_records.hpp"
+#include "actors/client/tenant_grants.hpp"
+#include "actors/jobs/job_runner.hpp"
 #include "actors/tenancy/ended_points.hpp"
 #include "actors/tenancy/standing_book.hpp"
 #include "actors/transfer/collection_copier.hpp"
@@ -35,6 +34,8 @@ class tenant_copies {
     metric_registry& metrics;
     std::filesystem::path exports;               ///< directory of all exports on this node
     std::function<void(const copy_job&)> ended;  ///< told of each job on the node that ended it; after a crash perhaps twice
+    job_supervisor& jobs;
+    const tenant_grants& grants;
   };
   explicit tenant_copies(parts with);
 
@@ -48,41 +49,32 @@ class tenant_copies {
   std::filesystem::path directory_of(const copy_job& job) const { return export_folder(with_.exports, job).path(); }
 
   void start();
-  void stop() { stopping_ = true; }
 
  private:
-  /// On this node.
-  struct work {
-    std::optional<result<copy_job>> outcome;
-  };
   reply<std::optional<copy_job>> load(tenant_id from);
   reply<copy_job> begin(tenant_id from, const copy_wish& wish);
   reply<void> write_down(const copy_job& job, bool moves);
   reply<void> write_moves(const copy_job& job);
   reply<void> forget(const copy_job& job);
-  /// What is at work, or begins now.
-  std::shared_ptr<work> work_on(const tenant_id& from);
-  boost::asio::awaitable<void> run_job(tenant_id from, std::shared_ptr<work> mine);
-  reply<copy_job> run_to_the_end(tenant_id from);
+  /// Its output is the `copy_job` as it is recorded at the end.
+  reply<void> run_job(durable_job& attempt);
+  reply<copy_job> run_to_the_end(durable_job& attempt);
   /// Why it has to end now.
-  result<void> may_go_on(const copy_job& job) const;
+  result<void> may_go_on(const durable_job& attempt, const copy_job& job) const;
   reply<void> finish(copy_job& job);
-  reply<void> copy_all(copy_job& job);
-  reply<void> copy_one(const copy_job& job, const tenant_view& view, collection_move& move);
-  reply<void> export_all(copy_job& job);
-  reply<void> write_files(copy_job& job, export_folder& folder);
-  reply<void> fill_folder(const copy_job& job, const tenant_view& view, const std::vector<const viewed_collection*>& what,
+  reply<void> copy_all(durable_job& attempt, tenant_context from, copy_job& job);
+  reply<void> copy_one(durable_job& attempt, collection_copier& copier, const copy_job& job, const tenant_view& view, collection_move& move);
+  reply<void> export_all(durable_job& attempt, tenant_context from, copy_job& job);
+  reply<void> write_files(durable_job& attempt, tenant_context from, copy_job& job, export_folder& folder);
+  reply<void> fill_folder(durable_job& attempt, const copy_job& job, const tenant_view& view, const std::vector<const viewed_collection*>& what,
                           export_folder& folder);
-  reply<void> write_to_the_end(const copy_job& job, export_folder& folder);
-  boost::asio::awaitable<void> beat();
-  boost::asio::awaitable<void> look_after_jobs();
+  reply<void> write_to_the_end(durable_job& attempt, const copy_job& job, export_folder& folder);
+  boost::asio::awaitable<std::vector<tenant_id>> look_after_jobs();
 
   const parts with_;
   metric_family& ended_;
-  std::atomic<bool> stopping_{false};
-  collection_copier copier_;
-  std::mutex lock_;
-  std::map<tenant_id, std::shared_ptr<work>> working_;  ///< by the tenant whose collections are copied
+  tenant_entries entries_;
+  const job_body body_ = [this](durable_job& attempt) { return run_job(attempt); };
 };
 
 /// Code and sentence, for people.

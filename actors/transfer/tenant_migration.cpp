@@ -1,13 +1,9 @@
 #include "actors/transfer/tenant_migration.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/client/refusal.hpp"
+#include "actors/jobs/job_output.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
@@ -15,7 +11,10 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t collections_max = 20'000;
+constexpr std::size_t planned_collections_max = 20'000;
+constexpr tenant_id implicit_tenant;
+constexpr job_slot migration_slot{job_class::migration};
+constexpr std::chrono::milliseconds slot_patience{200};  ///< a job frees its slot a moment after it has recorded its end
 
 std::string shown(const failure& why) {
   return std::string(info(why.code).name) + ": " + (why.message.empty() ? why.log_text : why.message);
@@ -37,25 +36,13 @@ bool may_begin(migration_phase job, migration_phase now) {
 }
 
 /// Executing again is for what was refused.
-bool is_done(migration_phase job, const migration_plan& plan) {
+bool is_complete(migration_phase job, const migration_plan& plan) {
   if (plan.phase != done_of(job)) return false;
   return job != migration_phase::executing || std::all_of(plan.moves.begin(), plan.moves.end(), [](const collection_move& m) {
            return m.status == move_status::completed;
          });
 }
 }  // namespace
-
-boost::asio::awaitable<tenant_migration::turn> tenant_migration::take_turn() {
-  // A job that is over by its record lets go of its turn a moment later.
-  constexpr int attempts = 20;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  for (int n = 0; busy_->exchange(true); ++n) {
-    if (n == attempts) co_return nullptr;
-    pause.expires_after(std::chrono::milliseconds(10));
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-  co_return turn(busy_.get(), [busy = busy_](void*) { *busy = false; });
-}
 
 // ---- what is written down ---------------------------------------------------------------------------------------------
 
@@ -98,7 +85,9 @@ tenant_migration::reply<void> tenant_migration::write_down(const migration_plan&
 // ---- planning ---------------------------------------------------------------------------------------------------------
 
 tenant_migration::reply<tenant_migration::overview> tenant_migration::scan() {
-  auto read = [&kv = node_.kv] { return stored_collections(kv, tenant_id{}); };
+  const auto who = co_await grants_.grant(implicit_tenant);
+  if (!who) co_return who.error();
+  auto read = [&kv = node_.kv, &who] { return stored_collections(kv, *who); };
   auto collections = co_await run_on(node_.rt, pool_kind::long_work, std::move(read));
   if (!collections) co_return collections.error();
   auto job = co_await load();
@@ -112,7 +101,7 @@ tenant_migration::reply<tenant_migration::overview> tenant_migration::scan() {
 tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_for(const wish& what) {
   auto there = co_await scan();
   if (!there) co_return there.error();
-  if (there->collections.size() > collections_max)
+  if (there->collections.size() > planned_collections_max)
     co_return failure(ec::payload_too_large, "More than 20000 collections don't fit into one plan");
   std::size_t named = 0;
   std::map<tenant_id, usage_mark> accounts;
@@ -126,8 +115,10 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
     const auto wanted = what.owners.find(move.name);
     named += wanted != what.owners.end();
     move.owner = wanted == what.owners.end() ? what.default_owner : wanted->second;
-    auto look = [&kv = node_.kv, &move]() -> result<std::pair<bool, usage_mark>> {
-      auto taken = find_stored(kv, move.owner, move.name);
+    const auto owner = co_await grants_.grant(move.owner);
+    if (!owner) co_return owner.error();
+    auto look = [&kv = node_.kv, &owner, &move]() -> result<std::pair<bool, usage_mark>> {
+      auto taken = find_stored(kv, *owner, move.name);
       if (!taken) return taken.error();
       auto account = load_account(write_overlay(kv), move.owner);
       if (!account) return account.error();
@@ -152,7 +143,7 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
 }
 
 tenant_migration::reply<migration_plan> tenant_migration::plan(wish what) {
-  const auto mine = co_await take_turn();
+  const auto mine = co_await jobs_.claim(migration_slot, slot_patience);
   if (!mine) co_return failure(ec::conflict, "A migration is at work");
   auto moves = co_await moves_for(what);
   if (!moves) co_return moves.error();
@@ -188,27 +179,32 @@ tenant_migration::reply<migration_plan> tenant_migration::plan(wish what) {
 }
 
 tenant_migration::reply<migration_plan> tenant_migration::find(std::string id) {
-  const bool was_busy = *busy_;  // a job may end, or begin, while its record is read
+  const bool was_busy = jobs_.find(migration_slot) != nullptr;  // a job may end, or begin, while its record is read
   auto job = co_await load();
   if (!job) co_return job.error();
   if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "There is no migration of that id");
   auto& plan = (*job)->plan;
-  plan.stopped = is_at_work(plan.phase) && !was_busy && !*busy_;
+  plan.stopped = is_at_work(plan.phase) && !was_busy && !jobs_.find(migration_slot);
   co_return std::move(plan);
 }
 
 tenant_migration::reply<collection_summary> tenant_migration::hand_over(collection_move move, int deadline_ms) {
   if (standings_.state_of(move.owner) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
-  auto mine = co_await take_turn();
+  auto mine = co_await jobs_.claim(migration_slot, slot_patience);
   if (!mine) co_return failure(ec::conflict, "A migration is at work");
-  auto waiting = std::make_shared<answers<collection_summary>>(1);
-  auto job = [](collection_transfer& transfer, collection_move what, turn, std::shared_ptr<answers<collection_summary>> to) -> boost::asio::awaitable<void> {
-    auto done = co_await transfer.hand_over(std::move(what));
-    to->put(0, std::move(done));
-  };
-  boost::asio::co_spawn(node_.rt.context(0), job(transfer_, std::move(move), std::move(mine), waiting), boost::asio::detached);
-  co_await completion::wait(waiting, std::max(1, deadline_ms));
-  co_return waiting->take_one(ec::deadline_exceeded);
+  const auto job = jobs_.run(mine, [this, move](durable_job& attempt) { return change_owner(attempt, move); });
+  co_return co_await output_of<collection_summary>(job, std::chrono::milliseconds(deadline_ms));
+}
+
+tenant_migration::reply<void> tenant_migration::change_owner(durable_job& attempt, collection_move move) {
+  // It has no record from which another attempt could continue.
+  if (!attempt.commit()) co_return failure(ec::shutting_down);
+  const auto from = co_await grants_.grant(move.from);
+  if (!from) co_return from.error();
+  auto to = co_await grants_.grant(move.owner);
+  collection_transfer transfer(node_, book_, limits_, attempt, *from, std::move(to));
+  auto done = co_await transfer.hand_over(std::move(move));
+  co_return set_output(attempt, std::move(done));
 }
 
 // ---- the job ----------------------------------------------------------------------------------------------------------
@@ -224,7 +220,7 @@ tenant_migration::reply<migration_plan> tenant_migration::finish(std::string id,
 }
 
 tenant_migration::reply<migration_plan> tenant_migration::begin(std::string id, migration_phase phase, int deadline_ms) {
-  auto mine = co_await take_turn();
+  auto mine = co_await jobs_.claim(migration_slot, slot_patience);
   auto job = co_await load();
   if (!job) co_return job.error();
   if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "There is no migration of that id");
@@ -232,35 +228,37 @@ tenant_migration::reply<migration_plan> tenant_migration::begin(std::string id, 
   if (!mine && plan.phase != phase) co_return failure(ec::conflict, "A migration is at work");
   if (!mine) co_return std::move(plan);
   const bool again = plan.phase == phase;  // the last attempt could not write down that it was done
-  if (is_done(phase, plan)) co_return std::move(plan);
+  if (is_complete(phase, plan)) co_return std::move(plan);
   if (!again && !may_begin(phase, plan.phase))
     co_return failure(ec::conflict, "The migration is " + std::string(name_of(plan.phase)));
   plan.phase = phase;
   plan.started_ms = node_.time.unix_ms();
   plan.completed_ms = 0;
   if (const auto written = co_await write_down(plan, (*job)->version); !written) co_return written.error();
-  auto waiting = std::make_shared<answers<bool>>(1);
-  boost::asio::co_spawn(node_.rt.context(0), run(std::move(mine), waiting), boost::asio::detached);
-  co_await completion::wait(waiting, std::max(1, deadline_ms));
+  const auto running = jobs_.run(mine, [this](durable_job& attempt) { return run(attempt); });
+  static_cast<void>(co_await running->wait(std::chrono::milliseconds(deadline_ms)));
   co_return co_await find(std::move(id));
 }
 
-boost::asio::awaitable<void> tenant_migration::run(turn mine, std::shared_ptr<answers<bool>> waiting) {
+tenant_migration::reply<void> tenant_migration::run(durable_job& attempt) {
   auto job = co_await load();
   auto outcome = job ? result<void>() : job.error();
-  if (job && *job) outcome = co_await work_on(std::move(**job));
-  if (!outcome && !stopping_)
+  if (job && *job && is_at_work((*job)->plan.phase)) outcome = co_await work_on(attempt, std::move(**job));
+  if (!outcome && !attempt.stopped())
     log_event(log_level::error, "tenants", "a migration did not come to its end; it goes on when it is asked for again, or at a start",
               {{"why", shown(outcome.error())}});
-  mine.reset();
-  if (waiting) waiting->put(0, true);
+  co_return outcome;
 }
 
-tenant_migration::reply<void> tenant_migration::work_on(kept job) {
+tenant_migration::reply<void> tenant_migration::work_on(durable_job& attempt, kept job) {
+  const auto from = co_await grants_.grant(implicit_tenant);
+  if (!from) co_return from.error();
   auto& plan = job.plan;
   for (auto& move : plan.moves) {
-    if (stopping_) co_return failure(ec::shutting_down);
-    if (const auto done = co_await work_on_one(plan, move); !done) co_return done.error();
+    if (const bool going = co_await attempt.checkpoint(); !going) co_return failure(ec::shutting_down);
+    auto to = co_await grants_.grant(move.owner);
+    collection_transfer transfer(node_, book_, limits_, attempt, *from, std::move(to));
+    if (const auto done = co_await work_on_one(transfer, plan, move); !done) co_return done.error();
   }
   plan.phase = done_of(plan.phase);
   plan.completed_ms = node_.time.unix_ms();
@@ -270,20 +268,20 @@ tenant_migration::reply<void> tenant_migration::work_on(kept job) {
 
 /// A failure of the node ends the job, which goes on when it is asked for again or at a start. What goes wrong with one
 /// collection is written down, and the others go on.
-tenant_migration::reply<void> tenant_migration::work_on_one(const migration_plan& plan, collection_move& move) {
+tenant_migration::reply<void> tenant_migration::work_on_one(collection_transfer& transfer, const migration_plan& plan, collection_move& move) {
   result<void> done;
   if (plan.phase == migration_phase::executing) {
     if (move.status == move_status::completed) co_return done;
-    co_return co_await give(plan.id, move);
+    co_return co_await give(transfer, plan.id, move);
   }
   const bool copied = move.status == move_status::completed;
   if (plan.phase == migration_phase::rolling_back) {
     if (!copied && move.status != move_status::in_progress && move.status != move_status::failed) co_return done;
-    done = co_await transfer_.drop_copy(plan.id, move);
+    done = co_await transfer.drop_copy(plan.id, move);
     if (done) move.status = move_status::rolled_back;
   } else {
     if (!copied || move.source_deleted) co_return done;
-    done = co_await transfer_.delete_source(move);
+    done = co_await transfer.delete_source(move);
     move.source_deleted = done.has_value();
   }
   // A source that has changed is kept, and that is the end of it.
@@ -292,7 +290,7 @@ tenant_migration::reply<void> tenant_migration::work_on_one(const migration_plan
   co_return co_await write_down(move);
 }
 
-tenant_migration::reply<void> tenant_migration::give(const std::string& plan, collection_move& move) {
+tenant_migration::reply<void> tenant_migration::give(collection_transfer& transfer, const std::string& plan, collection_move& move) {
   const bool begun = move.status == move_status::in_progress;
   move.status = move_status::in_progress;
   move.error.clear();
@@ -303,31 +301,22 @@ tenant_migration::reply<void> tenant_migration::give(const std::string& plan, co
     done = failure(ec::tenant_not_found);
   } else {
     collection_transfer::note note = [this](collection_move now) { return write_down(std::move(now)); };
-    done = co_await transfer_.copy(plan, move, std::move(note));
+    done = co_await transfer.copy(plan, move, std::move(note));
   }
-  if (!done && (stopping_ || done.error().code == ec::shutting_down)) co_return done;
+  if (!done && (jobs_.stop_flag() || done.error().code == ec::shutting_down)) co_return done;
   if (done) {
     move.status = move_status::completed;
     move.migrated_ms = node_.time.unix_ms();
   } else {
     // Half of a collection is of no use to anybody.
-    if (const auto dropped = co_await transfer_.drop_copy(plan, move); !dropped) co_return dropped;
+    if (const auto dropped = co_await transfer.drop_copy(plan, move); !dropped) co_return dropped;
     move.status = done.error().code == ec::collection_already_exists ? move_status::skipped : move_status::failed;
     move.error = shown(done.error());
   }
   co_return co_await write_down(move);
 }
 
-void tenant_migration::start() { boost::asio::co_spawn(node_.rt.context(0), resume(), boost::asio::detached); }
-
-boost::asio::awaitable<void> tenant_migration::resume() {
-  auto mine = co_await take_turn();
-  if (!mine) co_return;
-  const auto job = co_await load();
-  if (!job)
-    log_event(log_level::error, "tenants", "the migration's records can't be read", {{"why", shown(job.error())}});
-  if (!job || !*job || !is_at_work((*job)->plan.phase)) co_return;
-  co_await run(std::move(mine), nullptr);
-}
+/// Only once: a migration that has failed waits for the operator.
+void tenant_migration::start() { jobs_.join_or_run(migration_slot, [this](durable_job& attempt) { return run(attempt); }); }
 
 }  // namespace waggle

@@ -1,6 +1,6 @@
 #pragma once
 // The collections of the implicit tenant become those of tenants, after a standalone node was switched to cluster mode (contract
-// tenancy.md §8). Coroutines; any worker's. One per node; ends before the runtime does.
+// tenancy.md §8). Coroutines; any worker's. One per node.
 //
 //   plan ─▶ planned ─▶ execute ─▶ executed ─▶ finish ─▶ finished: the sources are gone
 //                         ▲           ├─▶ execute again, for what has failed
@@ -9,9 +9,10 @@
 // The sources are not touched before `finish`: they are the backup. There is one plan; the next one takes its place. What it says is
 // in node records, so a job that was interrupted goes on with the next start.
 #include <map>
-#include <memory>
 
 #include "actors/client/node_records.hpp"
+#include "actors/client/tenant_grants.hpp"
+#include "actors/jobs/job_runner.hpp"
 #include "actors/tenancy/standing_book.hpp"
 #include "actors/transfer/collection_transfer.hpp"
 
@@ -30,9 +31,9 @@ class tenant_migration {
     std::vector<stored_collection> collections;  ///< of nobody
     std::optional<migration_plan> plan;
   };
-  tenant_migration(node_services& node, ledger& book, node_records& records, limits_source& limits, const standing_book& standings)
-      : node_(node), records_(records), limits_(limits), standings_(standings),
-        transfer_(node, book, limits, stopping_) {}
+  tenant_migration(node_services& node, ledger& book, node_records& records, limits_source& limits, const standing_book& standings,
+                   job_supervisor& jobs, const tenant_grants& grants)
+      : node_(node), book_(book), records_(records), limits_(limits), standings_(standings), jobs_(jobs), grants_(grants) {}
 
   reply<overview> scan();
   /// Who gets what, and what would be refused as things are now. CONFLICT while a plan is neither finished nor rolled back.
@@ -51,34 +52,30 @@ class tenant_migration {
 
   /// Goes on with what was interrupted.
   void start();
-  void stop() { stopping_ = true; }
 
  private:
   struct kept {
     migration_plan plan;
     std::uint64_t version = 0;  ///< of the plan's own record
   };
-  /// One at a time changes the plan.
-  using turn = std::shared_ptr<void>;
-  boost::asio::awaitable<turn> take_turn();
   reply<std::optional<kept>> load();
   reply<std::vector<collection_move>> moves_for(const wish& what);
   reply<migration_plan> begin(std::string id, migration_phase phase, int deadline_ms);
-  boost::asio::awaitable<void> run(turn mine, std::shared_ptr<answers<bool>> waiting);
-  reply<void> work_on(kept job);
-  reply<void> work_on_one(const migration_plan& plan, collection_move& move);
-  reply<void> give(const std::string& plan, collection_move& move);
+  reply<void> change_owner(durable_job& attempt, collection_move move);
+  reply<void> run(durable_job& attempt);
+  reply<void> work_on(durable_job& attempt, kept job);
+  reply<void> work_on_one(collection_transfer& transfer, const migration_plan& plan, collection_move& move);
+  reply<void> give(collection_transfer& transfer, const std::string& plan, collection_move& move);
   reply<void> write_down(collection_move move);
   reply<void> write_down(const migration_plan& plan, std::uint64_t version);
-  boost::asio::awaitable<void> resume();
 
   node_services& node_;
+  ledger& book_;
   node_records& records_;
   limits_source& limits_;
   const standing_book& standings_;
-  std::atomic<bool> stopping_{false};
-  collection_transfer transfer_;
-  std::shared_ptr<std::atomic<bool>> busy_ = std::make_shared<std::atomic<bool>>(false);
+  job_supervisor& jobs_;
+  const tenant_grants& grants_;
 };
 
 }  // namespace waggle

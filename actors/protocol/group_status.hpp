@@ -50,6 +50,7 @@ struct group_status {
   std::array<std::atomic<std::uint64_t>, billed_counters.size()> used{};  ///< by all tenants since the start, in that order
   mutable async_event role_changed;  ///< of `elsewhere`, `ready`, `leads`, `leader`, `term`, `failed`, who is a member, or a tenant's home or door
   mutable async_event progressed;    ///< of those, or of an index or a time above: with every write and heartbeat
+  mutable async_event members_updated;  ///< and their `matched`: with every tick
 
   /// Whether a question that came at `asked_us` (steady clock) may be answered by this leader now, with what it has: nobody else
   /// can have led since.
@@ -66,6 +67,7 @@ struct group_status {
     const bool same = std::ranges::equal(members_, now, [](const auto& a, const auto& b) { return a.id == b.id && a.votes == b.votes; });
     members_ = std::move(now);
     members_index_ = index;
+    members_updated.notify();
     if (!same) notify(true);
   }
   /// For whoever has changed something. Waiters resume later, on their own threads.

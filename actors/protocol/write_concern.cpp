@@ -24,8 +24,8 @@ boost::asio::awaitable<result<void>> wait_for_copies(write_concern wanted, const
   const std::uint64_t index = status.committed;
   bool replicated = false;
   // A member that falls silent is noticed at the leader's next heartbeat.
-  auto waiting = status.progressed.wait([&] { return (replicated = are_there(wanted, index, status, lines)) || !status.leads; },
-                                        wait_time(until_steady_us - system_clock().steady_us()));
+  auto waiting = status.members_updated.wait([&] { return (replicated = are_there(wanted, index, status, lines)) || !status.leads; },
+                                             wait_time(until_steady_us - system_clock().steady_us()), &status.role_changed);
   co_await std::move(waiting);
   if (replicated) co_return result<void>();
   failure f(ec::no_quorum, "The write is done, but not known to be on as many nodes as it has to be");

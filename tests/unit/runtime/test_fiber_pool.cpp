@@ -2,7 +2,7 @@
 
 #include "actors/runtime/fiber_pool.hpp"
 #include "base/work_limit.hpp"
-#include "tests/unit/runtime/fixture.hpp"
+#include "fixture.hpp"
 
 using namespace waggle;
 using namespace runtime_test;

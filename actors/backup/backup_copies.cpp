@@ -13,14 +13,6 @@ enum class question : std::uint8_t { part, keep, forget };  ///< the first byte
 constexpr std::size_t part_bytes = 4u << 20;
 constexpr int part_timeout_ms = 30'000, copy_timeout_ms = 600'000;
 
-std::string ask_for_part(const backup_record& backup, std::uint64_t offset) {
-  std::string body;
-  byte_writer w(body);
-  w.fixed(static_cast<std::uint8_t>(question::part));
-  w.text(encode_backup(backup));
-  w.fixed(offset);
-  return body;
-}
 std::string about(question what, const backup_record& backup) {
   std::string body;
   byte_writer w(body);
@@ -29,16 +21,6 @@ std::string about(question what, const backup_record& backup) {
   return body;
 }
 }  // namespace
-
-backup_copies::reply<std::string> backup_copies::ask(std::uint64_t node, std::string body, int timeout_ms) {
-  http_client_request request;
-  request.body = std::move(body);
-  request.timeout_ms = timeout_ms;
-  auto reply = co_await lines_.call(node, "backup", std::move(request));
-  if (!reply) co_return reply.error();
-  if (reply->status != 200) co_return failure(ec::not_ready);
-  co_return std::move(reply->body);
-}
 
 bool backup_copies::is_member(std::uint64_t node) const {
   const auto known = book_.find(node);
@@ -82,8 +64,9 @@ backup_copies::reply<void> backup_copies::fetch(backup_record backup, const std:
 backup_copies::reply<void> backup_copies::fetch_from(std::uint64_t node, backup_record backup, const std::atomic<bool>* stop) {
   auto next = [this, node, &backup, stop](std::uint64_t offset) -> reply<std::string> {
     if (stop && *stop) co_return failure(ec::shutting_down);
-    auto question = ask_for_part(backup, offset);
-    co_return co_await ask(node, std::move(question), part_timeout_ms);
+    auto body = about(question::part, backup);
+    byte_writer(body).fixed(offset);
+    co_return co_await ask(node, std::move(body), part_timeout_ms);
   };
   co_return co_await take_file(rt_, folder_, backup, std::move(next));
 }
@@ -104,10 +87,7 @@ backup_copies::reply<std::string> backup_copies::answer(std::uint64_t from, std:
   if (what == question::part) {
     const auto offset = r.fixed<std::uint64_t>();
     if (!r.done()) co_return failure(ec::bad_request);
-    auto read = [this, &backup, offset]() -> result<std::string> {
-      const auto in = file_input::open(folder_.file(*backup));
-      return in ? in->read(offset, part_bytes) : in.error();
-    };
+    auto read = [this, &backup, offset] { return read_part_of(folder_.file(*backup), offset, part_bytes); };
     co_return co_await run_blocking(rt_, std::move(read));
   }
   if (!r.done()) co_return failure(ec::bad_request);

@@ -2,9 +2,9 @@
 // Files of backups on other nodes: each is kept by two, and goes to whoever needs it. Owned by the node; coroutines on its contexts.
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/protocol/peer_rpc.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "cluster/control/member_book.hpp"
-#include "net/peers/peer_lines.hpp"
 #include "storage/backup/backup_file.hpp"
 #include "storage/backup/backup_record.hpp"
 
@@ -14,7 +14,7 @@ class backup_copies {
  public:
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
-  backup_copies(runtime& rt, peer_lines& lines, const member_book& book, backup_folder folder)
+  backup_copies(runtime& rt, peer_rpc& lines, const member_book& book, backup_folder folder)
       : rt_(rt), lines_(lines), book_(book), folder_(std::move(folder)) {}
 
   std::uint64_t self() const { return lines_.self(); }
@@ -36,10 +36,10 @@ class backup_copies {
  private:
   std::vector<std::uint64_t> takers(const backup_record& backup) const;
   reply<void> fetch_from(std::uint64_t node, backup_record backup, const std::atomic<bool>* stop = nullptr);
-  reply<std::string> ask(std::uint64_t node, std::string body, int timeout_ms);
+  reply<std::string> ask(std::uint64_t node, std::string body, int timeout_ms) { return lines_.call(node, "backup", std::move(body), timeout_ms); }
 
   runtime& rt_;
-  peer_lines& lines_;
+  peer_rpc& lines_;
   const member_book& book_;
   const backup_folder folder_;
 };

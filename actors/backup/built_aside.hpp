@@ -8,10 +8,10 @@
 
 namespace waggle {
 
-inline result<std::vector<collection_record>> all_aside(const kv_store& kv, const tenant_id& owner) {
+inline result<std::vector<collection_record>> all_aside(const kv_store& kv, const tenant_context& owner) {
   std::vector<collection_record> list;
   result<void> bad;
-  const auto [begin, end] = tenant_keyspace::of_verified_owner(owner).range(collection_id{}, shard_id{}, 'H');
+  const auto [begin, end] = tenant_keyspace(owner).range(collection_id{}, shard_id{}, 'H');
   const auto scanned = kv.scan(kv_family::meta, begin, end, [&](std::string_view, std::string_view value) {
     auto record = decode_collection(value);
     if (record)

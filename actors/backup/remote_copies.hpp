@@ -3,8 +3,8 @@
 // coroutines on its contexts. Memory is bounded by a few parts.
 #include <atomic>
 
+#include "actors/protocol/object_store.hpp"
 #include "actors/runtime/runtime.hpp"
-#include "net/objects/bucket.hpp"
 #include "storage/backup/backup_file.hpp"
 
 namespace waggle {
@@ -13,8 +13,7 @@ class remote_copies {
  public:
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
-  remote_copies(runtime& rt, const bucket_settings& config, const clock& time, metric_registry& metrics, backup_folder folder)
-      : rt_(rt), bucket_(config, [this, &config] { return credentials(config); }, time, metrics), folder_(std::move(folder)) {}
+  remote_copies(runtime& rt, object_store& bucket, backup_folder folder) : rt_(rt), bucket_(bucket), folder_(std::move(folder)) {}
 
   /// Its file, which is whole on this node, and then what tells people of it. `stop` ends it between two parts.
   reply<void> put(backup_record backup, const std::atomic<bool>& stop);
@@ -24,10 +23,9 @@ class remote_copies {
   reply<void> remove(backup_record backup);
 
  private:
-  reply<s3_credentials> credentials(const bucket_settings& config);
   std::string key_of(const std::filesystem::path& file, const tenant_id& user) const;
   runtime& rt_;
-  bucket bucket_;
+  object_store& bucket_;
   const backup_folder folder_;
 };
 

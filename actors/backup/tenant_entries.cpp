@@ -1,12 +1,9 @@
 #include "actors/backup/tenant_entries.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/backup/built_aside.hpp"
 #include "actors/backup/graph_source.hpp"
 #include "actors/data/write_split.hpp"
+#include "actors/runtime/async_event.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
 
@@ -17,11 +14,11 @@ constexpr std::chrono::seconds between_attempts{1};
 
 bool passes(ec code) { return code == ec::not_ready || code == ec::queue_full || code == ec::deadline_exceeded || code == ec::no_quorum; }
 
-result<std::vector<std::string>> unused_names(const kv_store& kv, const tenant_id& owner, const std::vector<std::string>& names) {
+result<std::vector<std::string>> unused_names(const kv_store& kv, const tenant_context& owner, const std::vector<std::string>& names) {
   std::vector<std::string> unused;
   std::string id;
   for (const auto& name : names) {
-    const auto used = kv.get(kv_family::meta, tenant_keyspace::of_verified_owner(owner).name_record(name), id);
+    const auto used = kv.get(kv_family::meta, tenant_keyspace(owner).name_record(name), id);
     if (!used) return used.error();
     if (!*used) unused.push_back(name);
   }
@@ -39,13 +36,11 @@ tenant_entries::reply<write_outcome> tenant_entries::enter(tenant_id owner, coll
   const auto limits = co_await limits_.find(owner);
   entry.limits = limits.quota;
   entry.parts = std::move(parts);
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (int attempt = 1;; ++attempt) {
     if (stop_) co_return failure(ec::shutting_down);
     auto done = co_await book_.enter(entry, grows);
     if (done || !passes(done.error().code) || attempt == attempts_max) co_return done;
-    timer.expires_after(between_attempts);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await sleep_for(between_attempts);
   }
 }
 
@@ -98,15 +93,13 @@ tenant_entries::reply<void> tenant_entries::carry(const collection_record& aside
 }
 
 tenant_entries::reply<void> tenant_entries::pour(archive_reader& reader, const collection_record* aside, work_watch watch) {
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   result<void> going;
   for (bool ended = false; !ended;) {
     if (watch.stopped()) co_return failure(ec::shutting_down);
     auto next = [&reader] { return reader.next(); };
     auto part = co_await run_on(node_.rt, pool_kind::long_work, std::move(next));
     if (!part && part.error().code == ec::queue_full) {
-      pause.expires_after(between_attempts);
-      co_await pause.async_wait(boost::asio::use_awaitable);
+      co_await sleep_for(between_attempts);
       continue;
     }
     if (!part) co_return part.error();
@@ -118,13 +111,13 @@ tenant_entries::reply<void> tenant_entries::pour(archive_reader& reader, const c
   co_return going;
 }
 
-tenant_entries::reply<write_outcome> tenant_entries::take_place(const collection_record& aside, std::string name, bool replace,
+tenant_entries::reply<write_outcome> tenant_entries::take_place(tenant_context who, const collection_record& aside, std::string name, bool replace,
                                                                 const belongings& with) {
   shard_ops part{shard_id{}, {take_place_op{name, replace}}};
   if (!with.notes.empty()) part.ops.emplace_back(set_notes_op{with.notes, ""});
   if (with.ttl_seconds != 0) part.ops.emplace_back(set_ttl_op{with.ttl_seconds});
   // What the owner has called so meanwhile stays what it is.
-  auto look = [&kv = node_.kv, &aside, &with] { return unused_names(kv, aside.owner, with.aliases); };
+  auto look = [&kv = node_.kv, &who, &with] { return unused_names(kv, who, with.aliases); };
   const auto free = co_await run_blocking(node_.rt, std::move(look));
   if (!free) co_return free.error();
   if (!free->empty()) {
@@ -151,7 +144,7 @@ tenant_entries::reply<void> tenant_entries::drop_unchanged(tenant_id owner, coll
   co_return result<void>();
 }
 
-tenant_entries::reply<void> tenant_entries::drop_all_aside(tenant_id owner) {
+tenant_entries::reply<void> tenant_entries::drop_all_aside(tenant_context owner) {
   auto look = [&kv = node_.kv, owner] { return all_aside(kv, owner); };
   const auto left = co_await run_blocking(node_.rt, std::move(look));
   if (!left) co_return left.error();

@@ -7,7 +7,7 @@
 namespace waggle {
 
 /// As `tenant_view::take`. Its points are not to be read on the blocking pool.
-inline boost::asio::awaitable<result<tenant_view>> take_whole_view(const node_services& node, tenant_id owner, std::int64_t now_ms,
+inline boost::asio::awaitable<result<tenant_view>> take_whole_view(const node_services& node, tenant_context owner, std::int64_t now_ms,
                                                                    std::shared_ptr<const kv_snapshot> at = nullptr) {
   auto take = [&] { return tenant_view::take(node.kv, owner, now_ms, std::move(at)); };
   auto view = co_await run_blocking(node.rt, std::move(take));

@@ -7,6 +7,13 @@ bool durable_job::commit() {
   return committed_ = committed_ || !stop_;
 }
 
+bool durable_job::commit_anyway() {
+  const std::lock_guard guard(lock_);
+  interrupted_ = false;
+  stop_ = cancelled_ || aborted_;
+  return committed_ = committed_ || !stop_;
+}
+
 void durable_job::cancel() {
   const std::lock_guard guard(lock_);
   if (!committed_) stop_ = cancelled_ = true;

@@ -41,6 +41,8 @@ class durable_job {
   bool interrupted() const { return interrupted_; }
   /// The point of no return: from here on the job is neither cancelled nor interrupted. False if it is stopped already.
   bool commit();
+  /// The same for work that is finished, and need not be repeated: it overrides an interruption.
+  bool commit_anyway();
   /// For the body. Both return false once the job is stopped, and throw an injected fault.
   boost::asio::awaitable<bool> sleep(wait_time duration);
   boost::asio::awaitable<bool> checkpoint() { return sleep({}); }

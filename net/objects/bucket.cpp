@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <random>
 
+#include "actors/runtime/async_event.hpp"
+#include "actors/runtime/jobs.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
 #include "net/http/content_md5.hpp"
@@ -65,9 +64,9 @@ bool is_ip_literal(const std::string& host) {
 }
 }  // namespace
 
-bucket::bucket(const bucket_settings& config, credentials_source credentials, const clock& time, metric_registry& metrics)
+bucket::bucket(runtime& rt, const bucket_settings& config, const clock& time, metric_registry& metrics)
     : config_(config),
-      credentials_(std::move(credentials)),
+      rt_(rt),
       time_(time),
       requests_(metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the bucket of backups by outcome", {"method", "outcome"})),
       sent_(metrics.counter("waggle_bucket_sent_bytes_total", "Bytes of objects that the bucket of backups has taken")) {}
@@ -114,11 +113,11 @@ result<http_client_request> bucket::compose(const question& what, const s3_crede
 bucket::reply<http_client_reply> bucket::ask(question what) {
   std::string why;
   for (int n = 0; n < tries_max; ++n) {
-    if (n > 0) {
-      boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, pause_before(n - 1));
-      co_await timer.async_wait(boost::asio::use_awaitable);
-    }
-    const auto credentials = co_await credentials_();
+    if (n > 0) co_await sleep_for(pause_before(n - 1));
+    // Read before each request, because temporary keys expire.
+    result<s3_credentials> credentials = config_.credentials;
+    auto read = [this] { return read_s3_credentials(config_.credentials_file, config_.profile); };
+    if (!config_.credentials_file.empty()) credentials = co_await run_blocking(rt_, std::move(read));
     if (!credentials) {  // The file may be in the middle of being rewritten.
       why = "backup.s3.credentials_file: " + credentials.error().message;
       continue;
@@ -181,7 +180,12 @@ bucket::reply<void> bucket::put_parts(const std::string& key, const std::string&
   for (std::uint64_t at = 0; at < bytes || number == 0; at += step) {
     if (stop) co_return failure(ec::shutting_down);
     const auto length = static_cast<std::size_t>(std::min(step, bytes - at));
-    auto piece = co_await from(at, length);
+    auto read = [&from, at, length]() -> result<part> {
+      auto content = from(at, length);
+      if (!content) return content.error();
+      return make_part(std::move(*content));
+    };
+    auto piece = co_await run_blocking(rt_, std::move(read));
     if (!piece) co_return piece.error();
     const auto name = std::to_string(++number);
     question what{"PUT", key, {{"partNumber", name}, {"uploadId", upload}}};
@@ -206,7 +210,8 @@ bucket::reply<void> bucket::put_parts(const std::string& key, const std::string&
   co_return result<void>();
 }
 
-bucket::reply<std::optional<std::string>> bucket::get(std::string key, std::uint64_t offset, std::size_t length) {
+bucket::reply<std::optional<std::string>> bucket::get(std::string key, std::uint64_t offset) {
+  const std::size_t length = config_.part_bytes;
   question what{"GET", std::move(key)};
   what.headers = {{"Range", "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + length - 1)}};
   what.answer_bytes_max = length;

@@ -3,11 +3,7 @@
 // thread. Each request is signed, is tried again with growing pauses while it makes sense, and has an end.
 //
 //   put ─▶ what an interrupted one left is given up ─▶ parts, each with its SHA-256 ─▶ all of them become the object ─▶ is it as long?
-#include <atomic>
-#include <boost/asio/awaitable.hpp>
-#include <functional>
-#include <optional>
-
+#include "actors/protocol/object_store.hpp"
 #include "base/clock.hpp"
 #include "config/bucket_settings.hpp"
 #include "metrics/metrics.hpp"
@@ -15,15 +11,20 @@
 
 namespace waggle {
 
-class bucket {
- public:
-  template <class T>
-  using reply = boost::asio::awaitable<result<T>>;
-  /// Asked before each request, because temporary keys expire.
-  using credentials_source = std::function<reply<s3_credentials>()>;
-  /// `config` outlives it.
-  bucket(const bucket_settings& config, credentials_source credentials, const clock& time, metric_registry& metrics);
+class runtime;
 
+class bucket final : public object_store {
+ public:
+  /// `config` outlives it.
+  bucket(runtime& rt, const bucket_settings& config, const clock& time, metric_registry& metrics);
+
+  reply<void> put(std::string key, std::uint64_t bytes, source from, const std::atomic<bool>& stop) override;
+  reply<void> put_small(std::string key, std::string content) override;
+  reply<std::optional<std::string>> get(std::string key, std::uint64_t offset) override;
+  reply<void> remove(std::string key) override;
+  std::string prefix() const override { return config_.prefix.empty() ? "" : config_.prefix + "/"; }
+
+ private:
   /// Bytes of an object that is being put, and their SHA-256 as lower-case hex.
   struct part {
     std::string bytes, sha256;
@@ -31,23 +32,6 @@ class bucket {
   };
   /// Computes the checksums, which takes milliseconds for a full part.
   static part make_part(std::string bytes);
-  /// Gives `length` bytes from `offset` on.
-  using source = std::function<reply<part>(std::uint64_t offset, std::size_t length)>;
-  /// In several parts: it is there as a whole or not at all. `stop` ends it between two of them: SHUTTING_DOWN. Otherwise errors are
-  /// NOT_READY, with the reason in `log_text`.
-  reply<void> put(std::string key, std::uint64_t bytes, source from, const std::atomic<bool>& stop);
-  /// At most `part_bytes`.
-  reply<void> put_small(std::string key, std::string content);
-  /// Less than `length` at the end only. None: there is no such object.
-  reply<std::optional<std::string>> get(std::string key, std::uint64_t offset, std::size_t length);
-  /// Also what an interrupted `put` left. Ok when there is nothing.
-  reply<void> remove(std::string key);
-
-  std::size_t part_bytes() const { return config_.part_bytes; }
-  /// "" or "waggle/": keys of everything that is put begin so, which is for the caller to see to.
-  std::string prefix() const { return config_.prefix.empty() ? "" : config_.prefix + "/"; }
-
- private:
   struct question {
     std::string_view method;
     std::string key;  ///< "" = the bucket itself
@@ -65,7 +49,7 @@ class bucket {
   reply<void> give_up_all(std::string key);
 
   const bucket_settings& config_;
-  const credentials_source credentials_;
+  runtime& rt_;
   std::atomic<bool> warned_of_cleanup_{false};
   const clock& time_;
   http_client http_;

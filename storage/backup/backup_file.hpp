@@ -13,9 +13,9 @@
 #include "base/error.hpp"
 #include "base/ids.hpp"
 #include "base/uuid.hpp"
-#include "net/http/gzip_packer.hpp"
 #include "storage/backup/backup_record.hpp"
 #include "storage/backup/work_watch.hpp"
+#include "storage/compression/gzip_packer.hpp"
 #include "storage/seal/cipher.hpp"
 
 namespace waggle {
@@ -114,6 +114,11 @@ class file_input {
   std::uint64_t bytes_;
   std::optional<position_cipher> cipher_;  ///< none: in clear
 };
+
+inline result<std::string> read_part_of(const std::filesystem::path& path, std::uint64_t offset, std::size_t length) {
+  const auto in = file_input::open(path);
+  return in ? in->read(offset, length) : in.error();
+}
 
 /// Reads all of it. SHUTTING_DOWN once nobody wants that.
 result<file_facts> facts_of(const std::filesystem::path& path, const work_watch& watch);

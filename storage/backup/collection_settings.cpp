@@ -1,6 +1,6 @@
 #include "storage/backup/collection_settings.hpp"
 
-#include "net/rest/request_scope.hpp"
+#include "base/names.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/payload/declared_index.hpp"

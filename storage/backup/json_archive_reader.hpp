@@ -3,10 +3,10 @@
 #include <set>
 
 #include "base/limits.hpp"
-#include "net/http/body_coding.hpp"
 #include "storage/backup/archive_reader.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/backup/json_pieces.hpp"
+#include "storage/compression/zlib_codec.hpp"
 
 namespace waggle {
 

@@ -4,7 +4,7 @@ native_backups_lib = static_library('waggle_native_backups',
     'json_pieces.cpp', 'native_codec.cpp', 'native_file.cpp', 'native_merkle.cpp']),
   include_directories: root_inc, dependencies: native_backups_deps)
 native_backups_dep = declare_dependency(link_with: native_backups_lib, dependencies: native_backups_deps)
-backup_files_deps = [apply_dep, json_dep, native_backups_dep, shard_dep]
+backup_files_deps = [apply_dep, compression_dep, json_dep, native_backups_dep, shard_dep]
 backup_files_lib = static_library('waggle_backup_files',
   custom_target(kwargs: core_unit, output: 'native_archives.unity.cpp', input: [
     'backup_record.cpp', 'cluster_folder.cpp', 'cluster_job.cpp', 'cluster_manifest.cpp', 'native_archive_reader.cpp',

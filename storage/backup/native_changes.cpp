@@ -7,8 +7,6 @@
 namespace waggle {
 namespace {
 constexpr std::size_t ids_bytes_max = 32u << 20;  ///< that are held at a time
-
-tenant_keyspace keys_of(const collection_record& of) { return tenant_keyspace::of_verified_owner(of.owner); }
 }  // namespace
 
 result<native::progress> progress_of(const tenant_view& view, const collection_record& of) {
@@ -16,7 +14,7 @@ result<native::progress> progress_of(const tenant_view& view, const collection_r
   native::progress out{of.spread ? of.spread->first.value : of.id.value, {}};
   const auto store = view.store_of(of);
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) {
-    const auto found = store.get(keys_of(of).counters(of.id, shard_id(s)));
+    const auto found = store.get(view.keys().counters(of.id, shard_id(s)));
     if (!found) return found.error();
     const auto counters = *found ? decode_counters(**found) : result<shard_counters>(shard_counters{});
     if (!counters) return counters.error();
@@ -29,7 +27,7 @@ result<std::optional<std::vector<changed_point>>> changes_since(const tenant_vie
                                                                 const native::progress& now, const native::progress& base) {
   const std::optional<std::vector<changed_point>> unknown;
   if (now.collection != base.collection || now.shards.size() != base.shards.size()) return unknown;
-  const auto keys = keys_of(of.record);
+  const auto keys = view.keys();
   const auto worth_it = of.points / 2 + 1000;
   std::vector<changed_point> changed;
   std::size_t bytes = 0;
@@ -61,7 +59,7 @@ result<std::optional<std::vector<changed_point>>> changes_since(const tenant_vie
 
 result<std::vector<std::optional<point>>> points_in(const tenant_view& view, const collection_record& of, std::span<const changed_point> which) {
   std::vector<std::string> keys;
-  for (const auto& one : which) keys.push_back(keys_of(of).point(of.id, one.shard, one.id));
+  for (const auto& one : which) keys.push_back(view.keys().point(of.id, one.shard, one.id));
   const auto stored = view.store_of(of).get(keys);
   if (!stored) return stored.error();
   std::vector<std::optional<point>> all(which.size());

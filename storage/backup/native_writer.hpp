@@ -1,13 +1,16 @@
 #pragma once
 // Writes a native backup from a consistent view (docs/internals/formats/backup.md). Memory is bounded by a page of points, and by the ids that
 // changed. Blocking; one thread.
-#include "actors/backup/graph_source.hpp"
 #include "storage/backup/backup_file.hpp"
 #include "storage/backup/backup_record.hpp"
 #include "storage/backup/native_changes.hpp"
 #include "storage/backup/work_watch.hpp"
+#include "storage/segment/carried_graph.hpp"
 
 namespace waggle {
+
+/// As `read_graph_piece`; blocks. Empty: a file without graphs, which earlier programs read, too.
+using graph_source = std::function<result<std::string>(const graph_piece_place&)>;
 
 /// The backup that an incremental one adds to, made of the same tenant by the same log.
 struct native_base {

@@ -10,16 +10,14 @@ namespace waggle {
 namespace {
 constexpr std::size_t pages_bytes = 1u << 20;  ///< of all shards together, about
 
-tenant_keyspace keys_of(const tenant_id& owner) { return tenant_keyspace::of_verified_owner(owner); }
-
 /// They are there until somebody deletes them.
-result<std::uint64_t> count_ended(const collection_store& store, const collection_record& of, shard_id shard, std::int64_t now_ms) {
+result<std::uint64_t> count_ended(const collection_store& store, const collection_record& of, shard_id shard, const tenant_view& view) {
   std::uint64_t ended = 0;
-  const auto [begin, end] = keys_of(of.owner).range(of.id, shard, 'X');
+  const auto [begin, end] = view.keys().range(of.id, shard, 'X');
   const auto scanned = store.scan(
       kv_family::points, begin, end,
       [&](std::string_view key, std::string_view) {
-        if (static_cast<std::int64_t>(tenant_keyspace::read_be64(tenant_keyspace::rest(key))) > now_ms) return false;
+        if (static_cast<std::int64_t>(tenant_keyspace::read_be64(tenant_keyspace::rest(key))) > view.now_ms()) return false;
         ++ended;
         return true;
       });
@@ -33,11 +31,11 @@ result<void> count_points(const tenant_view& view, viewed_collection& one) {
   const collection_store store(view.kv(), view.snapshot(), one.line ? one.record : at_home, one.line);
   one.points = one.bytes = 0;
   for (std::uint32_t s = 0; s < one.record.config.shard_count; ++s) {
-    const auto bytes = store.get(keys_of(one.record.owner).counters(one.record.id, shard_id(s)));
+    const auto bytes = store.get(view.keys().counters(one.record.id, shard_id(s)));
     if (!bytes) return bytes.error();
     const auto counters = *bytes ? decode_counters(**bytes) : result<shard_counters>(shard_counters{});
     if (!counters) return counters.error();
-    const auto ended = counters->expiring == 0 ? result<std::uint64_t>(0) : count_ended(store, one.record, shard_id(s), view.now_ms());
+    const auto ended = counters->expiring == 0 ? result<std::uint64_t>(0) : count_ended(store, one.record, shard_id(s), view);
     if (!ended) return ended.error();
     one.points += counters->points - std::min(*ended, counters->points);
     one.bytes += counters->bytes;
@@ -55,8 +53,9 @@ failure unreadable(std::string_view collection, const failure& why) {
   return named;
 }
 
-result<tenant_view> tenant_view::take(const kv_store& kv, const tenant_id& owner, std::int64_t now_ms, std::shared_ptr<const kv_snapshot> at) {
+result<tenant_view> tenant_view::take(const kv_store& kv, const tenant_context& who, std::int64_t now_ms, std::shared_ptr<const kv_snapshot> at) {
   tenant_view view;
+  const auto& owner = view.keys_.emplace(who).owner();
   view.kv_ = &kv;
   view.now_ms_ = now_ms;
   view.snapshot_ = at ? std::move(at) : kv.snapshot(owner);
@@ -69,7 +68,7 @@ result<tenant_view> tenant_view::take(const kv_store& kv, const tenant_id& owner
   const auto account = load_account(store, owner);
   if (!account) return account.error();
   if (*account) view.lsn_ = (*account)->now.position;
-  auto records = collections_of(store, keys_of(owner));
+  auto records = collections_of(store, view.keys());
   if (!records) return records.error();
   for (auto& record : *records) {
     auto& one = view.collections_.emplace_back();
@@ -81,8 +80,9 @@ result<tenant_view> tenant_view::take(const kv_store& kv, const tenant_id& owner
   return view;
 }
 
-result<tenant_view> tenant_view::take_past(const kv_store& kv, const tenant_id& owner, std::int64_t now_ms, std::uint64_t lsn) {
+result<tenant_view> tenant_view::take_past(const kv_store& kv, const tenant_context& who, std::int64_t now_ms, std::uint64_t lsn) {
   tenant_view view;
+  const auto& owner = view.keys_.emplace(who).owner();
   view.kv_ = &kv;
   view.now_ms_ = now_ms;
   view.lsn_ = lsn;
@@ -129,8 +129,8 @@ void tenant_view::sort() {
   std::ranges::sort(collections_, {}, [](const viewed_collection& one) -> const std::string& { return one.record.config.name; });
 }
 
-point_cursor::point_cursor(collection_store store, const collection_record& of, std::int64_t now_ms)
-    : store_(std::move(store)), owner_(of.owner), collection_(of.id), now_ms_(now_ms), page_bytes_(pages_bytes / of.config.shard_count) {
+point_cursor::point_cursor(collection_store store, const tenant_keyspace& keys, const collection_record& of, std::int64_t now_ms)
+    : store_(std::move(store)), keys_(keys), collection_(of.id), now_ms_(now_ms), page_bytes_(pages_bytes / of.config.shard_count) {
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) lanes_.emplace_back().shard = shard_id(s);
 }
 
@@ -172,7 +172,7 @@ result<std::optional<point>> point_cursor::read(const lane& one, std::string_vie
 }
 
 result<void> point_cursor::fill(lane& one) {
-  auto [begin, end] = keys_of(owner_).range(collection_, one.shard, one.kind);
+  auto [begin, end] = keys_.range(collection_, one.shard, one.kind);
   if (!one.behind.empty()) begin = one.behind;
   one.page.clear();
   one.at = 0;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "storage/apply/collection_store.hpp"
+#include "storage/apply/keyspace.hpp"
 
 namespace waggle {
 
@@ -27,10 +28,10 @@ class tenant_view {
  public:
   /// A collection that can't be read is named. `now_ms`: points that have ended by then are not there. `at`: a snapshot of the tenant's
   /// database; null: it is taken now.
-  static result<tenant_view> take(const kv_store& kv, const tenant_id& owner, std::int64_t now_ms, std::shared_ptr<const kv_snapshot> at = nullptr);
+  static result<tenant_view> take(const kv_store& kv, const tenant_context& who, std::int64_t now_ms, std::shared_ptr<const kv_snapshot> at = nullptr);
 
   /// The same as it was at a position that the tenant's history reaches back to (`restore_points`); VALIDATION_ERROR when it does not.
-  static result<tenant_view> take_past(const kv_store& kv, const tenant_id& owner, std::int64_t now_ms, std::uint64_t lsn);
+  static result<tenant_view> take_past(const kv_store& kv, const tenant_context& who, std::int64_t now_ms, std::uint64_t lsn);
 
   /// Some collection is spread over groups (ADR 0046). Its numbers are what its home was told, and its points can't be read, until it is pinned: each
   /// shard as it is then. From there on reading waits for other nodes, as this does.
@@ -46,6 +47,8 @@ class tenant_view {
   std::uint64_t lsn() const { return lsn_; }
   /// By name.
   const std::vector<viewed_collection>& collections() const { return collections_; }
+  /// Of a view that was taken.
+  const tenant_keyspace& keys() const { return *keys_; }
   const kv_store& kv() const { return *kv_; }
   const kv_snapshot* snapshot() const { return snapshot_.get(); }
 
@@ -53,6 +56,7 @@ class tenant_view {
   void sort();
 
   const kv_store* kv_ = nullptr;
+  std::optional<tenant_keyspace> keys_;
   std::shared_ptr<const kv_snapshot> snapshot_;  ///< null: the tenant has no database, and so nothing
   std::uint64_t lsn_ = 0;
   std::int64_t now_ms_ = 0;
@@ -64,12 +68,12 @@ class tenant_view {
 class point_cursor {
  public:
   /// Those that a view shows.
-  point_cursor(const tenant_view& view, const collection_record& of) : point_cursor(view.store_of(of), of, view.now_ms()) { stop_ = view.stop(); }
+  point_cursor(const tenant_view& view, const collection_record& of) : point_cursor(view.store_of(of), view.keys(), of, view.now_ms()) { stop_ = view.stop(); }
   /// Also in one of the past.
   point_cursor(const tenant_view& view, const viewed_collection& of);
   /// All that are stored now.
-  point_cursor(const kv_store& kv, const collection_record& of, std::shared_ptr<const shard_line> line = nullptr)
-      : point_cursor(collection_store(kv, nullptr, of, std::move(line)), of, 0) {}
+  point_cursor(const kv_store& kv, const tenant_context& who, const collection_record& of, std::shared_ptr<const shard_line> line = nullptr)
+      : point_cursor(collection_store(kv, nullptr, of, std::move(line)), tenant_keyspace(who), of, 0) {}
   /// None: that was all. The point is there until the next call.
   result<const point*> next();
 
@@ -83,13 +87,13 @@ class point_cursor {
     std::string behind;  ///< the key that may be next; "": none was read
     bool ended = false;
   };
-  point_cursor(collection_store store, const collection_record& of, std::int64_t now_ms);
+  point_cursor(collection_store store, const tenant_keyspace& keys, const collection_record& of, std::int64_t now_ms);
   result<void> fill(lane& one);
   /// The point under a key of the lane; none: the view doesn't show it.
   result<std::optional<point>> read(const lane& one, std::string_view key, std::string_view value) const;
 
   const collection_store store_;
-  const tenant_id owner_;
+  const tenant_keyspace keys_;
   const collection_id collection_;
   const std::int64_t now_ms_;
   const std::atomic<bool>* stop_ = nullptr;

@@ -1,4 +1,4 @@
-#include "net/http/gzip_packer.hpp"
+#include "storage/compression/gzip_packer.hpp"
 
 #include <zlib.h>
 

@@ -12,15 +12,6 @@ namespace waggle {
 
 enum class body_coding : std::uint8_t { identity, gzip, deflate };
 
-/// The coding of a request body. 415 for anything but (x-)gzip, deflate, identity, and for several codings.
-result<body_coding> parse_content_encoding(std::string_view value);
-
-/// The coding an answer should use by `Accept-Encoding`: gzip before deflate where the client likes both the same.
-body_coding choose_response_coding(std::string_view accept_encoding);
-/// JSON and text.
-bool is_compressible(std::string_view content_type);
-std::string_view to_string(body_coding coding);
-
 /// Unpacks a request body while it arrives; stops as soon as the output would pass `bytes_max`, so a bomb costs no more
 /// than the limit. "deflate" may be zlib-wrapped (RFC 9110) or raw, as some clients send it.
 class body_inflater {

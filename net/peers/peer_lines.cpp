@@ -8,7 +8,7 @@
 namespace waggle {
 namespace {
 constexpr std::size_t waiting_bytes_max = 64u << 20;  ///< per peer; a batch of entries must fit
-constexpr std::size_t gathered_bytes_max = 8u << 20;
+constexpr std::size_t batch_bytes_max = 8u << 20;
 constexpr int raft_call_ms_max = 5000;
 constexpr std::chrono::milliseconds first_pause{20}, last_pause{500};
 constexpr std::size_t answer_bytes_max = std::size_t{256} << 20;
@@ -98,7 +98,7 @@ std::vector<peer_wire::raft_message> peer_lines::take(std::uint64_t peer) {
   const std::lock_guard guard(lock_);
   auto& from = lines_[peer];
   std::vector<peer_wire::raft_message> batch;
-  for (std::size_t bytes = 0; !from.waiting.empty() && bytes < gathered_bytes_max;) {
+  for (std::size_t bytes = 0; !from.waiting.empty() && bytes < batch_bytes_max;) {
     bytes += from.waiting.front().text.size();
     from.bytes -= from.waiting.front().text.size();
     batch.push_back(std::move(from.waiting.front()));

@@ -47,7 +47,8 @@ def test_reads_that_wait_for_a_stalled_node_hold_up_no_other_tenant(company):
     clients = [coordinator.client(headers=headers) for headers in waiting for _ in range(8)]
 
     def local_calls():
-        return float(re.search(r'^waggle_shard_calls_total{result="local"} (\S+)', operator.get("/metrics").text, re.M)[1])
+        page = operator.get("/metrics").text
+        return float(re.search(r'^waggle_shard_calls_total{result="local"} (\S+)', page, re.M)[1])
 
     with ThreadPoolExecutor(len(clients)) as pool:
         stalled.freeze()

@@ -1,11 +1,5 @@
 #include "actors/cluster/audit_witness.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/runtime/jobs.hpp"
 #include "base/json.hpp"
 #include "base/log.hpp"
@@ -69,16 +63,7 @@ audit_witness::audit_witness(parts with, metric_registry& metrics)
     : with_(std::move(with)),
       losses_(metrics.counter("waggle_audit_tail_losses_total", "Times that the audit log lacked a record of which the other nodes had been told")) {}
 
-void audit_witness::start() { boost::asio::co_spawn(with_.rt.context(0), run(), boost::asio::detached); }
-
-boost::asio::awaitable<void> audit_witness::run() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    timer.expires_after(say_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-    if (!stopping_) co_await say();
-  }
-}
+void audit_witness::start() { tasks_.every(say_every, [this] { return say(); }); }
 
 /// What fails is tried again at the next beat.
 boost::asio::awaitable<void> audit_witness::say() {

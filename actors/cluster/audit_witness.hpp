@@ -2,7 +2,6 @@
 // Where each node's audit log stands, kept by all nodes: nobody sees in a chain's own files that its tail was cut. Every few seconds a node
 // looks whether its files still have what it said last, and says where they end now.
 // Owned by the node; ends before the runtime does. `take` and `find` on any thread.
-#include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <map>
@@ -10,6 +9,7 @@
 #include <optional>
 
 #include "actors/client/node_records.hpp"
+#include "actors/runtime/task_group.hpp"
 #include "base/text_out.hpp"
 #include "metrics/metrics.hpp"
 #include "storage/audit/audit_verify.hpp"
@@ -53,15 +53,14 @@ class audit_witness {
   };
   audit_witness(parts with, metric_registry& metrics);
   void start();
-  void stop() { stopping_ = true; }
+  void stop() { tasks_.cancel(); }
 
  private:
-  boost::asio::awaitable<void> run();
   boost::asio::awaitable<void> say();
 
   const parts with_;
   counter_cell& losses_;
-  std::atomic<bool> stopping_{false};
+  task_group tasks_{with_.rt, "audit_witness"};
 };
 
 }  // namespace waggle

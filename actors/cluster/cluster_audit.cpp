@@ -3,7 +3,6 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/clock.hpp"
 #include "base/limits.hpp"
-#include "net/peers/peer_lines.hpp"
 
 namespace waggle {
 namespace {
@@ -32,12 +31,9 @@ cluster_audit::reply<audit_page> cluster_audit::read_here(audit_question questio
 }
 
 cluster_audit::reply<audit_page> cluster_audit::ask(std::uint64_t node, const audit_question& question, std::int64_t until_us) {
-  http_client_request request;
-  request.body = write_audit_question(question);
-  request.timeout_ms = static_cast<int>(std::max<std::int64_t>(1, (until_us - now_us()) / 1000));
-  const auto reply = co_await lines_->call(node, "audit", std::move(request));
+  const auto reply = co_await lines_->call(node, "audit", write_audit_question(question), timeout_ms_until(until_us));
   if (!reply) co_return reply.error();
-  auto page = reply->status == 200 ? read_audit_page(reply->body) : std::nullopt;
+  auto page = read_audit_page(*reply);
   if (!page) co_return failure(ec::not_ready);
   co_return std::move(*page);
 }

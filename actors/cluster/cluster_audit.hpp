@@ -3,12 +3,11 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/protocol/groups.hpp"
+#include "actors/protocol/peer_rpc.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "storage/audit/audit_pages.hpp"
 
 namespace waggle {
-
-class peer_lines;
 
 class cluster_audit {
  public:
@@ -16,7 +15,7 @@ class cluster_audit {
   using reply = boost::asio::awaitable<result<T>>;
 
   /// `lines`: null when this node is alone. `directory`: of its own records.
-  cluster_audit(runtime& rt, const group_set& groups, peer_lines* lines, std::string directory)
+  cluster_audit(runtime& rt, const group_set& groups, peer_rpc* lines, std::string directory)
       : rt_(rt), groups_(groups), lines_(lines), directory_(std::move(directory)) {}
 
   struct answer {
@@ -34,7 +33,7 @@ class cluster_audit {
 
   runtime& rt_;
   const group_set& groups_;
-  peer_lines* const lines_;
+  peer_rpc* const lines_;
   const std::string directory_;
 };
 

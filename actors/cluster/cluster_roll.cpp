@@ -1,9 +1,6 @@
 #include "actors/cluster/cluster_roll.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "base/codec.hpp"
 
@@ -58,12 +55,9 @@ cluster_roll::chosen cluster_roll::in(group_bits groups) const {
 }
 
 cluster_roll::reply<std::string> cluster_roll::ask_leader(std::uint64_t leader, question what) {
-  http_client_request request;
-  request.body = write(what);
-  request.timeout_ms = answer_ms_max;
-  auto answer = co_await lines_.call(leader, "roll", std::move(request));
-  if (!answer || answer->status != 200) co_return failure(ec::no_quorum, "A node that has some of the tenants does not answer");
-  co_return std::move(answer->body);
+  auto answer = co_await lines_.call(leader, "roll", write(what), answer_ms_max);
+  if (!answer) co_return failure(ec::no_quorum, "A node that has some of the tenants does not answer");
+  co_return answer;
 }
 
 // ---- asking -------------------------------------------------------------------------------------------------------------
@@ -91,15 +85,14 @@ cluster_roll::reply<std::optional<tenant_record>> cluster_roll::account(tenant_i
 
 /// A tenant that changes groups meanwhile could be in the answer of neither.
 cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page(std::optional<tenant_id> after, std::size_t most) {
-  constexpr std::chrono::milliseconds look_again{20};
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  for (int waited_ms = 0; waited_ms < answer_ms_max; waited_ms += look_again.count()) {
-    if (const auto homes = groups_.homes_version()) {
-      auto lines = co_await page_in(all_groups, after, most);
-      if (!lines || homes == groups_.homes_version()) co_return lines;
-    }
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+  const auto until_us = system_clock().steady_us() + std::int64_t{1000} * answer_ms_max;
+  while (system_clock().steady_us() < until_us) {
+    std::optional<std::uint64_t> homes;
+    const auto none_crosses = [&] { return (homes = groups_.homes_version()).has_value(); };
+    auto waiting = groups_.control().status->progressed.wait(none_crosses, wait_time(until_us - system_clock().steady_us()));
+    if (!co_await std::move(waiting)) break;
+    auto lines = co_await page_in(all_groups, after, most);
+    if (!lines || homes == groups_.homes_version()) co_return lines;
   }
   co_return failure(ec::not_ready, "A tenant is being moved; ask again");
 }

@@ -2,13 +2,13 @@
 // All tenants of the cluster: those whose data this node has, read here, and the others, asked for where they are led. Owned by the node.
 #include "actors/client/tenant_roll.hpp"
 #include "actors/protocol/groups.hpp"
-#include "net/peers/peer_lines.hpp"
+#include "actors/protocol/peer_rpc.hpp"
 
 namespace waggle {
 
 class cluster_roll final : public tenant_roll {
  public:
-  cluster_roll(runtime& rt, const kv_store& kv, const clock& time, const group_set& groups, peer_lines& lines)
+  cluster_roll(runtime& rt, const kv_store& kv, const clock& time, const group_set& groups, peer_rpc& lines)
       : tenant_roll(rt, kv, time), groups_(groups), lines_(lines) {}
 
   // NO_QUORUM: nobody leads one of the groups that are elsewhere, or does not answer.
@@ -46,7 +46,7 @@ class cluster_roll final : public tenant_roll {
   static std::optional<question> read(std::string_view body);
 
   const group_set& groups_;
-  peer_lines& lines_;
+  peer_rpc& lines_;
 };
 
 }  // namespace waggle

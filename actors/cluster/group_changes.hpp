@@ -1,21 +1,25 @@
 #pragma once
-// Changes to the members of a replication group, asked for where it is led. Coroutines on the node's contexts.
-#include <boost/asio/awaitable.hpp>
-
+// Observing the leaders and members of this node's replication groups. Any thread.
 #include "actors/protocol/groups.hpp"
-#include "actors/runtime/runtime.hpp"
-#include "cluster/control/member_book.hpp"
+#include "cluster/control/cluster_view.hpp"
 
 namespace waggle {
 
-/// NO_QUORUM, CONFLICT: another change is under way.
-boost::asio::awaitable<result<bool>> change_group(runtime& rt, const group_set::group& group, change_member::act what, std::uint64_t member);
-/// Votes for members that have none and belong to the cluster; each when it has caught up.
-boost::asio::awaitable<void> give_votes(runtime& rt, const group_set::group& group, const member_book& book);
+inline group_view observe_group(group_id id, const group_status& status) {
+  return {id, status.leads, status.dismissed, status.disk_full, status.leader, status.committed, status.members()};
+}
 
-inline bool was_removed(const member_book& book, std::uint64_t id) {
-  const auto known = book.find(id);
-  return known && known->member.removed;
+/// Waits until `pending`, which looks at a group's leader or members, holds for no group. False after `timeout`.
+template <class Pending>
+boost::asio::awaitable<bool> await_groups(const group_set& groups, Pending pending, wait_time timeout) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  while (true) {
+    const auto group = std::find_if(groups.begin(), groups.end(), pending);
+    const auto left = std::chrono::ceil<wait_time>(deadline - std::chrono::steady_clock::now());
+    if (group == groups.end() || left.count() <= 0) co_return group == groups.end();
+    auto waiting = group->status->role_changed.wait([&] { return !pending(*group); }, left);
+    co_await std::move(waiting);
+  }
 }
 
 }  // namespace waggle

@@ -1,18 +1,15 @@
 #include "actors/cluster/membership.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <fstream>
 
 #include "actors/cluster/group_changes.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/ask.hpp"
+#include "actors/runtime/lanes.hpp"
+#include "base/codec.hpp"
 #include "base/crypto.hpp"
-#include "base/json.hpp"
 #include "base/log.hpp"
-#include "base/text_out.hpp"
-#include "actors/protocol/peer_wire.hpp"
 
 namespace waggle {
 namespace {
@@ -24,6 +21,12 @@ std::string first_word_of(const std::filesystem::path& file) {
   std::string word;
   std::ifstream(file) >> word;
   return word;
+}
+
+/// Leads it, and is not the only one who can.
+bool can_give(const group_set::group& group) {
+  const auto all = group.status->members();
+  return group.status->leads && std::count_if(all.begin(), all.end(), [](const auto& m) { return m.votes; }) > 1;
 }
 }  // namespace
 
@@ -41,13 +44,10 @@ membership::reply<std::string> membership::make_token(std::int64_t lifetime_seco
 membership::reply<proven_text> membership::pass_on(proven_text asked) {
   const auto leader = status().leader.load();
   if (leader == 0 || leader == with_.lines.self()) co_return failure(ec::no_quorum);
-  http_client_request request;
-  request.body = std::move(asked.text);
-  request.headers.push_back({std::string(peer_wire::proof_header), std::move(asked.proof)});
-  auto answer = co_await with_.lines.call(leader, "join", std::move(request));
+  auto answer = co_await with_.lines.exchange(leader, "join", std::move(asked.text), peer_rpc::default_timeout_ms, asked.proof);
   if (!answer) co_return failure(ec::no_quorum);
   if (answer->status != 200) co_return refusal_of(answer->status, answer->body);
-  proven_text given{std::move(answer->body), find_header(answer->headers, peer_wire::proof_header)};
+  proven_text given{std::move(answer->body), std::move(answer->proof)};
   co_return given;
 }
 
@@ -94,7 +94,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   std::vector<operation> changes{std::move(used), put_member(fresh, 0)};
   if (fresh.speaks >= 3 && who_lacks(3) == 0) make_room(fresh.id, changes);
   if (const auto noted = co_await with_.records.write(std::move(changes), true); !noted) co_return noted.error();
-  if (const auto added = co_await change_group(with_.rt, with_.groups.control(), change_member::act::add, fresh.id); !added) co_return added.error();
+  if (const auto added = co_await change_group(with_.groups.control(), change_member::act::add, fresh.id); !added) co_return added.error();
   log_event(log_level::info, "cluster", "a node joins", {{"member", fresh.id}, {"name", fresh.name}, {"address", fresh.address}});
   co_return prove_answer(write_join_answer(answer), token->key, request.proof);
 }
@@ -112,7 +112,7 @@ void membership::make_room(std::uint64_t fresh, std::vector<operation>& changes)
     auto [placed, version] = with_.placements.find(group.id).value_or(placement_book::entry{});
     if (version == 0)
       for (const auto& m : group.status->members()) move_replica(placed.nodes, {group.id, 0, m.id});
-    std::erase_if(placed.nodes, [this](std::uint64_t id) { return was_removed(with_.book, id); });
+    std::erase_if(placed.nodes, [this](std::uint64_t id) { return with_.book.find(id).value_or(member_book::entry()).member.removed; });
     const auto missing = placed.nodes.empty() ? std::vector<replica_move>() : plan_replicas({{group.id, placed.nodes}}, rules);
     if (missing.empty() && version > 0) continue;
     placed.before = placed.nodes;
@@ -131,15 +131,11 @@ membership::reply<void> membership::remove(std::uint64_t member) {
   if (member == with_.lines.self()) co_return failure(ec::conflict, "This node leads; let another one lead first");
   // Asked again, because only half of it was done: either half may be.
   if (takes_part) {
-    http_client_request request;
-    request.timeout_ms = goodbye_ms_max;
-    static_cast<void>(co_await with_.lines.call(member, "yield", std::move(request)));  // else the others elect
-    if (const auto removed = co_await change_group(with_.rt, with_.groups.control(), change_member::act::remove, member); !removed) co_return removed.error();
+    static_cast<void>(co_await with_.lines.call(member, "yield", std::string(), goodbye_ms_max));  // else the others elect
+    if (const auto removed = co_await change_group(with_.groups.control(), change_member::act::remove, member); !removed) co_return removed.error();
     // As long as this node is believed: afterwards nobody can tell it, and it would go on showing what it has. Not to whom `strike_off` finds:
     // they may be a majority that was given up by mistake.
-    http_client_request farewell;
-    farewell.timeout_ms = goodbye_ms_max;
-    static_cast<void>(co_await with_.lines.call(member, "removed", std::move(farewell)));
+    static_cast<void>(co_await with_.lines.call(member, "removed", std::string(), goodbye_ms_max));
   }
   if (struck_off) co_return result<void>();
   known->member.removed = true;
@@ -163,7 +159,8 @@ membership::reply<void> membership::moved(std::uint64_t member, std::string addr
 }
 
 membership::reply<bool> membership::drain(std::uint64_t member, bool on) {
-  constexpr int looks_max = 250, attempts_max = 3;
+  constexpr int attempts_max = 3;
+  constexpr std::chrono::milliseconds patience{5000}, election{100};
   for (int attempt = 1;; ++attempt) {
     auto known = with_.book.find(member);
     if (!known || known->version == 0 || known->member.removed) co_return failure(ec::node_not_found);
@@ -176,21 +173,103 @@ membership::reply<bool> membership::drain(std::uint64_t member, bool on) {
     log_event(log_level::info, "cluster", on ? "a node drains" : "a node drains no longer", {{"member", member}, {"name", known->member.name}});
     break;
   }
-  const auto leads = [&] {
-    return std::any_of(with_.groups.begin(), with_.groups.end(), [&](const auto& group) { return group.status->leader == member; });
-  };
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  for (int i = 0; on && leads() && i < looks_max; ++i) {
-    timer.expires_after(std::chrono::milliseconds(20));
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
-  co_return on && !leads();
+  if (!on) co_return false;
+  const auto leads = [member](const group_set::group& group) { return group.status->leader == member; };
+  const auto elects = [](const group_set::group& group) { return group.status->leader == 0; };
+  co_await await_groups(with_.groups, leads, patience);
+  co_await await_groups(with_.groups, elects, election);  // the last transfer has only begun
+  co_return std::none_of(with_.groups.begin(), with_.groups.end(), leads);
 }
 
-membership::reply<void> membership::hand_over(std::uint64_t member, const group_set::group& group) {
-  const auto asked = co_await change_group(with_.rt, group, change_member::act::lead, member);
-  if (!asked) co_return asked.error();
-  co_return result<void>();
+membership::reply<void> membership::change_group(const group_set::group& group, change_member::act what, std::uint64_t member) {
+  change_member message{what, member, what == change_member::act::add ? "member-" + std::to_string(member) : std::string()};
+  const auto asked = co_await ask<bool>(with_.rt, group.actor, std::move(message), limits::ask_deadline_ms_max);
+  co_return asked ? result<void>() : asked.error();
+}
+
+membership::reply<void> membership::change_replica(effect::change_replica change) {
+  if (change.what == change_member::act::lead)
+    if (const bool able = co_await can_serve(change.node); !able) co_return failure(ec::not_ready);
+  auto done = co_await change_group(*with_.groups.find(change.group), change.what, change.node);
+  if (const auto known = with_.book.find(change.node); known && done && change.what == change_member::act::vote && change.group == group_id{})
+    log_event(log_level::info, "cluster", "a node has caught up and votes", {{"member", change.node}, {"name", known->member.name}});
+  co_return done;
+}
+
+boost::asio::awaitable<void> membership::resign(wait_time limit) {
+  co_await yield();
+  co_await await_groups(with_.groups, can_give, limit);
+}
+
+bool membership::draining(std::uint64_t member) const {
+  const auto known = with_.book.find(member);
+  return known && known->member.draining;
+}
+
+boost::asio::awaitable<bool> membership::can_serve(std::uint64_t member) {
+  const auto reply = co_await with_.lines.call(member, "ready", std::string(), 300);
+  co_return reply.has_value();
+}
+
+boost::asio::awaitable<void> membership::yield(bool anyway) {
+  if (std::none_of(with_.groups.begin(), with_.groups.end(), can_give)) co_return;
+  std::set<std::uint64_t> able;
+  for (const auto& m : status().members())
+    if (m.id != with_.lines.self() && !draining(m.id) && co_await can_serve(m.id)) able.insert(m.id);
+  for (const auto& group : with_.groups) {
+    if (!can_give(group)) continue;
+    group_member to;  // 0: the group knows best
+    for (const auto& m : group.status->members())
+      if (m.votes && able.contains(m.id) && m.matched > to.matched) to = m;
+    if (to.id != 0 || anyway) static_cast<void>(co_await hand_over(to.id, group));
+  }
+}
+
+boost::asio::awaitable<void> membership::spread(std::uint64_t index) {
+  const auto begun = with_.time.steady_us();
+  auto until = begun;
+  const auto wait_for = [&](const cluster_member& m) -> boost::asio::awaitable<void> {
+    if (m.removed || m.id == with_.lines.self()) co_return;
+    const auto doubt_us = std::max(m.doubt_us, with_.doubt_us);  // its election timeout may be longer
+    if (begun - with_.lines.heard_us(m.id) > doubt_us) {
+      // In doubt, unless the leader still reaches it: then it hears of this with the next heartbeat.
+      if (!status().leads) until = std::max(until, begun + doubt_us / 4);
+      co_return;
+    }
+    std::string body;
+    byte_writer(body).fixed(index);
+    const auto timeout_ms = static_cast<int>(std::max<std::int64_t>(1, doubt_us / 1000));
+    const auto reply = co_await with_.lines.call(m.id, "shown", std::move(body), timeout_ms);
+    if (!reply) until = std::max(until, begun + doubt_us);
+  };
+  const auto members = with_.book.all();
+  co_await for_each_at_once(members, wait_for);
+  if (const wait_time left(until - with_.time.steady_us()); left.count() > 0) co_await sleep_for(left);
+}
+
+boost::asio::awaitable<void> membership::register_self() {
+  const auto known = with_.book.find(with_.lines.self()).value_or(member_book::entry());
+  auto now = known.member;
+  now.id = with_.lines.self();
+  now.name = with_.name;
+  now.address = with_.address;
+  now.version = with_.version;
+  now.speaks = peer_wire::speaks;
+  now.doubt_us = with_.doubt_us;
+  now.certificate = first_certificate(with_.identity.certificates);
+  if (now.joined_ms == 0) now.joined_ms = with_.time.unix_ms();
+  if ((known.version > 0 && now == known.member) || known.member.removed) co_return with_.registered();
+  // Others can't tell it who leads as long as they look for it at the old address.
+  if (known.version > 0 && now.address != known.member.address && status().leader == 0) {
+    for (const auto& m : with_.book.all()) {
+      if (m.removed || m.id == now.id) continue;
+      const auto noted = co_await with_.lines.call(m.id, "moved", now.address);
+      if (noted) break;
+    }
+    co_return;
+  }
+  std::vector<operation> changes{put_member(now, known.version)};
+  static_cast<void>(co_await with_.records.write(std::move(changes), false));  // else the next beat
 }
 
 }  // namespace waggle

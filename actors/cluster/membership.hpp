@@ -1,18 +1,17 @@
 #pragma once
-// Which nodes belong to the cluster: tokens to join with, numbers, who leads, who leaves. Group 0 decides it, and every node is in it. Every
-// node keeps its own record up to date, and who leads more groups than others gives some away. Where the other groups' replicas are is the
-// placer's business. Owned by the node; coroutines on its contexts.
+// Which nodes belong to the cluster: tokens to join with, numbers, who leads, who leaves. Group 0 decides it, and every node is in it.
+// These are commands; when to give one unasked, the controller decides. Owned by `cluster_controller`; any worker.
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <filesystem>
 #include <functional>
-#include <set>
 
 #include "actors/client/node_records.hpp"
 #include "actors/protocol/groups.hpp"
-#include "cluster/control/placement.hpp"
-#include "net/peers/join.hpp"
-#include "net/peers/peer_lines.hpp"
+#include "actors/protocol/peer_rpc.hpp"
+#include "cluster/control/effects.hpp"
+#include "cluster/control/join_protocol.hpp"
+#include "cluster/control/member_book.hpp"
 
 namespace waggle {
 
@@ -24,7 +23,7 @@ class membership {
     node_records& records;
     member_book& book;
     const placement_book& placements;
-    peer_lines& lines;
+    peer_rpc& lines;
     const clock& time;
     std::filesystem::path node_directory;  ///< holds the files that all nodes share
     peer_identity identity;
@@ -39,10 +38,6 @@ class membership {
 
   explicit membership(parts with) : with_(std::move(with)) {}
 
-  void start();
-  /// Hands over what this node leads and somebody else can lead; blocks for a second at most.
-  void stop();
-
   /// A token that lets one node join, once.
   reply<std::string> make_token(std::int64_t lifetime_seconds);
   /// What a node that wants to join says, and its mode; what it gets to begin with. Any node may be asked.
@@ -56,13 +51,18 @@ class membership {
   /// `on`: from now on it leads nothing, so it can be stopped or removed and nobody notices. Returns whether that is so; else it goes on.
   reply<bool> drain(std::uint64_t member, bool on);
   /// Called where `group` is led. 0: to whoever is furthest.
-  reply<void> hand_over(std::uint64_t member, const group_set::group& group);
+  reply<void> hand_over(std::uint64_t member, const group_set::group& group) { return change_group(group, change_member::act::lead, member); }
   /// Every group that this node leads, to whoever is furthest in it and can serve. `anyway`: to others, if nobody can.
   boost::asio::awaitable<void> yield(bool anyway = true);
+  /// The same, and waits until other nodes have taken over.
+  boost::asio::awaitable<void> resign(wait_time limit);
+  reply<void> change_replica(effect::change_replica change);
+  boost::asio::awaitable<void> register_self();
   /// Returns when every node that is in contact shows what group 0 has committed up to `index`, or has been silent for so long that it
   /// lets nobody in.
   boost::asio::awaitable<void> spread(std::uint64_t index);
 
+  bool admitting() const { return admitting_ > 0; }
   bool draining(std::uint64_t member) const;
   /// The first node whose program does not understand that yet; 0: all do. Nodes of two versions are one cluster, which does what both can.
   std::uint64_t who_lacks(std::uint32_t speaks) const;
@@ -74,25 +74,18 @@ class membership {
   const group_set& groups() const { return with_.groups; }
   /// Of group 0.
   const group_status& status() const { return *with_.groups.control().status; }
-  peer_lines& lines() const { return with_.lines; }
+  peer_rpc& lines() const { return with_.lines; }
 
  private:
   /// A node that joins has asked one that does not lead.
   reply<proven_text> pass_on(proven_text asked);
   /// Gives a node that is taken in the replicas that are missing.
   void make_room(std::uint64_t fresh, std::vector<operation>& changes) const;
-  boost::asio::awaitable<void> beat();
-  boost::asio::awaitable<void> register_self();
-  /// As long as this node leads group 0, now and then.
-  boost::asio::awaitable<void> tend();
-  boost::asio::awaitable<void> strike_off();
-  boost::asio::awaitable<void> share_leadership();
+  /// NO_QUORUM, CONFLICT: another change is under way.
+  reply<void> change_group(const group_set::group& group, change_member::act what, std::uint64_t member);
 
   const parts with_;
-  std::atomic<bool> stopping_{false};
   std::atomic<int> admitting_{0};  ///< who is in the book and not yet in the group
-  std::set<std::uint64_t> without_part_;  ///< as the last look found them
-  int uneven_beats_ = 0;                  ///< since when another node could lead more, and this one less
 };
 
 }  // namespace waggle

@@ -1,7 +1,6 @@
 #include "actors/cluster/move_book.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 #include "base/log.hpp"
 
@@ -40,12 +39,6 @@ group_set::door door_in(phase now, bool at_start) {
   return now == phase::decided ? door::sealed : door::open;
 }
 }  // namespace
-
-node_numbers tenant_move::nodes() const {
-  node_numbers both;
-  std::ranges::set_union(from_nodes, to_nodes, std::back_inserter(both));
-  return both;
-}
 
 put_record_op put_move(const tenant_move& m) {
   std::string text;
@@ -116,11 +109,6 @@ std::optional<tenant_move> move_book::under_way() const {
   const std::lock_guard guard(lock_);
   const auto it = std::ranges::find_if(moves_, [](const auto& one) { return one.second.now != phase::over; });
   return it == moves_.end() ? std::nullopt : std::optional(it->second);
-}
-
-bool move_book::holds_replicas() const {
-  const auto move = under_way();
-  return move && move->now < phase::settling;
 }
 
 }  // namespace waggle

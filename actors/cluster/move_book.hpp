@@ -7,37 +7,9 @@
 #include <optional>
 
 #include "actors/protocol/groups.hpp"
-#include "cluster/control/placement.hpp"
+#include "cluster/control/tenant_move.hpp"
 
 namespace waggle {
-
-/// A tenant's last move.
-struct tenant_move {
-  enum class phase : std::uint8_t {
-    gathering,  ///< both groups get onto the same nodes
-    crossing,   ///< its requests wait; it may still stay
-    decided,    ///< `home` is final, and has not taken it in yet
-    settling,   ///< it is served; the other group has not heard that it is gone
-    over,
-  };
-  tenant_id tenant;
-  std::uint64_t number = 0;  ///< of its moves, from 1
-  phase now = phase::gathering;
-  group_id from, to;
-  group_id home;                        ///< one of the two
-  std::uint64_t from_node = 0, to_node = 0;  ///< who led them when it began
-  node_numbers from_nodes, to_nodes;    ///< who had them, and has them afterwards
-  std::int64_t since_ms = 0;
-  std::int64_t crossed_ms = 0;  ///< Unix time at which its requests began to wait
-  std::int64_t cutover_ms = 0;  ///< for how long
-  std::string why_not;          ///< it stays where it was
-  std::uint64_t version = 0;    ///< of the record
-
-  /// Who has both groups meanwhile.
-  node_numbers nodes() const;
-  /// `residence::move` of its steps. The one after it is left for putting right what a recovery has left.
-  std::uint64_t of_steps() const { return 2 * number; }
-};
 
 inline constexpr std::string_view moves_space = "tenant_moves";
 /// In place of the record of `move.version`.
@@ -60,8 +32,6 @@ class move_book {
   std::vector<tenant_move> all() const;
   /// There is one at a time.
   std::optional<tenant_move> under_way() const;
-  /// It has decided where replicas are, and not undone that yet.
-  bool holds_replicas() const;
 
  private:
   group_set& groups_;

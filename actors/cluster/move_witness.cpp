@@ -1,9 +1,6 @@
 #include "actors/cluster/move_witness.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
@@ -14,18 +11,8 @@ namespace {
 using kind = move_question::kind;
 
 std::string shard_name(group_id id) { return "shard " + std::to_string(id.value); }
-}  // namespace
 
-std::string move_question::write() const {
-  std::string out;
-  byte_writer w(out);
-  w.fixed(static_cast<std::uint8_t>(what));
-  w.text(to_string(tenant));
-  w.varint(number);
-  return out;
-}
-
-std::optional<move_question> move_question::read(std::string_view body) {
+std::optional<move_question> read_move_question(std::string_view body) {
   byte_reader r(body);
   move_question asked;
   asked.what = static_cast<kind>(r.fixed<std::uint8_t>());
@@ -33,18 +20,26 @@ std::optional<move_question> move_question::read(std::string_view body) {
   asked.number = r.varint();
   return named && r.done() && asked.what <= kind::released ? std::optional(asked) : std::nullopt;
 }
+}  // namespace
+
+std::string write_move_question(const move_question& asked) {
+  std::string out;
+  byte_writer w(out);
+  w.fixed(static_cast<std::uint8_t>(asked.what));
+  w.text(to_string(asked.tenant));
+  w.varint(asked.number);
+  return out;
+}
 
 boost::asio::awaitable<result<std::string>> move_witness::answer(std::string question) {
   constexpr std::int64_t patience_us = 1'000'000;
   constexpr std::chrono::milliseconds look_again{1};
-  const auto asked = move_question::read(question);
+  const auto asked = read_move_question(question);
   if (!asked) co_return failure(ec::corrupt_data);
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (const auto until_us = system_clock().steady_us() + patience_us;;) {
     auto why_not = co_await look(*asked);
     if (why_not.empty() || system_clock().steady_us() >= until_us) co_return why_not;
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await sleep_for(look_again);  // an event for the end of a request would cost every request
   }
 }
 

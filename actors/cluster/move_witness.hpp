@@ -10,19 +10,7 @@
 
 namespace waggle {
 
-struct move_question {
-  enum class kind : std::uint8_t {
-    prepared,  ///< the node has both groups, and the new one expects the tenant; or it has nothing of either
-    quiet,     ///< it holds the tenant's requests back, and has none inside
-    released,  ///< as `prepared`; all that the tenant wrote is on its disk, and it has no actor
-  };
-  kind what = kind::prepared;
-  tenant_id tenant;
-  std::uint64_t number = 0;
-
-  std::string write() const;
-  static std::optional<move_question> read(std::string_view body);
-};
+std::string write_move_question(const move_question& asked);
 
 class move_witness {
  public:

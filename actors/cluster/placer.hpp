@@ -1,14 +1,12 @@
 #pragma once
-// Brings each group's replicas where they shall be. Who leads group 0 decides it (placement.hpp) and writes it down; who leads a group takes
-// nodes in, and lets others go when these have all of it; a node that was let go deletes what it has. Nodes without a part in a group are told
-// who leads it. Nothing is remembered outside of the log, so whoever leads next goes on.
-// Owned by the node; coroutines on its contexts.
+// Operators' commands and queries about where replicas are. A command writes the wanted placement into group 0, and the controllers bring
+// it about. Nodes without a part in a group are told who leads it. Owned by `cluster_controller`; any worker.
 #include <atomic>
-#include <functional>
 
 #include "actors/cluster/membership.hpp"
 #include "actors/cluster/move_book.hpp"
-#include "cluster/control/placement.hpp"
+#include "actors/runtime/task_group.hpp"
+#include "cluster/control/cluster_view.hpp"
 
 namespace waggle {
 
@@ -23,30 +21,25 @@ struct shard_move {
 class placer {
  public:
   struct parts {
-    runtime& rt;
     membership& members;
     node_records& records;
     const placement_book& placements;
     const move_book& tenants;  ///< while one crosses, replicas stay where its move wants them
     const clock& time;
     std::int64_t replace_after_us;  ///< a node that is silent for so long has its replicas rebuilt elsewhere
-    /// Deletes what lies here of a group in which this node has no part.
-    std::function<boost::asio::awaitable<void>(group_id)> drop;
   };
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
 
-  explicit placer(parts with) : with_(std::move(with)) {}
+  explicit placer(parts with) : with_(with) {}
 
-  void start();
-  void stop() { stopping_ = true; }
-
-  /// Who shall have a replica; and whether these, and no others, have one and vote.
-  node_numbers wanted(const group_set::group& group) const;
-  bool settled(const group_set::group& group) const;
+  cluster_view view() const;
+  /// Published by the controller, so that `plan` agrees with it.
+  void set_led_since(std::int64_t steady_us) { led_since_us_ = steady_us; }
+  task_group::task tell_others(task_group tasks);
 
   // Where group 0 is led:
-  std::vector<replica_move> plan(bool evenly) const;
+  std::vector<replica_move> plan(bool evenly) const { return plan_placement(view(), evenly, led_since_us_); }
   /// Makes it so from now on, or stops and goes on with it.
   reply<rebalancing> rebalance();
   reply<rebalancing> pause(bool paused);
@@ -71,16 +64,9 @@ class placer {
   result<void> may_place() const;
   /// It has a replica, by what is known.
   bool may_have(const group_set::group& group, std::uint64_t member) const;
-  reply<void> write(const std::vector<replica_move>& moves, const rebalancing* balance);
-  boost::asio::awaitable<void> decide();
-  boost::asio::awaitable<void> decide_once();
-  boost::asio::awaitable<void> tend(const group_set::group& group);
-  boost::asio::awaitable<void> follow(const group_set::group& group);
-  boost::asio::awaitable<void> let_lead(const group_set::group& group);
-  boost::asio::awaitable<void> tell_others();
+  reply<void> write(put_record_op record) { return with_.records.write({std::move(record)}, false); }
 
   const parts with_;
-  std::atomic<bool> stopping_{false};
   std::atomic<std::int64_t> led_since_us_{0};  ///< group 0; 0: another node does
 };
 

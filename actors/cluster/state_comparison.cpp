@@ -1,11 +1,6 @@
 #include "actors/cluster/state_comparison.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
@@ -41,7 +36,7 @@ state_comparison::state_comparison(parts with)
       started_us_(with.time.steady_us()) {}
 
 void state_comparison::start() {
-  if (with_.every_us > 0) boost::asio::co_spawn(with_.rt.context(0), compare_now_and_then(), boost::asio::detached);
+  if (with_.every_us > 0) tasks_.every(comparison_poll_interval, [this] { return compare_now_and_then(); });
 }
 
 bool state_comparison::due(group_id group) const {
@@ -54,15 +49,10 @@ bool state_comparison::due(group_id group) const {
 }
 
 boost::asio::awaitable<void> state_comparison::compare_now_and_then() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    for (const auto& group : groups()) {
-      if (stopping_ || !group.status->leads || !due(group.id)) continue;
-      co_await compare(group);
-      tried_us_[group.id] = with_.time.steady_us();
-    }
-    timer.expires_after(comparison_poll_interval);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+  for (const auto& group : groups()) {
+    if (!group.status->leads || !due(group.id)) continue;
+    co_await compare(group);
+    tried_us_[group.id] = with_.time.steady_us();
   }
 }
 
@@ -76,13 +66,11 @@ std::size_t state_comparison::voters_to_ask(const group_set::group& group) const
 }
 
 boost::asio::awaitable<void> state_comparison::compare(const group_set::group& group) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (int tries = 0; tries < tries_max; ++tries) {
     // All look behind the same entry: one that nobody has yet, or the last one when nothing is written.
     const std::uint64_t before = group.status->applied;
-    timer.expires_after(measured);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-    if (stopping_ || !group.status->leads || voters_to_ask(group) < 2) co_return;
+    co_await tasks_.sleep(measured);
+    if (tasks_.cancelled() || !group.status->leads || voters_to_ask(group) < 2) co_return;
     const std::uint64_t now = group.status->applied;
     const auto digests = co_await ask_all(group, now + (now - before));
     if (!digests) continue;
@@ -109,10 +97,7 @@ boost::asio::awaitable<std::optional<std::map<std::uint64_t, std::string>>> stat
       answered += own.has_value();
       co_return;
     }
-    http_client_request request;
-    request.body = question;
-    request.timeout_ms = digest_ms_max;
-    auto reply = co_await with_.members.lines().call(m.id, "digest", std::move(request));
+    auto reply = co_await with_.members.lines().exchange(m.id, "digest", question, digest_ms_max);
     if (reply && reply->status == 200) told.emplace(m.id, std::move(reply->body));
     answered += reply && (reply->status == 200 || reply->status == 404);  // a program of before knows no such question
   };
@@ -149,7 +134,7 @@ state_comparison::reply<std::string> state_comparison::digest(std::string questi
   if (!shown) co_return shown.error();
   if (!*seen) co_return failure(ec::not_ready);
   auto work = [this, at = std::move(*seen), id = group->id]() -> result<std::string> {
-    const auto digest = digest_of_group(with_.kv, at.get(), id, groups().size(), [this] { return stopping_.load() || with_.kv.failed(); });
+    const auto digest = digest_of_group(with_.kv, at.get(), id, groups().size(), [this] { return tasks_.cancelled() || with_.kv.failed(); });
     if (!digest) return digest.error();
     return std::string(digest->begin(), digest->end());
   };
@@ -202,11 +187,8 @@ state_comparison::reply<std::uint32_t> state_comparison::order(std::uint64_t mem
   if (member == self()) {
     told = take_order(text);
   } else {
-    http_client_request request;
-    request.body = std::move(text);
-    request.timeout_ms = 5000;
-    auto reply = co_await with_.members.lines().call(member, "copy", std::move(request));
-    if (reply && reply->status == 200) told = std::move(reply->body);
+    auto reply = co_await with_.members.lines().call(member, "copy", std::move(text), 5000);
+    if (reply) told = std::move(reply);
   }
   if (!told) co_return told.error();
   byte_reader r(*told);
@@ -216,13 +198,11 @@ state_comparison::reply<std::uint32_t> state_comparison::order(std::uint64_t mem
 }
 
 state_comparison::reply<std::uint32_t> state_comparison::copy_anew(std::uint64_t member, std::optional<group_id> group) {
-  auto text = write_order(order_kind::copy_anew, group ? group->value : all_groups);
-  co_return co_await order(member, std::move(text));
+  return order(member, write_order(order_kind::copy_anew, group ? group->value : all_groups));
 }
 
 state_comparison::reply<std::uint32_t> state_comparison::copying(std::uint64_t member) {
-  auto text = write_order(order_kind::tell_copying, all_groups);
-  co_return co_await order(member, std::move(text));
+  return order(member, write_order(order_kind::tell_copying, all_groups));
 }
 
 }  // namespace waggle

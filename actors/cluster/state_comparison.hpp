@@ -2,8 +2,6 @@
 // Whether a group's replicas have the same state: who leads it asks all for a digest of what they have behind the same entry of the log, now and
 // then. Who differs from the majority is named, and an operator has it copy the state anew: which of them is wrong, nobody here can know.
 // Owned by the node; coroutines on its contexts.
-#include <atomic>
-
 #include "actors/cluster/membership.hpp"
 #include "actors/cluster/state_copy.hpp"
 #include "cluster/control/comparison_book.hpp"
@@ -31,7 +29,7 @@ class state_comparison {
   explicit state_comparison(parts with);
 
   void start();
-  void stop() { stopping_ = true; }
+  void stop() { tasks_.cancel(); }
 
   /// The member copies its replicas anew, one or all, each from who leads it, or when it leads itself from one that is not known to differ.
   /// How many; NODE_NOT_FOUND, NOT_READY.
@@ -65,7 +63,7 @@ class state_comparison {
   counter_cell& different_;
   const std::int64_t started_us_;
   std::map<group_id, std::int64_t> tried_us_;  ///< the loop's own
-  std::atomic<bool> stopping_{false};
+  task_group tasks_{with_.rt, "state_comparison"};
 };
 
 }  // namespace waggle

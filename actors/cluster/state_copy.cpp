@@ -1,12 +1,6 @@
 #include "actors/cluster/state_copy.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <fstream>
 
 #include "actors/runtime/jobs.hpp"
 #include "base/clock.hpp"
@@ -26,8 +20,7 @@ constexpr std::size_t part_bytes_max = 4u << 20;
 constexpr std::size_t unpacked_bytes_max = std::size_t{1} << 30;  ///< the last record of a part may be a large one
 constexpr std::int64_t ticket_us_max = 60'000'000;
 constexpr std::size_t tickets_max = 64;
-constexpr std::chrono::milliseconds look_again{20};
-constexpr int looks_max = 250;
+constexpr std::chrono::seconds snapshot_patience{5};
 
 struct request {
   std::uint8_t speaks = version;
@@ -78,10 +71,10 @@ bool state_copy::wanted(group_id group) {
 void state_copy::take(group_id group, state_snapshot now) {
   const std::lock_guard guard(lock_);
   wishes_[group].latest = std::move(now);
+  snapshot_taken_.notify();
 }
 
 boost::asio::awaitable<result<std::string>> state_copy::open_ticket(group_id group) {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   std::string ticket;
   wish* its = nullptr;
   {
@@ -91,14 +84,15 @@ boost::asio::awaitable<result<std::string>> state_copy::open_ticket(group_id gro
     its->latest.reset();
     ++its->waiting;
   }
-  for (int i = 0; i < looks_max && ticket.empty(); ++i) {
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+  const auto issue_ticket = [&] {
     const std::lock_guard guard(lock_);
-    if (!its->latest) continue;
+    if (!its->latest) return false;
     ticket = new_uuid_v4();
     tickets_.emplace(ticket, given{group, *its->latest, now_us()});
-  }
+    return true;
+  };
+  auto waiting = snapshot_taken_.wait(issue_ticket, snapshot_patience);
+  co_await std::move(waiting);
   const std::lock_guard guard(lock_);
   if (--its->waiting == 0) its->latest.reset();
   if (ticket.empty()) co_return failure(ec::not_ready);
@@ -162,11 +156,8 @@ boost::asio::awaitable<result<std::string>> state_copy::part(std::string body) {
 // ---- fetching -----------------------------------------------------------------------------------------------------------
 
 void state_copy::fetch(std::uint64_t from, group_id group, bool anew) {
-  {
-    const std::lock_guard guard(lock_);
-    if (!fetches_.emplace(group, false).second) return;
-  }
-  boost::asio::co_spawn(rt_.context(0), run(from, group, anew), boost::asio::detached);
+  const std::lock_guard guard(lock_);
+  if (fetches_.emplace(group, false).second) tasks_.supervise([=, this] { return run(from, group, anew); });
 }
 
 std::uint32_t state_copy::fetching() {
@@ -179,26 +170,30 @@ boost::asio::awaitable<void> state_copy::run(std::uint64_t from, group_id group,
             anew ? "copying the state anew" : "this node needs more than the log reaches back to: copying the state",
             {{"group", group.value}, {"from", from}});
   const auto copied = co_await copy(from, group, anew);
+  if (tasks_.cancelled()) co_return;
   if (!copied)
     log_event(log_level::error, "cluster", "the state could not be copied; it is tried again",
               {{"group", group.value}, {"why", copied.error().log_text + copied.error().message}});
-  if (copied && group != group_id{}) {
-    // One after the other: each takes a thread that may block, and the groups that go on need these, too.
-    boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-    while (exchanging_.exchange(true)) {
-      timer.expires_after(look_again);
-      co_await timer.async_wait(boost::asio::use_awaitable);
-    }
-    co_await exchange_(group);
-    exchanging_ = false;
-  }
+  if (!copied || group == group_id{}) co_return end_fetch(group, copied.has_value());
+  // A task of its own, because a restart of this one would delete a copy that is half installed.
+  tasks_.supervise([this, group] { return install(group); });
+}
+
+boost::asio::awaitable<void> state_copy::install(group_id group) {
+  // One after the other: each takes a thread that may block, and the groups that go on need these, too.
+  const auto permit = co_await exchanging_.acquire();
+  co_await exchange_(group);
+  end_fetch(group, false);
+}
+
+void state_copy::end_fetch(group_id group, bool needs_restart) {
   {
     const std::lock_guard guard(lock_);
-    if (copied && group == group_id{})
+    if (needs_restart)
       fetches_[group] = true;
     else
       fetches_.erase(group);
-    if (fetches_.empty() || std::any_of(fetches_.begin(), fetches_.end(), [](const auto& f) { return !f.second; })) co_return;
+    if (fetches_.empty() || std::any_of(fetches_.begin(), fetches_.end(), [](const auto& f) { return !f.second; })) return;
   }
   log_event(log_level::warn, "cluster", "the state is copied; starting again with it");
   restart_();
@@ -208,18 +203,11 @@ boost::asio::awaitable<result<std::string>> state_copy::ask_for_part(std::uint64
   constexpr int part_ms_max = 10'000;
   constexpr std::int64_t patience_us = 15'000'000;
   constexpr std::chrono::seconds pause{1};
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (const auto until = now_us() + patience_us;;) {
-    http_client_request call;
-    call.body = body;
-    call.timeout_ms = part_ms_max;
-    auto reply = co_await lines_.call(from, "state", std::move(call));
-    if (reply && reply->status == 200) co_return std::move(reply->body);
-    // An answer: there is no such ticket any more, or none to be had.
-    if (reply) co_return failure(ec::not_ready, "status " + std::to_string(reply->status));
-    if (now_us() > until) co_return reply.error();
-    timer.expires_after(pause);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    auto reply = co_await lines_.call(from, "state", body, part_ms_max);
+    // NOT_READY is an answer: there is no such ticket any more, or none to be had.
+    if (reply || reply.error().code == ec::not_ready || now_us() > until) co_return reply;
+    if (!co_await tasks_.sleep(pause)) co_return failure(ec::shutting_down);
   }
 }
 
@@ -240,7 +228,6 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
   request asked;
   asked.speaks = lines_.speaks(from) < 3 ? 2 : version;
   asked.group = group;
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (const auto family : {kv_family::points, kv_family::meta}) {
     asked.family = family;
     asked.after.clear();
@@ -267,12 +254,9 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
       auto write = [into, batch = std::move(batch)] { return into->write(batch, kv_sync::no); };
       if (auto written = co_await run_blocking(rt_, std::move(write)); !written) co_return written.error();
       const auto takes_us = static_cast<std::int64_t>(1e6 * static_cast<double>(part->size()) / static_cast<double>(bytes_per_second_));
-      {
-        const std::lock_guard guard(lock_);
-        next_part_us_ = std::max(next_part_us_, asked_us) + takes_us;
-        timer.expires_after(std::chrono::microseconds(next_part_us_ - now_us()));
-      }
-      co_await timer.async_wait(boost::asio::use_awaitable);
+      next_part_us_ = std::max(next_part_us_, asked_us) + takes_us;
+      const wait_time pause(next_part_us_ - now_us());
+      if (!co_await tasks_.sleep(pause)) co_return failure(ec::shutting_down);
     }
   }
   auto finish = [into = std::move(into), directory = directory_, group, anew]() mutable -> result<void> {

@@ -7,13 +7,16 @@
 //
 // The node keeps its state and its vote until the copy is whole, so whatever breaks off changes nothing. A line that is down for some
 // seconds only delays it. Owned by the node; any thread.
-#include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <map>
 #include <mutex>
 
-#include "net/peers/peer_lines.hpp"
+#include "actors/protocol/peer_network.hpp"
+#include "actors/protocol/peer_rpc.hpp"
+#include "actors/runtime/async_semaphore.hpp"
+#include "actors/runtime/task_group.hpp"
+#include "metrics/metrics.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {
@@ -23,7 +26,7 @@ class state_copy {
   /// `exchange`: puts the copy of a group in place, other than group 0. `restart`: called when there is one of group 0, for the next start to take
   /// over. `bytes_per_second`: of copies that this node fetches.
   using exchange_group = std::function<boost::asio::awaitable<void>(group_id)>;
-  state_copy(runtime& rt, peer_lines& lines, std::uint32_t groups, std::filesystem::path node_directory, std::uint64_t bytes_per_second,
+  state_copy(runtime& rt, peer_rpc& lines, std::uint32_t groups, std::filesystem::path node_directory, std::uint64_t bytes_per_second,
              exchange_group exchange, std::function<void()> restart, metric_registry& metrics)
       : rt_(rt),
         lines_(lines),
@@ -45,6 +48,7 @@ class state_copy {
   void fetch(std::uint64_t from, group_id group, bool anew = false);
   /// Copies that are on their way, or wait for the node to start again.
   std::uint32_t fetching();
+  void stop() { tasks_.cancel(); }
 
  private:
   struct given {
@@ -58,21 +62,25 @@ class state_copy {
   };
   boost::asio::awaitable<result<std::string>> open_ticket(group_id group);
   boost::asio::awaitable<void> run(std::uint64_t from, group_id group, bool anew);
+  boost::asio::awaitable<void> install(group_id group);
+  void end_fetch(group_id group, bool needs_restart);
   boost::asio::awaitable<result<void>> copy(std::uint64_t from, group_id group, bool anew);
   /// What `body` asks for; again and again while the line is down.
   boost::asio::awaitable<result<std::string>> ask_for_part(std::uint64_t from, std::string body);
 
   runtime& rt_;
-  peer_lines& lines_;
+  peer_rpc& lines_;
   const std::uint32_t groups_;
   const std::filesystem::path directory_;
   const std::uint64_t bytes_per_second_;
   const exchange_group exchange_;
   const std::function<void()> restart_;
   counter_cell& given_bytes_;
-  std::atomic<bool> exchanging_{false};
+  task_group tasks_{rt_, "state_copy"};
+  async_semaphore exchanging_{1};
+  async_event snapshot_taken_;
+  std::int64_t next_part_us_ = 0;  ///< all copies share the rate; the tasks' own
   std::mutex lock_;
-  std::int64_t next_part_us_ = 0;  ///< all copies share the rate
   std::map<group_id, wish> wishes_;
   std::map<std::string, given> tickets_;
   std::map<group_id, bool> fetches_;  ///< whether they are whole

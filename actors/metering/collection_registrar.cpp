@@ -1,74 +1,35 @@
 #include "actors/metering/collection_registrar.hpp"
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/annex.hpp"
 
 namespace waggle {
-namespace {
-constexpr std::chrono::milliseconds look_every{500};
-constexpr std::chrono::seconds pause_after_failure{5};
-}  // namespace
 
-void collection_news::take(const std::vector<catalog_change>& changes) {
-  if (!wanted_) return;
-  const std::lock_guard guard(lock_);
-  for (const auto& change : changes) {
-    if ((!change.created && !change.dropped) || is_annex(change.record.owner)) continue;
-    waiting_.push_back(change);
-    if (waiting_.size() <= news_max) continue;
-    waiting_.pop_front();
-    ++dropped_;
-  }
+collection_registrar::collection_registrar(runtime& rt, hub_api& hub, ledger& book, metric_registry& metrics)
+    : hub_(hub),
+      book_(book),
+      news_(metrics.counter("waggle_hub_collection_news_dropped_total",
+                            "Collections made or deleted of which HiveHub will not hear: too many waited")),
+      tasks_(rt, "collection_registrar") {}
+
+void collection_registrar::take(const std::vector<catalog_change>& changes) {
+  for (const auto& change : changes)
+    if ((change.created || change.dropped) && !is_annex(change.record.owner)) news_.push(change);
+  arrived_.notify();
 }
-
-std::optional<catalog_change> collection_news::next() {
-  const std::lock_guard guard(lock_);
-  if (waiting_.empty()) return std::nullopt;
-  std::optional<catalog_change> one(std::move(waiting_.front()));
-  waiting_.pop_front();
-  return one;
-}
-
-void collection_news::put_back(catalog_change one) {
-  const std::lock_guard guard(lock_);
-  if (waiting_.size() < news_max)
-    waiting_.push_front(std::move(one));
-  else
-    ++dropped_;
-}
-
-collection_registrar::collection_registrar(runtime& rt, hub_client& hub, ledger& book, collection_news& news,
-                                           metric_registry& metrics)
-    : rt_(rt), hub_(hub), book_(book), news_(news) {
-  metrics.family(metric_kind::counter, "waggle_hub_collection_news_dropped_total",
-                 "Collections made or deleted of which HiveHub will not hear: too many waited")
-      .sampled({}, [&news] { return static_cast<double>(news.dropped()); });
-}
-
-void collection_registrar::start() { boost::asio::co_spawn(rt_.context(0), run(), boost::asio::detached); }
 
 boost::asio::awaitable<void> collection_registrar::run() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    std::chrono::milliseconds pause = look_every;
-    if (auto one = news_.next()) {
-      if (co_await tell(*one)) continue;
-      news_.put_back(std::move(*one));
-      pause = pause_after_failure;
-    }
-    timer.expires_after(pause);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
+  constexpr std::chrono::seconds pause_after_failure{5};
+  const std::function<bool()> any = [this] { return news_.size() > 0; };
+  const auto send = [this](const std::vector<catalog_change>& one) { return tell(one.front()); };
+  do {
+    if (!co_await news_.drain(1, send)) co_await tasks_.sleep(pause_after_failure);
+  } while (co_await tasks_.wait(arrived_, any));
 }
 
 boost::asio::awaitable<bool> collection_registrar::tell(const catalog_change& change) {
+  if (tasks_.cancelled()) co_return false;
   if (!change.dropped) co_return co_await tell_of_new(change.record);
   const auto told = co_await hub_.delete_collection(change.record.owner, change.record.uuid);
   co_return told || told.error().code == ec::forbidden;

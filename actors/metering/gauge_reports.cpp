@@ -10,7 +10,7 @@
 namespace waggle {
 namespace {
 constexpr std::string_view space = "usage", key = "gauges";
-constexpr std::size_t tenants_per_page = 256, gauge_lanes_max = 8;
+constexpr std::size_t tenants_per_page = 256;
 }  // namespace
 
 result<void> gauge_reports::open() {
@@ -28,19 +28,19 @@ result<void> gauge_reports::open() {
   return {};
 }
 
-boost::asio::awaitable<void> gauge_reports::go_on(std::int64_t until_us, const std::atomic<bool>& stopping) {
-  const auto now_ms = time_.unix_ms();
+boost::asio::awaitable<void> gauge_reports::go_on(std::int64_t until_us, const task_group& tasks) {
+  const auto now_ms = with_.time.unix_ms();
   // A round that took longer than an hour ends first: else those at its end would never be told.
   if (const auto hour = now_ms - now_ms % hour_ms_; place_.done && hour > place_.hour_ms) place_ = {hour, std::nullopt, false};
-  while (!place_.done && !stopping && time_.steady_us() < until_us) {
-    auto found = co_await roll_.idle_since(place_.hour_ms, place_.after, tenants_per_page);
+  while (!place_.done && !tasks.cancelled() && with_.time.steady_us() < until_us) {
+    auto found = co_await with_.roll.idle_since(place_.hour_ms, place_.after, tenants_per_page);
     if (!found) {
       log_event(log_level::error, "usage", "the accounts can't be read", {{"why", found.error().log_text}});
       co_return;
     }
     auto queue = std::make_shared<page>(page{std::move(found->tenants), 0, false});
     auto lane = [this, queue] { return tell_next(queue); };
-    co_await run_lanes(std::min(gauge_lanes_max, queue->tenants.size()), std::move(lane));
+    co_await run_lanes(std::min(reports_in_flight_max, queue->tenants.size()), std::move(lane));
     if (queue->silent) co_return;
     place_.after = found->last;
     place_.done = !found->last;
@@ -56,11 +56,11 @@ boost::asio::awaitable<void> gauge_reports::tell_next(std::shared_ptr<page> queu
 }
 
 boost::asio::awaitable<bool> gauge_reports::tell(const tenant_roll::idle& one) {
-  const auto gone = erased_(one.tenant);
+  const auto gone = with_.erased(one.tenant);
   if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return true;
-  auto reports = make_gauge_reports(identity_, one.tenant, one.at, one.held, place_.hour_ms, per_collection_);
+  auto reports = make_gauge_reports(with_.identity, one.tenant, one.at, one.held, place_.hour_ms, with_.config.usage_per_collection);
   for (auto& report : reports) {
-    const auto told = co_await hub_.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key), report.collection);
+    const auto told = co_await with_.hub.report_usage(one.tenant, std::move(report.body), std::move(report.idempotency_key), report.collection);
     if (!told) co_return told.error().code == ec::tenant_not_found;
   }
   co_return true;

@@ -3,32 +3,21 @@
 // from the store: nobody is woken, and nothing is remembered but the place, which is in the log, too. So a restart goes on there;
 // what it sends again has the same bytes and the same key.
 //
-// Owned by the usage reporter and run by it between its rounds: a tenant's reports come one after the other.
-#include <atomic>
-#include <functional>
-
+// Owned by `usage_rounds` and run between its rounds: a tenant's reports come one after the other.
 #include "actors/client/node_records.hpp"
-#include "actors/client/tenant_roll.hpp"
-#include "actors/metering/usage_report.hpp"
-#include "net/hub/hub_client.hpp"
+#include "actors/metering/usage_reporter.hpp"
 
 namespace waggle {
 
-/// How far a tenant's erasure has come; one that has come back holds something again.
-enum class erasure : std::uint8_t { none, going_on, done };
-using erasure_of = std::function<erasure(const tenant_id&)>;
-
 class gauge_reports {
  public:
-  gauge_reports(hub_client& hub, node_records& records, tenant_roll& roll, const clock& time, const ledger_identity& identity,
-                const hub_settings& config, const erasure_of& erased)
-      : hub_(hub), records_(records), roll_(roll), time_(time), identity_(identity), erased_(erased),
-        hour_ms_(1000 * config.usage_gauge_interval_seconds), per_collection_(config.usage_per_collection) {}
+  gauge_reports(const reporting_services& with, node_records& records)
+      : with_(with), records_(records), hour_ms_(1000 * with.config.usage_gauge_interval_seconds) {}
 
   /// Reads the place. Blocking: before the first `go_on`.
   result<void> open();
-  /// Until all were told in this hour, the time (`clock::steady_us`) is over, HiveHub is silent, or `stopping`.
-  boost::asio::awaitable<void> go_on(std::int64_t until_us, const std::atomic<bool>& stopping);
+  /// Until all were told in this hour, the time (`clock::steady_us`) is over, HiveHub is silent, or `tasks` is cancelled.
+  boost::asio::awaitable<void> go_on(std::int64_t until_us, const task_group& tasks);
 
  private:
   struct place {
@@ -46,14 +35,9 @@ class gauge_reports {
   boost::asio::awaitable<bool> tell(const tenant_roll::idle& one);
   boost::asio::awaitable<void> keep_place();
 
-  hub_client& hub_;
+  const reporting_services& with_;
   node_records& records_;
-  tenant_roll& roll_;
-  const clock& time_;
-  const ledger_identity& identity_;
-  const erasure_of& erased_;
   const std::int64_t hour_ms_;
-  const bool per_collection_;
   place place_;
 };
 

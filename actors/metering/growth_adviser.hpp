@@ -1,14 +1,14 @@
 #pragma once
 // HiveHub's opinion on growth (hub.use_check_quota, contract hub.md §5). Only an explicit no counts: without an opinion the
 // tenant's own limits decide alone, and what these refuse HiveHub is not asked about. Any thread.
-#include "net/hub/hub_client.hpp"
+#include "actors/protocol/hub_api.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle {
 
 class growth_adviser {
  public:
-  explicit growth_adviser(hub_client& hub) : hub_(hub) {}
+  explicit growth_adviser(hub_api& hub) : hub_(hub) {}
   /// HiveHub's no to so many collections (collection_count) or points (vector_count) more than `account` has. `trace`: the
   /// traceparent of the request that asks.
   boost::asio::awaitable<std::optional<quota_refusal>> objection(tenant_id tenant, quota_type type, std::uint64_t by,
@@ -16,7 +16,7 @@ class growth_adviser {
                                                                  std::string trace);
 
  private:
-  hub_client& hub_;
+  hub_api& hub_;
 };
 
 }  // namespace waggle

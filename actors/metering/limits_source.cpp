@@ -1,4 +1,6 @@
-#include "actors/metering/hub_limits.hpp"
+#include "actors/metering/limits_source.hpp"
+
+#include <algorithm>
 
 namespace waggle {
 
@@ -25,37 +27,64 @@ tenant_limits in_force(tenant_limits said, const tenant_limits& configured, cons
   auto& q = said.quota;
   if (q.said_ms == 0) return said;
   const auto until_ms = q.expires_ms > 0 ? q.expires_ms : q.said_ms + 1000 * rule.max_stale_seconds;
+  said.valid_until_ms = until_ms;
   if (now_ms < until_ms || rule.when_expired == expired_entitlement::enforce_last) return said;
   if (rule.when_expired == expired_entitlement::defaults) return configured;
   q.no_growth = true;
   return said;
 }
 
-tenant_limits hub_limits::said(const hub_quota& quota) const {
-  const auto configured = configured_.current();
+void limits_source::configure(const settings& config) {
+  const auto& q = config.quotas;
+  const std::lock_guard guard(lock_);
+  defaults_ = {{q.collections, q.points, q.bytes, q.requests_per_month}, config.rate_limiting};
+  ++reloads_;
+}
+
+tenant_limits limits_source::defaults() const {
+  const std::lock_guard guard(lock_);
+  return defaults_;
+}
+
+tenant_limits limits_source::lowered(const tenant_id& tenant, tenant_limits limits) const {
+  const auto set = overrides_.limits_of(tenant, time_.unix_ms());
+  if (!set) return limits;
+  for (const auto limit : {&quota_limits::collections, &quota_limits::points, &quota_limits::bytes, &quota_limits::requests_per_month})
+    if (const auto& to = set->quota.*limit) limits.quota.*limit = std::min((limits.quota.*limit).value_or(*to), *to);
+  limits.rates = lower_of(limits.rates, set->rates);
+  if (set->expires_ms > 0) limits.valid_until_ms = std::min(limits.valid_until_ms, set->expires_ms);
+  return limits;
+}
+
+tenant_limits limits_source::said(const hub_quota& quota) const {
+  const auto configured = defaults();
   auto limits = with_quota(configured, quota);
   limits.quota.said_ms = quota.said_ms;
   limits.quota.expires_ms = quota.expires_ms;
   limits.updated_ms = quota.said_ms;
   if (quota.said_ms == 0) return limits;
   limits.origin = limits_origin::hub;
-  return in_force(std::move(limits), configured, rule_, time_.unix_ms());
+  limits = in_force(limits, configured, rule_, time_.unix_ms());
+  limits.valid_until_ms = std::min(limits.valid_until_ms, quota.refresh_ms);
+  return limits;
 }
 
-std::optional<tenant_limits> hub_limits::known(const tenant_id& tenant) {
-  const auto quota = hub_.known_quota(tenant);
-  return quota ? std::optional(said(*quota)) : std::nullopt;
+std::optional<tenant_limits> limits_source::known(const tenant_id& tenant) {
+  const auto quota = hub_ ? hub_->known_quota(tenant) : hub_quota{};
+  return quota ? std::optional(lowered(tenant, said(*quota))) : std::nullopt;
 }
 
-boost::asio::awaitable<tenant_limits> hub_limits::find(const tenant_id& tenant, std::string_view trace) {
-  const auto quota = co_await hub_.quota(tenant, trace);
-  if (quota) co_return said(*quota);
-  co_return co_await last_known(tenant);
+boost::asio::awaitable<tenant_limits> limits_source::find(const tenant_id& tenant, std::string_view trace) {
+  if (!hub_) co_return lowered(tenant, defaults());
+  const auto quota = co_await hub_->quota(tenant, trace);
+  if (quota) co_return lowered(tenant, said(*quota));
+  const auto last = co_await last_known(tenant);
+  co_return lowered(tenant, last);
 }
 
 /// What a write carried last is stored with the tenant. Rates are not: those of the configuration hold.
-boost::asio::awaitable<tenant_limits> hub_limits::last_known(tenant_id tenant) {
-  const auto configured = configured_.current();
+boost::asio::awaitable<tenant_limits> limits_source::last_known(tenant_id tenant) {
+  const auto configured = defaults();
   auto account = accounts_.find(tenant);
   if (!account) {
     auto read = co_await roll_.account(tenant);

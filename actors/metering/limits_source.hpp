@@ -1,42 +1,57 @@
 #pragma once
-// Where a tenant's limits come from. Implementations are thread-safe.
-#include <boost/asio/awaitable.hpp>
+// Resolves a tenant's limits: the configured ones, replaced by those that HiveHub gives, lowered to an operator's
+// override. During an outage HiveHub's last answer holds, also one stored by an earlier process, so an outage never
+// makes a tenant unlimited. Wakes no tenant. Any thread.
 #include <mutex>
-#include <optional>
-#include <string_view>
 
+#include "actors/client/tenant_roll.hpp"
 #include "actors/metering/tenant_limits.hpp"
-#include "base/ids.hpp"
+#include "actors/protocol/account_board.hpp"
+#include "actors/protocol/hub_api.hpp"
+#include "config/settings.hpp"
 
 namespace waggle {
 
+/// Each limit that HiveHub said, on top of the configured ones.
+tenant_limits with_quota(tenant_limits configured, const hub_quota& said);
+/// What HiveHub's word is still good for at `now_ms`: all of it until its lease ends, or without one for so long; then
+/// by rule.
+tenant_limits in_force(tenant_limits said, const tenant_limits& configured, const entitlement_settings& rule,
+                       std::int64_t now_ms);
+
 class limits_source {
  public:
-  virtual ~limits_source() = default;
-  /// Without waiting; none when somebody has to be asked.
-  virtual std::optional<tenant_limits> known(const tenant_id& tenant) = 0;
-  /// Always an answer: a hub that is silent makes nothing unlimited. `trace`: the traceparent of the request that asks.
-  virtual boost::asio::awaitable<tenant_limits> find(const tenant_id& tenant, std::string_view trace = {}) = 0;
-};
+  limits_source(const settings& config, const override_source& overrides, account_board& accounts, tenant_roll& roll,
+                const clock& time)
+      : overrides_(overrides), accounts_(accounts), roll_(roll), time_(time), rule_(config.hub.entitlement) {
+    configure(config);
+  }
+  /// Before the first look-up.
+  void connect(hub_api& hub) { hub_ = &hub; }
+  void configure(const settings& config);
 
-/// The configured ones, for everybody.
-class default_limits final : public limits_source {
- public:
-  explicit default_limits(const tenant_limits& limits) : limits_(limits) {}
-  std::optional<tenant_limits> known(const tenant_id&) override { return current(); }
-  boost::asio::awaitable<tenant_limits> find(const tenant_id&, std::string_view) override { co_return current(); }
-  tenant_limits current() const {
-    const std::lock_guard guard(lock_);
-    return limits_;
-  }
-  void change(const tenant_limits& limits) {
-    const std::lock_guard guard(lock_);
-    limits_ = limits;
-  }
+  /// Without waiting; none when HiveHub has to be asked. The result holds until its `valid_until_ms`, or until
+  /// `version()` differs from what it was before the call.
+  std::optional<tenant_limits> known(const tenant_id& tenant);
+  std::uint64_t version() const { return reloads_ + overrides_.version() + (hub_ ? hub_->quota_version() : 0); }
+  /// Always gives an answer. `trace`: the traceparent of the request that asks.
+  boost::asio::awaitable<tenant_limits> find(const tenant_id& tenant, std::string_view trace = {});
 
  private:
+  tenant_limits defaults() const;
+  tenant_limits said(const hub_quota& quota) const;
+  boost::asio::awaitable<tenant_limits> last_known(tenant_id tenant);
+  tenant_limits lowered(const tenant_id& tenant, tenant_limits limits) const;
+
+  hub_api* hub_ = nullptr;
+  const override_source& overrides_;
+  account_board& accounts_;
+  tenant_roll& roll_;
+  const clock& time_;
+  const entitlement_settings rule_;
   mutable std::mutex lock_;
-  tenant_limits limits_;
+  tenant_limits defaults_;
+  std::atomic<std::uint64_t> reloads_{0};
 };
 
 }  // namespace waggle

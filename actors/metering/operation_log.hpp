@@ -5,51 +5,34 @@
 //   request ─▶ add ─▶ buffer (1000) ─▶ a batch ─▶ POST ─▶ taken
 //                        ▲ └ full: the oldest goes    └ not taken: back to its place, tried again later
 //
-// Owned by the node; `add`: any thread. Destroy it before the io_context.
-#include <atomic>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <deque>
-#include <future>
-#include <mutex>
-
-#include "net/hub/hub_client.hpp"
+// Owned by the node; `add`: any thread.
 #include "actors/metering/operation_record.hpp"
+#include "actors/metering/outbox.hpp"
+#include "actors/protocol/hub_api.hpp"
+#include "actors/runtime/task_group.hpp"
 
 namespace waggle {
 
 class operation_log {
  public:
-  static constexpr std::size_t records_max = 1000;
-
-  operation_log(boost::asio::io_context& context, hub_client& hub, std::string service_id, metric_registry& metrics);
+  operation_log(runtime& rt, hub_api& hub, std::string service_id, metric_registry& metrics);
 
   /// Gives the record its id.
   void add(operation_record record);
-  void start();
+  void start() { tasks_.supervise([this] { return run(); }); }
   /// Sends what waits, for three seconds at most. Blocking, not on a worker.
   void stop();
 
  private:
   using batch = std::vector<operation_record>;
   boost::asio::awaitable<void> run();
-  /// Until nothing waits (true) or HiveHub does not take a batch.
-  boost::asio::awaitable<bool> send_all();
-  batch take();
-  void put_back(batch records);
-  std::size_t waiting() const;
+  boost::asio::awaitable<bool> send(const batch& records);
 
-  boost::asio::io_context& context_;
-  hub_client& hub_;
+  hub_api& hub_;
   const std::string service_id_;
   counter_cell& taken_;
-  counter_cell& dropped_;
-  boost::asio::steady_timer pause_;  ///< the context's thread only
-  std::atomic<bool> stopping_{false};
-  std::future<void> ended_;          ///< valid once started
-
-  mutable std::mutex mutex_;
-  std::deque<operation_record> records_;
+  outbox<operation_record> records_;
+  const task_group tasks_;
 };
 
 }  // namespace waggle

@@ -1,11 +1,6 @@
 #include "actors/metering/usage_recount.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
@@ -34,13 +29,10 @@ usage_recount::usage_recount(runtime& rt, const kv_store& kv, const clock& time,
   show("storage_bytes", bytes_);
 }
 
-void usage_recount::start() { boost::asio::co_spawn(rt_.context(0), run(), boost::asio::detached); }
-
 boost::asio::awaitable<void> usage_recount::run() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   std::optional<tenant_id> after;
   auto since_ms = time_.unix_ms() - look_back_ms, began_ms = time_.unix_ms();
-  while (!stopping_) {
+  while (!tasks_.cancelled()) {
     const auto began_us = time_.steady_us();
     const auto done = co_await count_next(after, since_ms);
     auto pause_us = rest_per_work * (time_.steady_us() - began_us);
@@ -54,8 +46,7 @@ boost::asio::awaitable<void> usage_recount::run() {
       pause_us = std::max(pause_us, round_pause_us);
       began_ms = time_.unix_ms() + pause_us / 1000;
     }
-    timer.expires_after(std::chrono::microseconds(pause_us));
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await tasks_.sleep(wait_time(pause_us));
   }
 }
 

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "actors/runtime/runtime.hpp"
+#include "actors/runtime/task_group.hpp"
 #include "base/clock.hpp"
 #include "metrics/metrics.hpp"
 #include "storage/apply/account.hpp"
@@ -17,8 +18,8 @@ class usage_recount {
  public:
   usage_recount(runtime& rt, const kv_store& kv, const clock& time, metric_registry& metrics);
 
-  void start();
-  void stop() { stopping_ = true; }
+  void start() { tasks_.supervise([this] { return run(); }); }
+  void stop() { tasks_.cancel(); }
 
  private:
   struct step {
@@ -36,7 +37,7 @@ class usage_recount {
   counter_cell& counted_;
   std::map<tenant_id, recounted> wrong_;
   std::atomic<std::uint64_t> collections_{0}, points_{0}, bytes_{0};  ///< their sums
-  std::atomic<bool> stopping_{false};
+  const task_group tasks_{rt_, "usage_recount"};
 };
 
 }  // namespace waggle

@@ -1,13 +1,7 @@
 #include "actors/metering/usage_writer.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
-#include <future>
 #include <map>
 
 #include "base/uuid.hpp"
@@ -19,19 +13,14 @@ constexpr std::chrono::seconds writer_stop_wait_max{5};
 constexpr std::size_t tenants_per_entry = 1000;
 }  // namespace
 
-void usage_writer::start() { boost::asio::co_spawn(rt_.context(0), beat(), boost::asio::detached); }
+void usage_writer::start() { tasks_.every(beat_every, [this] { return beat(); }); }
 
 boost::asio::awaitable<void> usage_writer::beat() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  for (std::int64_t seconds = 1; !stopping_; ++seconds) {
-    timer.expires_after(beat_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-    const bool everything = co_await flush();
-    if (!everything || !kept().empty() || seconds < idle_seconds_) continue;
-    meter_.forget_idle();
-    accounts_.forget_idle();
-    seconds = 0;
-  }
+  const bool everything = co_await flush();
+  if (++seconds_ < idle_seconds_ || !everything || !kept().empty()) co_return;
+  seconds_ = 0;
+  accounts_.forget_idle();
+  co_await ledgers_.stop_idle();
 }
 
 boost::asio::awaitable<bool> usage_writer::flush() {
@@ -107,11 +96,8 @@ boost::asio::awaitable<bool> usage_writer::write(entry what) {
 }
 
 void usage_writer::stop() {
-  if (stopping_.exchange(true)) return;
-  auto done = std::make_shared<std::promise<void>>();
-  auto flushed = done->get_future();
-  boost::asio::co_spawn(rt_.context(0), flush(), [done](std::exception_ptr, bool) { done->set_value(); });
-  flushed.wait_for(writer_stop_wait_max);
+  tasks_.spawn([](usage_writer& self) -> task_group::task { co_await self.flush(); }(*this));
+  tasks_.stop(writer_stop_wait_max);
 }
 
 }  // namespace waggle

@@ -2,23 +2,22 @@
 // Writes down every second what the meter has counted: one log entry for many tenants. What is not confirmed yet is written
 // again under the same request id, so it counts once. Also forgets tenants that ask for nothing, when nothing of them waits.
 // Any thread; owned by the node, ends before the runtime does.
-#include <atomic>
 #include <boost/asio/awaitable.hpp>
 #include <memory>
 #include <mutex>
 #include <vector>
 
 #include "actors/client/ledger.hpp"
-#include "actors/metering/usage_meter.hpp"
-#include "actors/protocol/account_board.hpp"
+#include "actors/metering/quota_ledgers.hpp"
+#include "actors/runtime/task_group.hpp"
 
 namespace waggle {
 
 class usage_writer {
  public:
   /// `idle_seconds`: a tenant is forgotten after once to twice that time.
-  usage_writer(runtime& rt, ledger& book, usage_meter& meter, account_board& accounts, std::int64_t idle_seconds)
-      : rt_(rt), book_(book), meter_(meter), accounts_(accounts), idle_seconds_(idle_seconds) {}
+  usage_writer(runtime& rt, ledger& book, usage_meter& meter, quota_ledgers& ledgers, account_board& accounts, std::int64_t idle_seconds)
+      : rt_(rt), book_(book), meter_(meter), ledgers_(ledgers), accounts_(accounts), idle_seconds_(idle_seconds) {}
 
   /// Begins the beat on a worker.
   void start();
@@ -48,9 +47,11 @@ class usage_writer {
   runtime& rt_;
   ledger& book_;
   usage_meter& meter_;
+  quota_ledgers& ledgers_;
   account_board& accounts_;
   const std::int64_t idle_seconds_;
-  std::atomic<bool> stopping_{false};
+  std::int64_t seconds_ = 0;  ///< since the last look for idle tenants
+  const task_group tasks_{rt_, "usage_writer"};
   mutable std::mutex lock_;  ///< whatever was counted is in the meter or in `unconfirmed_`, never between them
   std::vector<entry> unconfirmed_;
 };

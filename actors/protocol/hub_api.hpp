@@ -23,6 +23,8 @@ class hub_api {
   virtual reply<hub_quota> quota(tenant_id user, std::string_view trace) = 0;
   /// The same from the cache; none if HiveHub has to be asked.
   virtual std::optional<hub_quota> known_quota(const tenant_id& user) = 0;
+  /// Grows after every `forget_quota`.
+  virtual std::uint64_t quota_version() const = 0;
   /// Whether the user may grow by `size`; none if HiveHub does not say. `operation`: create_collection or insert.
   virtual boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
                                                                             std::uint64_t size, std::string trace) = 0;

@@ -96,6 +96,24 @@ using tenant_directory_actor = caf::typed_actor<
     asks<close_group, std::vector<tenant_id>>,
     asks<reopen_group, bool>>;
 
+using quota_ledger_actor = caf::typed_actor<
+    /// Applies the tenant's rate limits and monthly quota, and counts the request; usually by `ask_now`.
+    asks<struct admit_request, struct ledger_decision>,
+    /// What was admitted in each rate window.
+    asks<struct read_rate_use, struct rate_use>,
+    /// Leaves its counts with its supervisor and ends, unless a request came meanwhile.
+    tells<hibernate>>;
+
+using usage_reporter_actor = caf::typed_actor<
+    /// Queues the group's tenants that have unacknowledged usage.
+    asks<struct report_backlog, bool>,
+    /// From a task that has a free lane: the tenant to report next.
+    asks<struct claim_report, tenant_id>,
+    /// From that task: whether HiveHub has acknowledged everything.
+    tells<struct report_finished>,
+    /// From its timer: queues the tenants whose reports failed.
+    tells<struct retry_reports>>;
+
 /// From now on the shard gets every delta of its key; sent by the shard itself before it reads the store.
 struct attach_shard {
   shard_key key;

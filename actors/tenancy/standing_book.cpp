@@ -19,7 +19,7 @@ void standing_book::take(const std::vector<record_change>& changes) {
     auto& known = entries_[tenant];
     if (known.changed > change.version) continue;
     known = {*read, change.value ? change.version : 0, change.version};
-    any_.store(true, std::memory_order_release);
+    ++changes_;
   }
   changed.notify();
 }
@@ -31,14 +31,14 @@ standing_book::entry standing_book::find(const tenant_id& tenant) const {
 }
 
 tenant_state standing_book::state_of(const tenant_id& tenant) const {
-  if (!any_.load(std::memory_order_acquire)) return tenant_state::active;
+  if (changes_ == 0) return tenant_state::active;
   const std::shared_lock guard(mutex_);
   const auto it = entries_.find(tenant);
   return it == entries_.end() ? tenant_state::active : it->second.standing.state;
 }
 
 std::optional<limits_override> standing_book::limits_of(const tenant_id& tenant, std::int64_t now_unix_ms) const {
-  if (!any_.load(std::memory_order_acquire)) return std::nullopt;
+  if (changes_ == 0) return std::nullopt;
   const std::shared_lock guard(mutex_);
   const auto it = entries_.find(tenant);
   if (it == entries_.end() || !it->second.standing.limits) return std::nullopt;

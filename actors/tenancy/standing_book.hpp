@@ -13,7 +13,7 @@
 
 namespace waggle {
 
-class standing_book {
+class standing_book final : public override_source {
  public:
   struct entry {
     tenant_standing standing;
@@ -27,7 +27,8 @@ class standing_book {
   /// Cheap: every request asks.
   tenant_state state_of(const tenant_id& tenant) const;
   /// The limits an operator has set, unless they have expired.
-  std::optional<limits_override> limits_of(const tenant_id& tenant, std::int64_t now_unix_ms) const;
+  std::optional<limits_override> limits_of(const tenant_id& tenant, std::int64_t now_unix_ms) const override;
+  std::uint64_t version() const override { return changes_; }
   /// Those for which `wanted` holds.
   std::vector<tenant_id> select(const std::function<bool(const tenant_standing&)>& wanted) const;
 
@@ -36,7 +37,7 @@ class standing_book {
  private:
   mutable std::shared_mutex mutex_;
   std::unordered_map<tenant_id, entry> entries_;
-  std::atomic<bool> any_{false};  ///< most nodes have none
+  std::atomic<std::uint64_t> changes_{0};  ///< most nodes have none
 };
 
 }  // namespace waggle

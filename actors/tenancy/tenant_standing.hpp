@@ -16,13 +16,6 @@ inline constexpr std::string_view standings_space = "tenants";  ///< node record
 enum class tenant_state : std::uint8_t { active, suspended, deleting, deleted };
 std::string_view name_of(tenant_state state);
 
-/// Limits that an operator has set: the lower of these and the hub's holds. Absent, or 0 for rates: not limited here.
-struct limits_override {
-  quota_limits quota;
-  rate_limits rates;
-  std::int64_t expires_ms = 0;  ///< 0: never
-};
-
 /// What went with a tenant.
 struct erased_amounts {
   std::uint64_t collections = 0;

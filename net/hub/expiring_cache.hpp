@@ -14,6 +14,7 @@ struct cache_ages {
   std::int64_t ttl_ms = 300'000;
   std::int64_t stale_max_ms = 3'600'000;  ///< after the TTL
   std::size_t entries_max = 10'000;
+  std::int64_t refresh_ms() const { return ttl_ms / 5 * 4; }
 };
 
 template <class Key, class Value, class Hash = std::hash<Key>>
@@ -36,7 +37,7 @@ class expiring_cache {
     }
     order_.splice(order_.begin(), order_, it->second);
     const auto state = age_ms >= ages_.ttl_ms             ? freshness::stale
-                       : age_ms >= ages_.ttl_ms / 5 * 4 ? freshness::refresh_due
+                       : age_ms >= ages_.refresh_ms()   ? freshness::refresh_due
                                                           : freshness::fresh;
     return {state, it->second->value};
   }

@@ -253,6 +253,7 @@ void hub_client::forget_keys_of(const tenant_id& user) {
 
 void hub_client::forget_quota(const tenant_id& user) {
   quotas_.forget_if([&](const tenant_id& known, const hub_quota&) { return known == user; });
+  ++quota_version_;
 }
 
 bool hub_client::is_announced_inactive(const tenant_id& user) {
@@ -325,6 +326,7 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
     said = read_quota_answer(reply.status, reply.body);
     if (!said) return said.error();
     said->value.said_ms = time_.unix_ms();
+    said->value.refresh_ms = said->value.said_ms + cache_ages{ms(config_.quota_ttl_seconds)}.refresh_ms();
     return {};
   };
   const auto called = co_await quota_line_.call(std::move(request), std::move(read), trace);

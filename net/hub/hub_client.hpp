@@ -53,6 +53,7 @@ class hub_client final : public hub_api {
   reply<void> ship_logs(std::string body) override;
   reply<std::optional<collection_uuid_bytes>> create_collection(tenant_id user, const std::string& name, std::uint32_t dimension) override;
   reply<void> delete_collection(tenant_id user, collection_uuid_bytes id) override;
+  std::uint64_t quota_version() const override { return quota_version_; }
   void forget_key(std::string_view key_id, std::string_view sha256_hex) override;
   void forget_keys_of(const tenant_id& user) override;
   void forget_quota(const tenant_id& user) override;
@@ -87,6 +88,7 @@ class hub_client final : public hub_api {
   std::string create_collection_path_, delete_collection_path_;  ///< likewise
   std::vector<std::regex> patterns_;
   std::atomic<std::uint64_t> asked_{0};  ///< times that a key or a user was looked up: once a request
+  std::atomic<std::uint64_t> quota_version_{0};
   counter_cell& unchecked_;
   std::array<counter_cell*, 4> key_lookups_;  ///< by freshness
   counter_cell& unchecked_growth_;

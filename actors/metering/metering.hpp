@@ -1,0 +1,49 @@
+#pragma once
+// A node's limits, admission, usage and reports. Built, started and stopped on the main thread; it outlives the
+// runtime.
+#include "actors/metering/collection_registrar.hpp"
+#include "actors/metering/growth_adviser.hpp"
+#include "actors/metering/operation_log.hpp"
+#include "actors/metering/usage_recount.hpp"
+#include "actors/metering/usage_rounds.hpp"
+#include "actors/protocol/services.hpp"
+
+namespace waggle {
+
+class metering {
+ public:
+  struct parts {
+    node_services& node;
+    ledger& book;
+    node_records& records;
+    tenant_roll& roll;
+    const override_source& overrides;
+    const settings& config;
+    metric_registry& metrics;
+    decltype(ledger_services::move_epoch) move_epoch;
+  };
+  explicit metering(const parts& with);
+  /// Before `start`, and after the log is replayed.
+  void connect(hub_api& hub, const ledger_identity& identity, const erasure_of& erased);
+  /// From the replication groups; any thread.
+  void take(const std::vector<catalog_change>& changes);
+  result<void> start();
+  /// Writes and reports what is left. Call `ledgers.stop()` once no listener accepts requests.
+  void stop();
+
+  limits_source limits;
+  usage_meter meter;
+  quota_ledgers ledgers;
+  usage_writer writer;
+  std::unique_ptr<growth_adviser> adviser;    ///< null without hub.use_check_quota
+  std::unique_ptr<operation_log> operations;  ///< null without hub.logs.enabled
+
+ private:
+  const parts with_;
+  usage_recount recount_;
+  std::optional<usage_rounds> rounds_;
+  std::optional<collection_registrar> registrar_;
+  std::atomic<bool> has_registrar_{false};
+};
+
+}  // namespace waggle

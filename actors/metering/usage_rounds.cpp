@@ -1,0 +1,100 @@
+#include "actors/metering/usage_rounds.hpp"
+
+#include <algorithm>
+
+#include "base/log.hpp"
+
+namespace waggle {
+
+usage_rounds::usage_rounds(reporting_services with, usage_writer& writer, node_records& records,
+                           metric_registry& metrics)
+    : with_(std::move(with)),
+      writer_(writer),
+      gauges_(with_, records),
+      statuses_(with_.book.groups().size()),
+      tasks_(with_.rt, "usage_rounds") {
+  metrics.family(metric_kind::gauge, "waggle_usage_unacked_reports", "Tenants whose usage HiveHub has not taken yet")
+      .sampled({}, [this] {
+        std::size_t tenants = 0;
+        for (const auto& status : statuses_) tenants += status.unacked;
+        return static_cast<double>(tenants);
+      });
+  metrics
+      .family(metric_kind::gauge, "waggle_usage_unacked_age_seconds", "Age of the oldest usage HiveHub has not taken")
+      .sampled({}, [this] {
+        std::int64_t age_ms = 0;
+        for (const auto& status : statuses_)
+          if (const auto since = status.oldest_unacked_ms.load())
+            age_ms = std::max(age_ms, with_.time.unix_ms() - since);
+        return static_cast<double>(age_ms) / 1000;
+      });
+}
+
+result<void> usage_rounds::start() {
+  if (with_.config.report_usage_path.empty()) return {};
+  if (auto opened = gauges_.open(); !opened) return opened;
+  for (auto& status : statuses_) {
+    const auto spawn = [this, &status, first = true](const task_group& tasks) mutable {
+      if (!std::exchange(first, false)) backlog_lost_ = true;
+      restarted_.notify();
+      return spawn_usage_reporter(with_, status, tasks);
+    };
+    reporters_.emplace_back(with_.rt, "usage_reporter", spawn).start();
+  }
+  tasks_.supervise([this] { return run(); });
+  return {};
+}
+
+task_group::task usage_rounds::run() {
+  const auto& groups = with_.book.groups();
+  const wait_time interval = std::chrono::seconds(with_.config.usage_report_interval_seconds);
+  const std::function<bool()> backlog_lost = [this] { return backlog_lost_.load(); };
+  auto pause = interval;
+  while (co_await tasks_.wait(restarted_, backlog_lost, pause)) {
+    backlog_lost_ = false;
+    const bool complete = co_await round();
+    pause = complete ? interval : std::min<wait_time>(interval, report_retry_delay);
+    if (complete && groups.leads(groups.control()))
+      co_await gauges_.go_on(with_.time.steady_us() + pause.count(), tasks_);
+  }
+}
+
+boost::asio::awaitable<bool> usage_rounds::round() {
+  const auto& groups = with_.book.groups();
+  std::vector<report_backlog> backlogs(groups.size());
+  if (std::any_of(groups.begin(), groups.end(), [&](const auto& one) { return groups.leads(one); })) {
+    co_await writer_.flush();
+    const auto tenants = co_await with_.roll.with_news();
+    if (!tenants) {
+      log_event(log_level::error, "usage", "the accounts can't be read", {{"why", tenants.error().log_text}});
+      co_return false;
+    }
+    for (const auto& one : *tenants)
+      if (const auto& home = groups.home_of(one.tenant); groups.leads(home))
+        backlogs[home.id.value].tenants.push_back(one);
+  }
+  const auto done = std::make_shared<answers<bool>>(groups.size());
+  for (std::size_t group = 0; group < groups.size(); ++group) {
+    backlogs[group].done = std::make_shared<owed_answer<bool>>(done, group, ec::not_ready);
+    auto asking = reporters_[group].ask<bool>(std::move(backlogs[group]), limits::ask_deadline_ms_max);
+    if (const auto taken = co_await std::move(asking); !taken) done->put(group, taken);
+  }
+  co_await completion::wait(done, completion::no_deadline);
+  co_return std::ranges::all_of(done->take(failure(ec::not_ready)), [](const auto& one) { return one.has_value(); });
+}
+
+void usage_rounds::stop() {
+  if (reporters_.empty()) return;
+  tasks_.cancel();
+  // A group of its own, so that the node does not wait for gauge reports.
+  const task_group last(with_.rt, "usage_rounds");
+  last.spawn([](usage_rounds& self) -> task_group::task {
+    if (!co_await self.round() && !self.with_.rt.stopping()) co_await self.round();
+  }(*this));
+  if (!last.stop(std::chrono::seconds(10)))
+    log_event(log_level::warn, "usage",
+              "the node stops before HiveHub has taken all usage; the rest is kept and reported after its start");
+  for (const auto& reporter : reporters_) reporter.stop(wait_time::zero());
+}
+
+}  // namespace waggle

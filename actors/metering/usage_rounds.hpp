@@ -1,0 +1,37 @@
+#pragma once
+// Supervises the usage reporters and starts their rounds: every interval, after a reporter's restart, and when the node
+// stops. One scan of the stored accounts serves all groups and wakes no tenant. Gauge reports run between the rounds.
+#include <vector>
+
+#include "actors/metering/gauge_reports.hpp"
+#include "actors/metering/usage_writer.hpp"
+#include "actors/runtime/supervised.hpp"
+#include "metrics/metrics.hpp"
+
+namespace waggle {
+
+class usage_rounds {
+ public:
+  usage_rounds(reporting_services with, usage_writer& writer, node_records& records, metric_registry& metrics);
+
+  /// Does nothing without `hub.paths.report_usage`.
+  result<void> start();
+  /// One last round, ten seconds at most. Blocking, not on a worker.
+  void stop();
+
+ private:
+  task_group::task run();
+  /// False if the scan or a reporter failed, so that some tenant was not tried.
+  boost::asio::awaitable<bool> round();
+
+  reporting_services with_;
+  usage_writer& writer_;
+  gauge_reports gauges_;
+  std::vector<reporter_status> statuses_;  ///< by group, as the next
+  std::vector<supervised<usage_reporter_actor>> reporters_;
+  std::atomic<bool> backlog_lost_{false};
+  async_event restarted_;
+  const task_group tasks_;
+};
+
+}  // namespace waggle

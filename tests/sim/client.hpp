@@ -3,7 +3,7 @@
 #include <functional>
 #include <memory>
 
-#include "mover.hpp"
+#include "control_plane.hpp"
 
 namespace waggle::sim {
 
@@ -11,7 +11,7 @@ struct question;
 
 class clients {
  public:
-  clients(timeline& time, network& net, truth& log, const mover& homes, mutant with) : time_(time), net_(net), log_(log), homes_(homes), with_(with) {}
+  clients(timeline& time, network& net, truth& log, const control_plane& homes, mutant with) : time_(time), net_(net), log_(log), homes_(homes), with_(with) {}
 
   /// Each tenant gets its collection.
   void begin(const group_layout& layout, std::function<void()> done);
@@ -43,7 +43,7 @@ class clients {
   timeline& time_;
   network& net_;
   truth& log_;
-  const mover& homes_;
+  const control_plane& homes_;
   const mutant with_;
   std::vector<tenant_id> tenants_;
   std::int64_t pause_us_max_ = 0, left_ = 0, done_ = 0, unanswered_ = 0;

@@ -113,12 +113,12 @@ residences member::tenants_of(group_id group) const {
   return std::move(*known);
 }
 
-bool member::agrees_to(const crossing& move, bool released) {
+bool member::agrees_to(const tenant_move& move, bool released) {
   const auto stands_at = [&](group_id group, std::optional<residence::stage> wanted) {
     const auto& its = groups_.at(group);
     if (its.incoming || time_.now_us() < its.fetches_until_us || !its.status->ready || its.status->failed) return false;
     const auto step = tenants_of(group).find(move.tenant);
-    return !wanted || (step && step->move == move.number && step->now == *wanted && its.status->applied >= step->index);
+    return !wanted || (step && step->move == move.of_steps() && step->now == *wanted && its.status->applied >= step->index);
   };
   if (!stands_at(move.from, released ? std::optional(residence::stage::released) : std::nullopt) || !stands_at(move.to, residence::stage::expected)) return false;
   // A node ends the tenant's actors, and the next ones read the store.
@@ -223,7 +223,7 @@ void member::propose_at(std::uint64_t leader, group_id group, const propose& wha
   later(patience_us, [finish] { finish(failure(ec::deadline_exceeded)); });
 }
 
-// ---- copies of the state, as net/peers/state_copy makes them ------------------------------------------------------------
+// ---- copies of the state, as actors/cluster/state_copy makes them -------------------------------------------------------
 
 void member::offer_state(std::uint64_t peer, group_id group, std::uint64_t log_begins) {
   net_.send(id_, peer, [group, from = id_, log_begins](member& to) { to.fetch_state(group, from, log_begins); });

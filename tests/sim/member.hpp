@@ -6,6 +6,7 @@
 
 #include "actors/protocol/peer_network.hpp"
 #include "actors/replication/replica.hpp"
+#include "cluster/control/tenant_move.hpp"
 #include "consensus_checks.hpp"
 #include "disk.hpp"
 #include "truth.hpp"
@@ -34,13 +35,6 @@ struct group_layout {
   std::vector<group_id> used;
 };
 
-/// A tenant's move.
-struct crossing {
-  tenant_id tenant;
-  std::uint64_t number = 0;
-  group_id from, to;
-};
-
 struct member_options {
   bool joins = false;
   bool disk_lies = false;
@@ -65,6 +59,8 @@ class member final : private replica_world, private peer_network {
   void later(std::int64_t us, std::function<void()> what);
 
   bool alive() const { return services_ != nullptr; }
+  /// Changes when it dies.
+  std::uint64_t life() const { return life_; }
   std::uint64_t id() const { return id_; }
   const group_status& status(group_id group) const { return *groups_.at(group).status; }
   replica& part(group_id group) { return *groups_.at(group).part; }
@@ -73,8 +69,8 @@ class member final : private replica_world, private peer_network {
   account_board& accounts() { return *accounts_; }
   /// Nothing is on its way to a shard.
   bool told_all() const { return telling_ == 0; }
-  /// As net/peers/move_witness: the new group expects the tenant; `released`: and all that the old one wrote for it is on the disk.
-  bool agrees_to(const crossing& move, bool released);
+  /// As actors/cluster/move_witness: the new group expects the tenant; `released`: and all that the old one wrote for it is on the disk.
+  bool agrees_to(const tenant_move& move, bool released);
   /// Of all that a state machine writes.
   std::string digest() const;
 

@@ -1,7 +1,8 @@
 sim = executable('sim',
   custom_target(kwargs: async_unit, output: 'sim.unity.cpp', input: [
-    'client.cpp', 'consensus_checks.cpp', 'disk.cpp', 'main.cpp', 'member.cpp', 'mover.cpp', 'truth.cpp', 'world.cpp']),
-  dependencies: [mimalloc_dep, replication_dep, peer_files_dep], include_directories: root_inc)
+    'client.cpp', 'consensus_checks.cpp', 'control_plane.cpp', 'disk.cpp', 'main.cpp', 'member.cpp', 'truth.cpp',
+    'world.cpp']),
+  dependencies: [mimalloc_dep, replication_dep, control_dep], include_directories: root_inc)
 test('simulator', sim, args: ['--seconds', '30'], timeout: 120)
 test('simulator replays', sim, args: ['--twice', '--seconds', '10'], timeout: 120)
 foreach mutant : ['no-fsync', 'early-answer', 'no-fence', 'no-owner-check', 'double-apply', 'own-group', 'no-witness',

@@ -28,8 +28,8 @@ class world {
         net_(time_),
         // No tenant moves into group 0.
         layout_(time_.chance(50) ? group_layout{1, {group_id{}}} : group_layout{3, {group_id(1), group_id(2)}}),
-        mover_(time_, net_, layout_, options.with),
-        clients_(time_, net_, log_, mover_, options.with),
+        control_(time_, net_, layout_, options.with, members_, [this](group_id group) { after_change(group); }),
+        clients_(time_, net_, log_, control_, options.with),
         root_(std::filesystem::temp_directory_path() / ("waggle-sim-" + std::to_string(getpid()) + "-" + std::to_string(options.seed))) {
     // Three of them most often, and now and then five.
     for (int n = time_.chance(25) ? 5 : 3; n > 0; --n) add();
@@ -50,7 +50,7 @@ class world {
     }
     recover();
     compare();
-    return {clients_.operations(), clients_.unanswered(), faults_, mover_.completed(), time_.now_us() / 1000, clients_.history()};
+    return {clients_.operations(), clients_.unanswered(), faults_, control_.completed_moves(), time_.now_us() / 1000, clients_.history()};
   }
 
  private:
@@ -98,46 +98,23 @@ class world {
     members_.erase(it);
   }
 
-  /// What is still to be done, as net/peers/membership does it: who has caught up votes.
-  std::optional<change_member> next_change(const member& leader, group_id group) const {
-    using act = change_member::act;
-    const auto there = leader.status(group).members();
-    for (const auto& m : there)
-      if (std::none_of(members_.begin(), members_.end(), [&](const auto& wanted) { return wanted->id() == m.id; }))
-        return m.id == leader.id() ? change_member{act::lead, 0, ""} : change_member{act::remove, m.id, ""};
-    for (const auto& m : members_) {
-      const auto known = std::find_if(there.begin(), there.end(), [&](const auto& t) { return t.id == m->id(); });
-      if (known == there.end()) return change_member{act::add, m->id(), "member-" + std::to_string(m->id())};
-      if (!known->votes) return change_member{act::vote, m->id(), ""};
-    }
-    return std::nullopt;
-  }
-
   /// Every group has the members that it shall have, for good.
   bool settled() const {
     return std::ranges::all_of(layout_.used, [this](group_id group) {
       const auto* first = leader(group);
-      return first && first->status(group).news() && !next_change(*first, group);
+      const auto news = first ? first->status(group).news() : std::nullopt;
+      return news && std::ranges::all_of(news->members, &group_member::votes) && std::ranges::equal(numbers_of(news->members), members_, {}, {}, &member::id);
     });
   }
 
-  /// One change at a time in each group, again and again.
+  /// The members' controllers make the changes.
   void tend() {
     time_.after(time_.between(50'000, 500'000), [this] { tend(); });
-    for (const auto group : layout_.used) {
-      auto* first = leader(group);
-      check_members(group);
-      if (const auto next = first ? next_change(*first, group) : std::nullopt)
-        first->later(0, [this, first, group, next = *next] {
-          first->part(group).change(next, [this, group](const result<bool>& done) {
-            if (done) time_.after(0, [this, group] { after_change(group); });
-          });
-        });
-    }
+    for (const auto group : layout_.used) check_members(group);
     for (; buried_ < leaving_.size() && settled(); ++buried_) bury(leaving_[buried_]->id());
   }
 
-  /// The placer, too, changes the members and hands over in one round. The worst successor is one that is still storing the change.
+  /// The controller, too, changes the members and hands over in one round. The worst successor is one that is still storing the change.
   void after_change(group_id group) {
     check_members(group);
     const auto slow = std::ranges::find_if(members_, [](const auto& m) { return m->disk_is_slow(); });
@@ -184,6 +161,7 @@ class world {
   /// One member begins, the others join it.
   void found() {
     for (auto& m : members_) m->start();
+    control_.tick();
     tend();
     wait("all have joined while nothing is wrong", 60, [this] { return settled(); });
   }
@@ -191,7 +169,7 @@ class world {
   void move_tenants() {
     if (well_) return;
     time_.after(time_.between(10'000, 500'000), [this] { move_tenants(); });
-    if (mover_.idle() && settled() && net_.numbers().size() == members_.size()) mover_.begin(one_of(clients_.tenants()));
+    if (!control_.running_move() && settled() && net_.numbers().size() == members_.size()) control_.move(one_of(clients_.tenants()));
   }
 
   template <class T>
@@ -293,7 +271,7 @@ class world {
   }
 
   void change_members(member& one) {
-    if (!settled() || !mover_.idle()) return;
+    if (!settled() || control_.running_move()) return;
     if (members_.size() == 3 || (members_.size() < 6 && time_.chance(50)))
       add().start();
     else
@@ -316,7 +294,7 @@ class world {
     bool written = false;
     clients_.finish([&written] { written = true; });
     wait("writes go on after all is well again", 60, [&] { return written; });
-    wait("the last move ends", 60, [this] { return mover_.idle(); });
+    wait("the last move ends", 60, [this] { return !control_.running_move(); });
     time_.run(6 * second_us);  // some member may still ask for what its client has given up
     wait("all members have everything", 60, [this] { return settled() && std::ranges::all_of(members_, [this](const auto& m) { return has_everything(*m); }); });
   }
@@ -346,12 +324,12 @@ class world {
   truth log_;
   network net_;
   const group_layout layout_;
-  mover mover_;
+  std::vector<std::unique_ptr<member>> members_;
+  control_plane control_;
   clients clients_;
   const std::filesystem::path root_;
   const bool mixed_ = time_.chance(50);
   std::uint64_t last_number_ = 0;
-  std::vector<std::unique_ptr<member>> members_;
   std::vector<std::unique_ptr<member>> leaving_;  ///< or gone
   std::size_t buried_ = 0;                        ///< of those
   bool well_ = false;

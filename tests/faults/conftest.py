@@ -4,6 +4,7 @@ import sys
 import pytest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))  # its modules import each other
 
 from node import Node
 from node_fixtures import make_node, node, pytest_runtest_makereport  # noqa: F401, F811

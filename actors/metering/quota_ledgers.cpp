@@ -69,7 +69,7 @@ in_flight_permit quota_ledgers::enter(const tenant_id& tenant, activity kind, qu
 }
 
 boost::asio::awaitable<result<void>> quota_ledgers::admit(call_context& call, admission_options options,
-                                                          admission& out) {
+                                                          admission_ticket& out) {
   const auto& tenant = call.who().tenant();
   admit_request request{call.who(), options.kind, options.rates};
   for (int attempt = 0; attempt < ledger_attempts_max; ++attempt) {

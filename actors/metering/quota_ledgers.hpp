@@ -25,7 +25,7 @@ struct admission_options {
 };
 
 /// What is known of a request, admitted or not.
-struct admission {
+struct admission_ticket {
   in_flight_permit permit;
   tenant_limits limits;
   rate_verdict rate;
@@ -40,7 +40,7 @@ class quota_ledgers {
   explicit quota_ledgers(ledger_services with) : with_(std::move(with)) {}
 
   /// Applies the rate limits, then the monthly quota. Only a request that passes both is billed.
-  boost::asio::awaitable<result<void>> admit(call_context& call, admission_options options, admission& out);
+  boost::asio::awaitable<result<void>> admit(call_context& call, admission_options options, admission_ticket& out);
   in_flight_permit enter(const tenant_context& who, activity kind) { return enter(who.tenant(), kind, nullptr); }
 
   /// These three start no ledger.

@@ -6,6 +6,7 @@
 #include "actors/client/tenant_grants.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/limits_source.hpp"
+#include "actors/metering/quota_ledgers.hpp"
 #include "actors/metering/usage_writer.hpp"
 #include "actors/protocol/peer_wire.hpp"
 #include "actors/tenancy/tenant_census.hpp"
@@ -15,7 +16,6 @@
 #include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/rest/node_lines.hpp"
-#include "net/rest/tenant_gates.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -145,7 +145,9 @@ answer cluster_usage(tenant_admin_context& c) {
   if (!account) co_return account.error();
   const auto limits = co_await c.limits.find(*tenant);
   const auto rates = c.config.cluster.enabled ? limits.rates : rate_limits{};
-  const auto use = c.gates.use_of(*tenant, now_ms());
+  const auto windows = co_await c.ledgers.use_of(*tenant);
+  if (!windows) co_return windows.error();
+  const auto& use = *windows;
   const auto& now = account->now;
   std::string out;
   json_writer w(out);
@@ -194,7 +196,9 @@ answer tenant_stats(tenant_admin_context& c) {
   const auto place = place_of(c.node, *tenant);
   w.member("leader", place.leader).key("replicas").value(place.replicas).key("quota");
   write_quota(w, *tenant, limits, *account, now_ms());
-  write_moment(w, "last_request_at", c.gates.use_of(*tenant, now_ms()).last_ms);
+  const auto use = co_await c.ledgers.use_of(*tenant);
+  if (!use) co_return use.error();
+  write_moment(w, "last_request_at", use->last_ms);
   w.end_object();
   co_return json_response(std::move(out));
 }

@@ -18,6 +18,7 @@ class metric_registry;
 class placer;
 class standing_book;
 class state_comparison;
+class quota_ledgers;
 class tenant_copies;
 class tenant_grants;
 class tenant_keeper;
@@ -31,7 +32,6 @@ namespace waggle::rest {
 
 class audit_trail;
 class node_state;
-class tenant_gates;
 
 struct identity_route_services {
   local_identity* identity;  ///< null without auth.enabled
@@ -63,7 +63,7 @@ struct tenant_admin_route_services {
   const tenant_grants& grants;
   limits_source& limits;
   usage_writer& writer;
-  const tenant_gates& gates;
+  quota_ledgers& ledgers;
   hub_events* events;      ///< null without HiveHub
   backup_service* backups;  ///< null without backup.enabled
 };

@@ -1,10 +1,10 @@
 #pragma once
 // What the node remembers between MCP requests. Made by the node; members are thread-safe.
+#include "actors/metering/quota_ledgers.hpp"
 #include "net/mcp/event_store.hpp"
 #include "net/mcp/running_calls.hpp"
 #include "net/mcp/session_book.hpp"
 #include "net/rest/routes.hpp"
-#include "net/rest/tenant_gates.hpp"
 
 namespace waggle::mcp {
 
@@ -12,12 +12,12 @@ struct desk {
   session_book sessions;
   event_store events;
   running_calls calls;
-  rest::tenant_gates gates;  ///< tool calls of each tenant, which have limits of their own
 };
 
 struct endpoint_services {
   desk& state;
   std::string_view version;
+  quota_ledgers& ledgers;
 };
 using endpoint_context = rest::context_with<endpoint_services>;
 

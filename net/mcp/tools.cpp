@@ -48,19 +48,12 @@ bool offers(const endpoint_context& c, const principal& who, const tool& t) {
   });
 }
 
-/// The limits on tool calls, besides those on all requests.
-result<void> check_rate(const rest::tenant_gates::passage& mine, const mcp_settings& limits) {
-  if (const auto& rate = mine.rate(); !rate.admitted) {
-    failure f(ec::rate_limit_exceeded);
-    f.retry_after_seconds = rate.retry_after_seconds;
-    json_writer(f.details).begin_object().member("window", rate.window).member("limit", rate.limit)
-        .member("reset_at", format_rfc3339(1000 * rate.reset_unix_s)).end_object();
-    return f;
-  }
-  if (mine.inside() <= limits.calls_per_tenant_max) return {};
+/// The limit on tool calls, besides that on all requests.
+result<void> check_concurrency(const in_flight_permit& mine, const mcp_settings& limits) {
+  if (mine.depth <= limits.calls_per_tenant_max) return {};
   failure f(ec::concurrency_limit);
   f.retry_after_seconds = 1;
-  json_writer(f.details).begin_object().member("depth", mine.inside()).member("hard_limit", limits.calls_per_tenant_max).end_object();
+  json_writer(f.details).begin_object().member("depth", mine.depth).member("hard_limit", limits.calls_per_tenant_max).end_object();
   return f;
 }
 
@@ -138,15 +131,17 @@ rpc_answer call_tool(const turn& t) {
     co_return error_of(may.error(), id, wanted->name);
   }
   const auto& limits = c.config.mcp;
-  std::optional<rate_limits> rates;
-  if (c.config.cluster.enabled && c.who->tenant) rates = limits.rates;
-  const rest::tenant_gates::passage mine(c.state.gates, c.scope.who().tenant(), rates, system_clock().unix_ms());
-  if (rates)
-    if (auto admitted = check_rate(mine, limits); !admitted) {
+  admission_ticket mine;
+  if (c.config.cluster.enabled && c.who->tenant) {
+    const admission_options options{.kind = activity::tool_call, .rates = limits.rates};
+    auto admitted = co_await c.ledgers.admit(c.scope, options, mine);
+    if (admitted) admitted = check_concurrency(mine.permit, limits);
+    if (!admitted) {
       c.routes.counted().tool_refused(wanted->name);
       co_await c.routes.refused(c, route_of(*wanted), admitted.error().code);
       co_return error_of(admitted.error(), id, wanted->name);
     }
+  }
   const auto given_arguments = t.asked.params["arguments"];
   if (!given_arguments.missing() && !given_arguments.is_object()) co_return bad_params("arguments: must be an object");
   const auto began_us = system_clock().steady_us();

@@ -1,6 +1,5 @@
 #include "net/rest/open_stream.hpp"
 
-#include "base/clock.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/rest/tenant_services.hpp"
 
@@ -14,7 +13,7 @@ failure too_many(ec code, std::string why) {
 }  // namespace
 
 open_stream::open_stream(handler_context& c)
-    : c_(c), among_own_(c.routes.accounting().streams, c.scope.who().tenant(), std::nullopt, system_clock().unix_ms()) {}
+    : c_(c), among_own_(c.routes.accounting().ledgers.enter(c.scope.who(), activity::stream)) {}
 
 open_stream::~open_stream() {
   if (auto* stream = c_.http().stream) stream->tell_no_more();
@@ -23,7 +22,7 @@ open_stream::~open_stream() {
 result<std::unique_ptr<open_stream>> open_stream::begin(handler_context& c, http_response head, std::optional<std::uint64_t> bytes,
                                                         std::function<void(news)> told) {
   std::unique_ptr<open_stream> made(new open_stream(c));
-  if (made->among_own_.inside() > c.config.limits.streams_per_tenant_max)
+  if (made->among_own_.depth > c.config.limits.streams_per_tenant_max)
     return too_many(ec::concurrency_limit, "Too many streams are open (limits.max_streams_per_tenant)");
   c.routes.tell_tenant(c, head);
   const auto first = head.body.size();
@@ -36,7 +35,7 @@ result<std::unique_ptr<open_stream>> open_stream::begin(handler_context& c, http
 result<std::unique_ptr<open_stream>> open_stream::listen(handler_context& c, http_response head, std::function<void(news)> told) {
   if (c.http().from_peer) head.headers.push_back({std::string(endless_header), "1"});
   auto made = begin(c, std::move(head), std::nullopt, std::move(told));
-  if (made) (*made)->among_listeners_.emplace(c.routes.accounting().listeners, c.scope.who().tenant(), std::nullopt, system_clock().unix_ms());
+  if (made) (*made)->among_listeners_ = c.routes.accounting().ledgers.enter(c.scope.who(), activity::listener);
   return made;
 }
 

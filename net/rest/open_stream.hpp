@@ -9,8 +9,8 @@
 //   co_return http_response{};
 #include <memory>
 
+#include "actors/metering/quota_ledgers.hpp"
 #include "net/rest/handler.hpp"
-#include "net/rest/tenant_gates.hpp"
 
 namespace waggle::rest {
 
@@ -35,8 +35,8 @@ class open_stream {
   void meter(std::size_t bytes);
 
   handler_context& c_;
-  const tenant_gates::passage among_own_;
-  std::optional<tenant_gates::passage> among_listeners_;
+  const in_flight_permit among_own_;
+  in_flight_permit among_listeners_;
 };
 
 }  // namespace waggle::rest

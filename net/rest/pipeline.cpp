@@ -5,7 +5,6 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/cluster/membership.hpp"
-#include "actors/cluster/move_book.hpp"
 #include "actors/protocol/write_concern.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
@@ -50,13 +49,6 @@ boost::asio::awaitable<result<principal_ptr>> acting_by_body(principal_ptr who, 
 
 answer answer_not_implemented() { co_return failure(ec::not_implemented); }
 
-failure too_fast(const rate_verdict& rate) {
-  failure f(ec::rate_limit_exceeded);
-  f.retry_after_seconds = rate.retry_after_seconds;
-  json_writer(f.details).begin_object().member("window", rate.window).member("limit", rate.limit)
-      .member("reset_at", format_rfc3339(1000 * rate.reset_unix_s)).end_object();
-  return f;
-}
 /// Who gives a collection away names its owner with it: `user_{uuid}:docs`.
 principal_ptr acting_by_name(principal_ptr who, const route_match& match) {
   if (match.found->function != "tenant.set_owner" || !who->may.operator_scope || who->tenant) return who;
@@ -66,7 +58,7 @@ principal_ptr acting_by_name(principal_ptr who, const route_match& match) {
 }  // namespace
 
 pipeline::pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
-                   tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, const move_book* moves)
+                   tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder)
     : table_(std::move(table)),
       db_(db),
       door_(door),
@@ -78,7 +70,6 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
       admission_(config, {door.mandatory(), door.public_routes_open(), has_local_users, [&door](const tenant_id& id) { return door.suspended(id); }},
                  tenants.standings, tenants.adviser),
       forwarder_(forwarder),
-      moves_(moves),
       scrape_token_(config.metrics.scrape_token),
       requests_(metrics.family(metric_kind::counter, "waggle_http_requests_total", "Requests answered",
                                {"endpoint", "method", "status"}, {}, 20000)),
@@ -229,40 +220,14 @@ bool pipeline::is_billed(const principal& who, const route& to) const {
 }
 
 /// Only cluster mode has rate limits for tenants; an operator has none, and uses up nobody's.
-std::optional<rate_limits> pipeline::rates_of(const principal& who, const tenant_limits& limits) const {
+std::optional<rate_limits> pipeline::rates_of(const principal& who) const {
   if (!config_.cluster.enabled || !who.tenant || ops::is_operator_for_tenant(who)) return std::nullopt;
-  return lower_of(limits.rates, who.rate_limits_of_key);
+  return who.rate_limits_of_key;
 }
 
 boost::asio::awaitable<tenant_limits> pipeline::limits_of(const tenant_id& tenant, const http_request& request) {
   if (auto known = tenants_.limits.known(tenant)) co_return std::move(*known);
   co_return co_await tenants_.limits.find(tenant, trace_parent(request));
-}
-
-boost::asio::awaitable<result<void>> pipeline::meter(request_scope& scope) {
-  const auto& tenant = scope.who().tenant();
-  const auto now_ms = system_clock().unix_ms();
-  const auto month = utc_month(now_ms);
-  const auto most = scope.limits().requests_per_month;
-  // Whoever led the tenant meanwhile has counted, too: in another term, or in another group.
-  const std::uint64_t leadership =
-      most && node_.members ? moves_->epoch_of(tenant) << 32 | node_.members->groups().home_of(tenant).status->term.load() : 0;
-  usage_meter::month_count written;
-  // Also the storage that every answer shows is known from then on.
-  const bool ask = !tenants_.accounts.bytes_of(tenant) || (most && !tenants_.meter.knows_month(tenant, month, leadership));
-  if (ask) {
-    auto account = co_await db_.account(scope);
-    if (!account && most) co_return account.error();
-    if (account) written = {account->month, account->month_requests};
-  }
-  const bool counted = tenants_.meter.count_request(tenant, month, most, written, leadership);
-  if (most) scope.saw_quota(quota_type::requests_per_month, counted);
-  if (counted) co_return result<void>();
-  quota_refusal why{quota_type::requests_per_month, *most, tenants_.meter.requests_of_month(tenant, month).value_or(*most), 1};
-  why.bytes_limit = scope.limits().bytes.value_or(0);
-  why.bytes_used = tenants_.accounts.bytes_of(tenant).value_or(0);
-  why.resets_at_ms = next_utc_month_ms(now_ms);
-  co_return refusal_of(why);
 }
 
 void pipeline::note_quotas(const tenant_id& tenant, const quota_decisions& decided, limits_origin limits) const {
@@ -298,38 +263,31 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const auto copies = copies_wanted(*match.found, request, subject_of(match, *who, request));
   if (!copies) co_return copies.error();
   request_scope scope(request, context_of(*who), match.values, access);
-  const auto now_ms = system_clock().unix_ms();
   if (who->own_rate)
-    if (const auto own = who->own_rate->admit(now_ms); !own.admitted) co_return too_fast(own);
+    if (const auto own = who->own_rate->admit(system_clock().unix_ms()); !own.admitted) co_return refusal_of(own);
   const bool counts = is_billed(*who, *match.found);
-  tenant_limits limits;
-  const auto began_us = system_clock().steady_us();
-  if (counts) limits = co_await limits_of(scope.who().tenant(), request);
-  scope.set_limits(limits.quota);
-  outcome.limits = limits.quota;
-  const tenant_gates::passage mine(tenants_.gates, scope.who().tenant(), rates_of(*who, limits), now_ms);
-  // A move that has found the gate empty a moment ago does not wait for this one.
-  outcome.was_in_doubt = waits_for && node_.members->groups().door_of(*waits_for) != group_set::door::open;
-  if (outcome.was_in_doubt) co_return failure(ec::not_ready);
-  outcome.rate = mine.rate();
-  scope.set_rate(outcome.rate);
   const auto& tenant = scope.who().tenant();
-  if (!mine.rate().admitted) {
-    tenants_.metrics.rate_limited(tenant);
-    co_return too_fast(mine.rate());
-  }
-  if (counts) {
-    const auto counted = co_await meter(scope);
+  const auto began_us = system_clock().steady_us();
+  const admission_options options{activity::request, counts, rates_of(*who), waits_for};
+  admission_ticket mine;
+  const auto admitted = co_await tenants_.ledgers.admit(scope, options, mine);
+  outcome.was_in_doubt = mine.moving;
+  outcome.limits = mine.limits.quota;
+  outcome.rate = mine.rate;
+  scope.set_limits(outcome.limits);
+  scope.set_rate(outcome.rate);
+  if (!mine.rate.admitted) tenants_.metrics.rate_limited(tenant);
+  if (counts && mine.rate.admitted && !mine.moving) {
     if (quota_seconds_) quota_seconds_->observe(static_cast<double>(system_clock().steady_us() - began_us) / 1e6);
-    if (counted)
+    if (admitted)
       outcome.billed = tenant;
     else
-      note_quotas(tenant, scope.seen().quotas, limits.origin);
-    if (!counted) co_return counted.error();
+      note_quotas(tenant, scope.seen().quotas, mine.limits.origin);
   }
+  if (!admitted) co_return admitted.error();
   // Who only waits for news is no work.
   const auto most = config_.limits.inflight_per_tenant_max;
-  if (mine.inside() > most && mine.inside() > most + tenants_.listeners.inside(tenant) && match.found->permission != 'P') {
+  if (mine.permit.depth > most && mine.permit.depth > most + tenants_.ledgers.in_flight(tenant, activity::listener) && match.found->permission != 'P') {
     failure f(ec::concurrency_limit);
     f.retry_after_seconds = 1;
     if (counts) tenants_.metrics.rate_limited(tenant);
@@ -342,7 +300,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   }
   outcome.body_bytes = request.body.size();
   handler_context context{{scope, db_, config_, std::move(who), admission_}, scope, *this};
-  co_return co_await run(*match.found, context, *copies, counts ? &limits : nullptr, outcome);
+  co_return co_await run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome);
 }
 
 result<write_concern> pipeline::copies_wanted(const route& to, const http_request& request, const tenant_id& about) const {
@@ -355,14 +313,12 @@ result<write_concern> pipeline::copies_wanted(const route& to, const http_reques
 
 boost::asio::awaitable<result<void>> pipeline::count_another(handler_context& outer) {
   const auto& who = *outer.who;
-  const auto now_ms = system_clock().unix_ms();
   if (who.own_rate)
-    if (const auto own = who.own_rate->admit(now_ms); !own.admitted) co_return too_fast(own);
+    if (const auto own = who.own_rate->admit(system_clock().unix_ms()); !own.admitted) co_return refusal_of(own);
   if (!config_.cluster.enabled || !who.tenant) co_return result<void>();
-  const auto limits = co_await limits_of(*who.tenant, outer.http());
-  const tenant_gates::passage mine(tenants_.gates, *who.tenant, rates_of(who, limits), now_ms);
-  if (!mine.rate().admitted) co_return too_fast(mine.rate());
-  co_return co_await meter(outer.scope);
+  const admission_options options{.rates = rates_of(who)};
+  admission_ticket mine;
+  co_return co_await tenants_.ledgers.admit(outer.scope, options, mine);
 }
 
 /// What the written collection asks of each write; when there are fewer nodes, all of them.

@@ -26,7 +26,6 @@
 #include "net/rest/tenant_services.hpp"
 
 namespace waggle {
-class move_book;
 class request_forwarder;
 }  // namespace waggle
 
@@ -34,9 +33,9 @@ namespace waggle::rest {
 
 class pipeline final : public http_handler, public route_caller {
  public:
-  /// `table`: complete. `audit`: none in standalone mode. `forwarder`, `moves`: none on a single node.
+  /// `table`: complete. `audit`: none in standalone mode. `forwarder`: none on a single node.
   pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
-           tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, const move_book* moves);
+           tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder);
   const route_table& table() const override { return table_; }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
@@ -78,10 +77,8 @@ class pipeline final : public http_handler, public route_caller {
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request, principal_ptr& shown) const;
   bool is_open(const route_match& match) const;
   bool is_billed(const principal& who, const route& to) const;
-  std::optional<rate_limits> rates_of(const principal& who, const tenant_limits& limits) const;
+  std::optional<rate_limits> rates_of(const principal& who) const;
   boost::asio::awaitable<tenant_limits> limits_of(const tenant_id& tenant, const http_request& request);
-  /// Counts the request as its tenant's, unless the month's are used up.
-  boost::asio::awaitable<result<void>> meter(request_scope& scope);
   /// Counts and logs what was decided about the tenant's growth.
   void note_quotas(const tenant_id& tenant, const quota_decisions& decided, limits_origin limits) const;
   void tell_tenant(const request_outcome& outcome, http_response& response) const;
@@ -112,7 +109,6 @@ class pipeline final : public http_handler, public route_caller {
   audit_trail* const audit_;
   const ops::admission admission_;
   request_forwarder* const forwarder_;
-  const move_book* const moves_;
   const scrape_token scrape_token_;
   metric_family& requests_;
   metric_family& errors_;

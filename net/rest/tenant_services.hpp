@@ -3,12 +3,12 @@
 #include "actors/metering/growth_adviser.hpp"
 #include "actors/metering/limits_source.hpp"
 #include "actors/metering/operation_log.hpp"
+#include "actors/metering/quota_ledgers.hpp"
 #include "actors/metering/slow_searches.hpp"
 #include "actors/metering/tenant_metrics.hpp"
 #include "actors/metering/usage_meter.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "actors/tenancy/standing_book.hpp"
-#include "net/rest/tenant_gates.hpp"
 
 namespace waggle::rest {
 
@@ -16,13 +16,11 @@ struct tenant_services {
   limits_source& limits;
   account_board& accounts;
   usage_meter& meter;
+  quota_ledgers& ledgers;
   tenant_metrics& metrics;
   const standing_book& standings;
   growth_adviser* adviser;    ///< none without hub.use_check_quota
   operation_log* operations;  ///< none without hub.logs.enabled
-  tenant_gates gates = {};
-  tenant_gates streams = {};    ///< answers that are sent while they are made
-  tenant_gates listeners = {};  ///< those of them that only wait for news
   slow_searches slow = {};
 };
 

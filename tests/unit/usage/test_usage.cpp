@@ -5,7 +5,8 @@
 #include <map>
 #include <thread>
 
-#include "actors/metering/hub_limits.hpp"
+#include "actors/metering/limits_source.hpp"
+#include "actors/metering/month_quota.hpp"
 #include "actors/metering/usage_meter.hpp"
 #include "actors/metering/usage_report.hpp"
 #include "actors/protocol/account_board.hpp"
@@ -39,7 +40,7 @@ TEST_CASE("meter: what is taken is what was counted, once") {
     all.emplace_back([&, i] {
       for (int n = 0; n < each; ++n) {
         const auto who = tenant(static_cast<std::uint8_t>(1 + (i + n) % 5));
-        CHECK(meter.count_request(who, november, no_limit, {}));
+        meter.count_request(who);
         meter.count_searches(who, 2);
       }
     });
@@ -67,35 +68,28 @@ TEST_CASE("meter: bytes are taken once, also of whom nothing else was counted") 
   CHECK(meter.take(10).empty());
 }
 
-TEST_CASE("meter: a month's limit is never passed, goes on from what is written, and ends with the month") {
-  usage_meter meter;
-  const auto who = tenant(1);
-  CHECK_FALSE(meter.knows_month(who, november));
-  CHECK(meter.count_request(who, november, 10, {november, 7}));
-  CHECK(meter.knows_month(who, november));
-  CHECK(meter.count_request(who, november, 10, {}));
-  CHECK(meter.count_request(who, november, 10, {}));
-  CHECK_FALSE(meter.count_request(who, november, 10, {}));
-  CHECK(meter.requests_of_month(who, november) == 10);
-  (void)meter.take(10);
-  CHECK_FALSE(meter.count_request(who, november, 10, {}));  // writing them down frees nothing
-  CHECK(meter.count_request(who, november, 11, {}));        // a higher limit does
-  CHECK(meter.knows_month(who, november));
-  CHECK_FALSE(meter.knows_month(who, november, 2));  // another node has led since
-  CHECK(meter.count_request(who, november, 20, {november, 18}, 2));
-  CHECK_FALSE(meter.count_request(who, november, 20, {}, 2));
-  CHECK(meter.count_request(who, december, 1, {november, 11}));
-  CHECK_FALSE(meter.count_request(who, december, 1, {}));
-  // Counted before there was a limit, not written down yet.
-  const auto other = tenant(2);
-  CHECK(meter.count_request(other, november, no_limit, {}));
-  CHECK(meter.count_request(other, november, 2, {}));
-  CHECK_FALSE(meter.count_request(other, november, 2, {}));
+TEST_CASE("month: the limit is never passed, goes on from what is written, and ends with the month") {
+  month_quota quota;
+  CHECK_FALSE(quota.knows(november, 0));
+  quota.load(november, 0, {november, 7}, 0);
+  CHECK(quota.knows(november, 0));
+  for (int n = 0; n < 3; ++n) CHECK(quota.admit(november, 10));
+  CHECK_FALSE(quota.admit(november, 10));
+  CHECK(quota.used() == 10);
+  CHECK(quota.admit(november, 11));       // a higher limit frees one
+  CHECK_FALSE(quota.knows(november, 2));  // another node has led since
+  quota.load(november, 2, {november, 18}, 1);
+  CHECK(quota.admit(november, 20));
+  CHECK_FALSE(quota.admit(november, 20));
+  CHECK_FALSE(quota.knows(december, 2));
+  quota.load(december, 2, {november, 11}, 2);
+  CHECK(quota.admit(december, 1));
+  CHECK_FALSE(quota.admit(december, 1));
 }
 
 TEST_CASE("meter: what one tenant counted is taken alone, and not again with the others") {
   usage_meter meter;
-  for (std::uint8_t n = 1; n <= 3; ++n) CHECK(meter.count_request(tenant(n), november, no_limit, {}));
+  for (std::uint8_t n = 1; n <= 3; ++n) meter.count_request(tenant(n));
   meter.count_searches(tenant(2), 5);
   const auto own = meter.take_one(tenant(2));
   REQUIRE(own);
@@ -108,33 +102,26 @@ TEST_CASE("meter: what one tenant counted is taken alone, and not again with the
   CHECK(others.size() == 2);
   for (const auto& line : others) CHECK_FALSE(line.tenant == tenant(2));
   // Taken alone and counted again between two takes.
-  CHECK(meter.count_request(tenant(2), november, no_limit, {}));
+  meter.count_request(tenant(2));
   CHECK(meter.take_one(tenant(2)));
-  CHECK(meter.count_request(tenant(2), november, no_limit, {}));
+  meter.count_request(tenant(2));
   others = meter.take(10);
   REQUIRE(others.size() == 1);
   CHECK(others.front().requests == 1);
   CHECK(meter.take(10).empty());
-  CHECK(meter.size() == 0);
+  CHECK(meter.unwritten_requests(tenant(2)) == 0);
 }
 
-TEST_CASE("meter: an idle tenant is forgotten when all of it is taken, and its month goes on from what is written") {
+TEST_CASE("month: requests count that were admitted without a limit") {
   usage_meter meter;
-  const auto who = tenant(1);
-  CHECK(meter.count_request(who, november, 10, {november, 7}));
-  meter.forget_idle();
-  meter.forget_idle();
-  CHECK(meter.size() == 1);  // something of it is not taken yet
-  REQUIRE(meter.take(10).size() == 1);
-  CHECK(meter.count_request(who, november, 10, {}));
-  REQUIRE(meter.take(10).size() == 1);
-  meter.forget_idle();
-  CHECK(meter.knows_month(who, november));  // it has just asked
-  meter.forget_idle();
-  CHECK(meter.size() == 0);
-  CHECK_FALSE(meter.knows_month(who, november));
-  CHECK(meter.count_request(who, november, 10, {november, 9}));
-  CHECK_FALSE(meter.count_request(who, november, 10, {}));
+  month_quota quota;
+  CHECK(quota.admit(november, no_limit));
+  meter.count_request(tenant(1));
+  quota.load(november, 0, {}, meter.unwritten_requests(tenant(1)));
+  CHECK(quota.admit(november, 2));
+  CHECK_FALSE(quota.admit(november, 2));
+  CHECK(quota.admit(november, no_limit));
+  CHECK(quota.used() == 3);
 }
 
 TEST_CASE("account board: forgets whom nobody has asked for since the last look") {

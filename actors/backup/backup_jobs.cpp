@@ -1,17 +1,14 @@
-// Who may work when, and what is known of that work: on record, and to whoever asks.
+#include "actors/backup/backup_jobs.hpp"
+
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <tuple>
 
-#include "actors/backup/backup_keeper.hpp"
 #include "actors/backup/built_aside.hpp"
-#include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
 
 namespace waggle {
 namespace {
+constexpr std::uint32_t keeps_backups = 4;  ///< peer_wire::speaks
 constexpr std::size_t shown_max = 20;  ///< jobs of a tenant; older ones are forgotten
 
 /// Its version is 0 when there is none.
@@ -35,52 +32,8 @@ result<bool> is_done(const node_records& records, const backup_job& job, const r
 std::uint64_t passes_of(job_kind kind) { return kind == job_kind::backup ? 2 : 3; }
 }  // namespace
 
-boost::asio::awaitable<backup_keeper::turn> backup_keeper::take_turn(tenant_id user, std::int64_t until_us, std::string_view job, bool last) {
-  constexpr std::chrono::milliseconds look_again{10};
-  turn mine(new work{std::string(job), last}, [busy = busy_, user](work* done) {
-    {
-      const std::lock_guard guard(busy->lock);
-      if (const auto own = busy->at_work.find(user); own != busy->at_work.end() && own->second == done) busy->at_work.erase(own);
-      if (done->last) busy->closed.erase(user);
-    }
-    delete done;
-  });
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (true) {
-    {
-      const std::lock_guard guard(busy_->lock);
-      if (last)
-        busy_->closed.insert(user);
-      else if (busy_->closed.contains(user))
-        co_return nullptr;
-      const auto [now, free] = busy_->at_work.emplace(user, mine.get());
-      if (free) co_return mine;
-      if (last) now->second->stop = true;
-    }
-    if (with_.node.time.steady_us() >= until_us) co_return nullptr;
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-}
-
-bool backup_keeper::settle(work& mine) {
-  const std::lock_guard guard(busy_->lock);
-  return mine.settled = mine.settled || !mine.stop;
-}
-
-void backup_keeper::stop() {
-  stopping_ = true;
-  {
-    const std::lock_guard guard(busy_->lock);
-    for (const auto& [user, one] : busy_->at_work) one->stop = true;
-  }
-  threads_.stop();
-}
-
-// ---- on record --------------------------------------------------------------------------------------------------------
-
 /// What is written down of a tenant's jobs besides `now`: whoever has the turn knows that no other one is at work.
-backup_keeper::reply<std::vector<operation>> backup_keeper::job_changes(tenant_id user, const backup_job* now) {
+backup_reply<std::vector<operation>> backup_jobs::job_changes(tenant_id user, const backup_job* now) {
   const auto space = jobs_space(user);
   std::vector<operation> changes;
   if (now) changes.emplace_back(put_record_op{space, now->id, encode_job(*now), std::nullopt});
@@ -100,23 +53,18 @@ backup_keeper::reply<std::vector<operation>> backup_keeper::job_changes(tenant_i
 }
 
 /// A node that stood still does not know yet that another one has taken over.
-boost::asio::awaitable<bool> backup_keeper::still_leads(tenant_id user) {
-  constexpr std::int64_t patience_us = 5'000'000;
-  const auto& groups = with_.book.groups();
-  const auto& home = groups.home_of(user);
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+boost::asio::awaitable<bool> backup_jobs::still_leads(tenant_id user) {
+  if (!with_.peers) co_return true;
+  const auto& home = *with_.groups.home_of(user).status;
   const auto asked_us = with_.node.time.steady_us();
-  while (groups.leads(home)) {
-    const auto now_us = with_.node.time.steady_us();
-    if (!with_.replicas || home.status->may_answer(asked_us, now_us)) co_return true;
-    if (now_us - asked_us > patience_us) break;
-    pause.expires_after(std::chrono::milliseconds(10));
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-  co_return false;
+  bool confirmed = false;
+  const auto known = [&] { return (confirmed = home.may_answer(asked_us, with_.node.time.steady_us())) || !home.leads; };
+  auto waiting = home.progressed.wait(known, std::chrono::seconds(5));
+  co_await std::move(waiting);
+  co_return confirmed;
 }
 
-backup_keeper::reply<void> backup_keeper::write_as(tenant_id user, work& mine, std::vector<operation> changes, bool grows, bool ends) {
+backup_reply<void> backup_jobs::write_as(tenant_id user, backup_work& mine, std::vector<operation> changes, bool grows, bool ends) {
   const auto key = to_string(user);
   if (mine.sign.empty()) mine.sign = "{\"by\":\"" + new_uuid_v4() + "\"}";
   changes.insert(changes.begin(), put_record_op{std::string(backup_jobs_space), key, mine.sign, mine.claim});
@@ -124,8 +72,7 @@ backup_keeper::reply<void> backup_keeper::write_as(tenant_id user, work& mine, s
   const auto written = co_await with_.records.write(std::move(changes), grows);
   if (!written && written.error().code == ec::conflict) co_return another_leads();
   if (!written || ends) co_return written;
-  auto read = [this] { return with_.records.read(backup_jobs_space); };
-  const auto now = co_await run_blocking(with_.node.rt, std::move(read));
+  const auto now = co_await with_.read(std::string(backup_jobs_space));
   if (!now) co_return now.error();
   const auto own = std::ranges::find_if(*now, [&](const auto& one) { return one.key == key && one.value == mine.sign; });
   if (own == now->end()) co_return another_leads();
@@ -133,22 +80,21 @@ backup_keeper::reply<void> backup_keeper::write_as(tenant_id user, work& mine, s
   co_return result<void>();
 }
 
-backup_keeper::reply<void> backup_keeper::begin_job(tenant_id user, const backup_job* job, work& mine) {
-  if (!with_.all_understand()) co_return failure(ec::conflict, "A node of an earlier version is in the cluster, which can't keep backups");
+backup_reply<void> backup_jobs::begin_job(tenant_id user, const backup_job* job, backup_work& mine) {
+  if (!with_.node.all_speak(keeps_backups)) co_return failure(ec::conflict, "A node of an earlier version is in the cluster, which can't keep backups");
   constexpr std::int64_t patience_us = 5'000'000;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   const auto until_us = with_.node.time.steady_us() + patience_us;
   while (true) {
     auto changes = co_await job_changes(user, job);
     if (!changes) co_return changes.error();
     std::uint64_t left = 0;                // on record by somebody who was interrupted
     std::vector<collection_record> aside;  // what that one was building; whoever leads next may build others
-    auto look = [this, user, job, &left, &aside, &changes]() -> result<void> {
+    auto look = [this, user, job, &mine, &left, &aside, &changes]() -> result<void> {
       const auto other = record_of(with_.records, backup_jobs_space, to_string(user));
       if (!other) return other.error();
       left = other->version;
       if (left > 0) {
-        auto there = all_aside(with_.node.kv, user);
+        auto there = all_aside(with_.node.kv, mine.who);
         if (!there) return there.error();
         aside = std::move(*there);
       }
@@ -165,20 +111,19 @@ backup_keeper::reply<void> backup_keeper::begin_job(tenant_id user, const backup
     };
     if (const auto seen = co_await run_blocking(with_.node.rt, std::move(look)); !seen) co_return seen.error();
     // Nobody else has led the user since that was read. Whoever does from now on changes it: then what is written here comes too late, and to nothing.
-    if (with_.replicas && !co_await still_leads(user)) co_return another_leads();
+    if (const bool leads = co_await still_leads(user); !leads) co_return another_leads();
     mine.claim = left;
     auto begun = co_await write_as(user, mine, std::move(*changes), job != nullptr);
     if (!begun) mine.claim = 0;
     for (const auto& one : aside)
-      if (begun) begun = co_await entries_.drop(one);
+      if (begun) begun = co_await with_.entries.drop(one);
     // Somebody who led the user before may have written in between.
-    if (begun || begun.error().code != ec::shutting_down || stopping_ || with_.node.time.steady_us() >= until_us) co_return begun;
-    pause.expires_after(std::chrono::milliseconds(10));
-    co_await pause.async_wait(boost::asio::use_awaitable);
+    if (begun || begun.error().code != ec::shutting_down || with_.stopping || with_.node.time.steady_us() >= until_us) co_return begun;
+    co_await sleep_for(std::chrono::milliseconds(10));
   }
 }
 
-backup_keeper::reply<void> backup_keeper::end_job(tenant_id user, std::optional<backup_record> made, const backup_job* job, work* mine) {
+backup_reply<void> backup_jobs::end_job(tenant_id user, std::optional<backup_record> made, const backup_job* job, backup_work* mine) {
   auto changes = co_await job_changes(user, job);
   if (!changes) co_return changes.error();
   if (made) changes->emplace_back(put_record_op{backups_space(user), made->id, encode_backup(*made), std::nullopt});
@@ -188,7 +133,7 @@ backup_keeper::reply<void> backup_keeper::end_job(tenant_id user, std::optional<
   co_return co_await with_.records.write(std::move(*changes), made.has_value());
 }
 
-backup_keeper::reply<void> backup_keeper::forget_jobs(tenant_id user) {
+backup_reply<void> backup_jobs::forget_jobs(tenant_id user) {
   const auto all = co_await jobs(user);
   if (!all) co_return all.error();
   std::vector<operation> changes;
@@ -197,9 +142,7 @@ backup_keeper::reply<void> backup_keeper::forget_jobs(tenant_id user) {
   co_return co_await with_.records.write(std::move(changes), false);
 }
 
-// ---- for whoever asks -------------------------------------------------------------------------------------------------
-
-backup_keeper::reply<std::vector<backup_job>> backup_keeper::jobs(tenant_id user) {
+backup_reply<std::vector<backup_job>> backup_jobs::jobs(tenant_id user) {
   auto read = [this, user]() -> result<std::vector<backup_job>> {
     const auto records = with_.records.read(jobs_space(user));
     if (!records) return records.error();
@@ -214,14 +157,13 @@ backup_keeper::reply<std::vector<backup_job>> backup_keeper::jobs(tenant_id user
   auto all = co_await run_blocking(with_.node.rt, std::move(read));
   if (!all) co_return all;
   std::ranges::sort(*all, [](const auto& a, const auto& b) { return std::tie(b.begun_ms, a.id) < std::tie(a.begun_ms, b.id); });
-  const std::lock_guard guard(busy_->lock);
-  if (const auto now = busy_->at_work.find(user); now != busy_->at_work.end())
+  if (const auto now = with_.jobs.find(backup_slot(user)))
     for (auto& one : *all)
-      if (one.id == now->second->job && one.state == job_state::running) one.points_done = now->second->points / passes_of(one.kind);
+      if (one.id == now->id && one.state == job_state::running) one.points_done = now->done / passes_of(one.kind);
   co_return all;
 }
 
-backup_keeper::reply<backup_job> backup_keeper::find_job(tenant_id user, std::string id) {
+backup_reply<backup_job> backup_jobs::find_job(tenant_id user, std::string id) {
   auto all = co_await jobs(user);
   if (!all) co_return all.error();
   for (auto& one : *all)
@@ -229,20 +171,18 @@ backup_keeper::reply<backup_job> backup_keeper::find_job(tenant_id user, std::st
   co_return failure(ec::job_not_found);
 }
 
-backup_keeper::reply<backup_job> backup_keeper::cancel(tenant_id user, std::string id, int deadline_ms) {
+backup_reply<backup_job> backup_jobs::cancel(tenant_id user, std::string id, int deadline_ms) {
   constexpr std::chrono::milliseconds look_again{20};
   const auto until_us = with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   while (true) {
     auto job = co_await find_job(user, id);
     if (!job || job->state != job_state::running || with_.node.time.steady_us() >= until_us) co_return job;
-    {
-      const std::lock_guard guard(busy_->lock);
-      const auto now = busy_->at_work.find(user);
-      if (now != busy_->at_work.end() && now->second->job == id && !now->second->settled) now->second->cancelled = now->second->stop = true;
+    if (const auto now = with_.jobs.find(backup_slot(user)); now && now->id == id) {
+      now->cancel();
+      co_await now->wait(wait_time(until_us - with_.node.time.steady_us()));
+    } else {
+      co_await sleep_for(look_again);  // it was abandoned, and recovery is about to end it
     }
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
   }
 }
 

@@ -1,12 +1,7 @@
-// Copies of backups in a bucket: each goes there when it is made, and leaves it when it is deleted. What could not be done is tried again. The
-// node that leads a user sees to it.
-#include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
+#include "actors/backup/backup_offsite.hpp"
 
-#include "actors/backup/backup_keeper.hpp"
-#include "actors/runtime/jobs.hpp"
+#include <algorithm>
+
 #include "base/log.hpp"
 
 namespace waggle {
@@ -25,23 +20,38 @@ void add_users(const std::set<std::string>& spaces, std::string_view prefix, std
 }
 }  // namespace
 
-void backup_keeper::send_soon(tenant_id user) {
+backup_offsite::backup_offsite(backup_context& with, backup_catalog& catalog, backup_files& files) : with_(with), catalog_(catalog), files_(files) {
+  if (!with_.remote) return;
+  with_.metrics.family(metric_kind::gauge, "waggle_backup_users_unsent", "Users with backups that are not all in the bucket yet").sampled({}, [this] {
+    const std::lock_guard guard(lock_);
+    return static_cast<double>(unsent_.size() + (sending_ && !unsent_.contains(*sending_) ? 1 : 0));
+  });
+  with_.metrics.family(metric_kind::gauge, "waggle_backup_bucket_failing_tenants", "Tenants whose last S3 upload or delete failed")
+      .sampled({}, [this] { return static_cast<double>(bucket_failures()); });
+}
+
+void backup_offsite::start() {
+  if (with_.remote) with_.tasks.supervise([this] { return send_away(); });
+}
+
+void backup_offsite::send_soon(tenant_id user) {
+  if (!with_.remote) return;
   const std::lock_guard guard(lock_);
   unsent_.insert(user);
 }
 
-void backup_keeper::note_bucket_failure(tenant_id user) {
+void backup_offsite::note_bucket_failure(tenant_id user) {
   const std::lock_guard guard(lock_);
   bucket_failures_.insert(user);
 }
 
-std::size_t backup_keeper::bucket_failures() {
+std::size_t backup_offsite::bucket_failures() {
   const std::lock_guard guard(lock_);
   return bucket_failures_.size();
 }
 
 /// The one behind `last`, so that whoever fails holds up nobody else.
-std::optional<tenant_id> backup_keeper::next_unsent(const tenant_id& last) {
+std::optional<tenant_id> backup_offsite::next_unsent(const tenant_id& last) {
   const std::lock_guard guard(lock_);
   if (unsent_.empty()) return std::nullopt;
   auto next = unsent_.upper_bound(last);
@@ -49,12 +59,11 @@ std::optional<tenant_id> backup_keeper::next_unsent(const tenant_id& last) {
   return *next;
 }
 
-boost::asio::awaitable<void> backup_keeper::send_away() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
+boost::asio::awaitable<void> backup_offsite::send_away() {
   // After a start, or when another node has led, nobody has said what is left to do. Who leads is known a little later.
   std::int64_t look_us = 0, look_pause_us = look_first_us, try_us = 0, try_pause_us = pause_first_us;
   tenant_id last;
-  while (!stopping_) {
+  while (!with_.tasks.cancelled()) {
     if (with_.node.time.steady_us() >= look_us) {
       co_await find_unsent();
       look_us = with_.node.time.steady_us() + look_pause_us;
@@ -81,12 +90,11 @@ boost::asio::awaitable<void> backup_keeper::send_away() {
       try_pause_us = done ? pause_first_us : std::min(2 * try_pause_us, pause_max_us);
       if (done) continue;
     }
-    timer.expires_after(offsite_interval);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await with_.tasks.sleep(offsite_interval);
   }
 }
 
-boost::asio::awaitable<void> backup_keeper::find_unsent() {
+boost::asio::awaitable<void> backup_offsite::find_unsent() {
   auto look = [this]() -> result<std::set<tenant_id>> {
     std::set<tenant_id> users, found;
     const auto leftovers = with_.records.spaces(bucket_leftovers_prefix);
@@ -96,7 +104,7 @@ boost::asio::awaitable<void> backup_keeper::find_unsent() {
     if (!spaces) return spaces.error();
     add_users(*spaces, backups_space_prefix, users);
     for (const auto& user : users) {
-      if (stopping_ || !with_.book.groups().leads(user)) continue;
+      if (with_.stopping || !with_.groups.leads(user)) continue;
       const auto records = with_.records.read(backups_space(user));
       if (!records) return records.error();
       const auto unsent = [](const record_change& record) {
@@ -105,7 +113,7 @@ boost::asio::awaitable<void> backup_keeper::find_unsent() {
       };
       if (std::ranges::any_of(*records, unsent)) found.insert(user);
     }
-    std::erase_if(found, [this](const tenant_id& user) { return !with_.book.groups().leads(user); });
+    std::erase_if(found, [this](const tenant_id& user) { return !with_.groups.leads(user); });
     return found;
   };
   auto found = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(look));
@@ -114,25 +122,25 @@ boost::asio::awaitable<void> backup_keeper::find_unsent() {
   unsent_.merge(*found);
 }
 
-boost::asio::awaitable<bool> backup_keeper::send_all_of(tenant_id user) {
-  if (!with_.book.groups().leads(user)) co_return true;
+boost::asio::awaitable<bool> backup_offsite::send_all_of(tenant_id user) {
+  if (!with_.groups.leads(user)) co_return true;
   // A bucket that refuses deletes still gets the new backups.
   const bool cleared = co_await clear_bucket(user);
-  const auto all = co_await list(user);
+  const auto all = co_await catalog_.list(user);
   if (!all) co_return false;
   for (const auto& one : *all) {
     if (!is_unsent(one)) continue;
     // A damaged one is found by others, who say so.
-    if (const auto whole = co_await have_whole(one); !whole) continue;
-    const auto sent = co_await with_.remote->put(one, stopping_);
-    if (stopping_) co_return true;
+    if (const auto whole = co_await files_.have_whole(one); !whole) continue;
+    const auto sent = co_await with_.remote->put(one, with_.stopping);
+    if (with_.stopping) co_return true;
     if (!sent) {
       note_bucket_failure(user);
       log_event(log_level::warn, "backups", "a backup could not be put into the bucket; it is tried again",
                 {{"tenant", to_string(user)}, {"backup", one.id}, {"why", sent.error().log_text}});
       co_return false;
     }
-    auto now = co_await find(user, one.id);
+    auto now = co_await catalog_.find(user, one.id);
     if (!now && now.error().code == ec::backup_not_found) {
       // It was deleted meanwhile, perhaps by a node that leads since then and has cleared away before.
       const auto gone = co_await with_.remote->remove(one);
@@ -141,16 +149,15 @@ boost::asio::awaitable<bool> backup_keeper::send_all_of(tenant_id user) {
     }
     if (!now) co_return false;
     now->remote = backup_remote::stored;
-    if (const auto written = co_await write_down(std::move(*now)); !written) co_return false;
+    if (const auto written = co_await catalog_.write_down(std::move(*now)); !written) co_return false;
   }
   co_return cleared;
 }
 
 /// What belonged to backups that were deleted.
-boost::asio::awaitable<bool> backup_keeper::clear_bucket(tenant_id user) {
+boost::asio::awaitable<bool> backup_offsite::clear_bucket(tenant_id user) {
   const auto space = std::string(bucket_leftovers_prefix) + to_string(user);
-  auto read = [this, &space] { return with_.records.read(space); };
-  const auto leftovers = co_await run_blocking(with_.node.rt, std::move(read));
+  const auto leftovers = co_await with_.read(space);
   if (!leftovers) co_return false;
   for (const auto& record : *leftovers) {
     const auto backup = decode_backup(*record.value);
@@ -164,8 +171,7 @@ boost::asio::awaitable<bool> backup_keeper::clear_bucket(tenant_id user) {
       }
     }
     erase_record_op erase{space, record.key};
-    std::vector<operation> changes{std::move(erase)};
-    if (const auto erased = co_await with_.records.write(std::move(changes), false); !erased) co_return false;
+    if (const auto erased = co_await with_.write(std::move(erase)); !erased) co_return false;
   }
   co_return true;
 }

@@ -1,5 +1,5 @@
 // A tenant's own past as something that can be brought back (ADR 0028): no file was written, the store has it.
-#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_restore.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "storage/backup/past_reader.hpp"
 
@@ -8,21 +8,21 @@ namespace {
 constexpr std::size_t marks_max = 100;
 }
 
-backup_keeper::reply<restore_points> backup_keeper::points_in_past(tenant_id user) {
+backup_reply<restore_points> backup_restorer::points_in_past(tenant_id user) {
   auto look = [this, user] { return find_restore_points(with_.node.kv, user, marks_max); };
   co_return co_await run_blocking(with_.node.rt, std::move(look));
 }
 
-backup_keeper::reply<past_contents> backup_keeper::look_back(tenant_id user, restore_point to) {
+backup_reply<past_contents> backup_restorer::look_back(tenant_id user, restore_point to) {
   auto look = [this, user, to] { return waggle::look_back(with_.node.kv, user, to, with_.node.time.unix_ms()); };
   co_return co_await run_blocking(with_.node.rt, std::move(look));
 }
 
-backup_keeper::reply<saved_points> backup_keeper::find_saved(tenant_id user, const restore_wish& wish, const std::atomic<bool>& stop) {
+backup_reply<saved_points> backup_restorer::find_saved(tenant_context who, const restore_wish& wish, const std::atomic<bool>& stop) {
   saved_points from;
   if (wish.backup_id.empty()) {
     // Whatever is forgotten from now on, the view keeps it.
-    auto take = [this, user, lsn = wish.lsn] { return tenant_view::take_past(with_.node.kv, user, with_.node.time.unix_ms(), lsn); };
+    auto take = [this, who, lsn = wish.lsn] { return tenant_view::take_past(with_.node.kv, who, with_.node.time.unix_ms(), lsn); };
     auto view = co_await run_blocking(with_.node.rt, std::move(take));
     if (!view) co_return view.error();
     view->end_when(stop);
@@ -36,12 +36,12 @@ backup_keeper::reply<saved_points> backup_keeper::find_saved(tenant_id user, con
     };
     co_return from;
   }
-  auto backup = co_await find(user, wish.backup_id);
+  auto backup = co_await catalog_.find(who.tenant(), wish.backup_id);
   if (!backup) co_return backup.error();
   from.collections = backup->collections;
   from.points = backup->vectors;
-  from.prepare = [this, backup = std::move(*backup)](saved_points& to) -> reply<void> {
-    auto whole = co_await whole_chain(backup);
+  from.prepare = [this, backup = std::move(*backup)](saved_points& to) -> backup_reply<void> {
+    auto whole = co_await files_.whole_chain(backup);
     if (!whole) co_return whole.error();
     to.bytes = whole->bytes;
     // Links that somebody has made up can keep a build busy for hours, and only building shows that.

@@ -2,10 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
 #include "actors/runtime/ask.hpp"
@@ -19,7 +15,6 @@ namespace {
 enum class question : std::uint8_t { write = 3, give_up = 4, graph = 5 };
 enum class state : std::uint8_t { at_work, done, failed };
 
-constexpr int call_timeout_ms = 10'000;
 constexpr std::int64_t answered_after_us = 1'000'000;  ///< that it goes on
 constexpr std::int64_t forgotten_us = 15'000'000;      ///< so long after the last question nobody wants it
 constexpr std::int64_t stuck_us = 300'000'000;         ///< so long without a point, another one does it; reading back counts none
@@ -96,16 +91,6 @@ std::vector<std::uint64_t> backup_replicas::able(const group_set::group& home) c
   return nodes;
 }
 
-backup_replicas::reply<std::string> backup_replicas::ask(std::uint64_t node, std::string question) {
-  http_client_request request;
-  request.body = std::move(question);
-  request.timeout_ms = call_timeout_ms;
-  auto reply = co_await lines_.call(node, "backup", std::move(request));
-  if (!reply) co_return reply.error();
-  if (reply->status != 200) co_return failure(ec::not_ready, "It answers " + std::to_string(reply->status));
-  co_return std::move(reply->body);
-}
-
 backup_replicas::reply<backup_record> backup_replicas::write(backup_order order, const std::atomic<bool>& stop, std::atomic<std::uint64_t>& points) {
   const auto& home = groups_.home_of(order.about.user);
   order.index = home.status->applied;
@@ -158,9 +143,9 @@ backup_replicas::reply<std::string> backup_replicas::answer_about_graph(std::str
 graph_source backup_replicas::graphs_of_leader() {
   if (!carries_graphs(node_)) return {};
   return [this](const graph_piece_place& place) -> result<std::string> {
-    auto told = boost::asio::co_spawn(node_.rt.context(0), ask(groups_.home_of(place.shard.owner).status->leader, text_of(place)), boost::asio::use_future);
+    auto told = boost::asio::co_spawn(tasks_.context(), ask(groups_.home_of(place.shard.owner).status->leader, text_of(place)), boost::asio::use_future);
     while (told.wait_for(look_again) != std::future_status::ready)
-      if (stopping_) return failure(ec::shutting_down);
+      if (tasks_.cancelled()) return failure(ec::shutting_down);
     return told.get();
   };
 }
@@ -170,7 +155,6 @@ bool backup_replicas::is_asked(std::string_view body) {
 }
 
 void backup_replicas::stop() {
-  stopping_ = true;
   const std::lock_guard guard(lock_);
   for (const auto& [id, one] : errands_) one->stop = true;
 }
@@ -187,18 +171,14 @@ backup_replicas::reply<std::string> backup_replicas::answer(std::uint64_t from, 
     if (!order) co_return order.error();
     // Who led the tenant before has nothing to order any more.
     if (groups_.home_of(order->about.user).status->leader != from) co_return answer_of(state::failed, 0, "It knows another leader");
-    bool fresh = false;
-    {
-      const std::lock_guard guard(lock_);
-      const auto known = errands_.find(id);
-      fresh = known == errands_.end();
-      if (fresh && (stopping_ || errands_.size() >= errands_max)) co_return answer_of(state::failed, 0, "It has other backups to write");
-      mine = fresh ? errands_.emplace(id, std::make_shared<errand>()).first->second : known->second;
-      mine->asked_us = system_clock().steady_us();
-    }
+    const std::lock_guard guard(lock_);
+    const bool fresh = !errands_.contains(id);
+    if (fresh && (tasks_.cancelled() || errands_.size() >= errands_max)) co_return answer_of(state::failed, 0, "It has other backups to write");
+    mine = errands_.try_emplace(id, std::make_shared<errand>()).first->second;
+    mine->asked_us = system_clock().steady_us();
     if (fresh) {
-      boost::asio::co_spawn(node_.rt.context(0), look_after(id, from, mine, order->about.user), boost::asio::detached);
-      boost::asio::co_spawn(node_.rt.context(0), run(std::move(*order), mine), boost::asio::detached);
+      tasks_.supervise([this, id, from, mine, user = order->about.user] { return look_after(id, from, mine, user); });
+      tasks_.supervise([this, mine, order = std::move(*order)] { return run(order, mine); });
     }
   } else if (what == question::give_up) {
     const std::lock_guard guard(lock_);
@@ -208,25 +188,23 @@ backup_replicas::reply<std::string> backup_replicas::answer(std::uint64_t from, 
   } else {
     co_return failure(ec::bad_request);
   }
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  const auto until_us = system_clock().steady_us() + (what == question::give_up ? 5 : 1) * answered_after_us;
-  while (system_clock().steady_us() < until_us) {
-    {
-      const std::lock_guard guard(mine->lock);
-      const std::lock_guard all(lock_);
-      const auto known = errands_.find(id);
-      // Who gives up waits until nothing is left of it.
-      const bool gone = known == errands_.end() || known->second != mine;
-      if (gone || (mine->stop && what == question::write)) co_return answer_of(state::failed, 0, "It was given up");
-      if (mine->outcome && what == question::write) {
-        errands_.erase(known);
-        const auto& outcome = *mine->outcome;
-        co_return outcome ? answer_of(state::done, mine->points, encode_backup(*outcome)) : answer_of(state::failed, 0, reason(outcome.error()));
-      }
+  std::string told;
+  const std::function<bool()> has_ended = [&] {
+    const std::lock_guard guard(lock_);
+    const auto known = errands_.find(id);
+    // Who gives up waits until nothing is left of it.
+    const bool gone = known == errands_.end() || known->second != mine;
+    if (gone || (mine->stop && what == question::write)) {
+      told = answer_of(state::failed, 0, "It was given up");
+    } else if (mine->outcome && what == question::write) {
+      errands_.erase(known);
+      const auto& outcome = *mine->outcome;
+      told = outcome ? answer_of(state::done, mine->points, encode_backup(*outcome)) : answer_of(state::failed, 0, reason(outcome.error()));
     }
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
+    return !told.empty();
+  };
+  const wait_time patience((what == question::give_up ? 5 : 1) * answered_after_us);
+  if (const bool ended = co_await changed_.wait(has_ended, patience); ended) co_return told;
   co_return answer_of(state::at_work, mine->points);
 }
 
@@ -241,8 +219,9 @@ boost::asio::awaitable<void> backup_replicas::run(backup_order order, std::share
     made = at.error();
   }
   if (made) made->nodes = {lines_.self()};
-  const std::lock_guard guard(mine->lock);
+  const std::lock_guard guard(lock_);
   mine->outcome = std::move(made);
+  changed_.notify();
 }
 
 /// Between two entries and not while a copy takes the state's place: the group itself shows it. One that goes on is asked for an entry to come.
@@ -251,7 +230,6 @@ backup_replicas::reply<std::shared_ptr<const kv_snapshot>> backup_replicas::stat
   constexpr std::int64_t patience_us = 5'000'000, entry_us = 300'000;
   constexpr std::uint64_t ahead = 16;
   const auto until_us = system_clock().steady_us() + patience_us;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   for (bool goes_on = false; !stop && system_clock().steady_us() < until_us;) {
     const std::uint64_t applied = home.status->applied;
     if (!home.status->elsewhere && applied >= index) {
@@ -263,20 +241,14 @@ backup_replicas::reply<std::shared_ptr<const kv_snapshot>> backup_replicas::stat
       if (shown && *seen) co_return std::move(*seen);
       goes_on = !shown && shown.error().code == ec::conflict;
     }
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
+    if (const bool going = co_await tasks_.sleep(look_again); !going) break;
   }
   co_return failure(ec::not_ready, "It is behind");
 }
 
 boost::asio::awaitable<void> backup_replicas::look_after(std::string id, std::uint64_t from, std::shared_ptr<errand> mine, tenant_id user) {
   constexpr std::chrono::milliseconds look_every{200};
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   const auto& home = groups_.home_of(user);
-  const auto ended = [&mine] {
-    const std::lock_guard guard(mine->lock);
-    return mine->outcome.has_value();
-  };
   while (true) {
     {
       const std::lock_guard guard(lock_);
@@ -284,20 +256,18 @@ boost::asio::awaitable<void> backup_replicas::look_after(std::string id, std::ui
       if (known == errands_.end() || known->second != mine) co_return;  // its outcome was heard
       // Under the lock: from then on nobody hears that it is done.
       if (system_clock().steady_us() - mine->asked_us > forgotten_us || home.status->leader != from) mine->stop = true;
+      if (mine->stop && mine->outcome) break;
     }
-    if (mine->stop && ended()) break;
-    pause.expires_after(look_every);
-    co_await pause.async_wait(boost::asio::use_awaitable);
+    if (mine->stop) changed_.notify();
+    if (const bool going = co_await tasks_.sleep(look_every); !going) co_return;
   }
   std::string file;  // a name that is this errand's alone
-  {
-    const std::lock_guard guard(mine->lock);
-    if (*mine->outcome) file = (*mine->outcome)->id;
-  }
+  if (*mine->outcome) file = (*mine->outcome)->id;
   auto remove = [this, &user, &file] { return file.empty() ? result<void>() : folder_.remove(user, file); };
   static_cast<void>(co_await run_blocking(node_.rt, std::move(remove)));
   const std::lock_guard guard(lock_);
   errands_.erase(id);
+  changed_.notify();
 }
 
 }  // namespace waggle

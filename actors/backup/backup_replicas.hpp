@@ -7,19 +7,8 @@
 //          ◀── "a shard's graph from row R" ── a replica that nobody searches has built none
 //
 // A replica that is not asked any more gives up: the leader is gone.
-#include <atomic>
-#include <boost/asio/awaitable.hpp>
-#include <functional>
-#include <map>
-#include <mutex>
-#include <optional>
-
+#include "actors/backup/backup_context.hpp"
 #include "actors/backup/graph_source.hpp"
-#include "actors/protocol/groups.hpp"
-#include "actors/protocol/services.hpp"
-#include "net/peers/peer_lines.hpp"
-#include "storage/backup/backup_file.hpp"
-#include "storage/kv/kv_store.hpp"
 
 namespace waggle {
 
@@ -38,16 +27,13 @@ class backup_replicas {
     std::atomic<bool> stop{false};
     std::atomic<std::uint64_t> points{0};  ///< that were looked at, in all passes
     std::atomic<std::int64_t> asked_us{0};
-    std::mutex lock;
-    std::optional<result<backup_record>> outcome;
+    std::optional<result<backup_record>> outcome;  ///< under `lock_`
   };
   /// Writes the file, under a name that nobody else has: the record's id. `at`: null where the tenant has a database of its own.
   using writer = std::function<reply<backup_record>(backup_order order, std::shared_ptr<const kv_snapshot> at, std::shared_ptr<errand> mine)>;
 
-  backup_replicas(node_services& node, peer_lines& lines, const member_book& book, const group_set& groups, backup_folder folder)
-      : node_(node), lines_(lines), book_(book), groups_(groups), folder_(std::move(folder)) {}
-  /// Before anybody asks.
-  void write_by(writer how) { write_ = std::move(how); }
+  backup_replicas(const backup_context& with, writer how)
+      : node_(with.node), lines_(*with.peers), book_(with.members), groups_(with.groups), folder_(with.folder), write_(std::move(how)), tasks_(with.tasks) {}
 
   /// `about` as it is when the file is on the node that it names. NOT_READY: no replica could; then nothing is left of it, as when `stop` says so.
   reply<backup_record> write(backup_order order, const std::atomic<bool>& stop, std::atomic<std::uint64_t>& points);
@@ -63,7 +49,7 @@ class backup_replicas {
  private:
   std::vector<std::uint64_t> able(const group_set::group& home) const;
   reply<backup_record> write_at(std::uint64_t node, const backup_order& order, const std::atomic<bool>& stop, std::atomic<std::uint64_t>& points);
-  reply<std::string> ask(std::uint64_t node, std::string question);
+  reply<std::string> ask(std::uint64_t node, std::string question) { return lines_.call(node, "backup", std::move(question)); }
   reply<std::string> answer_about_graph(std::string_view place);
   boost::asio::awaitable<void> run(backup_order order, std::shared_ptr<errand> mine);
   /// The state behind an entry that is not before `index`.
@@ -72,12 +58,13 @@ class backup_replicas {
   boost::asio::awaitable<void> look_after(std::string id, std::uint64_t from, std::shared_ptr<errand> mine, tenant_id user);
 
   node_services& node_;
-  peer_lines& lines_;
+  peer_rpc& lines_;
   const member_book& book_;
   const group_set& groups_;
   const backup_folder folder_;
   writer write_;
-  std::atomic<bool> stopping_{false};
+  const task_group tasks_;
+  async_event changed_;  ///< an errand has its outcome, was stopped or is gone
   std::mutex lock_;
   std::map<std::string, std::shared_ptr<errand>> errands_;  ///< by who gave them, and what was said
 };

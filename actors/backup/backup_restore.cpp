@@ -1,23 +1,18 @@
-// Bringing a backup back: its collections are built aside, one after the other. When all are there, those that are whole take their places.
-#include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
+#include "actors/backup/backup_restore.hpp"
 
-#include "actors/backup/backup_keeper.hpp"
+#include <algorithm>
+
 #include "actors/backup/built_aside.hpp"
 #include "actors/client/refusal.hpp"
-#include "actors/runtime/jobs.hpp"
+#include "actors/jobs/job_output.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/backup/archive_writer.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::int64_t kept_us = 60'000'000;  ///< an outcome, for whoever asks again
-constexpr std::chrono::milliseconds look_again{5};
 
 /// What becomes of one saved collection.
 struct target {
@@ -32,7 +27,7 @@ std::string shown(const std::string& name, const failure& why) {
 }
 
 /// The plan: names, what is there already, and whether there is room.
-result<std::vector<target>> plan(const node_services& node, const tenant_id& user, const std::vector<archived_collection>& saved,
+result<std::vector<target>> plan(const node_services& node, const tenant_context& user, const std::vector<archived_collection>& saved,
                                  const restore_wish& wish, const quota_limits& limits) {
   const auto is_saved = [&saved](const std::string& name) {
     return std::ranges::any_of(saved, [&name](const auto& one) { return one.config.name == name; });
@@ -44,7 +39,7 @@ result<std::vector<target>> plan(const node_services& node, const tenant_id& use
     if (!is_saved(from)) return failure(ec::collection_not_found, "The backup has no collection '" + from + "'");
   const auto view = tenant_view::take(node.kv, user, node.time.unix_ms());
   if (!view) return view.error();
-  const auto account = load_account(write_overlay(node.kv), user);
+  const auto account = load_account(write_overlay(node.kv), user.tenant());
   if (!account) return account.error();
   std::set<std::string> taken;
   for (const auto& one : view->collections()) {
@@ -82,129 +77,129 @@ result<std::vector<target>> plan(const node_services& node, const tenant_id& use
 }  // namespace
 
 /// Whoever asks for the same thing gets the same one. CONFLICT: another one is at work.
-result<std::shared_ptr<backup_keeper::running_restore>> backup_keeper::join_restore(const tenant_id& user, restore_wish wish, std::string job,
+result<std::shared_ptr<backup_restorer::running_restore>> backup_restorer::join_restore(const tenant_id& user, restore_wish wish, std::string job,
                                                                                     bool alone) {
-  std::shared_ptr<running_restore> running;
-  bool fresh = false;
-  {
-    const std::lock_guard guard(lock_);
-    auto& now = restores_[user];
-    // One that has ended and whose outcome nobody came for is no hindrance.
-    fresh = !now || (now->outcome && (alone || !(now->wish == wish) || with_.node.time.steady_us() - now->ended_us > kept_us));
-    if (!fresh && !(now->wish == wish)) {
-      failure busy(ec::conflict, "A restore of this tenant is running");
-      busy.retry_after_seconds = 1;
-      return busy;
-    }
-    if (fresh) now = std::make_shared<running_restore>(running_restore{.wish = std::move(wish), .job = std::move(job), .alone = alone});
-    running = now;
+  const std::lock_guard guard(lock_);
+  auto& now = restores_[user];
+  // One that has ended and whose outcome nobody came for is no hindrance.
+  if (!now || (now->outcome && (alone || !(now->wish == wish) || with_.node.time.steady_us() - now->ended_us > kept_us))) {
+    now = std::make_shared<running_restore>(running_restore{.wish = std::move(wish), .job = std::move(job), .alone = alone});
+    with_.tasks.spawn(run_restore(user, now));
+  } else if (!(now->wish == wish)) {
+    failure busy(ec::conflict, "A restore of this tenant is running");
+    busy.retry_after_seconds = 1;
+    return busy;
   }
-  // Its beginning may run here and now, and take the lock itself.
-  if (fresh) boost::asio::co_spawn(with_.node.rt.context(0), run_restore(user, running), boost::asio::detached);
-  return running;
+  return now;
 }
 
-backup_keeper::reply<restore_report> backup_keeper::restore(tenant_id user, restore_wish wish, int deadline_ms) {
+boost::asio::awaitable<bool> backup_restorer::wait_for(const running_restore& running, bool begun_is_enough, int deadline_ms) {
+  const auto ready = [this, &running, begun_is_enough] {
+    const std::lock_guard guard(lock_);
+    return running.outcome || (begun_is_enough && running.begun);
+  };
+  return changed_.wait(ready, std::chrono::milliseconds(deadline_ms));
+}
+
+backup_reply<restore_report> backup_restorer::restore(tenant_id user, restore_wish wish, int deadline_ms) {
   auto job = new_uuid_v4();
   const auto running = join_restore(user, std::move(wish), std::move(job), false);
   if (!running) co_return running.error();
-  const auto until_us = with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (with_.node.time.steady_us() < until_us) {
-    {
-      const std::lock_guard guard(lock_);
-      if ((*running)->outcome) {
-        if (const auto now = restores_.find(user); now != restores_.end() && now->second == *running) restores_.erase(now);
-        co_return *(*running)->outcome;
-      }
-    }
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
-  co_return failure(ec::deadline_exceeded, "The restore goes on. The same request waits for it again");
+  if (const bool ended = co_await wait_for(**running, false, deadline_ms); !ended)
+    co_return failure(ec::deadline_exceeded, "The restore goes on. The same request waits for it again");
+  const std::lock_guard guard(lock_);
+  if (const auto now = restores_.find(user); now != restores_.end() && now->second == *running) restores_.erase(now);
+  co_return *(*running)->outcome;
 }
 
-backup_keeper::reply<backup_job> backup_keeper::begin_restore(tenant_id user, restore_wish wish, std::string request_key, int deadline_ms) {
+backup_reply<backup_job> backup_restorer::begin_restore(tenant_id user, restore_wish wish, std::string request_key, int deadline_ms) {
   if (!request_key.empty()) request_key += " restore";  // a backup may have the same key
   auto id = job_id_of(user, request_key);
-  if (auto known = co_await find_job(user, id)) co_return known;
+  if (auto known = co_await journal_.find_job(user, id)) co_return known;
   const auto running = join_restore(user, std::move(wish), std::move(id), true);
   if (!running) co_return running.error();
-  const auto until_us = with_.node.time.steady_us() + std::int64_t{1000} * deadline_ms;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (with_.node.time.steady_us() < until_us) {
-    bool begun = false;
-    {
-      const std::lock_guard guard(lock_);
-      begun = (*running)->begun;
-      if (!begun && (*running)->outcome) co_return (*running)->outcome->error();
-    }
-    if (begun) co_return co_await find_job(user, (*running)->job);
-    pause.expires_after(look_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
+  if (const bool known = co_await wait_for(**running, true, deadline_ms); !known)
+    co_return failure(ec::deadline_exceeded, "It waits for another backup or restore of this tenant. The same request asks for it again");
+  {
+    const std::lock_guard guard(lock_);
+    if (!(*running)->begun) co_return (*running)->outcome->error();
   }
-  co_return failure(ec::deadline_exceeded, "It waits for another backup or restore of this tenant. The same request asks for it again");
+  co_return co_await journal_.find_job(user, (*running)->job);
 }
 
-boost::asio::awaitable<void> backup_keeper::run_restore(tenant_id user, std::shared_ptr<running_restore> running) {
-  result<restore_report> outcome = failure(ec::conflict, "Another backup or restore of this tenant is at work");
-  if (const auto mine = co_await take_turn(user, with_.node.time.steady_us() + std::int64_t{1000} * limits::ask_deadline_ms_max, running->job))
-    outcome = co_await carry_out(user, *running, *mine);
+boost::asio::awaitable<void> backup_restorer::run_restore(tenant_id user, std::shared_ptr<running_restore> running) {
+  result<restore_report> outcome = backup_slot_taken();
+  const auto claimed = co_await with_.jobs.claim(backup_slot(user), backup_slot_patience, running->job);
+  const auto who = co_await with_.grants.grant(user);
+  if (claimed && !who) outcome = who.error();
+  if (claimed && who) {
+    running->begun_ms = with_.node.time.unix_ms();
+    job_body attempt = [this, running, who = *who](durable_job& job) -> backup_reply<void> {
+      backup_work mine{job, who};
+      auto report = co_await carry_out(who.tenant(), *running, mine);
+      co_return set_output(job, std::move(report));
+    };
+    const auto job = with_.jobs.run(claimed, std::move(attempt));
+    outcome = co_await output_of<restore_report>(job, no_timeout);
+  }
   if (!outcome)
     log_event(log_level::warn, "backups", "a backup was not restored",
               {{"tenant", to_string(user)}, {"why", outcome.error().message}, {"detail", outcome.error().log_text}});
   const std::lock_guard guard(lock_);
   running->outcome = std::move(outcome);
   running->ended_us = with_.node.time.steady_us();
+  changed_.notify();
   if (const auto now = restores_.find(user); running->alone && now != restores_.end() && now->second == running) restores_.erase(now);
 }
 
-backup_keeper::reply<restore_report> backup_keeper::carry_out(tenant_id user, running_restore& running, work& mine) {
+backup_reply<restore_report> backup_restorer::carry_out(tenant_id user, running_restore& running, backup_work& mine) {
   const auto& wish = running.wish;
-  auto from = co_await find_saved(user, wish, mine.stop);
+  auto from = co_await find_saved(mine.who, wish, mine.stop);
   if (!from) co_return from.error();
   backup_job job{.id = running.job, .user = user, .kind = job_kind::restore, .backup_id = wish.backup_id, .collections = from->collections};
-  job.begun_ms = with_.node.time.unix_ms();
+  job.begun_ms = running.begun_ms;
   job.points = from->points;
   if (!wish.suffix.empty())
     for (const auto& name : from->collections) job.collections.push_back(name + wish.suffix);
   for (const auto& [old, fresh] : wish.rename) job.collections.push_back(fresh);
-  if (const auto begun = co_await begin_job(user, &job, mine); !begun) co_return begun.error();
+  if (const auto begun = co_await journal_.begin_job(user, &job, mine); !begun) co_return begun.error();
   {
     const std::lock_guard guard(lock_);
     running.begun = true;
   }
+  changed_.notify();
   auto report = co_await bring_all_back(user, *from, wish, mine);
   if (report && wish.backup_id.empty()) job.points = report->vectors;  // it was only known about
-  const bool cancelled = !settle(mine) && mine.cancelled;
+  if (!report && mine.run.interrupted()) co_return report;  // the next attempt drops what is staged
+  const bool cancelled = !mine.run.commit_anyway() && mine.run.cancelled();
   if (cancelled) report = failure(ec::conflict, "The restore was cancelled");
   if (report)
     job.end_with(*report, with_.node.time.unix_ms());
   else
     job.end_with(report.error(), cancelled, with_.node.time.unix_ms());
   // Listed before it is sure that no other node leads the user: that one may build others.
-  auto look = [this, user] { return all_aside(with_.node.kv, user); };
+  auto look = [this, &mine] { return all_aside(with_.node.kv, mine.who); };
   const auto left = co_await run_blocking(with_.node.rt, std::move(look));
   std::vector<operation> nothing;
-  if (const auto own = co_await write_as(user, mine, std::move(nothing), false); !own || !left) co_return report;
+  if (const auto own = co_await journal_.write_as(user, mine, std::move(nothing), false); !own || !left) co_return report;
   // What could not be dropped is still on record, and is dropped later.
   for (const auto& one : *left)
-    if (const auto dropped = co_await entries_.drop(one); !dropped) co_return report;
-  static_cast<void>(co_await end_job(user, std::nullopt, &job, &mine));
+    if (const auto dropped = co_await with_.entries.drop(one); !dropped) co_return report;
+  static_cast<void>(co_await journal_.end_job(user, std::nullopt, &job, &mine));
   co_return report;
 }
 
 /// Until all of them are built nothing has changed for anybody, and it can be given up.
-backup_keeper::reply<restore_report> backup_keeper::bring_all_back(tenant_id user, saved_points& from, const restore_wish& wish, work& mine) {
+backup_reply<restore_report> backup_restorer::bring_all_back(tenant_id user, saved_points& from, const restore_wish& wish, backup_work& mine) {
   if (from.prepare)
     if (const auto ready = co_await from.prepare(from); !ready) co_return ready.error();
   auto hashed = with_.bounds;
   hashed.hash = true;
-  auto read = [&from, &hashed, watch = work_watch(mine.stop, &mine.points, &pace_)] { return contents_of(from.open(hashed), watch); };
-  const auto saved = co_await threads_.run(user, from.bytes, std::move(read), mine.stop);
+  auto read = [&from, &hashed, watch = work_watch(mine.stop, &mine.points, &with_.pace)] { return contents_of(from.open(hashed), watch); };
+  const auto saved = co_await with_.threads.run(user, from.bytes, std::move(read), mine.stop);
   if (!saved) co_return saved.error();
   const auto limits = co_await with_.limits.find(user);
-  auto look = [this, user, &saved, &wish, &limits] { return plan(with_.node, user, *saved, wish, limits.quota); };
+  auto look = [this, &mine, &saved, &wish, &limits] { return plan(with_.node, mine.who, *saved, wish, limits.quota); };
   const auto targets = co_await run_blocking(with_.node.rt, std::move(look));
   if (!targets) co_return targets.error();
 
@@ -218,16 +213,16 @@ backup_keeper::reply<restore_report> backup_keeper::bring_all_back(tenant_id use
     const auto& to = (*targets)[i];
     const auto& one = (*saved)[i];
     if (!to.wanted || is_skipped(to) || !one.problem.empty()) {
-      done[i] = co_await entries_.pour(**reader, nullptr, work_watch(mine.stop, &mine.points));
+      done[i] = co_await with_.entries.pour(**reader, nullptr, work_watch(mine.stop, &mine.points));
       if (done[i] && to.wanted && !is_skipped(to)) done[i] = failure(ec::invalid_backup, one.problem);
     } else if (auto aside = co_await build(user, **reader, one, mine)) {
       built[i] = std::move(*aside);
     } else {
       done[i] = aside.error();
     }
-    if (mine.stop) co_return failure(ec::shutting_down);
+    if (const bool going = co_await mine.run.checkpoint(); !going) co_return failure(ec::shutting_down);
   }
-  if (!settle(mine)) co_return failure(ec::shutting_down);
+  if (!mine.run.commit()) co_return failure(ec::shutting_down);
 
   restore_report report;
   report.backup_id = wish.backup_id;
@@ -238,13 +233,13 @@ backup_keeper::reply<restore_report> backup_keeper::bring_all_back(tenant_id use
     if (built[i]) {
       // If another node has cleared the job away, the owner knows that it failed, and may have written to what is there.
       std::vector<operation> nothing;
-      if (const auto own = co_await write_as(user, mine, std::move(nothing), false); !own) {
+      if (const auto own = co_await journal_.write_as(user, mine, std::move(nothing), false); !own) {
         for (std::size_t rest = i; rest < built.size(); ++rest)
-          if (built[rest]) static_cast<void>(co_await entries_.drop(*built[rest]));
+          if (built[rest]) static_cast<void>(co_await with_.entries.drop(*built[rest]));
         co_return own.error();
       }
       const tenant_entries::belongings with{one.notes, one.ttl_seconds, to.aliases};
-      if (const auto taken = co_await entries_.take_place(*built[i], to.name, wish.overwrite, with); !taken) done[i] = taken.error();
+      if (const auto taken = co_await with_.entries.take_place(mine.who, *built[i], to.name, wish.overwrite, with); !taken) done[i] = taken.error();
     }
     if (!done[i]) {
       report.errors.push_back(shown(to.name, done[i].error()));
@@ -258,16 +253,16 @@ backup_keeper::reply<restore_report> backup_keeper::bring_all_back(tenant_id use
   co_return report;
 }
 
-backup_keeper::reply<collection_record> backup_keeper::build(tenant_id user, archive_reader& reader, const archived_collection& saved, work& mine) {
+backup_reply<collection_record> backup_restorer::build(tenant_id user, archive_reader& reader, const archived_collection& saved, backup_work& mine) {
   auto config = saved.config;
-  auto aside = co_await entries_.build_aside(user, std::move(config));
-  auto done = co_await entries_.pour(reader, aside ? &*aside : nullptr, work_watch(mine.stop, &mine.points));
+  auto aside = co_await with_.entries.build_aside(user, std::move(config));
+  auto done = co_await with_.entries.pour(reader, aside ? &*aside : nullptr, work_watch(mine.stop, &mine.points));
   if (!aside) co_return aside;
   if (done) {
     // Requests go first, but how fast backups may read is nothing to somebody who waits for data.
     reading_pace own_pace(0, [&rt = with_.node.rt] { return has_no_core_left(rt); });
-    auto compare = [this, &aside, &saved, watch = work_watch(mine.stop, &mine.points, &own_pace)]() -> result<void> {
-      point_cursor points(with_.node.kv, *aside);
+    auto compare = [this, &mine, &aside, &saved, watch = work_watch(mine.stop, &mine.points, &own_pace)]() -> result<void> {
+      point_cursor points(with_.node.kv, mine.who, *aside);
       const bool native = !saved.merkle_root.empty();
       const auto there = native ? merkle_root_of(points, watch) : hash_content(points, watch);
       if (!there) return there.error();
@@ -275,10 +270,10 @@ backup_keeper::reply<collection_record> backup_keeper::build(tenant_id user, arc
       return same ? result<void>() : failure(ec::invalid_backup, "What was built is not what was saved: the backup has an id twice");
     };
     constexpr std::uint64_t small = 0;  // it waits for no other file
-    done = co_await threads_.run(user, small, std::move(compare), mine.stop);
+    done = co_await with_.threads.run(user, small, std::move(compare), mine.stop);
   }
   if (done) co_return aside;
-  static_cast<void>(co_await entries_.drop(*aside));
+  static_cast<void>(co_await with_.entries.drop(*aside));
   co_return done.error();
 }
 

@@ -1,11 +1,6 @@
 #include "actors/backup/backup_schedules.hpp"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
@@ -25,15 +20,16 @@ bool may_pass(std::string_view code) {
 }
 }  // namespace
 
-backup_schedules::backup_schedules(parts with)
-    : with_(std::move(with)),
+backup_schedules::backup_schedules(backup_context& with, backup_catalog& catalog, backup_jobs& journal, backup_creator& creator,
+                                   backup_retention& retention)
+    : with_(with), catalog_(catalog), journal_(journal), creator_(creator), retention_(retention),
       runs_(with_.metrics.family(metric_kind::counter, "waggle_backup_schedule_runs_total", "Backups that schedules asked for", {"outcome"})) {
   for (const auto outcome : {"made", "failed"}) runs_.counter({outcome});
 }
 
 // ---- on record --------------------------------------------------------------------------------------------------------
 
-backup_schedules::reply<std::optional<backup_schedule>> backup_schedules::find(tenant_id user) {
+backup_reply<std::optional<backup_schedule>> backup_schedules::find(tenant_id user) {
   auto look = [this, user]() -> result<std::optional<backup_schedule>> {
     // All of the space may be many thousands.
     std::string bytes;
@@ -50,13 +46,12 @@ backup_schedules::reply<std::optional<backup_schedule>> backup_schedules::find(t
   co_return co_await run_blocking(with_.node.rt, std::move(look));
 }
 
-backup_schedules::reply<void> backup_schedules::write_down(backup_schedule one) {
+backup_reply<void> backup_schedules::write_down(backup_schedule one) {
   put_record_op put{std::string(schedules_space), to_string(one.user), encode_schedule(one), one.version};
-  std::vector<operation> changes{std::move(put)};
-  co_return co_await with_.records.write(std::move(changes), false);
+  co_return co_await with_.write(std::move(put));
 }
 
-backup_schedules::reply<backup_schedule> backup_schedules::set(backup_schedule fresh) {
+backup_reply<backup_schedule> backup_schedules::set(backup_schedule fresh) {
   fresh.set_ms = with_.node.time.unix_ms();
   result<void> written = failure(ec::conflict);
   // It may have come to its time just now, which changes its record.
@@ -76,26 +71,21 @@ backup_schedules::reply<backup_schedule> backup_schedules::set(backup_schedule f
   co_return fresh;
 }
 
-backup_schedules::reply<void> backup_schedules::remove(tenant_id user) {
+backup_reply<void> backup_schedules::remove(tenant_id user) {
   const auto there = co_await find(user);
   if (!there) co_return there.error();
   if (!*there) co_return result<void>();
   erase_record_op erase{std::string(schedules_space), to_string(user)};
-  std::vector<operation> changes{std::move(erase)};
-  co_return co_await with_.records.write(std::move(changes), false);
+  co_return co_await with_.write(std::move(erase));
 }
 
 // ---- at its time ------------------------------------------------------------------------------------------------------
 
-void backup_schedules::start() { boost::asio::co_spawn(with_.node.rt.context(0), beat(), boost::asio::detached); }
-
-boost::asio::awaitable<void> backup_schedules::beat() {
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
-  while (!stopping_) {
-    co_await look();
-    timer.expires_after(beat_every);
-    co_await timer.async_wait(boost::asio::use_awaitable);
-  }
+void backup_schedules::start() {
+  with_.tasks.supervise([this]() -> task_group::task {
+    do co_await look();
+    while (co_await with_.tasks.sleep(beat_every));
+  });
 }
 
 boost::asio::awaitable<void> backup_schedules::look() {
@@ -129,13 +119,8 @@ boost::asio::awaitable<void> backup_schedules::look() {
   // Those who can't have theirs now are not always the first.
   if (!due->empty()) std::ranges::rotate(*due, due->begin() + static_cast<std::ptrdiff_t>(looks_++ % due->size()));
   for (auto& one : *due) {
-    {
-      const std::lock_guard guard(lock_);
-      if (at_work_.size() >= at_work_max) break;
-      if (!at_work_.insert(one.user).second) continue;
-    }
-    const auto at_ms = *one.due(now_ms);
-    boost::asio::co_spawn(with_.node.rt.context(0), run(std::move(one), at_ms), boost::asio::detached);
+    if (at_work_.size() >= at_work_max) break;
+    if (at_work_.insert(one.user).second) with_.tasks.supervise([this, one, at_ms = *one.due(now_ms)] { return run(one, at_ms); });
   }
 }
 
@@ -158,7 +143,6 @@ boost::asio::awaitable<void> backup_schedules::run(backup_schedule one, std::int
       log_event(log_level::warn, "backups", "a scheduled backup was not made", {{"tenant", to_string(user)}, {"code", one.last.error_code}, {"why", one.last.error}});
     co_await thin_out(user);
   }
-  const std::lock_guard guard(lock_);
   at_work_.erase(user);
 }
 
@@ -170,31 +154,27 @@ boost::asio::awaitable<std::optional<backup_schedules::ending>> backup_schedules
   wish.kind.native = one.native;
   wish.kind.incremental = !one.next_is_full();
   const auto id = job_id_of(one.user, wish.request_key);
-  auto made = co_await with_.keeper.create(one.user, std::move(wish), first_wait_ms);
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (made && made->status == backup_status::creating && !stopping_) {
-    pause.expires_after(ask_again);
-    co_await pause.async_wait(boost::asio::use_awaitable);
-    made = co_await with_.keeper.find(one.user, id);
+  auto made = co_await creator_.create(one.user, std::move(wish), first_wait_ms);
+  while (made && made->status == backup_status::creating && !with_.tasks.cancelled()) {
+    co_await with_.tasks.sleep(ask_again);
+    made = co_await catalog_.find(one.user, id);
   }
-  if (stopping_) co_return std::nullopt;
+  if (with_.tasks.cancelled()) co_return std::nullopt;
   ending out;
   out.how.due_ms = due_ms;
   out.how.ended_ms = with_.node.time.unix_ms();
   if (made && made->status != backup_status::failed) {
     out.how.backup_id = id;
     out.full = made->base_id.empty();
-    const std::lock_guard guard(lock_);
     put_off_us_.erase(one.user);
     co_return out;
   }
-  const auto job = co_await with_.keeper.find_job(one.user, id);
+  const auto job = co_await journal_.find_job(one.user, id);
   const bool cancelled = job && job->state == job_state::cancelled;
   const auto why = told(made ? failure(ec::backup_create_error) : made.error(), ec::backup_create_error);
   const bool job_knows = job && !job->error_code.empty();
   out.how.error_code = job_knows ? job->error_code : std::string(info(why.code).name);
   out.how.error = job_knows ? job->error : why.message;
-  const std::lock_guard guard(lock_);
   const auto now_us = with_.node.time.steady_us();
   const auto since = put_off_us_.try_emplace(one.user, now_us).first;
   if (now_us - since->second > 2 * patience_us) since->second = now_us;  // of an earlier time, which another node has served
@@ -208,13 +188,13 @@ boost::asio::awaitable<void> backup_schedules::thin_out(tenant_id user) {
   auto one = co_await find(user);
   if (!one || !*one) co_return;
   auto& schedule = **one;
-  const auto all = co_await with_.keeper.list(user);
+  const auto all = co_await catalog_.list(user);
   if (!all) co_return;
   std::vector<std::string> left;
   for (const auto& id : schedule.made) {
     if (std::ranges::find(*all, id, &backup_record::id) == all->end()) continue;
     if (schedule.keep > 0 && left.size() >= schedule.keep) {
-      const auto gone = co_await with_.keeper.remove(user, id);
+      const auto gone = co_await retention_.remove(user, id);
       if (gone) {
         with_.when_removed(user, id);
         continue;

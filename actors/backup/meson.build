@@ -1,10 +1,11 @@
-backups_deps = [backup_files_dep, control_dep, metering_dep]
+backups_deps = [backup_files_dep, control_dep, jobs_dep, metering_dep]
 backups_lib = static_library('waggle_backups',
   custom_target(kwargs: async_unit, output: 'schedules.unity.cpp', input: [
-    'backup_jobs.cpp', 'backup_past.cpp', 'backup_replicas.cpp', 'backup_schedules.cpp', 'backup_upload.cpp']),
+    'backup_catalog.cpp', 'backup_jobs.cpp', 'backup_past.cpp', 'backup_replicas.cpp', 'backup_retention.cpp',
+    'backup_schedules.cpp', 'backup_service.cpp', 'backup_upload.cpp']),
   custom_target(kwargs: async_unit, output: 'service.unity.cpp', input: [
-    'backup_arrival.cpp', 'backup_consolidate.cpp', 'backup_copies.cpp', 'backup_create.cpp', 'backup_keeper.cpp',
-    'backup_offsite.cpp', 'backup_restore.cpp', 'backup_threads.cpp', 'backup_upkeep.cpp', 'graph_source.cpp',
-    'native_chain.cpp', 'remote_copies.cpp', 'tenant_entries.cpp']),
+    'backup_arrival.cpp', 'backup_consolidate.cpp', 'backup_copies.cpp', 'backup_create.cpp', 'backup_files.cpp',
+    'backup_offsite.cpp', 'backup_publisher.cpp', 'backup_restore.cpp', 'backup_threads.cpp', 'backup_upkeep.cpp',
+    'graph_source.cpp', 'native_chain.cpp', 'remote_copies.cpp', 'tenant_entries.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: backups_deps)
 backups_dep = declare_dependency(link_with: backups_lib, dependencies: backups_deps)

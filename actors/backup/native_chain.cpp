@@ -1,7 +1,7 @@
-// Incremental backups: which one a new one adds to, which files make one whole, and who may not go because others need it.
+// Incremental backups: which one a new one adds to, and which files make one whole.
 #include <algorithm>
 
-#include "actors/backup/backup_keeper.hpp"
+#include "actors/backup/backup_files.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "storage/backup/json_pieces.hpp"
 #include "storage/backup/native_archive_reader.hpp"
@@ -34,14 +34,14 @@ bool stands(const std::vector<backup_record>& all, const backup_record& backup) 
 }
 }  // namespace
 
-backup_keeper::reply<backup_keeper::files> backup_keeper::whole_chain(backup_record backup, const std::atomic<bool>* stop) {
+backup_reply<backup_files::files> backup_files::whole_chain(backup_record backup, const std::atomic<bool>* stop) {
   files list;
-  auto all = co_await this->list(backup.user);
+  auto all = co_await catalog_.list(backup.user);
   if (!all) co_return all.error();
   while (true) {
     doubt(backup);
     if (const auto whole = co_await have_whole(backup, stop); !whole) co_return whole.error();
-    list.paths.push_back(folder_.file(backup));
+    list.paths.push_back(with_.folder.file(backup));
     list.bytes += backup.bytes;
     if (backup.base_id.empty()) co_return list;
     const auto* base = find_in(*all, backup.base_id);
@@ -51,10 +51,10 @@ backup_keeper::reply<backup_keeper::files> backup_keeper::whole_chain(backup_rec
   }
 }
 
-backup_keeper::reply<std::shared_ptr<const native_base>> backup_keeper::base_of(backup_record& about, const backup_kind& kind) {
+backup_reply<std::shared_ptr<const native_base>> backup_files::base_of(backup_record& about, const backup_kind& kind) {
   const std::shared_ptr<const native_base> everything;
   if (!kind.incremental) co_return everything;
-  const auto all = co_await list(about.user);
+  const auto all = co_await catalog_.list(about.user);
   if (!all) co_return all.error();
   const bool named = !kind.base_id.empty();
   const auto newest = std::ranges::find_if(*all, [&all](const auto& one) { return stands(*all, one); });
@@ -64,7 +64,7 @@ backup_keeper::reply<std::shared_ptr<const native_base>> backup_keeper::base_of(
   const bool too_long = base && links_below(*all, *base) >= links_max;
   if (named && too_long) co_return failure(ec::conflict, "32 backups add to each other already: make a full one");
   if (!base || too_long) co_return everything;
-  auto open = [this, base]() -> result<native::file> { return open_native_file(folder_.file(*base), {with_.bounds.payload_bytes_max, false, 0}); };
+  auto open = [this, base]() -> result<native::file> { return open_native_file(with_.folder.file(*base), {with_.bounds.payload_bytes_max, false, 0}); };
   auto again = open;
   // A small one is looked through before a thread of low priority has got a core.
   constexpr std::uint64_t small_bytes = 64u << 20;
@@ -81,8 +81,8 @@ backup_keeper::reply<std::shared_ptr<const native_base>> backup_keeper::base_of(
   co_return std::make_shared<const native_base>(native_base{base->checksum, file->sections()});
 }
 
-backup_keeper::reply<backup_keeper::files> backup_keeper::files_of_upload(backup_record& about, const std::atomic<bool>& stop) {
-  files list{{folder_.part(about.user, about.id)}, 0};
+backup_reply<backup_files::files> backup_files::files_of_upload(backup_record& about, const std::atomic<bool>& stop) {
+  files list{{with_.folder.part(about.user, about.id)}, 0};
   auto look = [this, &about, &list]() -> result<std::optional<native::file>> {
     const auto in = file_input::open(list.paths.front());
     const auto magic = in ? in->read(0, native::magic.size()) : in.error();
@@ -97,7 +97,7 @@ backup_keeper::reply<backup_keeper::files> backup_keeper::files_of_upload(backup
   const auto file = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(look));
   if (!file) co_return file.error();
   if (!*file || (*file)->base_id().empty()) co_return list;
-  const auto all = co_await this->list(about.user);
+  const auto all = co_await catalog_.list(about.user);
   if (!all) co_return all.error();
   const auto base = std::ranges::find(*all, (*file)->base_checksum(), &backup_record::checksum);
   if (base == all->end() || !base->native)
@@ -110,14 +110,6 @@ backup_keeper::reply<backup_keeper::files> backup_keeper::files_of_upload(backup
   list.paths.insert(list.paths.end(), below->paths.begin(), below->paths.end());
   list.bytes += below->bytes;
   co_return list;
-}
-
-backup_keeper::reply<void> backup_keeper::forget_unneeded(const backup_record& backup) {
-  const auto all = co_await list(backup.user);
-  if (!all) co_return all.error();
-  const auto above = std::ranges::find(*all, backup.id, &backup_record::base_id);
-  if (above != all->end()) co_return failure(ec::conflict, "Backup " + above->id + " adds to this one: delete that one first");
-  co_return co_await forget(backup);
 }
 
 }  // namespace waggle

@@ -36,12 +36,12 @@ class tenant_entries {
   reply<void> drop_unchanged(tenant_id owner, collection_id collection, std::uint64_t last_seqs);
   /// What an interrupted restore has left.
   reply<void> drop_all_aside(tenant_context owner);
-  /// Tries again while the node can't write.
-  reply<write_outcome> enter(tenant_id owner, collection_id collection, std::vector<shard_ops> parts, bool grows);
-  reply<write_outcome> enter_one(tenant_id owner, collection_id collection, operation what, bool grows);
 
  private:
   reply<void> carry(const collection_record& aside, native::graph_piece piece);
+  /// Tries again while the node can't write.
+  reply<write_outcome> enter(tenant_id owner, collection_id collection, std::vector<shard_ops> parts, bool grows);
+  reply<write_outcome> enter_one(tenant_id owner, collection_id collection, operation what, bool grows);
 
   node_services& node_;
   ledger& book_;

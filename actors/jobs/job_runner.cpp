@@ -58,7 +58,7 @@ class job_runner final : public job_runner_actor::base {
     tasks_.cancel();  // first, so that no attempt starts after its interruption
     for (const auto& job : running_) job->interrupt();
     // The restart waits for the attempts, so none of them may wait for the restart.
-    for (const auto& job : register_as(nullptr))
+    for (const auto& job : register_as({}))
       if (job->preempts_ && job->phase_ < phase::claimed) job->advance(phase::refused);
     running_.clear();
     queues_.clear();

@@ -23,7 +23,7 @@ inline std::string bytes_of(const std::filesystem::path& path) {
 }
 
 inline tenant_view view_of(apply_test::machine_world& world, const tenant_id& owner, std::int64_t now_ms) {
-  auto view = tenant_view::take(world.kv(), owner, now_ms);
+  auto view = tenant_view::take(world.kv(), context_mint::tenant(owner), now_ms);
   REQUIRE(view.has_value());
   return std::move(*view);
 }

@@ -137,7 +137,7 @@ TEST_CASE("native backup: any content comes back") {
       RC_ASSERT(one.is.problem.empty());
       RC_ASSERT(std::ranges::equal(one.points, points, [](const point& a, const auto& b) { return same(a, b.second); }));
       const std::atomic<bool> stop{false};
-      point_cursor live(world.kv(), records[name]);
+      point_cursor live(world.kv(), context_mint::tenant(records[name].owner), records[name]);
       RC_ASSERT(*merkle_root_of(live, stop) == std::pair(std::uint64_t{points.size()}, one.is.merkle_root));
     }
   }));

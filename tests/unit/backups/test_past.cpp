@@ -105,7 +105,7 @@ class life {
     const auto past = history_reader::open(world_.kv(), nullptr, who_).value();
     for (const auto& [position, was] : remembered_) {
       CAPTURE(position);
-      auto view = tenant_view::take_past(world_.kv(), who_, now_ms_, position);
+      auto view = tenant_view::take_past(world_.kv(), context_mint::tenant(who_), now_ms_, position);
       REQUIRE(view.has_value() == past.reaches(position));
       if (!view) continue;
       ++compared;
@@ -385,7 +385,7 @@ TEST_CASE("past: reading it ends when nobody wants the rest, though it shows non
   world.one(entry(who, {}, set_policy({1'000'000, 0})));
   const auto then = account(world, who).now.position;
   for (int n = 0; n < 200; ++n) world.one(entry(who, docs, upsert({make_point(std::to_string(n % 20), static_cast<float>(n))})));
-  auto view = tenant_view::take_past(world.kv(), who, 2000, then);
+  auto view = tenant_view::take_past(world.kv(), context_mint::tenant(who), 2000, then);
   REQUIRE((view.has_value() && view->collections().size() == 1));
   std::atomic<bool> stop{false};
   view->end_when(stop);

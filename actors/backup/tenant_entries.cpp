@@ -33,7 +33,8 @@ tenant_entries::reply<write_outcome> tenant_entries::enter(tenant_id owner, coll
   entry.collection = collection;
   // Points that are written twice are the same points; what is remembered of them would cost more than they do.
   if (!std::holds_alternative<upsert_points_op>(parts.front().ops.front())) entry.request.bytes = random_uuid_v4();
-  const auto limits = co_await limits_.find(owner);
+  tenant_limits limits;
+  if (limits_) limits = co_await limits_->find(owner);
   entry.limits = limits.quota;
   entry.parts = std::move(parts);
   for (int attempt = 1;; ++attempt) {

@@ -15,7 +15,9 @@ class tenant_entries {
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
   tenant_entries(node_services& node, ledger& book, limits_source& limits, const std::atomic<bool>& stop)
-      : node_(node), book_(book), limits_(limits), stop_(stop) {}
+      : node_(node), book_(book), limits_(&limits), stop_(stop) {}
+  /// Without quotas.
+  tenant_entries(node_services& node, ledger& book, const std::atomic<bool>& stop) : node_(node), book_(book), stop_(stop) {}
 
   /// QUOTA_EXCEEDED when the tenant may not have so much more.
   reply<void> hold(tenant_id owner, std::uint64_t backup_bytes);
@@ -45,7 +47,7 @@ class tenant_entries {
 
   node_services& node_;
   ledger& book_;
-  limits_source& limits_;
+  limits_source* const limits_ = nullptr;
   const std::atomic<bool>& stop_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/backup/graph_source.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/checksum.hpp"
 #include "storage/apply/account.hpp"
@@ -164,11 +165,11 @@ tenant_packer::reply<void> tenant_packer::bring_collections(const saved_tenant& 
 tenant_packer::reply<void> tenant_packer::bring_one(tenant_context who, const saved_tenant& saved, archive_reader& reader, const archived_collection& one) {
   const auto& name = one.config.name;
   if (!one.problem.empty()) co_return failure(ec::invalid_backup, "Collection '" + name + "': " + one.problem);
-  auto is_like_saved = [this, &one](const collection_record& there) {
-    return [this, &one, there]() -> result<bool> {
+  auto is_like_saved = [this, who, &one](const collection_record& there) {
+    return [this, who, &one, there]() -> result<bool> {
       const auto line = line_to(with_.node, there);
       if (!line) return line.error();
-      point_cursor points(with_.node.kv, there, *line);
+      point_cursor points(with_.node.kv, who, there, *line);
       const work_watch watch(with_.stop, nullptr, &pace_);
       const auto now = merkle_root_of(points, watch);
       if (!now) return now.error();

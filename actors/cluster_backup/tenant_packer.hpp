@@ -29,7 +29,7 @@ class tenant_packer {
   };
   explicit tenant_packer(parts with)
       : with_(std::move(with)),
-        entries_(with_.node, with_.book, unlimited_, with_.stop),
+        entries_(with_.node, with_.book, with_.stop),
         pace_(0, [&rt = with_.node.rt] { return has_no_core_left(rt); }) {}
 
   /// NOT_READY: this node does not lead the tenant. TENANT_UNAVAILABLE: its data can't be read; a damaged collection is named.
@@ -47,8 +47,7 @@ class tenant_packer {
   reply<void> settle_usage(tenant_id tenant);
 
   const parts with_;
-  default_limits unlimited_{tenant_limits{}};  ///< what a tenant had it gets back, whatever it may have now
-  tenant_entries entries_;
+  tenant_entries entries_;  ///< what a tenant had it gets back, whatever it may have now
   reading_pace pace_;
 };
 

@@ -69,7 +69,7 @@ collection_copier::reply<collection_copier::content> collection_copier::fill(con
   }
   const auto count = so_far.points();
   const content sent(count, so_far.take_hex());
-  point_cursor copied(node_.kv, aside);
+  point_cursor copied(node_.kv, to_, aside);
   const auto there = co_await hash(copied);
   if (!there) co_return there.error();
   if (*there != sent) co_return failure::internal("the copy of a collection has other points than its source");

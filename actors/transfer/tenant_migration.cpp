@@ -14,7 +14,9 @@ namespace {
 constexpr std::size_t planned_collections_max = 20'000;
 constexpr tenant_id implicit_tenant;
 constexpr job_slot migration_slot{job_class::migration};
-constexpr std::chrono::milliseconds slot_patience{200};  ///< a job frees its slot a moment after it has recorded its end
+
+/// A job frees its slot a moment after it has recorded its end.
+boost::asio::awaitable<job_claim> claim_migration(job_supervisor& jobs) { return jobs.claim(migration_slot, std::chrono::milliseconds(200)); }
 
 std::string shown(const failure& why) {
   return std::string(info(why.code).name) + ": " + (why.message.empty() ? why.log_text : why.message);
@@ -143,7 +145,7 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
 }
 
 tenant_migration::reply<migration_plan> tenant_migration::plan(wish what) {
-  const auto mine = co_await jobs_.claim(migration_slot, slot_patience);
+  const auto mine = co_await claim_migration(jobs_);
   if (!mine) co_return failure(ec::conflict, "A migration is at work");
   auto moves = co_await moves_for(what);
   if (!moves) co_return moves.error();
@@ -190,7 +192,7 @@ tenant_migration::reply<migration_plan> tenant_migration::find(std::string id) {
 
 tenant_migration::reply<collection_summary> tenant_migration::hand_over(collection_move move, int deadline_ms) {
   if (standings_.state_of(move.owner) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
-  auto mine = co_await jobs_.claim(migration_slot, slot_patience);
+  auto mine = co_await claim_migration(jobs_);
   if (!mine) co_return failure(ec::conflict, "A migration is at work");
   const auto job = jobs_.run(mine, [this, move](durable_job& attempt) { return change_owner(attempt, move); });
   co_return co_await output_of<collection_summary>(job, std::chrono::milliseconds(deadline_ms));
@@ -220,7 +222,7 @@ tenant_migration::reply<migration_plan> tenant_migration::finish(std::string id,
 }
 
 tenant_migration::reply<migration_plan> tenant_migration::begin(std::string id, migration_phase phase, int deadline_ms) {
-  auto mine = co_await jobs_.claim(migration_slot, slot_patience);
+  auto mine = co_await claim_migration(jobs_);
   auto job = co_await load();
   if (!job) co_return job.error();
   if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "There is no migration of that id");

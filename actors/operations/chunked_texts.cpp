@@ -2,19 +2,13 @@
 
 #include <algorithm>
 
-#include "net/rest/text_request.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/payload/payload.hpp"
 
-namespace waggle::rest {
+namespace waggle::ops {
 namespace {
 
 using chunk_records = std::vector<point_record>;
-
-std::string content_in(std::string_view payload) {
-  const auto content = text_content(payload);
-  return content ? content->value_or("") : "";
-}
 
 /// Each chunk is written only while it has the version that was read.
 result<std::vector<operation>> replace_metadata(const chunk_records& chunks, const update_point_op& update,
@@ -77,6 +71,11 @@ result<std::vector<operation>> replace_content(const chunk_records& chunks, cons
 
 }  // namespace
 
+std::string content_in(std::string_view payload) {
+  const auto content = text_content(payload);
+  return content ? content->value_or("") : "";
+}
+
 result<chunks_by_text> texts_among(const collection_reader& reader, std::span<const std::string> ids) {
   auto texts = reader.chunk_ids(ids);
   if (!texts) return texts;
@@ -103,16 +102,19 @@ result<std::vector<std::string>> expand_texts(const collection_reader& reader, s
   return stored;
 }
 
-result<std::optional<point_record>> get_point_or_text(const collection_reader& reader, const std::string& id) {
+result<std::optional<point_record>> get_point_or_text(const collection_reader& reader, const std::string& id,
+                                                      std::vector<std::string>* chunk_ids) {
   auto found = reader.get(id);
   if (!found || *found) return found;
   const auto chunks = reader.chunks(id);
   if (!chunks) return chunks.error();
   if (chunks->empty()) return found;
+  if (chunk_ids)
+    for (const auto& chunk : *chunks) chunk_ids->push_back(chunk.data.id.str());
   return std::optional(join_chunks(id, *chunks));
 }
 
-database::reply<write_outcome> delete_by_ids(handler_context& c, std::string collection, std::vector<std::string> ids) {
+reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vector<std::string> ids) {
   const auto reader = co_await c.db.open(c.scope, collection, false);
   // A retry gets its first outcome even when the collection is gone by now.
   if (!reader && reader.error().code != ec::collection_not_found) co_return reader.error();
@@ -131,7 +133,7 @@ database::reply<write_outcome> delete_by_ids(handler_context& c, std::string col
   co_return co_await c.db.write(c.scope, std::move(collection), std::move(command));
 }
 
-database::reply<std::vector<operation>> plan_text_update(handler_context& c, const collection_reader& reader,
+reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,
                                                          const update_point_op& update,
                                                          const std::optional<std::string>& text) {
   std::vector<std::string> contents;
@@ -163,4 +165,4 @@ database::reply<std::vector<operation>> plan_text_update(handler_context& c, con
   co_return ops;
 }
 
-}  // namespace waggle::rest
+}  // namespace waggle::ops

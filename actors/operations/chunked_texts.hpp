@@ -6,24 +6,27 @@
 #include <string>
 #include <vector>
 
-#include "net/rest/handler.hpp"
+#include "actors/operations/context.hpp"
 #include "actors/operations/text_chunks.hpp"
 
-namespace waggle::rest {
+namespace waggle::ops {
 
+/// "" for a payload without text.
+std::string content_in(std::string_view payload);
 /// Those of `ids` that name a chunked text. A point that has the id itself hides the text.
 result<chunks_by_text> texts_among(const collection_reader& reader, std::span<const std::string> ids);
 /// `ids` in their order, with each chunked text replaced by its chunks.
 result<std::vector<std::string>> expand_texts(const collection_reader& reader, std::span<const std::string> ids);
 /// The point with this id, or else the chunked text as one point (`join_chunks`).
-result<std::optional<point_record>> get_point_or_text(const collection_reader& reader, const std::string& id);
+result<std::optional<point_record>> get_point_or_text(const collection_reader& reader, const std::string& id,
+                                                      std::vector<std::string>* chunk_ids = nullptr);
 
 /// Deletes points and chunked texts in one write. The outcome has one item per id.
-database::reply<write_outcome> delete_by_ids(handler_context& c, std::string collection, std::vector<std::string> ids);
+reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vector<std::string> ids);
 
 /// The operations that do to a chunked text what `update` and a new `text` would do to a point.
-database::reply<std::vector<operation>> plan_text_update(handler_context& c, const collection_reader& reader,
+reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,
                                                          const update_point_op& update,
                                                          const std::optional<std::string>& text);
 
-}  // namespace waggle::rest
+}  // namespace waggle::ops

@@ -9,7 +9,7 @@
 #include "storage/payload/filter.hpp"
 #include "storage/payload/path.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
 enum class act { constant, score, key, condition, sum, mult, neg, abs, div, sqrt, pow, exp, log10, ln };
@@ -215,4 +215,4 @@ result<float> formula::value(const row_fields& row, std::span<const std::optiona
   return score;
 }
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

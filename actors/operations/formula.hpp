@@ -8,7 +8,7 @@
 #include "storage/payload/filter_context.hpp"
 #include "storage/segment/row_source.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 struct expression;
 
@@ -23,4 +23,4 @@ class formula {
   std::shared_ptr<const expression> root_;
 };
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -5,7 +5,7 @@
 
 #include "base/work_limit.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
 std::vector<std::string> groups_of(const scored_point& p, const payload_path& key) {
@@ -48,18 +48,6 @@ bool fill(std::vector<point_group>& groups, const std::vector<scored_point>& fou
 
 }  // namespace
 
-result<grouping> grouping::parse(const json_value& body) {
-  rest::decoder d(body);
-  const auto text = d.text({"group_by"});
-  const auto size = d.integer({"group_size"}, 3, 1, 1000);
-  if (body["with_lookup"].present() && !body["with_lookup"].missing()) return failure(ec::not_implemented, "with_lookup is not available");
-  if (d.integer({"offset"}, 0, 0, points_max) != 0) d.refuse("offset", "is not supported for groups; raise `limit` instead");
-  if (d.failed()) return d.fault();
-  auto key = payload_path::parse(text, "group_by");
-  if (!key) return key.error();
-  return grouping{std::move(*key), size};
-}
-
 result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted, bool vectors) {
   const auto groups_max = query.limit;
   // Groups that lie further away than so many points are not found.
@@ -77,4 +65,4 @@ result<std::vector<point_group>> find_groups(shard_view::views shards, query_ste
   }
 }
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -5,13 +5,11 @@
 
 #include "actors/operations/query_run.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 struct grouping {
   payload_path key;
   std::size_t size = 3;  ///< points of one group
-  /// {group_by, group_size}
-  static result<grouping> parse(const json_value& body);
 };
 
 struct point_group {
@@ -22,4 +20,4 @@ struct point_group {
 /// The best `query.limit` groups, the one with the best point first. A point is in a group for each of its values.
 result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted, bool vectors);
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -1,23 +1,23 @@
-#include "actors/operations/growth.hpp"
-
+// Writes that make a tenant grow. With hub.use_check_quota HiveHub is asked before each of them (contract hub.md §5): its
+// explicit no is QUOTA_EXCEEDED, its silence means nothing. What the tenant's own limits refuse, or let it have without growth,
+// it is not asked about; and when it says yes, the limits still decide, in the log. The session's thread.
 #include <algorithm>
 #include <iterator>
 #include <map>
 
 #include "actors/client/refusal.hpp"
-#include "net/http/target.hpp"
-#include "net/rest/tenant_services.hpp"
+#include "actors/metering/growth_adviser.hpp"
 #include "actors/operations/write_support.hpp"
 
-namespace waggle::rest {
+namespace waggle::ops {
 namespace {
 
 /// `by`: collections or points that would be new.
-boost::asio::awaitable<result<void>> may_grow(handler_context& c, quota_type type, std::uint64_t by) {
+reply<void> may_grow(context& c, quota_type type, std::uint64_t by) {
   const auto account = co_await c.db.account(c.scope);
   if (!account) co_return account.error();
-  std::string trace(trace_parent(c.http()));
-  auto asking = c.tenants.adviser->objection(c.scope.who().tenant(), type, by, *account, c.scope.limits(), std::move(trace));
+  std::string trace(c.scope.traceparent());
+  auto asking = c.checks.adviser()->objection(c.scope.who().tenant(), type, by, *account, c.scope.limits(), std::move(trace));
   const auto no = co_await std::move(asking);
   if (!no) co_return result<void>();
   c.scope.saw_quota(type, false);
@@ -51,7 +51,7 @@ result<std::uint64_t> count_absent(const collection_reader& reader, const std::v
   return read ? result<std::uint64_t>(absent) : read.error();
 }
 
-database::reply<write_outcome> create_if_allowed(handler_context& c, collection_config config, std::string step, std::string notes) {
+reply<write_outcome> create_if_allowed(context& c, collection_config config, std::string step, std::string notes) {
   const auto there = co_await c.db.open(c.scope, config.name, false);
   // One that is there is a conflict, or this request's own earlier try.
   if (!there && there.error().code == ec::collection_not_found) {
@@ -61,7 +61,7 @@ database::reply<write_outcome> create_if_allowed(handler_context& c, collection_
   co_return co_await c.db.create(c.scope, std::move(config), step, std::move(notes));
 }
 
-database::reply<write_outcome> insert_if_allowed(handler_context& c, std::string name,
+reply<write_outcome> insert_if_allowed(context& c, std::string name,
                                                  std::shared_ptr<write_command> command) {
   const auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) co_return reader.error();
@@ -73,8 +73,8 @@ database::reply<write_outcome> insert_if_allowed(handler_context& c, std::string
   co_return co_await c.db.write(c.scope, std::move(name), std::move(command));
 }
 
-database::reply<write_outcome> insert_plain(handler_context& c, std::string name, std::shared_ptr<write_command> command) {
-  if (!c.tenants.adviser) return c.db.write(c.scope, std::move(name), std::move(command));
+reply<write_outcome> insert_plain(context& c, std::string name, std::shared_ptr<write_command> command) {
+  if (!c.checks.adviser()) return c.db.write(c.scope, std::move(name), std::move(command));
   return insert_if_allowed(c, std::move(name), std::move(command));
 }
 
@@ -100,7 +100,7 @@ std::size_t add_ends(write_command& command) {
 }
 
 /// The outcome tells of the points only, as if each had been written once.
-database::reply<write_outcome> insert_with_ends(handler_context& c, std::string name, std::shared_ptr<write_command> command, std::size_t ends) {
+reply<write_outcome> insert_with_ends(context& c, std::string name, std::shared_ptr<write_command> command, std::size_t ends) {
   if (auto known = all_know_newest_operations(c); !known) co_return known.error();
   auto done = co_await insert_plain(c, std::move(name), std::move(command));
   if (!done || done->items.size() < ends) co_return done;
@@ -114,18 +114,18 @@ database::reply<write_outcome> insert_with_ends(handler_context& c, std::string 
 
 }  // namespace
 
-database::reply<write_outcome> make_collection(handler_context& c, collection_config config, std::string_view step, std::string notes) {
-  if (!c.tenants.adviser) return c.db.create(c.scope, std::move(config), step, std::move(notes));
+reply<write_outcome> make_collection(context& c, collection_config config, std::string_view step, std::string notes) {
+  if (!c.checks.adviser()) return c.db.create(c.scope, std::move(config), step, std::move(notes));
   return create_if_allowed(c, std::move(config), std::string(step), std::move(notes));
 }
 
-database::reply<write_outcome> insert_points(handler_context& c, std::string name, std::shared_ptr<write_command> command) {
+reply<write_outcome> insert_points(context& c, std::string name, std::shared_ptr<write_command> command) {
   const auto ends = add_ends(*command);
   if (ends > 0) return insert_with_ends(c, std::move(name), std::move(command), ends);
   return insert_plain(c, std::move(name), std::move(command));
 }
 
-database::reply<void> check_room_for(handler_context& c, std::vector<const point*> points, std::shared_ptr<const collection_reader> into) {
+reply<void> check_room_for(context& c, std::vector<const point*> points, reader_ptr into) {
   const auto limits = c.scope.limits();
   if (!limits.points && !limits.bytes) co_return result<void>();
   const auto account = co_await c.db.account(c.scope);
@@ -148,4 +148,4 @@ database::reply<void> check_room_for(handler_context& c, std::vector<const point
   co_return co_await std::move(work);
 }
 
-}  // namespace waggle::rest
+}  // namespace waggle::ops

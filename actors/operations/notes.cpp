@@ -1,9 +1,10 @@
-#include "actors/operations/notes.hpp"
-
-#include "base/text_out.hpp"
+// The notes of a collection: their stored form, and changes to them.
+#include "actors/operations/collections.hpp"
 #include "actors/operations/write_support.hpp"
+#include "base/text_out.hpp"
+#include "storage/payload/payload.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
 void write_members(json_writer& w, std::string_view name, const std::map<std::string, std::string>& members) {
@@ -48,11 +49,11 @@ result<collection_notes> notes_of(const collection_record& record) {
   return notes;
 }
 
-boost::asio::awaitable<result<std::uint64_t>> change_notes(handler_context& c, std::function<result<void>(collection_notes&)> change) {
-  if (auto may = rest::all_know_newest_operations(c); !may) co_return may.error();
+reply<std::uint64_t> change_notes(context& c, const std::string& name, std::function<result<void>(collection_notes&)> change) {
+  if (auto may = all_know_newest_operations(c); !may) co_return may.error();
   constexpr int tries_max = 16;
   for (int tries = 0;; ++tries) {
-    auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+    auto reader = co_await c.db.open(c.scope, name, false);
     if (!reader) co_return reader.error();
     const auto& record = (*reader)->record();
     auto notes = notes_of(record);
@@ -60,12 +61,23 @@ boost::asio::awaitable<result<std::uint64_t>> change_notes(handler_context& c, s
     if (auto changed = change(*notes); !changed) co_return changed.error();
     const auto text = notes->text();
     if (!text) co_return text.error();
-    auto command = rest::command_of(c, set_notes_op{*text, record.notes});
-    if (tries > 0 && !command->request_key.empty()) command->request_key += "\n" + std::to_string(tries);
-    auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
-    if (done) co_return rest::operation_id(c);
+    auto command = command_of(c, set_notes_op{*text, record.notes}, step_of(tries));
+    auto done = co_await c.db.write(c.scope, name, std::move(command));
+    if (done) co_return operation_id(c);
     if (done.error().code != ec::conflict || tries == tries_max) co_return done.error();
   }
 }
 
-}  // namespace waggle::qdrant
+result<void> collection_change::merge_into(collection_notes& notes) const {
+  const auto merge = [](std::string& noted, const json_value& patch) -> result<void> {
+    auto merged = patch.is_object() ? merge_patch(noted.starts_with('{') ? noted : "", patch) : result<std::string>(patch.to_text());
+    if (!merged) return merged.error();
+    noted = std::move(*merged);
+    return {};
+  };
+  for (const auto& [name, patch] : params)
+    if (auto merged = merge(notes.params[name], patch); !merged) return merged;
+  return metadata.missing() ? result<void>() : merge(notes.metadata, metadata);
+}
+
+}  // namespace waggle::ops

@@ -8,7 +8,7 @@
 #include "storage/payload/datetime.hpp"
 #include "storage/shard/row_run.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
 std::optional<long double> number_of(const json_value& v) {
@@ -93,4 +93,4 @@ std::string order_text(long double value) {
   return out;
 }
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

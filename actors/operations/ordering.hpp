@@ -9,7 +9,7 @@
 #include "storage/payload/path.hpp"
 #include "storage/shard/shard_view.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 /// Shows every live row of shards that are here, in no order that counts. A row is valid as long as its view.
 void each_row(shard_view::views shards, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look);
@@ -31,4 +31,4 @@ struct ordering {
 /// As Qdrant tells it: integers as such, instants in microseconds.
 std::string order_text(long double value);
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -5,7 +5,7 @@
 #include "base/text_out.hpp"
 #include "storage/payload/payload.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
 using step = payload_path::step;
@@ -130,31 +130,6 @@ result<std::vector<payload_path>> read_keys(const json_value& list, std::string_
   return keys;
 }
 
-payload_selection read_payload_selection(rest::decoder& fields, bool otherwise) {
-  payload_selection s;
-  const auto asked = fields.member({"with_payload"});
-  const auto take = [&](const json_value& list) {
-    auto keys = read_keys(list, "with_payload");
-    if (!keys) fields.refuse(keys.error());
-    return keys ? std::move(*keys) : std::vector<payload_path>();
-  };
-  if (!asked.present())
-    s.whole = otherwise;
-  else if (asked.is_bool())
-    s.whole = asked.as_bool();
-  else if (asked.is_array())
-    s.only = take(asked);
-  else if (!asked["include"].missing() && asked["exclude"].size() > 0)
-    fields.refuse("with_payload", "has both include and exclude; send one of them");
-  else if (!asked["include"].missing())
-    s.only = take(asked["include"]);
-  else if (asked["exclude"].present())
-    s.whole = true, s.without = take(asked["exclude"]);
-  else
-    fields.refuse("with_payload", "must be true, false, a list of keys, or an object with include or exclude");
-  return s;
-}
-
 std::string select_payload(std::string_view payload, const payload_selection& selection) {
   if (payload.empty()) return "{}";
   if (!selection.only && selection.without.empty()) return std::string(payload);
@@ -191,4 +166,4 @@ result<std::string> set_payload(std::string_view payload, const std::optional<pa
   return text;
 }
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

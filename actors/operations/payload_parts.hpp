@@ -9,7 +9,7 @@
 #include "storage/json/decoder.hpp"
 #include "storage/payload/path.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 /// What `with_payload` asks for.
 struct payload_selection {
@@ -18,8 +18,6 @@ struct payload_selection {
   std::vector<payload_path> without;              ///< all but these
   bool any() const { return whole || only || !without.empty(); }
 };
-/// A bool, a list of keys, {include} or {exclude}.
-payload_selection read_payload_selection(rest::decoder& fields, bool otherwise);
 /// An array of keys; `field` names it in errors.
 result<std::vector<payload_path>> read_keys(const json_value& list, std::string_view field);
 
@@ -31,4 +29,4 @@ result<std::string> erase_keys(std::string_view payload, const std::vector<paylo
 result<std::string> set_payload(std::string_view payload, const std::optional<payload_path>& key, const json_value& object,
                                 std::size_t bytes_max);
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

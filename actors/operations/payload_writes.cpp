@@ -5,43 +5,37 @@
 #include <set>
 #include <span>
 
-#include "net/qdrant/write_bodies.hpp"
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/targets.hpp"
 #include "actors/operations/write_support.hpp"
-#include "storage/payload/payload.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
-using change = std::function<result<std::string>(std::string_view payload)>;
 constexpr int tries_max = 16;
 
 /// The content of a chunked text is spread over its chunks, so a payload write cannot change it. An overwrite may omit it.
-result<void> check_content_kept(const collection_reader& reader, const std::string& id, request_kind kind, const change& changed) {
+result<void> check_content_kept(const collection_reader& reader, const std::string& id, bool overwrites, const payload_change& changed) {
   const auto chunks = reader.chunks(id);
   if (!chunks) return chunks.error();
   if (chunks->empty()) return {};
-  const auto content_of = [](std::string_view payload) {
-    const auto content = text_content(payload);
-    return content ? content->value_or("") : "";
-  };
   const auto& before = chunks->front().data.payload;
   const auto after = changed(before);
   if (!after) return after.error();
-  const auto content = content_of(*after);
-  if (content == content_of(before) || (content.empty() && kind == request_kind::overwrite_payload)) return {};
-  if (content == content_of(rest::join_chunks(id, *chunks).data.payload)) return {};
+  const auto content = content_in(*after);
+  if (content == content_in(before) || (content.empty() && overwrites)) return {};
+  if (content == content_in(join_chunks(id, *chunks).data.payload)) return {};
   return failure::validation("content", "text '" + id + "' is stored in chunks; insert the text again or delete it");
 }
 
 /// Replaces each chunked text in `ids` by its chunks, and returns those.
-result<std::set<std::string>> expand_to_chunks(const collection_reader& reader, std::vector<std::string>& ids, request_kind kind, const change& changed) {
-  auto expanded = rest::expand_texts(reader, ids);
+result<std::set<std::string>> expand_to_chunks(const collection_reader& reader, std::vector<std::string>& ids, bool overwrites, const payload_change& changed) {
+  auto expanded = expand_texts(reader, ids);
   if (!expanded) return expanded.error();
   std::set<std::string> chunks(expanded->begin(), expanded->end());
   for (const auto& id : ids) {
     if (chunks.erase(id) != 0) continue;
-    if (auto kept = check_content_kept(reader, id, kind, changed); !kept) return kept.error();
+    if (auto kept = check_content_kept(reader, id, overwrites, changed); !kept) return kept.error();
   }
   ids = std::move(*expanded);
   return chunks;
@@ -55,7 +49,7 @@ struct piece {
 /// A point that a list names has to be there. `chunks` keep the members that tie them to their text.
 /// A point may have changed since `accept` found it, so it is asked again.
 result<piece> change_next(const collection_reader& reader, std::span<const std::string> ids, bool listed, const std::set<std::string>& chunks,
-                          const filter& accept, const change& changed) {
+                          const filter& accept, const payload_change& changed) {
   constexpr std::size_t points_max = 500, bytes_max = 32u << 20;
   piece next;
   std::size_t bytes = 0;
@@ -65,7 +59,7 @@ result<piece> change_next(const collection_reader& reader, std::span<const std::
     if (!old || (!accept.matches_all() && !accept.matches(id, old->data.payload, false))) return true;
     auto payload = changed(old->data.payload);
     if (!payload) return payload.error();
-    if (chunks.contains(id)) *payload = rest::with_chunk_members(old->data.payload, *payload);
+    if (chunks.contains(id)) *payload = with_chunk_members(old->data.payload, *payload);
     bytes += payload->size();
     next.ops.push_back({id, std::nullopt, std::move(*payload), old->seq.value});
     return bytes < bytes_max;
@@ -75,37 +69,33 @@ result<piece> change_next(const collection_reader& reader, std::span<const std::
 }
 
 /// Ids of points that somebody else has changed meanwhile go to `again`.
-reply<std::uint64_t> write_piece(handler_context& c, std::vector<update_point_op> ops, std::string request_key, std::vector<std::string>& again) {
-  auto command = rest::command_of(c);
+reply<std::uint64_t> write_piece(context& c, const std::string& name, std::vector<update_point_op> ops, std::string request_key, std::vector<std::string>& again) {
+  auto command = command_of(c);
   command->request_key = std::move(request_key);
   std::vector<std::string> ids;
   for (auto& op : ops) {
     ids.push_back(op.id);
     command->ops.emplace_back(std::move(op));
   }
-  const auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
+  const auto done = co_await c.db.write(c.scope, name, std::move(command));
   if (!done) co_return done.error();
   for (std::size_t i = 0; i < ids.size() && i < done->items.size(); ++i) {
     const auto code = done->items[i].code;
     if (code == ec::precondition_failed) again.push_back(std::move(ids[i]));
     if (code != ec::ok && code != ec::precondition_failed && code != ec::vector_not_found) co_return failure(code);
   }
-  co_return rest::operation_id(c);
+  co_return operation_id(c);
 }
 
-answer change_payloads(handler_context& c, request_kind kind, const json_value& body, change changed) {
-  if (auto taken = take_options(c, kind, body); !taken) co_return taken.error();
-  const bool listed = body["filter"].missing();
-  auto in = co_await open(c, !listed);
-  if (!in) co_return in.error();
-  auto wanted = read_target(c, body, *in);
-  if (!wanted) co_return wanted.error();
-  const auto accept = wanted->accept;
-  auto found = co_await find_points(c, *in, std::move(*wanted));
+}  // namespace
+
+reply<std::uint64_t> change_payloads(context& c, const open_collection& in, const target& wanted, bool overwrites, const payload_change& changed) {
+  const bool listed = !wanted.by_filter;
+  auto found = co_await find_points(c, in, wanted);
   if (!found) co_return found.error();
   result<std::set<std::string>> chunks = std::set<std::string>();
   if (listed) {
-    auto expanding = c.db.read_disk(c.scope, [&] { return expand_to_chunks(*in->reader, found->ids, kind, changed); });
+    auto expanding = c.db.read_disk(c.scope, [&] { return expand_to_chunks(*in.reader, found->ids, overwrites, changed); });
     chunks = co_await std::move(expanding);
     if (!chunks) co_return chunks.error();
   }
@@ -118,57 +108,20 @@ answer change_payloads(handler_context& c, request_kind kind, const json_value& 
     if (tries == tries_max) co_return failure(ec::conflict, "The points keep changing");
     for (std::span<const std::string> rest(ids); !rest.empty();) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
-      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in->reader, rest, listed && tries == 0, *chunks, accept, changed); });
+      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in.reader, rest, listed && tries == 0, *chunks, wanted.accept, changed); });
       auto next = co_await std::move(work);
       if (!next) co_return next.error();
       rest = rest.subspan(next->looked_at);
       if (next->ops.empty()) continue;
       std::string key = number == 0 || request_key.empty() ? request_key : request_key + "\n" + std::to_string(number);
       ++number;
-      auto writing = write_piece(c, std::move(next->ops), std::move(key), again);
+      auto writing = write_piece(c, in.name, std::move(next->ops), std::move(key), again);
       const auto done = co_await std::move(writing);
       if (!done) co_return done.error();
       operation_id = *done;
     }
   }
-  co_return written(c, body, operation_id);
+  co_return operation_id;
 }
 
-}  // namespace
-
-answer set_payload(handler_context& c) {
-  auto body = co_await rest::read_body(c);
-  if (!body) co_return body.error();
-  const auto part = read_payload_part(body->root());
-  if (!part) co_return part.error();
-  const auto bytes_max = c.config.limits.payload_bytes_max;
-  change changed = [&](std::string_view old) { return qdrant::set_payload(old, part->key, part->payload, bytes_max); };
-  co_return co_await change_payloads(c, request_kind::set_payload, body->root(), std::move(changed));
-}
-
-answer overwrite_payload(handler_context& c) {
-  auto body = co_await rest::read_body(c);
-  if (!body) co_return body.error();
-  const auto payload = read_whole_payload(c, body->root());
-  if (!payload) co_return payload.error();
-  change changed = [&](std::string_view) { return payload; };
-  co_return co_await change_payloads(c, request_kind::overwrite_payload, body->root(), std::move(changed));
-}
-
-answer delete_payload(handler_context& c) {
-  auto body = co_await rest::read_body(c);
-  if (!body) co_return body.error();
-  const auto keys = read_keys(body->root()["keys"], "keys");
-  if (!keys) co_return keys.error();
-  change changed = [&](std::string_view old) { return erase_keys(old, *keys); };
-  co_return co_await change_payloads(c, request_kind::delete_payload, body->root(), std::move(changed));
-}
-
-answer clear_payload(handler_context& c) {
-  auto body = co_await rest::read_body(c);
-  if (!body) co_return body.error();
-  change changed = [](std::string_view) { return result<std::string>(std::string()); };
-  co_return co_await change_payloads(c, request_kind::clear_payload, body->root(), std::move(changed));
-}
-
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -7,17 +7,42 @@
 #include <vector>
 
 #include "actors/operations/formula.hpp"
-#include "net/qdrant/members.hpp"
 #include "actors/operations/ordering.hpp"
-#include "net/qdrant/points.hpp"
+#include "actors/operations/payload_parts.hpp"
 #include "storage/payload/filter.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 constexpr std::size_t points_max = 10000;       ///< of one answer
 constexpr std::size_t answer_bytes_max = 128u << 20;
 constexpr std::size_t query_steps_max = 64;     ///< of one request
 constexpr std::size_t query_examples_max = 1000;
+
+/// Which parts of a point an answer shows.
+struct selection {
+  payload_selection payload;
+  bool vector = false;
+  std::optional<std::vector<std::string>> vector_names;  ///< of a list; the collection has one at most
+};
+
+/// How the collection's vector is called; "" = it has no name.
+using vector_name = std::string;
+/// The collection's vector is called `name`, and `field` asks for another one.
+inline failure unknown_vector(std::string_view field, std::string_view asked, const vector_name& name) {
+  const auto known = name.empty() ? std::string("has no name") : "is named `" + name + "`";
+  return failure::validation(field, "Not existing vector name error: " + std::string(asked) + "; the collection's vector " + known);
+}
+
+/// Integers ascending, then strings by bytes.
+struct id_place {
+  std::string_view id;
+  bool integer = false;
+  bool operator<(const id_place& other) const {
+    if (integer != other.integer) return integer;
+    return integer && id.size() != other.id.size() ? id.size() < other.id.size() : id < other.id;
+  }
+};
+inline id_place place_of(const row_fields& row) { return {row.id, row.integer_id}; }
 
 /// What to look near: a vector, or the vector of a point.
 struct example {
@@ -53,12 +78,10 @@ struct query_request {
   selection show;
 };
 
-/// Bodies of `…/search`, `…/recommend` and `…/query`.
-enum class query_form { search, recommend, query };
-request_kind kind_of(query_form form);
-result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection);
-
 /// Calls `f` with each step, the innermost first.
-void each_step(query_step& step, const std::function<void(query_step&)>& f);
+inline void each_step(query_step& step, const std::function<void(query_step&)>& f) {
+  for (auto& inner : step.prefetch) each_step(inner, f);
+  f(step);
+}
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

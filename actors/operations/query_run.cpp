@@ -6,12 +6,12 @@
 #include <map>
 #include <random>
 
-#include "base/work_limit.hpp"
 #include "actors/operations/shard_questions.hpp"
+#include "base/work_limit.hpp"
 #include "storage/index/vector_block.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
 using kind = query_step::kind;
@@ -316,4 +316,4 @@ query_run::list query_run::in_order(const query_step& step) {
   return all;
 }
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

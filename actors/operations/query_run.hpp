@@ -5,7 +5,7 @@
 #include "actors/operations/query.hpp"
 #include "storage/shard/shard_view.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 struct scored_point : found_row {
   float score = 0;
@@ -44,4 +44,4 @@ class query_run {
   std::uint64_t visited_nodes_ = 0;
 };
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -5,59 +5,30 @@
 #include <set>
 
 #include "actors/operations/write_support.hpp"
+#include "storage/payload/filter_context.hpp"
 #include "storage/shard/stored_vectors.hpp"
+#include "storage/text/analyzer.hpp"
 #include "storage/text/phrases.hpp"
 
-namespace waggle::rest {
+namespace waggle::ops {
 namespace {
-constexpr std::size_t answer_bytes_max = 256u << 20;
-}
 
 vector_query vector_query_of(std::span<const float> vector, const search_options& options) {
   return {.vector = vector, .limit = options.limit, .threshold = options.threshold, .accept = options.accept ? &*options.accept : nullptr,
           .ef = options.ef, .exact = options.exact, .vectors = options.show.vectors, .offset = options.offset};
 }
 
-result<void> answer_fits(std::size_t bytes) {
-  if (bytes <= answer_bytes_max) return {};
-  return failure(ec::payload_too_large, "The answer would be larger than 256 MiB; ask for fewer points, or less of them");
+/// A vector search that counts as one query of the call.
+result<search_hits> counted_search(context& c, shard_view::views views, const vector_query& q) {
+  auto hits = shard_view::search(views, q);
+  c.scope.asked_for(q.limit);
+  if (hits) c.scope.saw_results(hits->hits.size(), hits->explain.visited_nodes);
+  return hits;
 }
 
-result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const result_options& show, bool distances) {
-  w.begin_array();
-  for (const auto& hit : hits.hits) {
-    result_row row{.id = hit.row.id, .score = hit.score, .vector = hit.row.vector, .payload = hit.row.payload};
-    row.has_distance = distances;
-    row.distance = hit.distance;
-    write_result(w, row, show);
-    if (auto fits = answer_fits(written.size()); !fits) return fits;
-  }
-  w.end_array();
-  return {};
+reply<search_hits> search_by_vector(context& c, const collection_reader& reader, const std::vector<float>& vector, const search_options& options) {
+  return c.db.compute(c.scope, [&] { return counted_search(c, reader.views_to_search(), vector_query_of(vector, options)); });
 }
-
-result<std::string> write_search(const search_hits& hits, const search_answer& a, const result_options& show, metric measure,
-                                 std::int64_t duration_us) {
-  std::string out;
-  const std::size_t vector_bytes = show.vectors && !hits.hits.empty() ? hits.hits.front().row.vector.size() * 26 : 0;
-  out.reserve(std::min(answer_bytes_max, 256 + hits.hits.size() * (96 + vector_bytes)));
-  json_writer w(out);
-  w.begin_object().key("results");
-  const bool distances = measure == metric::euclidean && (a.query_type == "vector" || a.query_type == "file");
-  if (auto fits = write_hits(out, w, hits, show, distances); !fits) return fits.error();
-  w.member("total", hits.hits.size()).member("total_results", hits.hits.size()).member("limit", a.limit);
-  w.member("collection", a.collection).member("query_type", a.query_type);
-  if (!a.query.empty()) w.member("query", a.query);
-  w.member("duration_ms", static_cast<double>(duration_us) / 1000);
-  if (!a.extra.empty()) {
-    out += ',';
-    out += a.extra;
-  }
-  w.end_object();
-  return out;
-}
-
-namespace {
 
 // Rows with the phrases of a hybrid search, the best by their words, of which the nearest are taken.
 constexpr std::size_t phrase_rows_max = 1000;
@@ -70,7 +41,7 @@ result<hybrid_lists> search_both(shard_view::views views, const hybrid_query& q,
   const auto dense_k = q.dense_k != 0 ? q.dense_k : depth, sparse_k = q.sparse_k != 0 ? q.sparse_k : depth;
   const auto* accept = q.options.accept ? &*q.options.accept : nullptr;
   const bool now_or_never = shard_view::line_of(views) != nullptr;
-  const vector_query near{.vector = q.vector, .limit = dense_k, .accept = accept, .ef = q.options.ef, .exact = q.options.exact, .vectors = now_or_never};
+  const vector_query near{.vector = *q.vector, .limit = dense_k, .accept = accept, .ef = q.options.ef, .exact = q.options.exact, .vectors = now_or_never};
   if (!q.sparse.empty()) {
     auto dense = shard_view::search(views, near);
     if (!dense) return dense.error();
@@ -81,7 +52,7 @@ result<hybrid_lists> search_both(shard_view::views views, const hybrid_query& q,
   auto words = shard_view::search_text(views, {.text = q.text, .limit = limit, .accept = accept, .vectors = now_or_never});
   // A phrase is asked of every result, also of those that are near.
   auto dense = phrases.empty() ? shard_view::search(views, near)
-                                : shard_view::nearest_of(views, words.hits, q.vector, dense_k);
+                                : shard_view::nearest_of(views, words.hits, *q.vector, dense_k);
   if (!dense) return dense.error();
   if (words.hits.size() > sparse_k) words.hits.resize(sparse_k);
   return hybrid_lists{std::move(*dense), std::move(words)};
@@ -114,8 +85,6 @@ result<search_hits> fuse_to_depth(shard_view::views views, const hybrid_query& q
   return fused;
 }
 
-}  // namespace
-
 // Deeper lists fuse into another order, so pages cut from lists of their own depth would overlap. All pages of one size are cut from one
 // sequence instead: the best of the first depth, then what each doubling of the depth adds.
 result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_query& q) {
@@ -140,9 +109,7 @@ result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_qu
   return page;
 }
 
-boost::asio::awaitable<result<search_hits>> search_by_text(handler_context& c,
-                                                           std::shared_ptr<const collection_reader> reader,
-                                                           std::string text, search_options options) {
+reply<search_hits> search_by_text(context& c, reader_ptr reader, std::string text, search_options options) {
   const auto& config = reader->record().config;
   c.scope.asked_for(options.limit);
   bind_vector_name(options.accept, options.filter_json, reader->record().notes);
@@ -160,18 +127,160 @@ boost::asio::awaitable<result<search_hits>> search_by_text(handler_context& c,
     if (hits) c.scope.saw_results(hits->hits.size(), 0);
     co_return hits;
   }
-  std::vector<std::string> texts(1, std::move(text));
-  auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(texts), config.dimension);
-  if (!vectors) co_return vectors.error();
-  auto work = c.db.compute(
-      c.scope, [reader, vector = std::move(vectors->front()), options = std::move(options)] {
-        const auto q = vector_query_of(vector, options);
-        const auto views = reader->views_to_search();
-        return shard_view::search(views, q);
-      });
-  auto hits = co_await std::move(work);
-  if (hits) c.scope.saw_results(hits->hits.size(), hits->explain.visited_nodes);
-  co_return hits;
+  const auto vector = co_await embed_one(c, config, std::move(text));
+  if (!vector) co_return vector.error();
+  co_return co_await search_by_vector(c, *reader, *vector, options);
 }
 
-}  // namespace waggle::rest
+/// Points with that file_path, or all others that pass the request's filter.
+result<filter> filter_by_file(std::string_view file_path, bool others, const json_value& also, std::string_view notes = {}) {
+  std::string text;
+  json_writer w(text);
+  w.begin_object().key(others ? "must_not" : "should").begin_array();
+  for (const auto key : {"file_path", "metadata.file_path"})
+    w.begin_object().member("key", key).key("match").begin_object().member("value", file_path).end_object().end_object();
+  w.end_array();
+  if (!also.missing()) w.member_raw("must", also.to_text());
+  w.end_object();
+  json_parser parser;
+  const auto root = parser.parse(text);
+  return root ? filter::parse(*root, &word_tokens, vector_name_in(notes)) : root.error();
+}
+
+/// The middle of the file's points; what has no direction there, has that of one of them.
+std::vector<float> middle_of(const std::vector<found_row>& rows, const collection_config& config) {
+  std::vector<float> sum(config.dimension);
+  for (const auto& found : rows) {
+    const float weight = (config.measure == metric::cosine ? found.row.inverse_norm : 1) / static_cast<float>(rows.size());
+    for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += weight * found.row.vector[i];
+  }
+  if (!check_vector(config, sum)) sum.assign(rows.front().row.vector.begin(), rows.front().row.vector.end());
+  return sum;
+}
+
+/// The first of `batch`, and those after it that can share its pass over the rows. If that fails, each is left to be asked alone.
+boost::asio::awaitable<void> search_together(context& c, reader_ptr reader, std::span<batch_query> batch) {
+  const auto views = reader->views_to_search();
+  const auto most = shard_view::together_max(views);
+  std::vector<vector_query> queries;
+  std::vector<batch_query*> asked;
+  for (auto& q : batch) {
+    if (asked.size() == most) break;
+    if (!q.may_share()) continue;
+    queries.push_back(vector_query_of(*q.vector, q.options));
+    asked.push_back(&q);
+  }
+  if (asked.size() < 2) co_return;
+  auto work = c.db.compute(c.scope, [&] { return shard_view::search_each(views, queries); });
+  auto found = co_await std::move(work);
+  if (!found) co_return;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    c.scope.saw_results((*found)[i].hits.size(), 0);
+    c.scope.asked_for(asked[i]->options.limit);
+    asked[i]->hits = std::move((*found)[i]);
+  }
+}
+
+}  // namespace
+
+void bind_vector_name(std::optional<filter>& accept, json_value json, std::string_view notes) {
+  if (!accept || notes.empty()) return;
+  if (const auto name = vector_name_in(notes); !name.empty()) accept = filter::parse(json, &word_tokens, name).value();
+}
+
+reply<std::string> search(context& c, const std::string& name, vector_search& request,
+                          const encoder<search_result>& encode) {
+  auto reader = co_await c.db.open(c.scope, name, true);
+  if (!reader) co_return reader.error();
+  if (auto fine = check_vector((*reader)->record().config, request.vector); !fine) co_return fine.error();
+  bind_vector_name(request.options.accept, request.options.filter_json, (*reader)->record().notes);
+  auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
+    const system_clock time;
+    auto q = vector_query_of(request.vector, request.options);
+    if (request.explain) q.time = &time;
+    auto hits = counted_search(c, (*reader)->views_to_search(), q);
+    return hits ? encode({*reader, std::move(*hits)}) : hits.error();
+  });
+  co_return co_await std::move(work);
+}
+
+reply<std::string> search_by_file(context& c, const std::string& name, const std::string& path, bool within_file,
+                                  const search_options& options, const encoder<search_result>& encode) {
+  constexpr std::size_t points_of_file_max = 10'000;
+  auto reader = co_await c.db.open(c.scope, name, true);
+  if (!reader) co_return reader.error();
+  const auto own = filter_by_file(path, false, {}), wanted = filter_by_file(path, !within_file, options.filter_json, (*reader)->record().notes);
+  if (!own) co_return own.error();
+  if (!wanted) co_return wanted.error();
+  auto work = c.db.compute(c.scope, [&, reader = *reader]() -> result<std::string> {
+    const auto views = reader->views_to_search();
+    const auto& config = reader->record().config;
+    auto rows = shard_view::matching(views, &*own, points_of_file_max);
+    if (rows.empty()) return failure(ec::vector_not_found, "No vector has the file_path '" + path + "'");
+    read_vectors(rows);
+    const auto vector = middle_of(rows, config);
+    auto q = vector_query_of(vector, options);
+    q.accept = &*wanted;
+    auto hits = counted_search(c, views, q);
+    return hits ? encode({reader, std::move(*hits)}) : hits.error();
+  });
+  co_return co_await std::move(work);
+}
+
+reply<search_result> search_text(context& c, const std::string& name, std::string text, search_options options,
+                                 const std::string* model) {
+  auto reader = co_await c.db.open(c.scope, name, true);
+  if (!reader) co_return reader.error();
+  const auto& config = (*reader)->record().config;
+  if (model && *model != config.embedding_provider)
+    co_return failure(ec::unsupported_model, "This collection is searched with '" + config.embedding_provider + "'");
+  auto searching = search_by_text(c, *reader, std::move(text), std::move(options));
+  auto hits = co_await std::move(searching);
+  if (!hits) co_return hits.error();
+  co_return search_result{std::move(*reader), std::move(*hits)};
+}
+
+reply<search_result> search_hybrid(context& c, const std::string& name, hybrid_query& q) {
+  auto reader = co_await c.db.open(c.scope, name, true);
+  if (!reader) co_return reader.error();
+  const auto& record = (*reader)->record();
+  bind_vector_name(q.options.accept, q.options.filter_json, record.notes);
+  if (q.vector) {
+    if (auto fine = check_vector(record.config, *q.vector); !fine) co_return fine.error();
+  } else {
+    auto vector = co_await embed_one(c, record.config, q.text);
+    if (!vector) co_return vector.error();
+    q.vector = std::move(*vector);
+  }
+  auto work = c.db.compute(c.scope, [&] { return search_hybrid_views((*reader)->views_to_search(), q); });
+  auto hits = co_await std::move(work);
+  if (!hits) co_return hits.error();
+  c.scope.asked_for(q.options.limit);
+  c.scope.saw_results(hits->hits.size(), hits->explain.visited_nodes);
+  co_return search_result{std::move(*reader), std::move(*hits)};
+}
+
+reply<void> search_batch(context& c, const std::string& name, std::vector<batch_query>& batch, const batch_sink& sink) {
+  auto reader = co_await c.db.open(c.scope, name, true);
+  if (!reader) co_return reader.error();
+  const auto& record = (*reader)->record();
+  for (auto& q : batch)
+    if (!q.hits && q.vector)
+      if (auto fine = check_vector(record.config, *q.vector); !fine) q.hits = fine.error();
+  for (std::size_t index = 0; index < batch.size(); ++index) {
+    auto& q = batch[index];
+    if (auto go_on = c.scope.reached(index, batch.size()); !go_on) co_return go_on;
+    bind_vector_name(q.options.accept, q.options.filter_json, record.notes);
+    if (q.may_share()) co_await search_together(c, *reader, std::span(batch).subspan(index));
+    if (!q.hits) {
+      auto alone = q.vector ? search_by_vector(c, **reader, *q.vector, q.options)
+                            : search_by_text(c, *reader, *q.text, q.options);
+      q.hits = co_await std::move(alone);
+    }
+    if (auto taken = sink(record.config, q); !taken) co_return taken;
+    q.hits = search_hits{};  // the rows may go
+  }
+  co_return result<void>();
+}
+
+}  // namespace waggle::ops

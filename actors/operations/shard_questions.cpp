@@ -6,7 +6,7 @@
 #include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 enum class asked : std::uint8_t { values, keys, candidates };
 
@@ -165,4 +165,4 @@ result<std::string> answer_for_shard(shard_view::views shards, std::string_view 
   return out;
 }
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

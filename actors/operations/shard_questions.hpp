@@ -6,7 +6,7 @@
 #include "actors/operations/query.hpp"
 #include "storage/shard/shard_view.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 using counts = std::map<std::string, std::uint64_t>;
 /// How many points have each value under `key`, a valid path: a string, an integer or a boolean, as JSON.
@@ -19,4 +19,4 @@ std::vector<found_row> candidates_of_shards(const shard_line& line, const query_
 /// The other end of the line, for `shard_topic::qdrant`. BAD_REQUEST.
 result<std::string> answer_for_shard(shard_view::views shards, std::string_view question);
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -2,33 +2,37 @@
 
 #include <set>
 
+#include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/write_support.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
+namespace {
 
-result<target> target::parse(const json_value& body, const open_collection& in) {
-  target t;
-  const auto points = body["points"];
-  t.by_filter = !body["filter"].missing();
-  if (t.by_filter == !points.missing()) return failure::validation("points", "must be a list of ids, or else `filter` be given");
-  if (t.by_filter) {
-    auto accept = in.read_filter(body);
-    if (!accept) return accept.error();
-    t.accept = std::move(*accept);
-    return t;
+failure no_point(const std::string& id) { return failure(ec::vector_not_found, "No point with id " + id + " found"); }
+
+/// One update for each stored spelling of an id. A chunked text has no single vector to replace.
+result<std::vector<update_point_op>> updates_of_stored_points(const collection_reader& reader, const std::vector<update_point_op>& asked) {
+  std::vector<std::string> ids;
+  for (const auto& op : asked) ids.push_back(op.id);
+  const auto stored = stored_ids(reader, ids);
+  if (!stored) return stored.error();
+  std::vector<update_point_op> ops;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    ids[i] = (*stored)[i].front();
+    for (const auto& id : (*stored)[i]) ops.emplace_back(asked[i]).id = id;
   }
-  if (!points.is_array()) return failure::validation("points", "must be an array of ids");
-  for (const auto element : points.as_array()) {
-    auto id = rest::read_id(json_value(element), "points");
-    if (!id) return id.error();
-    t.ids.push_back(id->str());
-  }
-  return t;
+  const auto texts = texts_among(reader, ids);
+  if (!texts) return texts.error();
+  if (texts->empty()) return ops;
+  return failure::validation("points", "'" + texts->begin()->first + "' is a chunked text with one vector per chunk; update the chunks by their ids");
 }
 
-reply<target_points> find_points(handler_context& c, const open_collection& in, target wanted) {
+}  // namespace
+
+reply<target_points> find_points(context& c, const open_collection& in, const target& wanted) {
   if (!wanted.by_filter) {
-    auto finding = c.db.read_disk(c.scope, [&]() -> result<target_points> {
+    return c.db.read_disk(c.scope, [&]() -> result<target_points> {
       const auto stored = stored_ids(*in.reader, wanted.ids);
       if (!stored) return stored.error();
       target_points found;
@@ -38,18 +42,79 @@ reply<target_points> find_points(handler_context& c, const open_collection& in, 
           if (seen.insert(id).second) found.ids.push_back(id);
       return found;
     });
-    co_return co_await std::move(finding);
   }
-  auto work = c.db.compute(c.scope, [&]() -> result<target_points> {
-    target_points found;
-    const auto views = in.reader->views();
-    for (const auto& one : shard_view::matching(views, &wanted.accept, std::numeric_limits<std::size_t>::max(), {}, false)) {
-      found.ids.emplace_back(one.row.id);
-      found.versions.push_back(one.row.seq);
-    }
-    return found;
-  });
-  co_return co_await std::move(work);
+  return c.db.compute(c.scope, [&] { return matching_points(in.reader->views(), wanted.accept, std::numeric_limits<std::size_t>::max()); });
 }
 
-}  // namespace waggle::qdrant
+result<target_points> matching_points(shard_view::views views, const filter& accept, std::size_t limit, const row_check& check) {
+  target_points found;
+  for (const auto& one : shard_view::matching(views, &accept, limit, {}, false)) {
+    if (check)
+      if (auto good = check(one.row); !good) return good.error();
+    found.ids.emplace_back(one.row.id);
+    found.versions.push_back(one.row.seq);
+  }
+  return found;
+}
+
+reply<std::uint64_t> upsert(context& c, const open_collection& in, std::vector<point> points) {
+  if (points.empty()) co_return std::uint64_t{0};
+  std::vector<point*> all;
+  for (auto& p : points) all.push_back(&p);
+  const auto uuids = co_await assign_stored_ids(c, in, std::move(all));
+  if (!uuids) co_return uuids.error();
+  auto wanted = command_of(c, upsert_points_op{std::move(points)});
+  auto done = co_await insert_points(c, in.name, std::move(wanted));
+  if (!done) co_return done.error();
+  if (auto failed = first_failure(*done)) co_return *failed;
+  if (const auto merged = co_await delete_duplicates(c, in, *uuids); !merged) co_return merged.error();
+  co_return operation_id(c);
+}
+
+reply<std::uint64_t> delete_points(context& c, open_collection& in, const target& wanted) {
+  if (!wanted.by_filter) {
+    auto found = co_await find_points(c, in, wanted);
+    if (!found) co_return found.error();
+    const auto done = co_await delete_by_ids(c, in.name, std::move(found->ids));
+    if (!done) co_return done.error();
+    if (auto failed = first_refusal(*done)) co_return *failed;
+    co_return operation_id(c);
+  }
+  constexpr int tries_max = 16;
+  for (int tries = 0; tries < tries_max; ++tries) {
+    auto found = co_await find_points(c, in, wanted);
+    if (!found) co_return found.error();
+    auto command = command_of(c, delete_points_op{std::move(found->ids), std::move(found->versions)}, step_of(tries));
+    command->by_filter = true;
+    auto done = co_await c.db.write(c.scope, in.name, std::move(command));
+    if (!done) co_return done.error();
+    if (auto failed = first_refusal(*done)) co_return *failed;
+    // What somebody has changed meanwhile may still match.
+    const bool changed = std::ranges::any_of(done->items, [](const auto& item) { return item.code == ec::precondition_failed; });
+    if (!changed) co_return operation_id(c);
+    auto newer = co_await open(c, in.name, true);
+    if (!newer) co_return newer.error();
+    in = std::move(*newer);
+  }
+  co_return failure(ec::conflict, "The points keep changing");
+}
+
+reply<std::uint64_t> update_vectors(context& c, const open_collection& in, const std::vector<update_point_op>& asked) {
+  auto finding = c.db.read_disk(c.scope, [&] { return updates_of_stored_points(*in.reader, asked); });
+  auto ops = co_await std::move(finding);
+  if (!ops) co_return ops.error();
+  auto command = command_of(c);
+  std::vector<std::string> ids;
+  for (auto& op : *ops) {
+    ids.push_back(op.id);
+    command->ops.emplace_back(std::move(op));
+  }
+  auto done = co_await c.db.write(c.scope, in.name, std::move(command));
+  if (!done) co_return done.error();
+  for (std::size_t i = 0; i < done->items.size() && i < ids.size(); ++i)
+    if (done->items[i].code == ec::vector_not_found) co_return no_point(ids[i]);
+  if (auto failed = first_failure(*done)) co_return *failed;
+  co_return operation_id(c);
+}
+
+}  // namespace waggle::ops

@@ -1,27 +1,39 @@
 #pragma once
-// Which points a write is about: those of a list, or those that a filter matches now. On the connection's thread.
+// The writes that go with queries.hpp: to the points of a list, or to those that a filter matches now.
 #include <string>
 #include <vector>
 
-#include "net/qdrant/envelope.hpp"
+#include "actors/operations/queries.hpp"
 #include "storage/payload/filter.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 /// {points: [id]} or {filter}.
 struct target {
   bool by_filter = false;
   std::vector<std::string> ids;
   filter accept;
-
-  /// A body that says neither is refused, and so is one that says both.
-  static result<target> parse(const json_value& body, const open_collection& in);
 };
 
 struct target_points {
   std::vector<std::string> ids;  ///< as stored, each once
   std::vector<seq_no> versions;  ///< that the filter matched; none for a list
 };
-reply<target_points> find_points(handler_context& c, const open_collection& in, target wanted);
+reply<target_points> find_points(context& c, const open_collection& in, const target& wanted);
 
-}  // namespace waggle::qdrant
+/// Its first refusal is that of the whole request.
+using row_check = std::function<result<void>(const row_fields&)>;
+result<target_points> matching_points(shard_view::views views, const filter& accept, std::size_t limit,
+                                      const row_check& check = nullptr);
+
+/// These return the operation id. Vectors have passed `open_collection::check_dimension`; a filter needs views.
+reply<std::uint64_t> upsert(context& c, const open_collection& in, std::vector<point> points);
+reply<std::uint64_t> update_vectors(context& c, const open_collection& in, const std::vector<update_point_op>& asked);
+/// Reopens `in` and repeats while matching points change.
+reply<std::uint64_t> delete_points(context& c, open_collection& in, const target& wanted);
+using payload_change = std::function<result<std::string>(std::string_view payload)>;
+/// `overwrites`: the new payload of a chunked text may omit its content.
+reply<std::uint64_t> change_payloads(context& c, const open_collection& in, const target& wanted, bool overwrites,
+                                     const payload_change& changed);
+
+}  // namespace waggle::ops

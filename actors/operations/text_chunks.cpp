@@ -5,8 +5,9 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
+#include "storage/text/chunking.hpp"
 
-namespace waggle::rest {
+namespace waggle::ops {
 namespace {
 
 constexpr std::array<std::string_view, 4> chunk_members{"content", "chunk_index", "parent_id", "overlap_bytes"};
@@ -47,6 +48,46 @@ std::string joined_content(std::span<const point_record> chunks) {
     if (std::uint64_t stated = 0; payload["overlap_bytes"].get_uint64(stated)) bound = stated;
   }
   return text;
+}
+
+/// The metadata's members, to be spliced behind our own; ours win, and its `parent_id` and `chunk_index` get the prefix `source_`.
+void append_members(std::string& payload, std::string_view metadata, std::initializer_list<std::string_view> own) {
+  if (metadata.size() <= 2) return;
+  json_parser parser;
+  const auto parsed = parser.parse(metadata);
+  if (!parsed) return;
+  for (const auto member : parsed->as_object()) {
+    bool taken = false;
+    for (const auto name : own) taken |= member.key == name;
+    if (taken && member.key != "parent_id" && member.key != "chunk_index") continue;
+    payload += ',';
+    append_json_string(payload, (taken ? "source_" : "") + std::string(member.key));
+    payload += ':';
+    json_value(member.value).append_text(payload);
+  }
+}
+
+std::string text_payload(const text_item& item) {
+  std::string payload = "{\"content\":";
+  append_json_string(payload, item.text);
+  append_members(payload, item.metadata, {"content"});
+  payload += '}';
+  return payload;
+}
+
+std::string chunk_payload(const text_item& item, std::string_view chunk, std::size_t n, std::optional<std::size_t> overlap) {
+  std::string payload = "{\"content\":";
+  append_json_string(payload, chunk);
+  payload += ",\"file_path\":";
+  append_json_string(payload, item.file_path);
+  payload += ",\"chunk_index\":";
+  append_number(payload, static_cast<std::uint64_t>(n));
+  payload += ",\"parent_id\":";
+  append_json_string(payload, item.id);
+  if (overlap) payload += ",\"overlap_bytes\":" + std::to_string(*overlap);
+  append_members(payload, item.metadata, {"content", "file_path", "chunk_index", "parent_id", "overlap_bytes"});
+  payload += '}';
+  return payload;
 }
 
 }  // namespace
@@ -104,4 +145,33 @@ std::string with_chunk_members(std::string_view stored, std::string_view payload
   return text;
 }
 
-}  // namespace waggle::rest
+result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_t& room) {
+  const auto keep = [&](std::string id, std::string payload) -> result<void> {
+    if (payload.size() > payload_bytes_max)
+      return failure(ec::payload_too_large, "The payload is larger than limits.max_payload_kb");
+    auto parsed = point_id::parse(id);
+    if (!parsed) return parsed.error();
+    point p;
+    p.id = point_id::trusted(std::move(id), item.integer_id && !item.chunked);
+    p.payload = std::move(payload);
+    p.expires_ms = item.expires_ms;
+    item.points.push_back(std::move(p));
+    return {};
+  };
+  item.chunked = item.auto_chunk && item.text.size() > item.chunk_size;
+  if (!item.chunked) return keep(item.id, text_payload(item));
+  const auto chunks = chunk_text(item.text, item.chunk_size, item.chunk_overlap);
+  std::size_t bytes = chunks.size() * (item.metadata.size() + item.file_path.size() + 2 * item.id.size());
+  for (const auto chunk : chunks) bytes += chunk.size();
+  if (bytes > room) return failure(ec::payload_too_large, "The chunks, each with its metadata, are more than one write may have");
+  room -= bytes;
+  const auto overlaps = overlap_bounds(chunks);
+  std::size_t n = 0;
+  for (const auto chunk : chunks) {
+    if (auto kept = keep(item.id + "#" + std::to_string(n), chunk_payload(item, chunk, n, overlaps[n])); !kept) return kept;
+    ++n;
+  }
+  return {};
+}
+
+}  // namespace waggle::ops

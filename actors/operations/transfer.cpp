@@ -4,15 +4,13 @@
 #include <set>
 
 #include "actors/operations/chunked_texts.hpp"
-#include "actors/operations/growth.hpp"
-#include "net/rest/handlers.hpp"
-#include "actors/operations/write_support.hpp"
+#include "actors/operations/points.hpp"
 
-namespace waggle::rest {
+namespace waggle::ops {
 namespace {
 struct transfer_wish {
   std::string source, destination;
-  std::shared_ptr<const collection_reader> from;
+  reader_ptr from;
   std::vector<std::string> ids;
   bool remove = false;
   bool repeated = false;  ///< the outcome is that of an earlier try, so the destination may have newer data
@@ -20,7 +18,7 @@ struct transfer_wish {
 using codes = std::vector<ec>;  ///< by id
 
 /// Both are in one group: one entry.
-database::reply<codes> in_one_entry(handler_context& c, transfer_wish& wish) {
+reply<codes> in_one_entry(context& c, transfer_wish& wish) {
   operation copy = copy_points_op{wish.from->record().id, shard_id{}, wish.ids, wish.remove};
   auto command = command_of(c, std::move(copy));
   command->source_shards = wish.from->record().config.shard_count;
@@ -34,7 +32,7 @@ database::reply<codes> in_one_entry(handler_context& c, transfer_wish& wish) {
 
 using points_by_id = std::map<std::string, point_record>;
 
-database::reply<points_by_id> read_points(handler_context& c, const collection_reader& from, const std::vector<std::string>& ids) {
+reply<points_by_id> read_points(context& c, const collection_reader& from, const std::vector<std::string>& ids) {
   constexpr std::uint64_t bytes_max = 32u << 20;
   points_by_id all;
   auto reading = c.db.read_disk(c.scope, [&] {
@@ -51,7 +49,7 @@ database::reply<points_by_id> read_points(handler_context& c, const collection_r
 }
 
 /// Deletes at the source what the destination is seen to have: a repeated request has written nothing anew. What stays gets its reason in `by_id`.
-database::reply<void> remove_arrived(handler_context& c, const transfer_wish& wish, const points_by_id& read, std::map<std::string, ec>& by_id) {
+reply<void> remove_arrived(context& c, const transfer_wish& wish, const points_by_id& read, std::map<std::string, ec>& by_id) {
   const auto to = co_await c.db.open(c.scope, wish.destination, false);
   if (!to) co_return to.error();
   std::vector<std::string> ids;
@@ -82,7 +80,7 @@ database::reply<void> remove_arrived(handler_context& c, const transfer_wish& wi
 }
 
 /// One of them is spread over groups: a point is read, written, and then deleted unless it has changed.
-database::reply<codes> step_by_step(handler_context& c, transfer_wish& wish) {
+reply<codes> step_by_step(context& c, transfer_wish& wish) {
   const auto read = co_await read_points(c, *wish.from, wish.ids);
   if (!read) co_return read.error();
   auto command = command_of(c, upsert_points_op{});
@@ -149,7 +147,7 @@ result<std::vector<transfer_item>> plan_transfer(const std::vector<std::string>&
 }
 
 /// One code per item. What an item replaces is deleted only after it has arrived, and only if it is unchanged.
-database::reply<codes> finish_transfer(handler_context& c, const transfer_wish& wish, const std::vector<transfer_item>& items, const codes& by_point) {
+reply<codes> finish_transfer(context& c, const transfer_wish& wish, const std::vector<transfer_item>& items, const codes& by_point) {
   codes by_item;
   auto removal = std::make_shared<write_command>();
   for (const auto& item : items) {
@@ -163,14 +161,10 @@ database::reply<codes> finish_transfer(handler_context& c, const transfer_wish& 
   co_return by_item;
 }
 
-answer transfer(handler_context& c, bool remove) {
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  decoder fields(body->root());
-  transfer_wish wish{c.scope.path_value(0), fields.text({"destination"}), nullptr, {}, remove};
-  const auto list = fields.array({"ids"});
-  if (fields.failed()) co_return fields.fault();
-  if (auto fits = batch_fits(c, list, "ids"); !fits) co_return fits.error();
+}  // namespace
+
+reply<codes> transfer(context& c, const std::string& source, const std::string& destination, const result<std::vector<std::string>>& ids, bool remove) {
+  transfer_wish wish{source, destination, nullptr, {}, remove};
   auto from = co_await c.db.open(c.scope, wish.source, false);
   if (!from) co_return from.error();
   wish.from = *from;
@@ -178,13 +172,8 @@ answer transfer(handler_context& c, bool remove) {
   if (!to) co_return to.error();
   if ((*from)->record().id == (*to)->record().id)
     co_return failure::validation("destination", "must be another collection");
-  std::vector<std::string> ids;
-  for (const auto element : list.as_array()) {
-    auto id = read_id(json_value(element), "ids");
-    if (!id) co_return id.error();
-    ids.push_back(id->str());
-  }
-  auto planning = c.db.read_disk(c.scope, [&] { return plan_transfer(ids, **to, wish); });
+  if (!ids) co_return ids.error();
+  auto planning = c.db.read_disk(c.scope, [&] { return plan_transfer(*ids, **to, wish); });
   const auto items = co_await std::move(planning);
   if (!items) co_return items.error();
   const bool at_home = !(*from)->record().spread && !(*to)->record().spread;
@@ -195,32 +184,7 @@ answer transfer(handler_context& c, bool remove) {
     if (to && (*to)->record().spread) done = co_await step_by_step(c, wish);  // since just now
   }
   if (!done) co_return done.error();
-  done = co_await finish_transfer(c, wish, *items, *done);
-  if (!done) co_return done.error();
-  std::string rows;
-  json_writer w(rows);
-  std::size_t moved = 0;
-  w.begin_array();
-  for (std::size_t i = 0; i < ids.size() && i < done->size(); ++i) {
-    const auto code = (*done)[i];
-    moved += code == ec::ok;
-    w.begin_object().member("id", ids[i]);
-    w.member("status", code == ec::ok                  ? "ok"
-                       : code == ec::vector_not_found ? "missing_in_src"
-                                                      : "dst_insert_failed");
-    if (code != ec::ok) w.member("error", info(code).text);
-    w.end_object();
-  }
-  w.end_array();
-  std::string out;
-  json_writer(out).begin_object().member("src", wish.source).member("dst", wish.destination).member("requested", ids.size())
-      .member(remove ? "moved" : "copied", moved).member("failed", ids.size() - moved).member_raw("results", rows)
-      .end_object();
-  co_return json_response(std::move(out));
+  co_return co_await finish_transfer(c, wish, *items, *done);
 }
-}  // namespace
 
-answer move_vectors(handler_context& c) { return transfer(c, true); }
-answer copy_vectors(handler_context& c) { return transfer(c, false); }
-
-}  // namespace waggle::rest
+}  // namespace waggle::ops

@@ -8,7 +8,7 @@
 #include "actors/operations/write_support.hpp"
 #include "storage/payload/uuid.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 namespace {
 
 /// By canonical UUID. The order of the spellings is fixed, so that concurrent upserts choose the same one.
@@ -65,7 +65,7 @@ result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader
   std::vector<std::string> absent;
   for (const auto& [uuid, spellings] : wanted)
     if (!stored->contains(uuid)) absent.insert(absent.end(), spellings.begin(), spellings.end());
-  const auto texts = rest::texts_among(reader, absent);
+  const auto texts = texts_among(reader, absent);
   if (!texts) return texts.error();
   for (const auto& [id, chunks] : *texts) (*stored)[canonical_uuid(id).value_or(id)].push_back(id);
 
@@ -79,7 +79,7 @@ result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader
   return all;
 }
 
-reply<std::vector<std::string>> assign_stored_ids(handler_context& c, const open_collection& in,
+reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collection& in,
                                                   std::vector<point*> points) {
   std::erase_if(points, [](const point* p) { return !canonical_uuid(p->id.str()); });
   if (points.empty()) co_return std::vector<std::string>();
@@ -103,7 +103,7 @@ reply<std::vector<std::string>> assign_stored_ids(handler_context& c, const open
   co_return co_await std::move(work);
 }
 
-reply<void> delete_duplicates(handler_context& c, const open_collection& in, const std::vector<std::string>& uuids) {
+reply<void> delete_duplicates(context& c, const open_collection& in, const std::vector<std::string>& uuids) {
   if (uuids.empty()) co_return result<void>();
   auto finding = c.db.read_disk(c.scope, [&] {
     spellings_by_uuid wanted;
@@ -116,12 +116,11 @@ reply<void> delete_duplicates(handler_context& c, const open_collection& in, con
   for (const auto& [uuid, spellings] : *stored)
     duplicates.ids.insert(duplicates.ids.end(), spellings.begin() + 1, spellings.end());
   if (duplicates.ids.empty()) co_return result<void>();
-  auto command = rest::command_of(c, std::move(duplicates));
-  if (!command->request_key.empty()) command->request_key += "\nduplicates";
-  const auto deleted = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
+  auto command = command_of(c, std::move(duplicates), "duplicates");
+  const auto deleted = co_await c.db.write(c.scope, in.name, std::move(command));
   if (!deleted) co_return deleted.error();
-  if (auto refused = rest::first_refusal(*deleted)) co_return *refused;
+  if (auto refused = first_refusal(*deleted)) co_return *refused;
   co_return result<void>();
 }
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

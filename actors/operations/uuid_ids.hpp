@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "net/qdrant/envelope.hpp"
+#include "actors/operations/queries.hpp"
 
-namespace waggle::qdrant {
+namespace waggle::ops {
 
 /// For each id, the spellings under which a point or chunked text is stored; the requested one comes first if it is
 /// among them. An id that is no UUID, or is not stored, stands for itself.
@@ -15,11 +15,11 @@ result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader
 
 /// Gives each point with a UUID the id to upsert it under: a stored spelling, or else its own. Returns the UUIDs as the
 /// client spelled them.
-reply<std::vector<std::string>> assign_stored_ids(handler_context& c, const open_collection& in,
+reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collection& in,
                                                   std::vector<point*> points);
 
 /// Leaves one point for each of `uuids`. Called after an upsert, so that a refused one deletes nothing, and so that one
 /// of two concurrent upserts under different spellings sees both.
-reply<void> delete_duplicates(handler_context& c, const open_collection& in, const std::vector<std::string>& uuids);
+reply<void> delete_duplicates(context& c, const open_collection& in, const std::vector<std::string>& uuids);
 
-}  // namespace waggle::qdrant
+}  // namespace waggle::ops

@@ -4,41 +4,20 @@
 #include <cmath>
 
 #include "actors/client/refusal.hpp"
-#include "actors/cluster/membership.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
-#include "actors/operations/growth.hpp"
-#include "net/rest/node_state.hpp"
-#include "net/rest/route_caller.hpp"
+#include "storage/json/decoder.hpp"
 
-namespace waggle::rest {
-
-result<std::string> collection_of(handler_context& c, json_value root) {
-  if (!root.is_object()) return failure::validation("body", "must be a JSON object");
-  const auto named = root["collection"];
-  std::string text;
-  if (named.is_string())
-    text = named.as_string();
-  else if (!named.missing())
-    return failure::validation("collection", "must be a string");
-  else if (const auto header = c.http().header("x-waggle-collection"))
-    text = *header;
-  else
-    return failure::validation("collection", "is required");
-  if (read_canonical_name(text) && !c.scope.who().standalone()) return c.scope.bare_name(text);
-  auto name = collection_name::parse(text);
-  if (!name) return name.error();
-  return name->str();
-}
+namespace waggle::ops {
 
 namespace {
-result<collection_config> default_config(handler_context& c, const std::string& name, std::size_t dimension) {
+result<collection_config> default_config(context& c, const std::string& name, std::size_t dimension) {
   const auto& defaults = c.config.collections;
   collection_config config;
   config.name = name;
   if (dimension < 1 || dimension > limits::dimension_max) return failure(ec::invalid_dimension);
   config.dimension = static_cast<std::uint32_t>(dimension);
-  config.measure = parse_metric(defaults.metric).value_or(metric::cosine);
+  config.measure = rest::parse_metric(defaults.metric).value_or(metric::cosine);
   config.embedding_provider = defaults.embedding_provider;
   config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};
   config.quantization = defaults.quantization;
@@ -47,14 +26,11 @@ result<collection_config> default_config(handler_context& c, const std::string& 
 }
 
 /// Whoever may not make collections doesn't make one by writing to it.
-bool may_create(handler_context& c) {
-  static const auto* const to = match_route("POST", {"collections"}).found;
-  return c.routes.admit(*c.who, *to).has_value();
-}
+bool may_create(context& c) { return c.checks.authorize(*c.who, 'C', "create_collection").has_value(); }
 }  // namespace
 
-boost::asio::awaitable<result<std::shared_ptr<const collection_reader>>> open_or_create(
-    handler_context& c, std::string name, std::vector<const point*> coming) {
+reply<reader_ptr> open_or_create(
+    context& c, std::string name, std::vector<const point*> coming) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (reader || reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader;
   auto valid = collection_name::parse(name);
@@ -69,7 +45,7 @@ boost::asio::awaitable<result<std::shared_ptr<const collection_reader>>> open_or
   co_return co_await c.db.open(c.scope, std::move(name), false);
 }
 
-boost::asio::awaitable<result<collection_config>> config_or_defaults(handler_context& c, std::string name) {
+reply<collection_config> config_or_defaults(context& c, std::string name) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (reader) co_return (*reader)->record().config;
   if (reader.error().code != ec::collection_not_found) co_return reader.error();
@@ -87,49 +63,57 @@ result<void> check_vector(const collection_config& config, const std::vector<flo
   return {};
 }
 
-result<void> batch_fits(handler_context& c, json_value list, std::string_view field) {
-  if (list.size() <= c.config.limits.batch_items_max) return {};
-  return failure::validation(field, "holds more than " + std::to_string(c.config.limits.batch_items_max) + " items");
-}
-
-result<bool> read_atomic(json_value root) {
-  const auto atomic = root["config"]["atomic"];
-  if (!atomic.missing() && !atomic.is_bool()) return failure::validation("config.atomic", "must be true or false");
-  return atomic.is_bool() && atomic.as_bool();
-}
-
-database::reply<void> check_atomic(handler_context& c, const batch_answer& batch) {
+reply<void> check_atomic(context& c, const std::string& name, const batch_result& batch) {
   for (const auto& item : batch.items)
-    if (item.code != ec::ok) co_return failure::validation("config.atomic", "nothing was written, because item " + std::to_string(item.index) + " is invalid: " + item.error);
-  const auto reader = co_await c.db.open(c.scope, batch.collection, false);
+    if (item.code != ec::ok) co_return failure::validation("config.atomic", "nothing was written, because item " + std::to_string(&item - batch.items.data()) + " is invalid: " + item.error);
+  const auto reader = co_await c.db.open(c.scope, name, false);
   if (batch.items.size() > 1 && reader && (*reader)->record().spread)
-    co_return failure(ec::not_implemented, "config.atomic: the shards of distributed collection '" + batch.collection + "' commit separately; remove it and check each item's status");
+    co_return failure(ec::not_implemented, "config.atomic: the shards of distributed collection '" + name + "' commit separately; remove it and check each item's status");
   co_return result<void>();
 }
 
-result<void> all_know_newest_operations(const handler_context& c, std::uint32_t since) {
-  if (!c.node.members || c.node.members->who_lacks(since) == 0) return {};
+result<void> all_know_newest_operations(const context& c, std::uint32_t since) {
+  if (c.db.all_speak(since)) return {};
   return failure(ec::conflict, "Some node of the cluster runs an earlier version, which does not know this");
 }
 
-std::shared_ptr<write_command> command_of(handler_context& c) {
+std::shared_ptr<write_command> command_of(context& c, std::string_view step) {
   auto command = std::make_shared<write_command>();
   command->request_key = c.scope.request_key();
+  if (!command->request_key.empty() && !step.empty()) command->request_key.append("\n").append(step);
   command->fingerprint = command->request_key.empty() ? 0 : c.scope.fingerprint();
   return command;
 }
-std::shared_ptr<write_command> command_of(handler_context& c, operation op) {
-  auto command = command_of(c);
+std::shared_ptr<write_command> command_of(context& c, operation op, std::string_view step) {
+  auto command = command_of(c, step);
   command->ops.push_back(std::move(op));
   return command;
 }
 
-void set_error(batch_item& row, const failure& f) {
-  row.code = f.code;
-  row.error = f.message;
+void batch_result::accept(std::string id, std::size_t points) {
+  rows.insert(rows.end(), points, items.size());
+  items.push_back({std::move(id)});
 }
 
-std::uint64_t operation_id(const handler_context& c) {
+void batch_result::settle(const write_outcome& outcome) {
+  for (std::size_t i = 0; i < rows.size() && i < outcome.items.size(); ++i) {
+    const auto code = outcome.items[i].code;
+    done += code == ec::ok;
+    if (code == ec::ok) continue;
+    items[rows[i]].code = code;
+    items[rows[i]].error = failure(code).message;
+  }
+}
+
+reply<std::vector<float>> embed_one(context& c, const collection_config& config, std::string text) {
+  std::vector<std::string> texts;
+  texts.push_back(std::move(text));
+  auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(texts), config.dimension);
+  if (!vectors) co_return vectors.error();
+  co_return std::move(vectors->front());
+}
+
+std::uint64_t operation_id(const context& c) {
   if (!c.scope.request_key().empty()) return crc32c(c.scope.request_key());
   const system_clock time;
   static const std::int64_t began_us = 1000 * time.unix_ms() - time.steady_us();
@@ -152,4 +136,4 @@ std::optional<failure> first_failure(const write_outcome& outcome) {
   return std::nullopt;
 }
 
-}  // namespace waggle::rest
+}  // namespace waggle::ops

@@ -1,9 +1,8 @@
 // Further names of collections. They lie in the tenant's catalog, where every route finds them.
+#include "actors/operations/collections.hpp"
 #include "net/qdrant/envelope.hpp"
-#include "actors/operations/notes.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/route_caller.hpp"
-#include "actors/operations/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -52,22 +51,6 @@ result<void> read_action(handler_context& c, const json_value& action, alias_cha
   return {};
 }
 
-answer make_changes(handler_context& c, alias_changes& changes) {
-  if (auto may = rest::all_know_newest_operations(c); !may) co_return may.error();
-  for (const auto& name : changes.known_by) {
-    const auto found = co_await c.db.open(c.scope, name, false);
-    if (!found && found.error().code == ec::collection_not_found) continue;
-    if (!found) co_return found.error();
-    auto command = rest::command_of(c, std::move(changes.op));
-    const auto done = co_await c.db.write(c.scope, name, std::move(command));
-    if (!done) co_return done.error();
-    co_return enveloped(c.http(), "true");
-  }
-  // Nothing that is named is there.
-  if (!changes.only_deletes) co_return failure(ec::collection_not_found, "Collection '" + changes.op.changes.front().collection + "' not found");
-  co_return enveloped(c.http(), "true");
-}
-
 void write_aliases(json_writer& w, const collection_record& record) {
   for (const auto& alias : record.aliases)
     w.begin_object().member("alias_name", alias).member("collection_name", record.config.name).end_object();
@@ -88,9 +71,10 @@ answer change_aliases(handler_context& c) {
   alias_changes changes;
   for (const auto action : actions.as_array())
     if (auto read = read_action(c, json_value(action), changes); !read) co_return read.error();
-  auto done = co_await make_changes(c, changes);
+  auto done = co_await ops::change_aliases(c, changes.op, changes.known_by, changes.only_deletes);
   for (const auto action : changes.actions) c.routes.counted().alias_action(action, done.has_value());
-  co_return done;
+  if (!done) co_return done.error();
+  co_return enveloped(c.http(), "true");
 }
 
 answer list_aliases(handler_context& c) {

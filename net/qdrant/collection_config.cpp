@@ -268,18 +268,6 @@ result<collection_change> read_change(const json_value& json, const collection_c
   return change;
 }
 
-result<void> collection_change::merge_into(collection_notes& notes) const {
-  const auto merge = [](std::string& noted, const json_value& patch) -> result<void> {
-    auto merged = patch.is_object() ? merge_patch(noted.starts_with('{') ? noted : "", patch) : result<std::string>(patch.to_text());
-    if (!merged) return merged.error();
-    noted = std::move(*merged);
-    return {};
-  };
-  for (const auto& [name, patch] : params)
-    if (auto merged = merge(notes.params[name], patch); !merged) return merged;
-  return metadata.missing() ? result<void>() : merge(notes.metadata, metadata);
-}
-
 std::string write_collection_info(const collection_summary& summary, const collection_notes& notes, const collection_state& state) {
   std::string out;
   json_writer w(out);

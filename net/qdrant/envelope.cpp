@@ -5,9 +5,6 @@
 
 #include "base/clock.hpp"
 #include "net/http/error_body.hpp"
-#include "actors/operations/filter_dialect.hpp"
-#include "actors/operations/notes.hpp"
-#include "actors/operations/write_support.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -74,11 +71,6 @@ http_response enveloped(const http_request& request, std::string_view result) {
   return response;
 }
 
-bool all_nodes_know_dialect(const handler_context& c) {
-  constexpr std::uint32_t known_since = 11;  // peer_wire::speaks
-  return rest::all_know_newest_operations(c, known_since).has_value();
-}
-
 result<void> take_options(handler_context& c, request_kind kind, const json_value& body) {
   if (body.present() && !body.is_object()) return failure::validation("body", "must be a JSON object");
   if (auto checked = check_members(body, kind); !checked) return checked;
@@ -113,27 +105,6 @@ http_response written(handler_context& c, const json_value& body, std::uint64_t 
   return enveloped(c.http(), write_result(c, body, operation_id));
 }
 
-filter_context open_collection::filters() const { return qdrant_filter_context(reader->record().notes, shards_know_dialect); }
-
-result<filter> open_collection::read_filter(const json_value& body) const {
-  if (body["filter"].missing()) return filter();
-  return filter::parse(body["filter"], filters());
-}
-
-result<void> open_collection::check_dimension(const std::vector<float>& values) const {
-  return values.size() == config().dimension ? result<void>() : rest::check_vector(config(), values);
-}
-
-reply<open_collection> open(handler_context& c, std::string name, bool views) {
-  auto reader = co_await c.db.open(c.scope, std::move(name), views);
-  if (!reader) co_return reader.error();
-  open_collection opened{std::move(*reader), {}};
-  auto notes = notes_of(opened.reader->record());
-  if (!notes) co_return notes.error();
-  opened.vector = std::move(notes->vector);
-  opened.shards_know_dialect = !opened.reader->record().spread || all_nodes_know_dialect(c);
-  co_return opened;
-}
-reply<open_collection> open(handler_context& c, bool views) { return open(c, c.scope.path_value(0), views); }
+reply<open_collection> open(handler_context& c, bool views) { return ops::open(c, c.scope.path_value(0), views); }
 
 }  // namespace waggle::qdrant

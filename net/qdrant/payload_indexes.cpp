@@ -1,8 +1,8 @@
 // Creates and deletes payload indexes.
 #include <algorithm>
 
+#include "actors/operations/collections.hpp"
 #include "net/qdrant/envelope.hpp"
-#include "actors/operations/notes.hpp"
 #include "storage/payload/declared_index.hpp"
 #include "storage/payload/path.hpp"
 #include "storage/text/field_analyzer.hpp"
@@ -48,7 +48,7 @@ answer create_index(handler_context& c) {
     notes.indexes[key] = *schema;
     return {};
   };
-  const auto changed = co_await change_notes(c, std::move(change));
+  const auto changed = co_await ops::change_notes(c, c.scope.path_value(0), std::move(change));
   if (!changed) co_return changed.error();
   co_return written(c, body->root(), *changed);
 }
@@ -59,7 +59,7 @@ answer delete_index(handler_context& c) {
     notes.indexes.erase(c.scope.path_value(1));
     return {};
   };
-  const auto changed = co_await change_notes(c, std::move(change));
+  const auto changed = co_await ops::change_notes(c, c.scope.path_value(0), std::move(change));
   if (!changed) co_return changed.error();
   co_return written(c, {}, *changed);
 }

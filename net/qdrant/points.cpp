@@ -85,9 +85,29 @@ result<std::vector<point>> read_batch(const json_value& batch, const vector_name
 
 }  // namespace
 
-failure unknown_vector(std::string_view field, std::string_view asked, const vector_name& name) {
-  const auto known = name.empty() ? std::string("has no name") : "is named `" + name + "`";
-  return failure::validation(field, "Not existing vector name error: " + std::string(asked) + "; the collection's vector " + known);
+payload_selection read_payload_selection(rest::decoder& fields, bool otherwise) {
+  payload_selection s;
+  const auto asked = fields.member({"with_payload"});
+  const auto take = [&](const json_value& list) {
+    auto keys = read_keys(list, "with_payload");
+    if (!keys) fields.refuse(keys.error());
+    return keys ? std::move(*keys) : std::vector<payload_path>();
+  };
+  if (!asked.present())
+    s.whole = otherwise;
+  else if (asked.is_bool())
+    s.whole = asked.as_bool();
+  else if (asked.is_array())
+    s.only = take(asked);
+  else if (!asked["include"].missing() && asked["exclude"].size() > 0)
+    fields.refuse("with_payload", "has both include and exclude; send one of them");
+  else if (!asked["include"].missing())
+    s.only = take(asked["include"]);
+  else if (asked["exclude"].present())
+    s.whole = true, s.without = take(asked["exclude"]);
+  else
+    fields.refuse("with_payload", "must be true, false, a list of keys, or an object with include or exclude");
+  return s;
 }
 
 selection read_selection(rest::decoder& fields, const vector_name& name, bool with_payload) {

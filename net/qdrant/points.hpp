@@ -5,25 +5,17 @@
 #include <string>
 #include <vector>
 
+#include "actors/operations/query.hpp"
 #include "base/text_out.hpp"
-#include "actors/operations/payload_parts.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/segment/row_source.hpp"
 
 namespace waggle::qdrant {
 
-/// Which parts of a point an answer shows.
-struct selection {
-  payload_selection payload;
-  bool vector = false;
-  std::optional<std::vector<std::string>> vector_names;  ///< of a list; the collection has one at most
-};
+using namespace ops;  // the query model is that of the operations
 
-/// How the collection's vector is called; "" = it has no name.
-using vector_name = std::string;
-/// The collection's vector is called `name`, and `field` asks for another one.
-failure unknown_vector(std::string_view field, std::string_view asked, const vector_name& name);
-
+/// A bool, a list of keys, {include} or {exclude}.
+payload_selection read_payload_selection(rest::decoder& fields, bool otherwise);
 selection read_selection(rest::decoder& fields, const vector_name& name, bool with_payload);
 
 /// A vector as `[…]`, or as {"name": […]} under the collection's own name.
@@ -38,16 +30,5 @@ void write_id(json_writer& w, std::string_view id, bool integer);
 void write_parts(json_writer& w, const row_fields& row, metric measure, const vector_name& name, const selection& show);
 /// A stored point as a row.
 row_fields row_of(const point& p, seq_no seq);
-
-/// Integers ascending, then strings by bytes.
-struct id_place {
-  std::string_view id;
-  bool integer = false;
-  bool operator<(const id_place& other) const {
-    if (integer != other.integer) return integer;
-    return integer && id.size() != other.id.size() ? id.size() < other.id.size() : id < other.id;
-  }
-};
-inline id_place place_of(const row_fields& row) { return {row.id, row.integer_id}; }
 
 }  // namespace waggle::qdrant

@@ -1,4 +1,4 @@
-#include "actors/operations/query.hpp"
+#include "net/qdrant/query.hpp"
 
 #include "base/limits.hpp"
 
@@ -252,10 +252,5 @@ request_kind kind_of(query_form form) {
 }
 
 result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection) { return reader(collection).read(body, form); }
-
-void each_step(query_step& step, const std::function<void(query_step&)>& f) {
-  for (auto& inner : step.prefetch) each_step(inner, f);
-  f(step);
-}
 
 }  // namespace waggle::qdrant

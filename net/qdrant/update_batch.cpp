@@ -1,7 +1,7 @@
 // Several writes in one request: each is its own route's work, as that route's caller, once all of them are well-formed.
 #include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/write_support.hpp"
 #include "net/qdrant/write_bodies.hpp"
-#include "actors/operations/growth.hpp"
 #include "net/rest/route_caller.hpp"
 
 namespace waggle::qdrant {
@@ -100,11 +100,11 @@ answer update_batch(handler_context& c) {
   };
   // Nothing is done of what the key may not do whole.
   for (const auto& one : operations)
-    if (auto may = c.routes.admit(*c.who, *rest::match_route(one.to->method, segments_of(one)).found); !may) co_return may.error();
+    if (auto may = c.routes.admit(*c.who, *c.routes.table().match(one.to->method, segments_of(one)).found); !may) co_return may.error();
   const auto first = first_points(operations);
   if (const auto assigned = co_await assign_stored_ids(c, *in, first); !assigned) co_return assigned.error();
   std::vector<const point*> coming(first.begin(), first.end());
-  if (const auto room = co_await rest::check_room_for(c, std::move(coming), in->reader); !room) co_return room.error();
+  if (const auto room = co_await ops::check_room_for(c, std::move(coming), in->reader); !room) co_return room.error();
   std::string out;
   json_writer w(out);
   w.begin_array();

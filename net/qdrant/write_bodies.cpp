@@ -1,6 +1,6 @@
 #include "net/qdrant/write_bodies.hpp"
 
-#include "actors/operations/write_support.hpp"
+#include "net/rest/data_request.hpp"
 #include "storage/json/point_request.hpp"
 
 namespace waggle::qdrant {
@@ -54,10 +54,22 @@ result<std::vector<update_point_op>> read_vectors(const handler_context& c, cons
 }
 
 result<target> read_target(const handler_context& c, const json_value& body, const open_collection& in) {
-  auto wanted = target::parse(body, in);
-  if (!wanted) return wanted;
-  if (auto fine = fits(c, wanted->ids.size()); !fine) return fine.error();
-  return wanted;
+  target t;
+  const auto points = body["points"];
+  t.by_filter = !body["filter"].missing();
+  if (t.by_filter == !points.missing()) return failure::validation("points", "must be a list of ids, or else `filter` be given");
+  if (t.by_filter) {
+    auto accept = in.read_filter(body);
+    if (!accept) return accept.error();
+    t.accept = std::move(*accept);
+    return t;
+  }
+  if (!points.is_array()) return failure::validation("points", "must be an array of ids");
+  auto ids = rest::read_ids(points, "points");
+  if (!ids) return ids.error();
+  if (auto fine = fits(c, ids->size()); !fine) return fine.error();
+  t.ids = std::move(*ids);
+  return t;
 }
 
 result<payload_part> read_payload_part(const json_value& body) {

@@ -5,14 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "net/qdrant/envelope.hpp"
 #include "actors/operations/targets.hpp"
+#include "net/qdrant/envelope.hpp"
 
 namespace waggle::qdrant {
 
 result<std::vector<point>> read_upsert(const handler_context& c, const json_value& body, const open_collection& in);
 result<std::vector<update_point_op>> read_vectors(const handler_context& c, const json_value& body, const open_collection& in);
-/// {points} or {filter}
+/// {points} or {filter}. A body that says neither is refused, and so is one that says both.
 result<target> read_target(const handler_context& c, const json_value& body, const open_collection& in);
 
 struct payload_part {

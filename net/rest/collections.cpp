@@ -1,18 +1,12 @@
 // Collections: list, create, read, change, delete, rename, snapshots (contract rest.md §3).
 #include <algorithm>
 
-#include "actors/data/collection_state.hpp"
+#include "actors/operations/collections.hpp"
 #include "base/limits.hpp"
-#include "base/uuid.hpp"
-#include "net/admin/new_owner.hpp"
-#include "actors/operations/growth.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/shapes.hpp"
-#include "net/rest/tenant_services.hpp"
-#include "actors/operations/write_support.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
-#include "storage/payload/declared_index.hpp"
 
 namespace waggle::rest {
 answer list_collections(handler_context& c) {
@@ -38,10 +32,8 @@ answer create_collection_route(handler_context& c) {
   const name_reduction reduce = [&c](std::string_view name) { return c.scope.bare_name(name); };
   auto config = read_config(body->root(), c.config.collections, reduce);
   if (!config) co_return config.error();
-  if (auto known = c.db.providers().check(config->embedding_provider, config->dimension); !known)
-    co_return known.error();
-  if (auto possible = check_replication_factor(config->replication_factor, c.config); !possible) co_return possible.error();
-  auto made = co_await make_collection(c, std::move(*config));
+  ops::wanted_collection wanted{std::move(*config), {}, true};
+  auto made = co_await ops::create_collection(c, wanted);
   if (!made) co_return made.error();
   collection_summary summary;
   summary.record = *made->collection;
@@ -100,8 +92,8 @@ answer update_collection(handler_context& c) {
   if (const auto factor = fields.optional_integer({"write_consistency_factor"}); factor && *factor != config.write_consistency_factor)
     fields.refuse("write_consistency_factor", "can't be changed; send write_concern with each write");
   if (fields.failed()) co_return fields.fault();
-  auto wanted = command_of(c, std::move(op));
-  auto done = co_await c.db.write(c.scope, config.name, std::move(wanted));
+  auto altering = ops::alter_collection(c, config.name, std::move(op));
+  auto done = co_await std::move(altering);
   if (!done) co_return done.error();
   auto summary = co_await c.db.summarize(c.scope, *reader);
   if (!summary) co_return summary.error();
@@ -114,9 +106,7 @@ answer update_collection(handler_context& c) {
 
 answer delete_collection(handler_context& c) {
   const auto name = c.scope.path_value(0);
-  const delete_collection_op op;
-  auto wanted = command_of(c, op);
-  auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  auto done = co_await ops::delete_collection(c, name);
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);
@@ -135,38 +125,11 @@ answer flush_collection(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-namespace {
-/// Those that nobody would miss: an alias shows that one is used, and what snapshots hold can come back.
-database::reply<std::vector<std::string>> empty_names(handler_context& c, const std::vector<collection_summary>& list) {
-  std::vector<std::string> names;
-  for (const auto& one : list) {
-    if (one.counters.points != 0 || !one.record.aliases.empty()) continue;
-    const auto reader = co_await c.db.open(c.scope, one.record.config.name, false);
-    if (!reader) continue;  // deleted since the listing
-    auto work = c.db.read_disk(c.scope, [r = *reader] { return r->snapshots(); });
-    const auto snapshots = co_await std::move(work);
-    if (!snapshots) co_return snapshots.error();
-    if (snapshots->empty()) names.push_back(one.record.config.name);
-  }
-  co_return names;
-}
-void write_names(json_writer& w, const std::vector<std::string>& names) {
-  w.key("collections").begin_array();
-  for (const auto& name : names) w.value(name);
-  w.end_array();
-}
-}  // namespace
-
 answer list_empty_collections(handler_context& c) {
-  auto list = co_await c.db.list(c.scope);
-  if (!list) co_return list.error();
-  const auto names = co_await empty_names(c, *list);
-  if (!names) co_return names.error();
+  const auto empty = co_await ops::empty_collections(c, false);
+  if (!empty) co_return empty.error();
   std::string out;
-  json_writer w(out);
-  w.begin_object();
-  write_names(w, *names);
-  w.member("count", names->size()).member("total", list->size()).end_object();
+  json_writer(out).begin_object().member("collections", empty->names).member("count", empty->names.size()).member("total", empty->total).end_object();
   co_return json_response(std::move(out));
 }
 
@@ -178,32 +141,16 @@ answer cleanup_empty_collections(handler_context& c) {
       co_return failure::validation(p.name, "is no parameter here; to look only, say dry_run=true");
   const auto dry = c.http().parameter("dry_run").value_or("false");
   if (dry != "true" && dry != "false") co_return failure::validation("dry_run", "must be true or false");
-  auto list = co_await c.db.list(c.scope);
-  if (!list) co_return list.error();
-  const auto names = co_await empty_names(c, *list);
-  if (!names) co_return names.error();
-  std::vector<std::string> removed;
-  delete_collection_op only_empty;
-  only_empty.only_empty = true;
-  for (const auto& name : *names) {
-    if (dry == "false") {
-      auto wanted = command_of(c, only_empty);
-      // One request, one key per collection.
-      if (!wanted->request_key.empty()) wanted->request_key += "\n" + name;
-      auto done = co_await c.db.write(c.scope, name, std::move(wanted));
-      // Someone filled or deleted it since the listing: not empty, not ours to remove.
-      if (!done) continue;
-    }
-    removed.push_back(name);
-  }
+  const auto empty = co_await ops::empty_collections(c, dry == "false");
+  if (!empty) co_return empty.error();
+  const auto& removed = empty->names;
   std::string out;
   json_writer w(out);
   w.begin_object().member("success", true).member("status", "ok");
   w.member("message", std::to_string(removed.size()) + " empty collections " +
                           (dry == "true" ? "would be removed" : "removed"));
   w.member("deleted_count", dry == "true" ? 0 : removed.size()).member("removed", removed.size());
-  write_names(w, removed);
-  w.member("dry_run", dry == "true").end_object();
+  w.member("collections", removed).member("dry_run", dry == "true").end_object();
   co_return json_response(std::move(out));
 }
 
@@ -216,10 +163,8 @@ answer rename_collection(handler_context& c) {
   auto name = collection_name::parse(c.scope.bare_name(text), "new_name");
   if (!name) co_return name.error();
   const auto old_name = c.scope.path_value(0);
-  rename_collection_op op;
-  op.new_name = name->str();
-  auto wanted = command_of(c, std::move(op));
-  auto done = co_await c.db.write(c.scope, old_name, std::move(wanted));
+  auto altering = ops::alter_collection(c, old_name, rename_collection_op{name->str()});
+  auto done = co_await std::move(altering);
   if (!done) co_return done.error();
   std::string out;
   json_writer(out).begin_object().member("old_name", old_name).member("new_name", name->str())
@@ -227,96 +172,38 @@ answer rename_collection(handler_context& c) {
   co_return json_response(std::move(out));
 }
 
-namespace {
-/// A repeated request gets the same one.
-std::string new_id(const handler_context& c) {
-  const auto key = c.scope.request_key();
-  return key.empty() ? new_uuid_v7() : format_uuid(uuid_v5(c.scope.who().tenant().bytes, key));
-}
-
-database::reply<file_figures> files_of(handler_context& c, std::shared_ptr<const collection_reader> reader) {
-  return c.db.compute(c.scope, [reader = std::move(reader)]() -> result<file_figures> { return shard_view::files(reader->views()); });
-}
-}  // namespace
-
 answer reindex_collection(handler_context& c) {
   auto body = co_await read_body(c, true);
   if (!body) co_return body.error();
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
   if (!reader) co_return reader.error();
-  const auto before = (*reader)->record().config.hnsw;
+  auto after = (*reader)->record().config.hnsw;
   decoder fields(body->root());
-  set_index_op op{before};
-  read_hnsw(fields, op.hnsw);
+  read_hnsw(fields, after);
   if (fields.failed()) co_return fields.fault();
-  if (auto known = all_know_newest_operations(c); !known) co_return known.error();
-  const auto after = op.hnsw;
-  const auto files = co_await files_of(c, *reader);
-  if (!files) co_return files.error();
-  // Every replica sees by its segments what is to be built again, also after a restart.
-  auto wanted = command_of(c, std::move(op));
-  const auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(wanted));
-  if (!done) co_return done.error();
-  const bool builds = (after.m != before.m || after.ef_construction != before.ef_construction) && files->graphs > 0;
+  const auto builds = co_await ops::reindex(c, c.scope.path_value(0), **reader, after);
+  if (!builds) co_return builds.error();
   std::string out;
   json_writer w(out);
-  w.begin_object().member("job_id", new_id(c)).member("collection", c.scope.path_value(0)).member("state", builds ? "running" : "completed");
+  w.begin_object().member("job_id", ops::new_id(c)).member("collection", c.scope.path_value(0)).member("state", *builds ? "running" : "completed");
   w.key("params").begin_object().member("m", after.m).member("ef_construction", after.ef_construction);
-  w.member("ef_search", after.ef_search).end_object().member("progress", builds ? 0.0 : 1.0).end_object();
+  w.member("ef_search", after.ef_search).end_object().member("progress", *builds ? 0.0 : 1.0).end_object();
   co_return json_response(std::move(out));
 }
 
 answer reencode_collection(handler_context& c) {
-  constexpr std::uint32_t known_since = 6;  // peer_wire::speaks
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder fields(body->root());
   const auto target = fields.text({"target_encoding"});
-  set_encoding_op op{target == "fp32" ? "none" : target};
-  const auto wanted = encoding_of(op.quantization);
-  if (!wanted || target == "none") fields.refuse("target_encoding", "must be sq8, pq, binary or fp32");
+  const std::string quantization = target == "fp32" ? "none" : target;
+  if (!encoding_of(quantization) || target == "none") fields.refuse("target_encoding", "must be sq8, pq, binary or fp32");
   if (fields.failed()) co_return fields.fault();
-  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), true);
-  if (!reader) co_return reader.error();
-  if (auto known = all_know_newest_operations(c, known_since); !known) co_return known.error();
-  const auto files = co_await files_of(c, *reader);
-  if (!files) co_return files.error();
-  const bool opens = (files->encodings & ~(std::uint64_t{1} << static_cast<unsigned>(*wanted))) != 0;
-  auto command = command_of(c, std::move(op));
-  const auto done = co_await c.db.write(c.scope, c.scope.path_value(0), std::move(command));
-  if (!done) co_return done.error();
+  const auto opens = co_await ops::reencode(c, c.scope.path_value(0), quantization);
+  if (!opens) co_return opens.error();
   std::string out;
-  json_writer(out).begin_object().member("job_id", new_id(c)).member("collection", c.scope.path_value(0))
-      .member("state", opens ? "running" : "completed").member("target_encoding", target).member("progress", opens ? 0.0 : 1.0).end_object();
-  co_return json_response(std::move(out));
-}
-
-answer set_owner(handler_context& c) {
-  if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  decoder fields(body->root());
-  const auto text = fields.text({"owner_id"});
-  if (fields.failed()) co_return fields.fault();
-  const auto owner = read_tenant_id(text);
-  if (!owner) co_return owner.error();
-  if (!c.who->tenant) co_return failure(ec::tenant_required);
-  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
-  if (!reader) co_return reader.error();
-  const auto& record = (*reader)->record();
-  if (record.owner == *owner) co_return failure::validation("owner_id", "is the owner already");
-  if (const auto may = co_await check_new_owner(c, *owner); !may) co_return may.error();
-  if (auto known = all_know_newest_operations(c); !known) co_return known.error();
-  collection_move move;
-  move.source = record.id;
-  move.name = record.config.name;
-  move.owner = *owner;
-  move.from = record.owner;
-  const auto given = co_await c.tenants.migration.hand_over(std::move(move), c.scope.deadline_ms());
-  if (!given) co_return given.error();
-  std::string out;
-  json_writer w(out);
-  write_collection(w, *given);
+  json_writer(out).begin_object().member("job_id", ops::new_id(c)).member("collection", c.scope.path_value(0))
+      .member("state", *opens ? "running" : "completed").member("target_encoding", target).member("progress", *opens ? 0.0 : 1.0).end_object();
   co_return json_response(std::move(out));
 }
 
@@ -326,42 +213,12 @@ void write_snapshot(json_writer& w, const snapshot_record& s, std::string_view c
   w.member("created_at", format_rfc3339(s.created_ms)).member("size_bytes", s.bytes);
   w.member("points", s.points).member("status", "completed").end_object();
 }
-
-database::reply<std::vector<snapshot_record>> snapshots_of(handler_context& c) {
-  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
-  if (!reader) co_return reader.error();
-  auto work = c.db.read_disk(c.scope, [r = *reader] { return r->snapshots(); });
-  co_return co_await std::move(work);
-}
 }  // namespace
 
 answer create_snapshot(handler_context& c) {
-  constexpr std::size_t snapshots_max = 1000;  // those without points count for no quota
-  const auto name = c.scope.path_value(0);
-  const auto id = new_id(c);
-  const auto before = co_await snapshots_of(c);
-  if (before && before->size() >= snapshots_max && std::ranges::count(*before, id, &snapshot_record::id) == 0)
-    co_return failure(ec::conflict, "The collection has 1000 snapshots");
-  create_snapshot_op op;
-  op.snapshot = id;
-  auto wanted = command_of(c, std::move(op));
-  constexpr std::uint32_t keeps_indexes_since = 11;  // peer_wire::speaks
-  if (all_know_newest_operations(c, keeps_indexes_since)) {
-    const auto reader = co_await c.db.open(c.scope, name, false);
-    if (!reader) co_return reader.error();
-    auto schemas = index_schemas_in((*reader)->record().notes);
-    if (!schemas) co_return schemas.error();
-    wanted->ops.emplace_back(snapshot_indexes_op{id, std::move(*schemas)});
-  }
-  auto done = co_await c.db.write(c.scope, name, std::move(wanted));
-  if (!done) co_return done.error();
-  const auto list = co_await snapshots_of(c);
-  if (!list) co_return list.error();
-  const snapshot_record* made = nullptr;
-  for (const auto& s : *list)
-    if (s.id == id) made = &s;
-  // Snapshots go with their collection only: it was deleted since.
-  if (!made) co_return failure(ec::collection_not_found, "Collection '" + name + "' not found");
+  const auto& name = c.scope.path_value(0);
+  const auto made = co_await ops::create_snapshot(c, name);
+  if (!made) co_return made.error();
   std::string out;
   json_writer w(out);
   write_snapshot(w, *made, name);
@@ -371,8 +228,7 @@ answer create_snapshot(handler_context& c) {
 answer list_snapshots(handler_context& c) {
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) co_return reader.error();
-  auto work = c.db.read_disk(c.scope, [r = *reader] { return r->snapshots(); });
-  auto list = co_await std::move(work);
+  auto list = co_await ops::list_snapshots(c, **reader);
   if (!list) co_return list.error();
   const auto& name = (*reader)->record().config.name;
   std::string out;
@@ -385,31 +241,7 @@ answer list_snapshots(handler_context& c) {
 
 answer restore_snapshot(handler_context& c) {
   const auto name = c.scope.path_value(0), id = c.scope.path_value(1);
-  const auto list = co_await snapshots_of(c);
-  if (!list) co_return list.error();
-  const auto snapshot = std::ranges::find(*list, id, &snapshot_record::id);
-  // Of shards in several groups some may have it and others not. Those that have must not go back alone.
-  if (c.scope.reads_elsewhere() && snapshot == list->end()) co_return failure(ec::snapshot_not_found);
-  auto wanted = command_of(c);
-  std::shared_ptr<write_command> afterwards;
-  if (snapshot != list->end() && snapshot->index_schemas) {
-    const auto reader = co_await c.db.open(c.scope, name, false);
-    if (!reader) co_return reader.error();
-    const auto& record = (*reader)->record();
-    const auto notes = with_index_schemas(record.notes, *snapshot->index_schemas);
-    if (!notes) co_return notes.error();
-    // The settings of a distributed collection are in another log than its points.
-    if (record.spread)
-      afterwards = command_of(c, set_notes_op{*notes, record.notes});
-    else if (*notes != record.notes)
-      wanted->ops.emplace_back(set_notes_op{*notes, record.notes});
-  }
-  wanted->ops.emplace_back(restore_snapshot_op{id});
-  auto done = co_await c.db.write(c.scope, name, std::move(wanted));
-  if (done && afterwards) {
-    if (!afterwards->request_key.empty()) afterwards->request_key += "\nindexes";
-    done = co_await c.db.write(c.scope, name, std::move(afterwards));
-  }
+  const auto done = co_await ops::restore_snapshot(c, name, id);
   if (!done) co_return done.error();
   std::string out;
   json_writer(out).begin_object().member("collection", name).member("snapshot_id", id).member("status", "restored")

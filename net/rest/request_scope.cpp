@@ -3,7 +3,6 @@
 #include "base/checksum.hpp"
 #include "net/http/target.hpp"
 #include "net/peers/request_forwarder.hpp"
-#include "net/peers/write_concern.hpp"
 
 namespace waggle {
 

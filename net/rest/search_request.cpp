@@ -16,11 +16,6 @@ result<std::optional<filter>> read_filter(json_value root) {
   return std::optional<filter>(std::move(*parsed));
 }
 
-void bind_vector_name(std::optional<filter>& accept, json_value json, std::string_view notes) {
-  if (!accept || notes.empty()) return;
-  if (const auto name = vector_name_in(notes); !name.empty()) accept = filter::parse(json, &word_tokens, name).value();
-}
-
 std::string read_query_text(decoder& fields, aliases names, bool required) {
   if (const auto given = fields.member(names); given.is_string() && given.as_string().size() > limits::chunk_bytes_max) {
     fields.refuse(fields.used(names), "has more than " + std::to_string(limits::chunk_bytes_max) + " bytes");
@@ -39,8 +34,8 @@ sparse_vector read_query_sparse(decoder& fields) {
   return fields.sparse({"query_sparse"});
 }
 
-search_options read_search_options(decoder& fields, std::size_t limit_max) {
-  search_options o;
+ops::search_options read_search_options(decoder& fields, std::size_t limit_max) {
+  ops::search_options o;
   o.limit = fields.integer({"limit", "k", "top_k"}, std::min(limits::search_limit_default, limit_max), 1, limit_max,
                            true);
   if (const auto t = fields.optional_number({"threshold", "score_threshold", "similarity_threshold"}))

@@ -33,6 +33,8 @@ void write_time(json_writer& w, std::string_view name, std::int64_t unix_ms) {
 }
 
 namespace {
+constexpr std::size_t answer_bytes_max = 256u << 20;
+
 void write_indexing_status(json_writer& w, const collection_summary& c) {
   const auto documents = c.counters.documents;
   w.key("indexing_status").begin_object();
@@ -120,8 +122,9 @@ void write_vector(json_writer& w, const point_record& p, std::string_view collec
   w.member("collection", collection).member("version", p.seq.value).end_object();
 }
 
-void write_result(json_writer& w, const result_row& row, const result_options& options) {
-  w.begin_object().member("id", row.id).member("score", row.score);
+static void write_result(json_writer& w, const search_hit& hit, const ops::result_options& options, bool with_distance) {
+  const auto& row = hit.row;
+  w.begin_object().member("id", row.id).member("score", hit.score);
   if (options.vectors) {
     end_slice_if_over();
     std::string floats;
@@ -135,38 +138,71 @@ void write_result(json_writer& w, const result_row& row, const result_options& o
     if (!options.compact) w.member_raw("metadata", payload);
   }
   // The distance of two vectors may be greater than any 32-bit float.
-  if (row.has_distance) w.member("distance", std::min(row.distance, std::numeric_limits<float>::max()));
-  if (!row.collection.empty()) w.member("collection", row.collection);
+  if (with_distance) w.member("distance", std::min(hit.distance, std::numeric_limits<float>::max()));
   w.end_object();
 }
 
-std::string write_batch(const batch_answer& a) {
+result<void> answer_fits(std::size_t bytes) {
+  if (bytes <= answer_bytes_max) return {};
+  return failure(ec::payload_too_large, "The answer would be larger than 256 MiB; ask for fewer points, or less of them");
+}
+
+result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances) {
+  w.begin_array();
+  for (const auto& hit : hits.hits) {
+    write_result(w, hit, show, distances);
+    if (auto fits = answer_fits(written.size()); !fits) return fits;
+  }
+  w.end_array();
+  return {};
+}
+
+result<std::string> write_search(const ops::search_result& found, const search_answer& a, const ops::result_options& show, std::int64_t duration_us) {
+  const auto& hits = found.hits;
+  std::string out;
+  const std::size_t vector_bytes = show.vectors && !hits.hits.empty() ? hits.hits.front().row.vector.size() * 26 : 0;
+  out.reserve(std::min(answer_bytes_max, 256 + hits.hits.size() * (96 + vector_bytes)));
+  json_writer w(out);
+  w.begin_object().key("results");
+  const bool distances = found.config().measure == metric::euclidean && (a.query_type == "vector" || a.query_type == "file");
+  if (auto fits = write_hits(out, w, hits, show, distances); !fits) return fits.error();
+  w.member("total", hits.hits.size()).member("total_results", hits.hits.size()).member("limit", a.limit);
+  w.member("collection", found.config().name).member("query_type", a.query_type);
+  if (!a.query.empty()) w.member("query", a.query);
+  w.member("duration_ms", static_cast<double>(duration_us) / 1000);
+  if (!a.extra.empty()) {
+    out += ',';
+    out += a.extra;
+  }
+  w.end_object();
+  return out;
+}
+
+std::string write_batch(const ops::batch_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,
+                        std::int64_t duration_ms, std::string_view id_member) {
   const auto failed = static_cast<std::size_t>(
       std::count_if(a.items.begin(), a.items.end(), [](const auto& item) { return item.code != ec::ok; }));
   std::string out;
   json_writer w(out);
-  w.begin_object().member("collection", a.collection).member("success", failed == 0).member("operation", a.operation);
-  w.member("count", a.items.size()).member(a.done_member, a.done).member("failed", failed);
+  w.begin_object().member("collection", collection).member("success", failed == 0).member("operation", operation);
+  w.member("count", a.items.size()).member(done_member, a.done).member("failed", failed);
   w.member("total_operations", a.items.size()).member("successful_operations", a.items.size() - failed);
-  w.member("failed_operations", failed).member("duration_ms", a.duration_ms);
+  w.member("failed_operations", failed).member("duration_ms", duration_ms);
   w.key("errors").begin_array();
   for (const auto& item : a.items)
     if (item.code != ec::ok) w.value(item.error);
   w.end_array();
   w.key("results").begin_array();
   for (const auto& item : a.items) {
-    w.begin_object().member("index", item.index);
-    if (!item.id.empty()) w.member(item.client_id ? "client_id" : "id", item.id);
+    w.begin_object().member("index", static_cast<std::size_t>(&item - a.items.data()));
+    if (!item.id.empty()) w.member(id_member, item.id);
     w.member("status", item.code == ec::ok ? "ok" : "error");
     if (item.code != ec::ok) {
       std::string type(info(item.code).name);
       std::transform(type.begin(), type.end(), type.begin(), [](unsigned char c) { return std::tolower(c); });
       w.member("error", item.error).member("error_type", type);
     }
-    if (!item.extra.empty()) {
-      out += ',';
-      out += item.extra;
-    }
+    if (!item.point_ids.empty()) w.member("vector_ids", item.point_ids).member("vectors_created", item.point_ids.size()).member("chunked", item.chunked);
     w.end_object();
   }
   w.end_array().end_object();

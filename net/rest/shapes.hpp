@@ -4,7 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/data/collection_reader.hpp"
+#include "actors/operations/search.hpp"
+#include "actors/operations/write_support.hpp"
 #include "base/text_out.hpp"
 #include "net/rest/search_request.hpp"
 #include "storage/apply/records.hpp"
@@ -26,35 +27,22 @@ void write_collection(json_writer& w, const collection_summary& c);
 /// V. `version` is the point's sequence number.
 void write_vector(json_writer& w, const point_record& p, std::string_view collection, const std::vector<std::string>& chunk_ids = {});
 
-/// One result row, from wherever it came.
-struct result_row {
-  std::string_view id;
-  float score = 0;
-  bool has_distance = false;
-  float distance = 0;
-  std::span<const float> vector;
-  std::string_view payload;  ///< compact JSON or ""
-  std::string_view collection;  ///< only in multi-collection answers
+/// The SR response body.
+struct search_answer {
+  std::string_view query_type;
+  std::string_view query;  ///< the text, "" = none
+  std::size_t limit = 0;
+  std::string extra;       ///< further members, already JSON, without braces
 };
-void write_result(json_writer& w, const result_row& row, const result_options& options);
+/// PAYLOAD_TOO_LARGE once so many bytes of an answer are written: 256 MiB.
+result<void> answer_fits(std::size_t bytes);
+/// Errors: as `answer_fits`.
+result<std::string> write_search(const ops::search_result& found, const search_answer& answer, const ops::result_options& show, std::int64_t duration_us);
+/// `distances`: also the distance, for hits of a Euclidean vector search. `written` is what `w` writes to. Errors: as `answer_fits`.
+result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances);
 
-/// One item of a batch answer.
-struct batch_item {
-  std::size_t index = 0;
-  std::string id;          ///< "" = none yet
-  bool client_id = false;  ///< write the id as `client_id`
-  ec code = ec::ok;
-  std::string error;
-  std::string extra;  ///< further members, already JSON, without braces
-};
-struct batch_answer {
-  std::string collection;
-  std::string operation;
-  std::string_view done_member = "inserted";  ///< inserted | updated | deleted
-  std::uint64_t done = 0;
-  std::int64_t duration_ms = 0;
-  std::vector<batch_item> items;
-};
-std::string write_batch(const batch_answer& answer);
+/// BR. `done_member`: inserted, updated or deleted. `id_member` names each item's id.
+std::string write_batch(const ops::batch_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,
+                        std::int64_t duration_ms, std::string_view id_member = "id");
 
 }  // namespace waggle::rest

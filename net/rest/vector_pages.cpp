@@ -1,6 +1,7 @@
 // Paging through the points of a collection by id (contract rest.md §5).
 #include <algorithm>
 
+#include "actors/operations/points.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
@@ -8,7 +9,6 @@
 #include "net/rest/search_request.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/payload/filter_context.hpp"
-#include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
 
 namespace waggle::rest {
@@ -43,35 +43,9 @@ result<std::optional<filter>> filter_of(const http_request& http, std::string_vi
   return std::optional<filter>(std::move(*parsed));
 }
 
-point_record record_of(const row_fields& row) {
-  point_record made{row.seq, {}};
-  made.data.id = point_id::trusted(std::string(row.id), row.integer_id);
-  made.data.vector.assign(row.vector.begin(), row.vector.end());
-  made.data.payload = row.payload;
-  made.data.sparse = {{row.sparse.indices.begin(), row.sparse.indices.end()}, {row.sparse.values.begin(), row.sparse.values.end()}};
-  return made;
-}
-
 void write_without_vector(json_writer& w, const point_record& p) {
   w.begin_object().member("id", p.data.id.str()).member("dimension", p.data.vector.size()).member_raw("data", "[]");
   w.member_raw("payload", p.data.payload.empty() ? std::string_view("{}") : p.data.payload).member("version", p.seq.value).end_object();
-}
-
-/// The points that match, as `collection_reader::list` gives all of them.
-point_page matching_page(const collection_reader& reader, const filter& accept, std::size_t limit, std::size_t offset, const std::string& after) {
-  const auto views = reader.views();
-  point_page page;
-  page.total = shard_view::count(views, &accept);
-  const auto skipped = after.empty() ? offset : 0;
-  if (skipped >= page.total) return page;
-  auto found = shard_view::matching(views, &accept, skipped + limit + 1, after);
-  const bool more = found.size() > skipped + limit;
-  if (more) found.pop_back();
-  found.erase(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(std::min(found.size(), skipped)));
-  read_vectors(found);
-  for (const auto& shown : found) page.points.push_back(record_of(shown.row));
-  if (more) page.next_cursor = page.points.back().data.id.str();
-  return page;
 }
 
 }  // namespace
@@ -95,14 +69,7 @@ answer list_vectors(handler_context& c) {
   if (!record.notes.empty()) accept = filter_of(c.http(), record.notes).value();
   const auto after = id_of(record, c.http().parameter("cursor").value_or(""));
   if (!after) co_return after.error();
-  result<point_page> page = point_page();
-  if (*accept) {
-    auto work = c.db.compute(c.scope, [&, r = *reader] { return result<point_page>(matching_page(*r, **accept, limit, skipped, *after)); });
-    page = co_await std::move(work);
-  } else {
-    auto work = c.db.read_disk(c.scope, [&, r = *reader] { return r->list(limit, skipped, *after); });
-    page = co_await std::move(work);
-  }
+  const auto page = co_await ops::list_points(c, **reader, *accept, limit, skipped, *after);
   if (!page) co_return page.error();
   std::string out;
   json_writer w(out);

@@ -97,7 +97,7 @@ void decode_body(const std::string& body) {
   if (const auto points = rest::read_upsert(*root, payload_bytes_max, [](std::size_t n) { return std::to_string(n); })) check_points(*points);
   if (const auto point = rest::read_point(*root, payload_bytes_max)) check_points({*point});
   if (auto text = rest::read_text(*root, {}, payload_bytes_max))
-    if (std::size_t room = 16 * payload_bytes_max; rest::cut_text(*text, payload_bytes_max, room)) check_points(text->points);
+    if (std::size_t room = 16 * payload_bytes_max; ops::cut_text(*text, payload_bytes_max, room)) check_points(text->points);
   rest::decoder fields(*root);
   const auto options = rest::read_search_options(fields, 1000);
   require(options.limit >= 1 && options.limit <= 1000, "search limits are bounded");

@@ -3,10 +3,10 @@
 #include <cmath>
 #include <string>
 
-#include "fuzz.hpp"
 #include "actors/operations/filter_dialect.hpp"
 #include "actors/operations/payload_parts.hpp"
-#include "actors/operations/query.hpp"
+#include "fuzz.hpp"
+#include "net/qdrant/query.hpp"
 #include "storage/payload/payload.hpp"
 
 using namespace waggle;

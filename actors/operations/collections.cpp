@@ -1,0 +1,200 @@
+#include "actors/operations/collections.hpp"
+
+#include <algorithm>
+
+#include "actors/operations/shard_questions.hpp"
+#include "actors/operations/write_support.hpp"
+#include "base/uuid.hpp"
+#include "storage/index/encoding.hpp"
+#include "storage/json/collection_request.hpp"
+#include "storage/payload/declared_index.hpp"
+
+namespace waggle::ops {
+namespace {
+
+reply<file_figures> files_of(context& c, const collection_reader& reader) {
+  return c.db.compute(c.scope, [&reader]() -> result<file_figures> { return shard_view::files(reader.views()); });
+}
+
+reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& name) {
+  auto reader = co_await c.db.open(c.scope, name, false);
+  if (!reader) co_return reader.error();
+  co_return co_await list_snapshots(c, **reader);
+}
+
+}  // namespace
+
+reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
+  auto& config = wanted.config;
+  if (auto fits = c.db.providers().check(config.embedding_provider, config.dimension); !fits) co_return fits.error();
+  if (wanted.strict_replication)
+    if (auto fits = rest::check_replication_factor(config.replication_factor, c.config); !fits) co_return fits.error();
+  auto notes = wanted.notes.text();
+  if (!notes) co_return notes.error();
+  if (!notes->empty())
+    if (auto may = all_know_newest_operations(c); !may) co_return may.error();
+  co_return co_await make_collection(c, std::move(config), {}, std::move(*notes));
+}
+
+reply<write_outcome> delete_collection(context& c, const std::string& name) {
+  return c.db.write(c.scope, name, command_of(c, delete_collection_op{}));
+}
+
+reply<write_outcome> alter_collection(context& c, const std::string& name, operation change, std::string_view step) {
+  constexpr std::uint32_t encodings_since = 6;  // peer_wire::speaks
+  result<void> supported;
+  if (holds_one_of<set_index_op, set_ttl_op>(change)) supported = all_know_newest_operations(c);
+  if (holds_one_of<set_encoding_op>(change)) supported = all_know_newest_operations(c, encodings_since);
+  if (!supported) co_return supported.error();
+  auto command = command_of(c, std::move(change), step);
+  co_return co_await c.db.write(c.scope, name, std::move(command));
+}
+
+reply<void> change_collection(context& c, const std::string& name, const collection_config& now,
+                              const collection_change& wanted) {
+  std::vector<std::pair<operation, std::string_view>> steps;
+  if (wanted.graph != now.hnsw) steps.emplace_back(set_index_op{wanted.graph}, "graph");
+  if (wanted.quantization != now.quantization) steps.emplace_back(set_encoding_op{wanted.quantization}, "encoding");
+  if (const auto factor = wanted.replication_factor)
+    steps.emplace_back(update_collection_op{.replication_factor = static_cast<std::uint32_t>(*factor)}, "factor");
+  for (auto& one : steps) {
+    auto altering = alter_collection(c, name, std::move(one.first), one.second);
+    if (const auto changed = co_await std::move(altering); !changed) co_return changed.error();
+  }
+  if (wanted.params.empty() && wanted.metadata.missing()) co_return result<void>();
+  auto merging = change_notes(c, name, [&wanted](collection_notes& notes) { return wanted.merge_into(notes); });
+  if (const auto merged = co_await std::move(merging); !merged) co_return merged.error();
+  co_return result<void>();
+}
+
+reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after) {
+  const auto& before = reader.record().config.hnsw;
+  const auto files = co_await files_of(c, reader);
+  if (!files) co_return files.error();
+  // Every replica sees by its segments what is to be built again, also after a restart.
+  auto altering = alter_collection(c, name, set_index_op{after});
+  if (const auto done = co_await std::move(altering); !done) co_return done.error();
+  co_return (after.m != before.m || after.ef_construction != before.ef_construction) && files->graphs > 0;
+}
+
+reply<bool> reencode(context& c, const std::string& name, const std::string& quantization) {
+  auto reader = co_await c.db.open(c.scope, name, true);
+  if (!reader) co_return reader.error();
+  const auto files = co_await files_of(c, **reader);
+  if (!files) co_return files.error();
+  auto altering = alter_collection(c, name, set_encoding_op{quantization});
+  if (const auto done = co_await std::move(altering); !done) co_return done.error();
+  co_return (files->encodings & ~(std::uint64_t{1} << static_cast<unsigned>(*encoding_of(quantization)))) != 0;
+}
+
+reply<void> change_aliases(context& c, change_aliases_op& op, const std::vector<std::string>& known_by,
+                           bool only_deletes) {
+  if (auto may = all_know_newest_operations(c); !may) co_return may.error();
+  for (const auto& name : known_by) {
+    const auto found = co_await c.db.open(c.scope, name, false);
+    if (!found && found.error().code == ec::collection_not_found) continue;
+    if (!found) co_return found.error();
+    auto command = command_of(c, std::move(op));
+    const auto done = co_await c.db.write(c.scope, name, std::move(command));
+    if (!done) co_return done.error();
+    co_return result<void>();
+  }
+  // Nothing that is named is there.
+  if (!only_deletes)
+    co_return failure(ec::collection_not_found, "Collection '" + op.changes.front().collection + "' not found");
+  co_return result<void>();
+}
+
+reply<collection_state> inspect_collection(context& c, const collection_reader& reader, const collection_notes& notes) {
+  return c.db.compute(c.scope, [&]() -> result<collection_state> {
+    const auto views = reader.views();
+    std::vector<std::string> keys;
+    for (const auto& [key, schema] : notes.indexes) keys.push_back(key);
+    const auto files = shard_view::files(views);
+    return collection_state{files.rows_in_graphs, files.runs, count_keys(views, keys)};
+  });
+}
+
+reply<empty_list> empty_collections(context& c, bool remove) {
+  const auto list = co_await c.db.list(c.scope);
+  if (!list) co_return list.error();
+  empty_list empty{{}, list->size()};
+  for (const auto& one : *list) {
+    if (one.counters.points != 0 || !one.record.aliases.empty()) continue;
+    const auto reader = co_await c.db.open(c.scope, one.record.config.name, false);
+    if (!reader) continue;  // deleted since the listing
+    const auto snapshots = co_await list_snapshots(c, **reader);
+    if (!snapshots) co_return snapshots.error();
+    if (snapshots->empty()) empty.names.push_back(one.record.config.name);
+  }
+  if (!remove) co_return empty;
+  const auto candidates = std::exchange(empty.names, {});
+  for (const auto& name : candidates) {
+    auto command = command_of(c, delete_collection_op{.only_empty = true}, name);
+    // Someone may have filled or deleted it since the listing: not empty, not ours to remove.
+    if (const auto done = co_await c.db.write(c.scope, name, std::move(command)); done) empty.names.push_back(name);
+  }
+  co_return empty;
+}
+
+std::string new_id(const context& c) {
+  const auto key = c.scope.request_key();
+  return key.empty() ? new_uuid_v7() : format_uuid(uuid_v5(c.scope.who().tenant().bytes, key));
+}
+
+reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_reader& reader) {
+  return c.db.read_disk(c.scope, [&reader] { return reader.snapshots(); });
+}
+
+reply<snapshot_record> create_snapshot(context& c, const std::string& name) {
+  constexpr std::size_t snapshots_max = 1000;  // those without points count for no quota
+  const auto id = new_id(c);
+  const auto before = co_await snapshots_of(c, name);
+  if (before && before->size() >= snapshots_max && std::ranges::count(*before, id, &snapshot_record::id) == 0)
+    co_return failure(ec::conflict, "The collection has 1000 snapshots");
+  auto wanted = command_of(c, create_snapshot_op{.snapshot = id});
+  constexpr std::uint32_t keeps_indexes_since = 11;  // peer_wire::speaks
+  if (all_know_newest_operations(c, keeps_indexes_since)) {
+    const auto reader = co_await c.db.open(c.scope, name, false);
+    if (!reader) co_return reader.error();
+    auto schemas = index_schemas_in((*reader)->record().notes);
+    if (!schemas) co_return schemas.error();
+    wanted->ops.emplace_back(snapshot_indexes_op{id, std::move(*schemas)});
+  }
+  auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  if (!done) co_return done.error();
+  const auto list = co_await snapshots_of(c, name);
+  if (!list) co_return list.error();
+  const auto made = std::ranges::find(*list, id, &snapshot_record::id);
+  // Snapshots go with their collection only: it was deleted since.
+  if (made == list->end()) co_return failure(ec::collection_not_found, "Collection '" + name + "' not found");
+  co_return *made;
+}
+
+reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id) {
+  const auto list = co_await snapshots_of(c, name);
+  if (!list) co_return list.error();
+  const auto snapshot = std::ranges::find(*list, id, &snapshot_record::id);
+  // Of shards in several groups some may have it and others not. Those that have must not go back alone.
+  if (c.scope.reads_elsewhere() && snapshot == list->end()) co_return failure(ec::snapshot_not_found);
+  auto wanted = command_of(c);
+  std::shared_ptr<write_command> afterwards;
+  if (snapshot != list->end() && snapshot->index_schemas) {
+    const auto reader = co_await c.db.open(c.scope, name, false);
+    if (!reader) co_return reader.error();
+    const auto& record = (*reader)->record();
+    const auto notes = with_index_schemas(record.notes, *snapshot->index_schemas);
+    if (!notes) co_return notes.error();
+    // The settings of a distributed collection are in another log than its points.
+    if (record.spread)
+      afterwards = command_of(c, set_notes_op{*notes, record.notes}, "indexes");
+    else if (*notes != record.notes)
+      wanted->ops.emplace_back(set_notes_op{*notes, record.notes});
+  }
+  wanted->ops.emplace_back(restore_snapshot_op{id});
+  auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  if (done && afterwards) done = co_await c.db.write(c.scope, name, std::move(afterwards));
+  co_return done;
+}
+
+}  // namespace waggle::ops

@@ -1,0 +1,78 @@
+#pragma once
+// Collection management. Listing, summaries and flushes are `database::list`, `summarize` and `flush`.
+#include <map>
+
+#include "actors/operations/context.hpp"
+#include "actors/operations/query.hpp"
+
+namespace waggle::ops {
+
+/// What a collection has beside its configuration; stored with it as JSON.
+struct collection_notes {
+  vector_name vector;
+  std::map<std::string, std::string>
+      params;  ///< JSON of what was asked for and has no other place, by name: hnsw_config, on_disk_payload, …
+  std::string metadata;                        ///< JSON object, or ""
+  std::map<std::string, std::string> indexes;  ///< JSON of the schema, by key
+
+  /// "" when there is nothing to keep. VALIDATION_ERROR: it could not be read again.
+  result<std::string> text() const;
+};
+result<collection_notes> notes_of(const collection_record& record);
+
+/// Returns the operation id. `change` is called again when another request has changed the notes meanwhile.
+reply<std::uint64_t> change_notes(context& c, const std::string& name,
+                                  std::function<result<void>(collection_notes&)> change);
+
+struct wanted_collection {
+  collection_config config;
+  collection_notes notes;
+  bool strict_replication = false;  ///< refuses a replication factor above the cluster's
+};
+reply<write_outcome> create_collection(context& c, wanted_collection& wanted);
+reply<write_outcome> delete_collection(context& c, const std::string& name);
+/// One change of name, settings, TTL, index or encoding, if every node supports it. `step`: see `command_of`.
+reply<write_outcome> alter_collection(context& c, const std::string& name, operation change,
+                                      std::string_view step = {});
+
+/// Several changes. Each is a write of its own.
+struct collection_change {
+  hnsw_params graph;
+  std::string quantization;
+  std::optional<std::uint64_t> replication_factor;
+  std::map<std::string, json_value> params;  ///< to merge into those of the notes
+  json_value metadata;
+
+  result<void> merge_into(collection_notes& notes) const;
+};
+reply<void> change_collection(context& c, const std::string& name, const collection_config& now,
+                              const collection_change& wanted);
+/// Both return whether segments will be rebuilt. `reader` has views; `quantization` is a valid name.
+reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after);
+reply<bool> reencode(context& c, const std::string& name, const std::string& quantization);
+/// All or none. `known_by`: names under which an affected collection may exist.
+reply<void> change_aliases(context& c, change_aliases_op& op, const std::vector<std::string>& known_by,
+                           bool only_deletes);
+
+/// What is known of a collection beside its records.
+struct collection_state {
+  std::uint64_t indexed_points = 0;  ///< in graphs
+  std::uint64_t segments = 0;
+  std::map<std::string, std::uint64_t> points_with;  ///< by indexed key
+};
+reply<collection_state> inspect_collection(context& c, const collection_reader& reader, const collection_notes& notes);
+
+struct empty_list {
+  std::vector<std::string> names;
+  std::size_t total = 0;  ///< of all collections
+};
+/// Those that nobody would miss: an alias shows that one is used, and what snapshots hold can come back.
+reply<empty_list> empty_collections(context& c, bool remove);
+
+/// For a snapshot or a job. A repeated request gets the same one.
+std::string new_id(const context& c);
+reply<snapshot_record> create_snapshot(context& c, const std::string& name);
+reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_reader& reader);
+reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id);
+
+}  // namespace waggle::ops

@@ -1,0 +1,17 @@
+# Query execution needs no node: a library of its own, for tests and fuzzers.
+query_deps = [json_dep, shard_dep, text_dep]
+query_lib = static_library('waggle_query',
+  custom_target(kwargs: core_unit, output: 'query.unity.cpp', input: [
+    'formula.cpp', 'groups.cpp', 'ordering.cpp', 'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp',
+    'text_chunks.cpp']),
+  include_directories: root_inc, dependencies: query_deps)
+query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
+operations_deps = [query_dep, client_dep, metering_dep, tenancy_dep]
+operations_lib = static_library('waggle_operations',
+  custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
+    'admission.cpp', 'collections.cpp', 'notes.cpp', 'queries.cpp', 'ranking.cpp', 'search.cpp']),
+  custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [
+    'chunked_texts.cpp', 'growth.cpp', 'insert.cpp', 'payload_writes.cpp', 'points.cpp', 'targets.cpp', 'transfer.cpp',
+    'uuid_ids.cpp', 'write_support.cpp']),
+  cpp_args: hot_args, include_directories: root_inc, dependencies: operations_deps)
+operations_dep = declare_dependency(link_with: operations_lib, dependencies: operations_deps)

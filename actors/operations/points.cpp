@@ -1,0 +1,296 @@
+#include "actors/operations/points.hpp"
+
+#include <algorithm>
+
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/search.hpp"
+#include "actors/operations/targets.hpp"
+#include "storage/payload/payload.hpp"
+#include "storage/shard/stored_vectors.hpp"
+
+namespace waggle::ops {
+namespace {
+
+failure no_such_point(const std::string& id) {
+  return failure(ec::vector_not_found, "Vector '" + id + "' not found");
+}
+
+/// Why the write of this one point was refused, if it was.
+result<void> point_status(const result<write_outcome>& outcome, const std::string& id) {
+  if (!outcome) return outcome.error();
+  const auto failed = first_failure(*outcome);
+  if (!failed) return {};
+  return failed->code == ec::vector_not_found ? no_such_point(id) : *failed;
+}
+
+/// The point's payload, and its version as the condition of `op`, which is merged with it.
+reply<std::string> payload_to_merge(context& c, const collection_reader& reader, update_point_op& op) {
+  auto work = c.db.read_disk(c.scope, [&reader, &op] { return reader.get(op.id); });
+  auto old = co_await std::move(work);
+  if (!old) co_return old.error();
+  if (!*old) co_return no_such_point(op.id);
+  if (!op.if_version) op.if_version = (*old)->seq.value;
+  co_return std::move((*old)->data.payload);
+}
+
+result<std::string> with_text(std::string_view payload, std::string_view text, std::size_t payload_max) {
+  std::string patch_text = "{\"content\":";
+  append_json_string(patch_text, text);
+  patch_text += '}';
+  json_parser parser;
+  auto patch = parser.parse(patch_text);
+  if (!patch) return patch.error();
+  return merge_set(payload, *patch, payload_max);
+}
+
+/// A point that was read may be sent back with its sparse vector, but no update changes that.
+reply<void> check_same_sparse(context& c, const collection_reader& reader, const std::string& id, const sparse_vector& sparse) {
+  return c.db.read_disk(c.scope, [&]() -> result<void> {
+    const auto stored = get_point_or_text(reader, id);
+    if (!stored) return stored.error();
+    if (*stored && (*stored)->data.sparse != sparse) return failure::validation("sparse", "cannot be updated; insert the point again");
+    return {};
+  });
+}
+
+reply<chunks_by_text> find_texts(context& c, const collection_reader& reader, std::span<const std::string> ids) {
+  return c.db.read_disk(c.scope, [&reader, ids] { return texts_among(reader, ids); });
+}
+
+/// What the operations of an update add to a write.
+struct update_size {
+  std::size_t items = 0, bytes = 0;
+};
+update_size size_of_update(const std::vector<operation>& ops) {
+  update_size size;
+  for (const auto& op : ops) {
+    if (const auto* update = std::get_if<update_point_op>(&op)) {
+      ++size.items;
+      size.bytes += (update->payload ? update->payload->size() : 0) + (update->vector ? update->vector->size() * sizeof(float) : 0);
+      continue;
+    }
+    for (const auto& p : std::get<replace_text_op>(op).points) ++size.items, size.bytes += logical_bytes(p);
+  }
+  return size;
+}
+
+/// A text that is cut again may have more chunks than before, so it is written as an insert.
+reply<write_outcome> write_updates(context& c, const std::string& name, std::shared_ptr<write_command> command) {
+  if (std::ranges::any_of(command->ops, holds_one_of<replace_text_op>)) return insert_points(c, name, std::move(command));
+  return c.db.write(c.scope, name, std::move(command));
+}
+
+/// Consumes `update`.
+reply<std::vector<operation>> plan_update(context& c, const collection_reader& reader, point_update& update, bool chunked) {
+  auto& [op, text, sparse, keep_content, invalid] = update;
+  if (invalid) co_return *invalid;
+  const auto payload_max = c.config.limits.payload_bytes_max;
+  if (!sparse.empty())
+    if (const auto same = co_await check_same_sparse(c, reader, op.id, sparse); !same) co_return same.error();
+  if (chunked && op.vector)
+    if (auto fine = check_vector(reader.record().config, *op.vector); !fine) co_return fine.error();
+  if (chunked) co_return co_await plan_text_update(c, reader, op, text);
+  if (!text && op.payload && keep_content) {
+    const auto old = co_await payload_to_merge(c, reader, op);
+    if (!old) co_return old.error();
+    if (const auto kept = text_content(*old); kept && *kept) {
+      auto merged = with_text(*op.payload, **kept, payload_max);
+      if (!merged) co_return merged.error();
+      op.payload = std::move(*merged);
+    }
+  }
+  if (text) {
+    auto base = result<std::string>(op.payload.value_or(""));
+    if (!op.payload) base = co_await payload_to_merge(c, reader, op);
+    if (!base) co_return base.error();
+    auto merged = with_text(*base, *text, payload_max);
+    if (!merged) co_return merged.error();
+    op.payload = std::move(*merged);
+    if (!op.vector) {
+      auto vector = co_await embed_one(c, reader.record().config, *text);
+      if (!vector) co_return vector.error();
+      op.vector = std::move(*vector);
+    }
+  }
+  if (op.vector)
+    if (auto fine = check_vector(reader.record().config, *op.vector); !fine) co_return fine.error();
+  std::vector<operation> ops;
+  ops.emplace_back(std::move(op));
+  co_return ops;
+}
+
+point_record record_of(const row_fields& row) {
+  point_record made{row.seq, {}};
+  made.data.id = point_id::trusted(std::string(row.id), row.integer_id);
+  made.data.vector.assign(row.vector.begin(), row.vector.end());
+  made.data.payload = row.payload;
+  made.data.sparse = {{row.sparse.indices.begin(), row.sparse.indices.end()}, {row.sparse.values.begin(), row.sparse.values.end()}};
+  return made;
+}
+
+/// The points that match, as `collection_reader::list` gives all of them.
+point_page matching_page(const collection_reader& reader, const filter& accept, std::size_t limit, std::size_t offset, const std::string& after) {
+  const auto views = reader.views();
+  point_page page;
+  page.total = shard_view::count(views, &accept);
+  const auto skipped = after.empty() ? offset : 0;
+  if (skipped >= page.total) return page;
+  auto found = shard_view::matching(views, &accept, skipped + limit + 1, after);
+  const bool more = found.size() > skipped + limit;
+  if (more) found.pop_back();
+  found.erase(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(std::min(found.size(), skipped)));
+  read_vectors(found);
+  for (const auto& shown : found) page.points.push_back(record_of(shown.row));
+  if (more) page.next_cursor = page.points.back().data.id.str();
+  return page;
+}
+
+}  // namespace
+
+reply<stored_point> get_point(context& c, const std::string& name, const std::string& id) {
+  auto reader = co_await c.db.open(c.scope, name, false);
+  if (!reader) co_return reader.error();
+  auto work = c.db.read_disk(c.scope, [&]() -> result<stored_point> {
+    std::vector<std::string> chunk_ids;
+    auto found = get_point_or_text(**reader, id, &chunk_ids);
+    if (!found) return found.error();
+    if (!*found) return no_such_point(id);
+    return stored_point{std::move(**found), std::move(chunk_ids)};
+  });
+  co_return co_await std::move(work);
+}
+
+reply<point_page> list_points(context& c, const collection_reader& reader, const std::optional<filter>& accept,
+                              std::size_t limit, std::size_t offset, const std::string& after) {
+  if (!accept) return c.db.read_disk(c.scope, [&, limit, offset] { return reader.list(limit, offset, after); });
+  return c.db.compute(
+      c.scope, [&, limit, offset] { return result<point_page>(matching_page(reader, *accept, limit, offset, after)); });
+}
+
+reply<void> update_point(context& c, const std::string& name, point_update& update) {
+  auto reader = co_await c.db.open(c.scope, name, false);
+  if (!reader) co_return reader.error();
+  const std::vector<std::string> ids(1, update.op.id);
+  const auto texts = co_await find_texts(c, **reader, ids);
+  if (!texts) co_return texts.error();
+  auto planned = co_await plan_update(c, **reader, update, !texts->empty());
+  if (!planned) co_return planned.error();
+  auto command = command_of(c);
+  command->ops = std::move(*planned);
+  const auto done = co_await write_updates(c, name, std::move(command));
+  co_return point_status(done, ids.front());
+}
+
+reply<batch_result> update_points(context& c, const std::string& name, const collection_reader& reader,
+                                  std::vector<point_update>& updates) {
+  std::vector<std::string> ids;
+  for (const auto& update : updates)
+    if (!update.op.id.empty()) ids.push_back(update.op.id);
+  const auto texts = co_await find_texts(c, reader, ids);
+  if (!texts) co_return texts.error();
+  batch_result batch;
+  auto command = command_of(c);
+  std::size_t bytes = 0;  // an update by text has all of the point's payload
+  for (auto& update : updates) {
+    auto id = update.op.id;
+    auto planned = co_await plan_update(c, reader, update, texts->contains(id));
+    if (!planned) {
+      batch.reject(planned.error(), std::move(id));
+      continue;
+    }
+    const auto size = size_of_update(*planned);
+    bytes += size.bytes;
+    if (bytes > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
+    batch.accept(std::move(id), size.items);
+    std::ranges::move(*planned, std::back_inserter(command->ops));
+  }
+  if (batch.rows.empty()) co_return batch;
+  const auto done = co_await write_updates(c, name, std::move(command));
+  if (!done) co_return done.error();
+  batch.settle(*done);
+  co_return batch;
+}
+
+reply<void> set_expiry(context& c, const std::string& name, const std::string& id, std::uint64_t expires_ms) {
+  if (auto known = all_know_newest_operations(c); !known) co_return known.error();
+  const auto reader = co_await c.db.open(c.scope, name, false);
+  if (!reader) co_return reader.error();
+  auto lookup = c.db.read_disk(c.scope, [&] { return expand_texts(**reader, std::span(&id, 1)); });
+  const auto stored = co_await std::move(lookup);
+  if (!stored) co_return stored.error();
+  auto wanted = command_of(c);
+  for (const auto& one : *stored) wanted->ops.emplace_back(set_expiry_op{one, expires_ms});
+  const auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  if (!done) co_return done.error();
+  if (const auto refused = first_failure(*done); refused && refused->code == ec::vector_not_found)
+    co_return no_such_point(id);
+  co_return result<void>();
+}
+
+reply<void> delete_point(context& c, const std::string& name, const std::string& id) {
+  std::vector<std::string> ids(1, id);
+  const auto done = co_await delete_by_ids(c, name, std::move(ids));
+  co_return point_status(done, id);
+}
+
+reply<batch_result> delete_points(context& c, const std::string& name, const std::vector<result<point_id>>& ids,
+                                  bool atomic) {
+  batch_result batch;
+  std::vector<std::string> valid;
+  for (const auto& id : ids) {
+    if (id)
+      batch.accept(valid.emplace_back(id->str()));
+    else
+      batch.reject(id.error());
+  }
+  if (atomic)
+    if (const auto whole = co_await check_atomic(c, name, batch); !whole) co_return whole.error();
+  const auto done = co_await delete_by_ids(c, name, std::move(valid));
+  if (!done) co_return done.error();
+  batch.settle(*done);
+  batch.done = done->deleted;
+  co_return batch;
+}
+
+reply<filtered_result> write_by_filter(context& c, const std::string& name, filtered_write& request) {
+  if (!request.accept || request.accept->matches_all())
+    co_return failure::validation("filter", "must hold at least one condition");
+  auto reader = co_await c.db.open(c.scope, name, true);
+  if (!reader) co_return reader.error();
+  bind_vector_name(request.accept, request.filter_json, (*reader)->record().notes);
+  const auto patch = request.patch.present() ? request.patch.to_text() : "";
+  // The log merges them, and knows no limit. Each is patched only while it is what it was here.
+  const row_check fits = [&](const row_fields& row) -> result<void> {
+    const auto bytes_max = c.config.limits.payload_bytes_max;
+    if (patch.empty() || row.payload.size() + patch.size() <= bytes_max) return {};
+    const auto merged = merge_patch(row.payload, request.patch, bytes_max);
+    if (merged || merged.error().code != ec::payload_too_large) return {};
+    return failure(ec::payload_too_large,
+                   "The payload of '" + std::string(row.id) + "' would be larger than limits.max_payload_kb");
+  };
+  filtered_result done;
+  auto work = c.db.compute(c.scope, [&] {
+    const auto views = (*reader)->views();
+    done.scanned = shard_view::count(views, nullptr);
+    return matching_points(views, *request.accept, done.scanned, fits);
+  });
+  auto found = co_await std::move(work);
+  if (!found) co_return found.error();
+  done.ids = found->ids;
+  if (request.dry_run || (done.ids.empty() && c.scope.request_key().empty())) co_return done;
+  auto command = command_of(c);
+  command->by_filter = true;
+  if (patch.empty())
+    command->ops.emplace_back(delete_points_op{std::move(found->ids), std::move(found->versions)});
+  else
+    command->ops.emplace_back(
+        patch_payloads_op{.ids = std::move(found->ids), .only_versions = std::move(found->versions), .patch = patch});
+  auto written = co_await c.db.write(c.scope, name, std::move(command));
+  if (!written) co_return written.error();
+  if (auto failed = first_refusal(*written)) co_return *failed;
+  done.outcome = std::move(*written);
+  if (!c.scope.request_key().empty()) done.ids = std::move(done.outcome.ids);
+  co_return done;
+}
+
+}  // namespace waggle::ops

@@ -1,0 +1,283 @@
+#include "actors/operations/queries.hpp"
+
+#include <algorithm>
+#include <set>
+#include <variant>
+
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/collections.hpp"
+#include "actors/operations/filter_dialect.hpp"
+#include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/write_support.hpp"
+#include "storage/payload/uuid.hpp"
+#include "storage/shard/stored_vectors.hpp"
+
+namespace waggle::ops {
+namespace {
+
+/// Vectors of the points that the examples name, from one collection.
+result<void> look_up(const collection_reader& reader, const std::vector<example*>& examples) {
+  std::vector<std::string> ids;
+  for (const auto* e : examples) ids.push_back(e->id->str());
+  const auto stored = stored_ids(reader, ids);
+  if (!stored) return stored.error();
+  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = (*stored)[i].front();
+  auto next = examples.begin();
+  return reader.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+    if (!found) {
+      auto text = get_point_or_text(reader, id);
+      if (!text) return text.error();
+      found = std::move(*text);
+    }
+    if (!found) return failure(ec::vector_not_found, "No point with id " + id + " found");
+    **next++ = {std::move(found->data.id), std::move(found->data.vector)};
+    return true;
+  });
+}
+
+/// From here on every example has a vector that fits the collection.
+reply<void> resolve(context& c, const open_collection& in, std::span<query_request> queries) {
+  std::map<std::string, std::vector<example*>> named;  // "": in the collection itself
+  std::map<std::string, std::string> vector_names;
+  std::vector<const example*> all;
+  result<void> fine;
+  for (auto& q : queries)
+    each_step(q.root, [&](query_step& step) {
+      if (!step.using_name.empty() && step.using_name != in.vector) fine = unknown_vector("using", step.using_name, in.vector);
+      if (step.lookup_from == in.config().name || step.lookup_from == in.name) {
+        if (!step.lookup_name.empty() && step.lookup_name != in.vector) fine = unknown_vector("lookup_from.vector", step.lookup_name, in.vector);
+        step.lookup_from.reset();
+      }
+      for (auto* list : {&step.positive, &step.negative})
+        for (auto& e : *list) {
+          all.push_back(&e);
+          if (!e.id) continue;
+          const auto from = step.lookup_from.value_or("");
+          named[from].push_back(&e);
+          if (!step.lookup_name.empty()) vector_names[from] = step.lookup_name;
+        }
+    });
+  if (!fine) co_return fine.error();
+  constexpr std::size_t example_floats_max = 16u << 20;  // of one request; each example has its own copy
+  if (all.size() * in.config().dimension > example_floats_max) co_return failure::validation("searches", "name too many examples");
+  for (auto& [from, examples] : named) {
+    auto reader = in.reader;
+    if (!from.empty()) {
+      auto other = co_await open(c, from, false);
+      if (!other) co_return other.error();
+      const auto asked = vector_names.find(from);
+      if (asked != vector_names.end() && asked->second != other->vector) co_return unknown_vector("lookup_from.vector", asked->second, other->vector);
+      reader = other->reader;
+    }
+    auto work = c.db.read_disk(c.scope, [&reader, &examples] { return look_up(*reader, examples); });
+    auto done = co_await std::move(work);
+    if (!done) co_return done.error();
+  }
+  for (const auto* e : all)
+    if (auto fits = in.check_dimension(e->vector); !fits) co_return fits.error();
+  co_return result<void>();
+}
+
+/// About what the points take in an answer.
+std::size_t weight_of(const std::vector<scored_point>& points, const open_collection& in, const selection& show) {
+  std::size_t bytes = 0;
+  for (const auto& p : points) bytes += p.row.payload.size() + (show.vector ? 12 * in.config().dimension : 0);
+  return bytes;
+}
+
+failure too_large() {
+  return failure(ec::payload_too_large, "The answer would be larger than 128 MiB; ask for fewer points, or less of them");
+}
+
+/// The stored id of each. Several spellings of a UUID give its point once.
+result<std::vector<std::string>> ids_to_read(const collection_reader& reader, const std::vector<std::string>& asked) {
+  const auto stored = stored_ids(reader, asked);
+  if (!stored) return stored.error();
+  std::map<std::string_view, std::string_view> asked_as;
+  std::vector<std::string> ids;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    const auto& id = (*stored)[i].front();
+    if (asked_as.emplace(id, asked[i]).first->second == asked[i]) ids.push_back(id);
+  }
+  return ids;
+}
+
+/// A scroll lists a point once for each of its values. The first `limit` entries all belong to the first `limit` points.
+std::vector<scored_point> once_per_value(const std::vector<scored_point>& points, const ordering& order, std::size_t limit) {
+  using entry = std::pair<long double, const scored_point*>;
+  const auto before = [&](const entry& a, const entry& b) {
+    return a.first != b.first ? order.before(a.first, b.first) : place_of(a.second->row) < place_of(b.second->row);
+  };
+  std::set<entry, decltype(before)> first(before);
+  for (const auto& one : points) {
+    work_limit::check();
+    for (const auto value : order.values(one.row.payload)) {
+      first.emplace(value, &one);
+      if (first.size() > limit) first.erase(std::prev(first.end()));
+    }
+  }
+  std::vector<scored_point> entries;
+  for (const auto& [value, one] : first) entries.emplace_back(*one).order_value = order_text(value);
+  return entries;
+}
+
+/// The most frequent first. Ties ascend by value: strings, then integers, then booleans.
+std::vector<const facet_hit*> sorted_facet(const counts& counted) {
+  std::map<std::variant<std::string, std::int64_t, std::uint64_t, bool>, const facet_hit*> by_value;
+  json_parser parser;
+  for (const auto& hit : counted) {
+    work_limit::check();
+    const auto value = parser.parse(hit.first);
+    if (!value) continue;
+    if (value->is_string())
+      by_value.emplace(std::string(value->as_string()), &hit);
+    else if (std::int64_t number = 0; value->get_int64(number))
+      by_value.emplace(number, &hit);
+    else if (std::uint64_t large = 0; value->get_uint64(large))
+      by_value.emplace(large, &hit);
+    else
+      by_value.emplace(hit.first == "true", &hit);
+  }
+  std::vector<const facet_hit*> hits;
+  for (const auto& [value, hit] : by_value) hits.push_back(hit);
+  std::ranges::stable_sort(hits, std::greater(), &facet_hit::second);
+  return hits;
+}
+
+}  // namespace
+
+bool all_nodes_know_dialect(const context& c) {
+  constexpr std::uint32_t known_since = 11;  // peer_wire::speaks
+  return all_know_newest_operations(c, known_since).has_value();
+}
+
+filter_context open_collection::filters() const { return qdrant_filter_context(reader->record().notes, shards_know_dialect); }
+
+result<filter> open_collection::read_filter(const json_value& body) const {
+  if (body["filter"].missing()) return filter();
+  return filter::parse(body["filter"], filters());
+}
+
+result<void> open_collection::check_dimension(const std::vector<float>& values) const {
+  return values.size() == config().dimension ? result<void>() : check_vector(config(), values);
+}
+
+reply<open_collection> open(context& c, std::string name, bool views) {
+  auto reader = co_await c.db.open(c.scope, name, views);
+  if (!reader) co_return reader.error();
+  open_collection opened{std::move(*reader), std::move(name), {}};
+  auto notes = notes_of(opened.reader->record());
+  if (!notes) co_return notes.error();
+  opened.vector = std::move(notes->vector);
+  opened.shards_know_dialect = !opened.reader->record().spread || all_nodes_know_dialect(c);
+  co_return opened;
+}
+
+reply<std::vector<std::string>> query(context& c, const open_collection& in, std::span<query_request> queries,
+                                      const encoder<scored_points, selection>& encode) {
+  auto resolved = co_await resolve(c, in, queries);
+  if (!resolved) co_return resolved.error();
+  std::vector<std::string> answers;
+  std::size_t answered = 0;
+  for (const auto& q : queries) {
+    auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
+      const auto views = in.reader->views_to_search();
+      query_run run(views, q.show.vector);
+      auto found = run.page(q.root, q.offset);
+      if (!found) return found.error();
+      if (answered + weight_of(*found, in, q.show) > answer_bytes_max) return too_large();
+      if (q.show.vector) read_vectors(*found);
+      auto out = encode(*found, q.show);
+      c.scope.saw_results(found->size(), run.visited_nodes());
+      return out;
+    });
+    auto text = co_await std::move(work);
+    if (!text) co_return text.error();
+    answered += text->size();
+    answers.push_back(std::move(*text));
+  }
+  co_return answers;
+}
+
+reply<std::string> query_groups(context& c, const open_collection& in, query_request& request, const grouping& wanted,
+                                const encoder<std::vector<point_group>>& encode) {
+  auto resolved = co_await resolve(c, in, std::span(&request, 1));
+  if (!resolved) co_return resolved.error();
+  auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
+    const auto views = in.reader->views_to_search();
+    auto groups = find_groups(views, request.root, wanted, request.show.vector);
+    if (!groups) return groups.error();
+    std::size_t hits = 0, bytes = 0;
+    for (const auto& group : *groups) bytes += weight_of(group.hits, in, request.show);
+    if (bytes > answer_bytes_max) return too_large();
+    if (request.show.vector)
+      for (auto& group : *groups) read_vectors(group.hits);
+    auto out = encode(*groups);
+    for (const auto& group : *groups) hits += group.hits.size();
+    c.scope.saw_results(hits, 0);
+    return out;
+  });
+  co_return co_await std::move(work);
+}
+
+reply<std::string> scroll(context& c, const open_collection& in, page& p, const encoder<scored_points>& encode) {
+  if (p.offset && canonical_uuid(p.offset->str())) {
+    auto finding = c.db.read_disk(c.scope, [&] { return ids_to_read(*in.reader, {p.offset->str()}); });
+    const auto stored = co_await std::move(finding);
+    if (!stored) co_return stored.error();
+    p.offset = point_id::trusted(stored->front(), false);
+  }
+  auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
+    const auto views = in.reader->views();
+    query_step step;
+    step.what = p.order ? query_step::kind::order : query_step::kind::by_id;
+    step.order = p.order;
+    step.from = p.offset;
+    step.accept = p.accept;
+    step.limit = p.order ? p.limit : p.limit + 1;
+    auto rows = query_run(views, p.show.vector).run(step);
+    if (!rows) return rows.error();
+    if (p.order) *rows = once_per_value(*rows, *p.order, p.limit);
+    return encode(*rows);
+  });
+  co_return co_await std::move(work);
+}
+
+reply<std::size_t> count(context& c, const open_collection& in, const filter& accept) {
+  return c.db.compute(c.scope, [&]() -> result<std::size_t> {
+    return shard_view::count(in.reader->views(), accept.matches_all() ? nullptr : &accept);
+  });
+}
+
+reply<std::string> facet(context& c, const open_collection& in, const std::string& key, const filter& accept,
+                         const encoder<std::vector<const facet_hit*>>& encode) {
+  return c.db.compute(c.scope, [&] { return encode(sorted_facet(count_values(in.reader->views(), key, accept))); });
+}
+
+reply<void> retrieve(context& c, const open_collection& in, const std::vector<std::string>& ids,
+                     const point_sink& sink) {
+  return c.db.read_disk(c.scope, [&]() -> result<void> {
+    const auto stored = ids_to_read(*in.reader, ids);
+    if (!stored) return stored.error();
+    const auto texts = texts_among(*in.reader, *stored);
+    if (!texts) return texts.error();
+    return in.reader->get_each(*stored, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+      if (texts->contains(id)) {
+        auto whole = get_point_or_text(*in.reader, id);
+        if (!whole) return whole.error();
+        found = std::move(*whole);
+      }
+      if (const auto taken = found ? sink(*found) : result<void>(); !taken) return taken.error();
+      return true;
+    });
+  });
+}
+
+reply<std::optional<point_record>> retrieve_one(context& c, const open_collection& in, const std::string& id) {
+  return c.db.read_disk(c.scope, [&]() -> result<std::optional<point_record>> {
+    const auto stored = ids_to_read(*in.reader, {id});
+    return stored ? get_point_or_text(*in.reader, stored->front()) : stored.error();
+  });
+}
+
+}  // namespace waggle::ops

@@ -1,0 +1,58 @@
+#pragma once
+// Reads by the query model (query.hpp): query trees, groups, scroll, count, facets and look-ups. Here a Euclidean score
+// is the distance, and all spellings of a UUID name one point (uuid_ids.hpp).
+#include "actors/operations/context.hpp"
+#include "actors/operations/groups.hpp"
+#include "actors/operations/shard_questions.hpp"
+
+namespace waggle::ops {
+
+/// False while a node runs release 0.1.0, which knows neither the spellings of a UUID nor Qdrant's dialect of filters.
+bool all_nodes_know_dialect(const context& c);
+
+struct open_collection {
+  reader_ptr reader;
+  std::string name;    ///< as the caller gave it: perhaps an alias
+  vector_name vector;  ///< how its vector is called
+  bool shards_know_dialect = true;
+
+  const collection_config& config() const { return reader->record().config; }
+  /// Every filter of these operations is parsed in this context.
+  filter_context filters() const;
+  /// The member `filter`; without one, every point matches.
+  result<filter> read_filter(const json_value& body) const;
+  /// Unlike on the native routes, a cosine collection accepts a zero vector.
+  result<void> check_dimension(const std::vector<float>& values) const;
+};
+/// `views`: for searches.
+reply<open_collection> open(context& c, std::string name, bool views);
+
+using scored_points = std::vector<scored_point>;
+/// One encoded answer per query.
+reply<std::vector<std::string>> query(context& c, const open_collection& in, std::span<query_request> queries,
+                                      const encoder<scored_points, selection>& encode);
+reply<std::string> query_groups(context& c, const open_collection& in, query_request& request, const grouping& wanted,
+                                const encoder<std::vector<point_group>>& encode);
+
+struct page {
+  std::size_t limit = 10;
+  std::optional<point_id> offset;
+  std::optional<ordering> order;
+  filter accept;
+  selection show;
+};
+/// A page by id comes with one point more than its limit, if there is one: the next page begins there.
+reply<std::string> scroll(context& c, const open_collection& in, page& p, const encoder<scored_points>& encode);
+reply<std::size_t> count(context& c, const open_collection& in, const filter& accept);
+using facet_hit = counts::value_type;
+/// The most frequent values under `key`, a valid path, come first.
+reply<std::string> facet(context& c, const open_collection& in, const std::string& key, const filter& accept,
+                         const encoder<std::vector<const facet_hit*>>& encode);
+
+/// Gives `sink` the points that exist, in the order of `ids`, outside the caller's thread.
+using point_sink = std::function<result<void>(const point_record&)>;
+reply<void> retrieve(context& c, const open_collection& in, const std::vector<std::string>& ids,
+                     const point_sink& sink);
+reply<std::optional<point_record>> retrieve_one(context& c, const open_collection& in, const std::string& id);
+
+}  // namespace waggle::ops

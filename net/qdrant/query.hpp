@@ -1,0 +1,13 @@
+#pragma once
+// Decodes search, recommend and query bodies. Pure; any thread.
+#include "net/qdrant/members.hpp"
+#include "net/qdrant/points.hpp"
+
+namespace waggle::qdrant {
+
+/// Bodies of `…/search`, `…/recommend` and `…/query`.
+enum class query_form { search, recommend, query };
+request_kind kind_of(query_form form);
+result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection);
+
+}  // namespace waggle::qdrant

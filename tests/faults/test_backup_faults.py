@@ -84,6 +84,7 @@ def test_a_backup_and_its_restore_finish_and_are_billed_once(start_world, fault,
     assert set(content(acme, "live")) == set(written)
     assert drift(world)[world.users["acme"]] == 2 * TOTAL + len(written)
 
+    acme = world.client("acme")  # The node was restarted.
     for name in names(acme):
         acme.ok("DELETE", f"/collections/{name}")
     counted = stats(acme)

@@ -16,7 +16,7 @@ enum class shard_topic : std::uint8_t {
   keys,     ///< storage/apply/collection_store
   rows,     ///< storage/shard/scatter
   summary,  ///< actors/data/collection_reader
-  qdrant,   ///< net/qdrant/shard_questions
+  qdrant,   ///< actors/operations/shard_questions
 };
 
 class shard_line {

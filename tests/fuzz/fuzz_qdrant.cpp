@@ -43,7 +43,7 @@ void check_payload_changes(const json_value& root) {
   if (const auto name = root["key"]; name.is_string())
     if (auto path = payload_path::parse(name.as_string(), "key")) key = std::move(*path);
   if (!root["payload"].is_object()) return;
-  if (const auto set = qdrant::set_payload(sample, key, root["payload"], payload_bytes_max); set && !set->empty()) check_object(*set);
+  if (const auto set = ops::set_payload(sample, key, root["payload"], payload_bytes_max); set && !set->empty()) check_object(*set);
 }
 
 void check_points(const json_value& root, const std::string& name) {

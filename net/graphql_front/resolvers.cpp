@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "actors/operations/collections.hpp"
+#include "actors/operations/points.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
+#include "net/rest/data_request.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -43,15 +46,7 @@ result<void> check_limit(const input& from) {
 
 result<void> ask_nothing(const input&, route_call&) { return {}; }
 
-result<void> ask_vectors(const input& arguments, route_call& call) {
-  const auto& in = *arguments.member("input");
-  if (auto fine = check_limit(in); !fine) return fine;
-  if (const auto* limit = given(in, "limit")) call.parameters.push_back({"limit", limit->json});
-  if (const auto* cursor = given(in, "cursor")) call.parameters.push_back({"cursor", text_of(*cursor)});
-  if (const auto* filter = given(in, "filter")) call.parameters.push_back({"filter", filter->json});
-  if (const auto* vectors = given(in, "includeVectors")) call.parameters.push_back({"include_vectors", vectors->json});
-  return {};
-}
+result<void> ask_vectors(const input& arguments, route_call&) { return check_limit(*arguments.member("input")); }
 
 result<void> ask_search(const input& arguments, route_call& call) {
   const auto& in = *arguments.member("input");
@@ -60,11 +55,6 @@ result<void> ask_search(const input& arguments, route_call& call) {
   if (by_text == (given(in, "vector") != nullptr)) return failure::validation("input", "needs exactly one of vector and text");
   if (by_text) call.segments.emplace_back("text");
   call.function = "search";
-  json_writer w(call.body);
-  w.begin_object().member("compact", true);
-  copy(w, in, {{"vector", "vector"}, {"text", "query"}, {"limit", "limit"}, {"includeVectors", "include_vectors"}, {"filter", "filter"},
-               {"scoreThreshold", "threshold"}, {"offset", "offset"}});
-  w.end_object();
   return {};
 }
 
@@ -92,7 +82,6 @@ void write_point(json_writer& w, const input& from) {
 }
 
 result<void> ask_points(const input& arguments, route_call& call) {
-  call.parameters.push_back({"create", "false"});
   const auto& in = *arguments.member("input");
   json_writer w(call.body);
   w.begin_object().key("points").begin_array();
@@ -112,25 +101,17 @@ result<void> ask_payload(const input& arguments, route_call& call) {
   return {};
 }
 
-std::string mutation_result(json_value answer, std::uint64_t affected) {
+http_response mutation_result(std::uint64_t affected, std::string_view message = {}) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("success", true);
-  if (const auto message = answer["message"]; message.is_string()) w.member("message", message.as_string());
+  if (!message.empty()) w.member("message", message);
   w.member("affectedCount", affected).end_object();
-  return out;
-}
-std::string one_changed(const input&, json_value answer) { return mutation_result(answer, 1); }
-std::string points_changed(const input&, json_value answer) {
-  std::uint64_t inserted = 0, updated = 0;
-  answer["inserted"].get_uint64(inserted);
-  answer["updated"].get_uint64(updated);
-  return mutation_result(answer, inserted + updated);
+  return json_response(std::move(out));
 }
 
 /// The point as it is stored now: 32-bit numbers, and a payload in any case.
-std::string stored_point(const input& arguments, json_value) {
-  const auto& in = *arguments.member("input");
+std::string stored_point(const input& in) {
   json_parser parser;
   std::vector<float> vector;
   if (const auto data = parser.parse(in.member("data")->json)) static_cast<void>(read_floats(*data, "data", vector));
@@ -141,20 +122,63 @@ std::string stored_point(const input& arguments, json_value) {
   return out;
 }
 
+answer run_scroll(handler_context& c, const std::string& collection, const input& arguments) {
+  const auto& in = *arguments.member("input");
+  page_request request;
+  if (const auto* limit = given(in, "limit")) request.limit = std::stoull(limit->json);
+  if (const auto* cursor = given(in, "cursor")) request.cursor = text_of(*cursor);
+  if (const auto* filter = given(in, "filter")) request.filter_json = filter->json;
+  if (const auto* vectors = given(in, "includeVectors")) request.with_vectors = vectors->json == "true";
+  return scroll_points(c, collection, std::move(request));
+}
+
+answer run_search(handler_context& c, const std::string& collection, const input& arguments) {
+  static constexpr search_argument_names names{"limit", "scoreThreshold", "includeVectors", true};
+  auto in = *arguments.member("input");
+  std::ranges::replace(in.names, std::string("text"), std::string("query"));  // as errors name it
+  json_parser parser;
+  const auto json = parser.parse(json_of(in));
+  if (!json) co_return json.error();
+  const bool by_vector = given(in, "vector");
+  co_return co_await search_by_arguments(c, collection, *json, by_vector, names);
+}
+
+answer run_upsert(handler_context& c, const std::string& collection, const input& arguments) {
+  auto reading = c.db.take_in(c.scope, [&c] { return read_upserted_points(c); });
+  auto points = co_await std::move(reading);
+  if (!points) co_return points.error();
+  const auto done = co_await ops::upsert(c, collection, std::move(*points), false);
+  if (!done) co_return done.error();
+  if (const auto& in = *arguments.member("input"); !in.member("vectors")) co_return json_response(stored_point(in));
+  co_return mutation_result(done->inserted + done->updated);
+}
+
+answer run_delete_point(handler_context& c, const std::string& collection, const input& arguments) {
+  const auto id = point_id::parse(text_of(*arguments.member("id")));
+  if (!id) co_return id.error();
+  if (const auto done = co_await ops::delete_point(c, collection, id->str()); !done) co_return done.error();
+  co_return mutation_result(1, "Vector '" + id->str() + "' deleted");
+}
+
+answer run_delete_collection(handler_context& c, const std::string& collection, const input&) {
+  if (const auto done = co_await ops::delete_collection(c, collection); !done) co_return done.error();
+  co_return mutation_result(1, "Collection '" + collection + "' deleted");
+}
+
 // clang-format off
 constexpr field_resolver resolvers[] = {
     {"collections", "GET", "/collections", ask_nothing, "collections"},
     {"collection", "GET", "/collections/{name}", ask_nothing},
     {"vector", "GET", "/collections/{name}/vectors/{id}", ask_nothing},
-    {"vectors", "GET", "/collections/{name}/vectors", ask_vectors},
-    {"search", "POST", "/collections/{name}/search", ask_search, "results"},
+    {"vectors", "GET", "/collections/{name}/vectors", ask_vectors, "", run_scroll},
+    {"search", "POST", "/collections/{name}/search", ask_search, "results", run_search},
     {"stats", "GET", "/stats", ask_nothing},
     {"quota", "GET", "/hub/usage/quota", ask_nothing, "quota"},
     {"createCollection", "POST", "/collections", ask_create_collection},
-    {"deleteCollection", "DELETE", "/collections/{name}", ask_nothing, "", one_changed},
-    {"upsertVector", "POST", "/collections/{name}/points", ask_points, "", stored_point},
-    {"upsertVectors", "POST", "/collections/{name}/points", ask_points, "", points_changed},
-    {"deleteVector", "DELETE", "/collections/{name}/vectors/{id}", ask_nothing, "", one_changed},
+    {"deleteCollection", "DELETE", "/collections/{name}", ask_nothing, "", run_delete_collection},
+    {"upsertVector", "POST", "/collections/{name}/points", ask_points, "", run_upsert},
+    {"upsertVectors", "POST", "/collections/{name}/points", ask_points, "", run_upsert},
+    {"deleteVector", "DELETE", "/collections/{name}/vectors/{id}", ask_nothing, "", run_delete_point},
     {"updatePayload", "PUT", "/collections/{name}/vectors/{id}", ask_payload},
 };
 // clang-format on
@@ -188,6 +212,7 @@ result<route_call> call_of(const route_table& table, const field_resolver& resol
   if (const auto match = table.match(call.method, call.segments); !match.found || match.found->path != resolver.path)
     return failure(ec::collection_not_found);
   if (auto fine = resolver.ask(arguments, call); !fine) return fine.error();
+  if (resolver.run) call.operation = [&resolver, &arguments](handler_context& c) { return resolver.run(c, c.scope.path_value(0), arguments); };
   return call;
 }
 

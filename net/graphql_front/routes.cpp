@@ -1,4 +1,4 @@
-// `/graphql`: an operation is checked, then its fields are asked of the native routes one after the other.
+// `/graphql`: an operation is checked, then its fields are resolved one after the other.
 #include "graphql/answer.hpp"
 #include "net/graphql_front/exchange.hpp"
 #include "net/graphql_front/page.hpp"
@@ -62,13 +62,11 @@ boost::asio::awaitable<bool> resolve(handler_context& c, const graphql::planned_
   auto asked = std::move(*call);
   const auto answer = co_await c.routes.call(c, std::move(asked));
   if (!answer) co_return out.add(field, told(c, answer.error()));
-  json_parser parser, own;
+  json_parser parser;
   auto found = parser.parse(answer->body);
   if (!found) co_return out.add(field, failure(ec::internal_error));
   if (!resolver.part.empty()) found = (*found)[resolver.part];
-  if (!resolver.value) co_return out.add(field, *found);
-  const auto made = own.parse(resolver.value(field.arguments, *found));
-  co_return out.add(field, made ? *made : json_value());
+  co_return out.add(field, *found);
 }
 
 answer graphql_route(handler_context& c) {

@@ -1,10 +1,8 @@
 #include "net/identity/hub_authenticator.hpp"
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <thread>
 
+#include "actors/runtime/async_event.hpp"
 #include "base/crypto.hpp"
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
@@ -72,12 +70,10 @@ principal_ptr hub_authenticator::known_owner(const http_request& request) {
 /// A wrong key counts when HiveHub has answered: without turns an address could ask for any number until then.
 boost::asio::awaitable<result<open_attempts::turn>> hub_authenticator::wait_for_turn(const std::string& from, std::string_view key) {
   constexpr std::chrono::milliseconds look_again{5};
-  boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
   for (const auto until_us = time_.steady_us() + turn_wait_us_; time_.steady_us() < until_us;) {
     if (hub_.remembers(key)) co_return open_attempts::turn();
     if (auto turn = attempts_.begin(from, sha256_hex(key))) co_return turn;
-    timer.expires_after(look_again);
-    co_await timer.async_wait(boost::asio::use_awaitable);
+    co_await sleep_for(look_again);
   }
   failure busy(ec::hub_unavailable);
   busy.retry_after_seconds = 1;

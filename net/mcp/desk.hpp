@@ -21,6 +21,7 @@ struct endpoint_services {
 };
 using endpoint_context = rest::context_with<endpoint_services>;
 
+extern const rest::route_group<endpoint_context> endpoint_routes;
 void add_routes(rest::route_table& table, const endpoint_services& services);
 
 }  // namespace waggle::mcp

@@ -321,6 +321,8 @@ http_response mcp_refusal(const failure& why, const http_request& request) {
   return response;
 }
 
+}  // namespace
+
 // clang-format off
 constinit const rest::route_group<endpoint_context> endpoint_routes = {
     {"POST", "/mcp", needs::identity, "mcp", mcp_message, "Model Context Protocol: one JSON-RPC message", R"({"jsonrpc":"2.0","id":1,"method":"tools/list"})"},
@@ -328,8 +330,6 @@ constinit const rest::route_group<endpoint_context> endpoint_routes = {
     {"DELETE", "/mcp", needs::identity, "mcp", mcp_end_session, "End an MCP session", ""},
 };
 // clang-format on
-
-}  // namespace
 
 void add_routes(rest::route_table& table, const endpoint_services& services) {
   table.add(endpoint_routes, services);

@@ -6,7 +6,6 @@
 #include "base/text_out.hpp"
 #include "net/mcp/tool_call.hpp"
 #include "net/mcp/turn.hpp"
-#include "net/rest/route_caller.hpp"
 
 namespace waggle::mcp {
 namespace {
@@ -64,16 +63,10 @@ std::string write_merged(const merged_hits& hits, std::uint64_t limit) {
 
 boost::asio::awaitable<result<void>> search_with(rest::handler_context& c, std::string_view name, std::string arguments_text, merged_hits& into) {
   const auto& t = *find_tool(name);
-  json_parser arguments_parser, answer_parser, result_parser;
+  json_parser arguments_parser, result_parser;
   const auto arguments = arguments_parser.parse(arguments_text);
   if (!arguments) co_return arguments.error();
-  auto wanted = request_of(t, *arguments);
-  rest::route_call call{"mcp", wanted.method, std::move(wanted.segments), std::move(wanted.body), {}, false, function};
-  auto answer = co_await c.routes.call(c, std::move(call));
-  if (!answer) co_return answer.error();
-  const auto json = answer_parser.parse(answer->body);
-  if (!json) co_return json.error();
-  const auto text = answer_of(t, *arguments, *json);
+  const auto text = co_await run_operation(c, t, *arguments, function);
   if (!text) co_return text.error();
   const auto hits = result_parser.parse(*text);
   if (!hits) co_return hits.error();

@@ -171,8 +171,8 @@ result<void> check_arguments(const tool& t, const json_value& arguments) {
 route_request request_of(const tool& t, const json_value& arguments) {
   route_request r;
   r.method = t.method;
-  const bool by_vector = !t.vector_path.empty() && !arguments["vector"].missing();
-  auto path = (by_vector ? t.vector_path : t.path).substr(1);
+  r.by_vector = !t.vector_path.empty() && !arguments["vector"].missing();
+  auto path = (r.by_vector ? t.vector_path : t.path).substr(1);
   std::string_view in_path;
   while (!path.empty()) {
     const auto part = path.substr(0, path.find('/'));
@@ -180,7 +180,7 @@ route_request request_of(const tool& t, const json_value& arguments) {
     r.segments.emplace_back(part);
     if (part.front() == '{') in_path = part.substr(1, part.size() - 2);
   }
-  const bool has_body = t.method == "POST";
+  const bool has_body = t.method == "POST" && !is_plain_search(t);
   json_writer w(r.body);
   if (has_body) w.begin_object();
   for (const auto& a : t.arguments) {
@@ -193,7 +193,7 @@ route_request request_of(const tool& t, const json_value& arguments) {
     } else if (has_body) {
       w.key(a.sent_as.empty() ? a.name : a.sent_as).raw("");
       write_value(r.body, t, a, value);
-    } else {
+    } else if (t.method != "POST") {
       r.parameters.push_back({std::string(a.name), value.to_text()});
     }
   }

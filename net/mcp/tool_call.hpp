@@ -14,6 +14,7 @@ struct route_request {
   std::vector<std::string> segments;
   std::string body;
   std::vector<http_parameter> parameters;
+  bool by_vector = false;
 };
 
 /// The names under which `given` looks.
@@ -22,6 +23,8 @@ std::vector<std::string> names_of(const argument& a);
 json_value given(const argument& a, const json_value& arguments);
 /// VALIDATION_ERROR that names the argument and says what would be right.
 result<void> check_arguments(const tool& t, const json_value& arguments);
+/// Its arguments are decoded straight into a search operation, so its request has no body.
+inline bool is_plain_search(const tool& t) { return t.path.ends_with("/search/text"); }
 /// Of arguments that were checked.
 route_request request_of(const tool& t, const json_value& arguments);
 /// The tool's answer, JSON, of at most about 1 MiB: lists that are longer end early, with "truncated":true. A batch of which

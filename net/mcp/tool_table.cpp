@@ -185,11 +185,11 @@ constexpr std::array table{
     tool{"list_empty_collections", "List empty collections", "The collections that hold nothing.", 'R', false, true, "GET", "/collections/empty", no_arguments, empty_out},
     tool{"list_providers", "List embedding models", "What can turn texts into vectors here.", 'R', false, true, "GET", "/stats", no_arguments, providers_out},
     tool{"multi_collection_search", "Search some collections", "Search several collections by words at once.", 'R', false, true, "POST", "/multi_collection_search", many_in, found_answer},
-    tool{"search", "Search", "Search one collection by words or by a vector.", 'R', false, true, "POST", "/collections/{collection}/search/text", search_in, hits_answer, once, "/collections/{collection}/search"},
+    tool{"search", "Search", "Search one collection by words or by a vector.", 'R', false, true, "POST", "/collections/{collection}/search/text", search_in, hits_answer, "", "/collections/{collection}/search"},
     tool{"search_extra", "Search in several ways", "Search one collection by words in several ways, and merge the results by rank.", 'R', false, true, "", "", extra_in, hits_answer},
     tool{"search_hybrid", "Search by meaning and words", "Search one collection by the query's vector and by its words, and merge both.", 'R', false, true, "POST", "/collections/{collection}/hybrid_search", hybrid_in, hybrid_out, once},
     tool{"search_intelligent", "Search everything", "Search all collections, or some, by words; results are diverse.", 'R', false, true, "POST", "/intelligent_search", intelligent_in, intelligent_out},
-    tool{"search_semantic", "Search by meaning", "Search one collection by the meaning of a text.", 'R', false, true, "POST", "/collections/{collection}/search/text", semantic_in, hits_answer, once},
+    tool{"search_semantic", "Search by meaning", "Search one collection by the meaning of a text.", 'R', false, true, "POST", "/collections/{collection}/search/text", semantic_in, hits_answer},
     tool{"update_vector", "Update a vector", "Replace text, vector or metadata of one vector; the rest stays.", 'W', true, true, "POST", "/update", update_in, update_out},
 };
 // clang-format on

@@ -9,6 +9,7 @@
 #include "net/mcp/refusal.hpp"
 #include "net/mcp/tool_call.hpp"
 #include "net/mcp/turn.hpp"
+#include "net/rest/data_request.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/request_shape.hpp"
 #include "net/rest/route_caller.hpp"
@@ -64,15 +65,7 @@ boost::asio::awaitable<result<std::string>> run(endpoint_context& c, const tool&
   if (*renamed) arguments = renamed_parser.parse(**renamed).value();
   if (auto fine = check_arguments(t, arguments); !fine) co_return fine.error();
   if (t.path.empty()) co_return co_await run_without_route(c, t, arguments);
-  auto wanted = request_of(t, arguments);
-  const bool fixed_path = t.path.find('{') == t.path.npos;
-  rest::route_call call{"mcp", wanted.method, std::move(wanted.segments), std::move(wanted.body), std::move(wanted.parameters), fixed_path, t.name};
-  auto answer = co_await c.routes.call(c, std::move(call));
-  if (!answer) co_return answer.error();
-  json_parser parser;
-  const auto json = parser.parse(answer->body);
-  if (!json) co_return failure::internal("a route's answer is no JSON");
-  co_return answer_of(t, arguments, *json);
+  co_return co_await run_operation(c, t, arguments, t.name);
 }
 
 std::string_view collection_of(const tool& t, const json_value& arguments) {
@@ -89,6 +82,23 @@ function_list functions_of_mcp(const function_list& besides) {
 }
 
 }  // namespace
+
+boost::asio::awaitable<result<std::string>> run_operation(rest::handler_context& c, const tool& t, json_value arguments, std::string_view function) {
+  auto wanted = request_of(t, arguments);
+  const bool fixed_path = t.path.find('{') == t.path.npos;
+  rest::route_call call{"mcp", wanted.method, std::move(wanted.segments), std::move(wanted.body), std::move(wanted.parameters), fixed_path, function};
+  if (is_plain_search(t))
+    call.operation = [&](rest::handler_context& admitted) {
+      const rest::search_argument_names names{t.name == "search" ? "limit" : "max_results", "similarity_threshold", "include_vectors"};
+      return rest::search_by_arguments(admitted, admitted.scope.path_value(0), arguments, wanted.by_vector, names);
+    };
+  auto answer = co_await c.routes.call(c, std::move(call));
+  if (!answer) co_return answer.error();
+  json_parser parser;
+  const auto json = parser.parse(answer->body);
+  if (!json) co_return failure::internal("a route's answer is no JSON");
+  co_return answer_of(t, arguments, *json);
+}
 
 principal_ptr with_rights_of_mcp(principal_ptr who) {
   if (!who || !who->may.permissions.has(permission::mcp)) return who;

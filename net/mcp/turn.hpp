@@ -33,6 +33,8 @@ std::string implementation(const endpoint_context& c);
 // tools.cpp
 rpc_answer list_tools(const turn& t);
 rpc_answer call_tool(const turn& t);
+/// The tool's answer to arguments that were checked. It is authorized and audited as `function`.
+boost::asio::awaitable<result<std::string>> run_operation(rest::handler_context& c, const tool& t, json_value arguments, std::string_view function);
 /// Also what MCP keys may do, which is nothing elsewhere (contract mcp.md §4).
 principal_ptr with_rights_of_mcp(principal_ptr who);
 /// One number for the tools that `who` may call; never 0.

@@ -1,5 +1,6 @@
 #pragma once
-// What the data handlers share for decoding a request. The connection's thread, or a job that it awaits.
+// What the data handlers share with each other, and with MCP and GraphQL. The connection's thread, or a job that it
+// awaits.
 #include <chrono>
 
 #include "net/rest/handler.hpp"
@@ -25,5 +26,24 @@ result<void> batch_fits(handler_context& c, json_value list, std::string_view fi
 result<bool> read_atomic(json_value root);
 /// An array of ids; `field` names it in errors.
 result<std::vector<std::string>> read_ids(json_value list, std::string_view field);
+/// The points of an upsert's body; CPU work, for `database::take_in`.
+result<std::vector<point>> read_upserted_points(handler_context& c);
+
+/// What a protocol calls the options of a search.
+struct search_argument_names {
+  std::string_view limit, threshold, include_vectors;
+  bool vectors_by_default = false;
+};
+/// Decodes a search by `vector` or by `query`, runs it and encodes its hits compactly.
+answer search_by_arguments(handler_context& c, const std::string& name, json_value arguments, bool by_vector,
+                           search_argument_names names);
+
+struct page_request {
+  std::uint64_t limit = 10, offset = 0;
+  std::string cursor;
+  std::optional<std::string_view> filter_json;
+  bool with_vectors = true;
+};
+answer scroll_points(handler_context& c, const std::string& name, page_request request);
 
 }  // namespace waggle::rest

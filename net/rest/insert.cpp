@@ -97,14 +97,16 @@ answer insert_vectors(handler_context& c) { return insert_vector_batch(c, true);
 
 answer insert_vectors_into(handler_context& c) { return insert_vector_batch(c, false); }
 
+result<std::vector<point>> read_upserted_points(handler_context& c) {
+  const auto body = body_json::parse(c);
+  if (!body) return body.error();
+  if (points_in(body->root()) > c.config.limits.batch_items_max) return failure::validation("points", "holds more than limits.max_batch items");
+  return read_upsert(body->root(), c.config.limits.payload_bytes_max, [&c](std::size_t n) { return ops::fresh_id(c, n); });
+}
+
 answer upsert_points(handler_context& c) {
   const stopwatch watch;
-  auto reading = c.db.take_in(c.scope, [&c]() -> result<std::vector<point>> {
-    const auto body = body_json::parse(c);
-    if (!body) return body.error();
-    if (points_in(body->root()) > c.config.limits.batch_items_max) return failure::validation("points", "holds more than limits.max_batch items");
-    return read_upsert(body->root(), c.config.limits.payload_bytes_max, [&c](std::size_t n) { return ops::fresh_id(c, n); });
-  });
+  auto reading = c.db.take_in(c.scope, [&c] { return read_upserted_points(c); });
   auto points = co_await std::move(reading);
   if (!points) co_return points.error();
   const auto& name = c.scope.path_value(0);

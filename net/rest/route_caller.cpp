@@ -1,6 +1,6 @@
 // Routes that are called by others (route_caller.hpp): what is left of the pipeline's steps when who asks is known and counted.
-#include "base/clock.hpp"
 #include "actors/protocol/write_concern.hpp"
+#include "base/clock.hpp"
 #include "net/rest/pipeline.hpp"
 
 namespace waggle::rest {
@@ -36,9 +36,10 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   if (named && match.found && !match.found->path.starts_with("/collections/{name}")) co_return failure(ec::collection_not_found);
   auto known_as = match;
   rest::route renamed;
-  if (match.found && !what.function.empty()) {
+  if (match.found) {
     renamed = *match.found;
-    renamed.function = what.function;
+    if (!what.function.empty()) renamed.function = what.function;
+    if (what.operation) renamed.handler = std::move(what.operation);
     known_as.found = &renamed;
   }
   request_outcome outcome;

@@ -1,6 +1,6 @@
 #pragma once
-// How other protocols (MCP, Qdrant, GraphQL) do something: they call routes of the one table, as whoever sent the request that is being answered.
-// So their rights, quotas, records and metrics are those of REST. The request itself was let in, counted and limited already, once.
+// How other protocols (MCP, Qdrant, GraphQL) run an operation as whoever sent the request that is being answered. A call names the native route that it is
+// authorized, audited and counted as (ADR 0059). The request itself was let in, counted and limited already, once.
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +21,8 @@ struct route_call {
   std::vector<http_parameter> parameters;
   bool fixed_path = false;  ///< else what follows `collections` is a name, and none means `cleanup` or the like
   std::string_view function = {};  ///< what it is called for, when the protocol has a name of its own: rights and records go by it
+  /// Runs in place of the route's handler. A write still needs `body`: its idempotency key is bound to it.
+  std::function<answer(handler_context&)> operation = nullptr;
 };
 
 /// Implemented by the pipeline; on the connection's thread.

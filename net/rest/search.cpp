@@ -48,6 +48,28 @@ answer search_text(handler_context& c) {
   co_return json_response(std::move(*text));
 }
 
+answer search_by_arguments(handler_context& c, const std::string& name, json_value arguments, bool by_vector, search_argument_names names) {
+  decoder fields(arguments);
+  ops::vector_search request;
+  auto& options = request.options;
+  if (by_vector) request.vector = fields.floats({"vector"});
+  const auto query = by_vector ? std::string() : read_query_text(fields, {"query"});
+  options = read_result_window(fields, c.config.limits.search_limit_max, {names.limit}, {names.threshold});
+  options.show = {.vectors = fields.boolean({names.include_vectors}, names.vectors_by_default), .compact = true};
+  if (fields.failed()) co_return fields.fault();
+  const ops::encoder<ops::search_result> encode = [&options](const ops::search_result& found) { return write_search(found, {}, options.show, 0); };
+  result<std::string> text;
+  if (by_vector) {
+    text = co_await ops::search(c, name, request, encode);
+  } else {
+    const auto found = co_await ops::search_text(c, name, query, options);
+    if (!found) co_return found.error();
+    text = encode(*found);
+  }
+  if (!text) co_return text.error();
+  co_return json_response(std::move(*text));
+}
+
 answer search_by_file(handler_context& c) {
   const stopwatch watch;
   auto body = co_await read_body(c);

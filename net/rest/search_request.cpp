@@ -34,11 +34,10 @@ sparse_vector read_query_sparse(decoder& fields) {
   return fields.sparse({"query_sparse"});
 }
 
-ops::search_options read_search_options(decoder& fields, std::size_t limit_max) {
+ops::search_options read_result_window(decoder& fields, std::size_t limit_max, aliases limit, aliases threshold) {
   ops::search_options o;
-  o.limit = fields.integer({"limit", "k", "top_k"}, std::min(limits::search_limit_default, limit_max), 1, limit_max,
-                           true);
-  if (const auto t = fields.optional_number({"threshold", "score_threshold", "similarity_threshold"}))
+  o.limit = fields.integer(limit, std::min(limits::search_limit_default, limit_max), 1, limit_max, true);
+  if (const auto t = fields.optional_number(threshold))
     o.threshold = static_cast<float>(*t);
   o.offset = fields.integer({"offset"}, 0, 0, limit_max);
   o.filter_json = fields.root()["filter"];
@@ -47,6 +46,11 @@ ops::search_options read_search_options(decoder& fields, std::size_t limit_max) 
     fields.refuse(accept.error());
   else
     o.accept = std::move(*accept);
+  return o;
+}
+
+ops::search_options read_search_options(decoder& fields, std::size_t limit_max) {
+  auto o = read_result_window(fields, limit_max, {"limit", "k", "top_k"}, {"threshold", "score_threshold", "similarity_threshold"});
   o.exact = fields.boolean({"exact"}, false);
   if (const auto params = fields.object({"params"}); params.present()) {
     decoder p(params);

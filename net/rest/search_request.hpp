@@ -7,7 +7,9 @@
 
 namespace waggle::rest {
 
-/// limit (1 … limits.max_search_limit, clamped), offset, threshold and its aliases, filter, params, include_*.
+/// limit (1 … limits.max_search_limit, clamped), offset, threshold and filter. Each protocol has its own names for two of them.
+ops::search_options read_result_window(decoder& fields, std::size_t limit_max, aliases limit, aliases threshold);
+/// The same by REST's names, with params and include_*.
 ops::search_options read_search_options(decoder& fields, std::size_t limit_max);
 /// The words of a search: 64 KiB at most, as the longest chunk of a text. Empty when they are absent and not `required`.
 std::string read_query_text(decoder& fields, aliases names, bool required = true);

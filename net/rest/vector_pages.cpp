@@ -5,6 +5,7 @@
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"
+#include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_request.hpp"
 #include "net/rest/shapes.hpp"
@@ -32,8 +33,7 @@ result<std::string> id_of(const collection_record& record, std::string_view curs
   return text->substr(sign_bytes);
 }
 
-result<std::optional<filter>> filter_of(const http_request& http, std::string_view notes = {}) {
-  const auto text = http.parameter("filter");
+result<std::optional<filter>> filter_of(std::optional<std::string_view> text, std::string_view notes = {}) {
   if (!text) return std::optional<filter>();
   json_parser parser;
   const auto json = parser.parse(*text);
@@ -51,23 +51,28 @@ void write_without_vector(json_writer& w, const point_record& p) {
 }  // namespace
 
 answer list_vectors(handler_context& c) {
-  const auto asked = query_number(c.http(), "limit", 10, 1);
+  const auto asked = query_number(c.http(), "limit", page_request().limit, 1);
   const auto offset = query_number(c.http(), "offset", 0);
   if (!asked) co_return asked.error();
   if (!offset) co_return offset.error();
-  const auto limit = std::min<std::uint64_t>(*asked, limits::list_page_items_max);
+  const auto& http = c.http();
+  page_request request{*asked, *offset, std::string(http.parameter("cursor").value_or("")), http.parameter("filter"), http.parameter("include_vectors") != "false"};
+  co_return co_await scroll_points(c, c.scope.path_value(0), std::move(request));
+}
+
+answer scroll_points(handler_context& c, const std::string& name, page_request request) {
+  const auto limit = std::min<std::uint64_t>(request.limit, limits::list_page_items_max);
   constexpr std::uint64_t skipped_max = std::uint64_t{1} << 40;  // more points than a node holds
-  const auto skipped = std::min(*offset, skipped_max);
-  const bool with_vectors = c.http().parameter("include_vectors") != "false";
-  auto accept = filter_of(c.http());
+  const auto skipped = std::min(request.offset, skipped_max);
+  auto accept = filter_of(request.filter_json);
   if (!accept) co_return accept.error();
   constexpr std::size_t filtered_skipped_max = 100'000;
   if (*accept && skipped > filtered_skipped_max) co_return failure::validation("offset", "must be at most 100000 with a filter; go on by cursor");
-  auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), accept->has_value());
+  auto reader = co_await c.db.open(c.scope, name, accept->has_value());
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
-  if (!record.notes.empty()) accept = filter_of(c.http(), record.notes).value();
-  const auto after = id_of(record, c.http().parameter("cursor").value_or(""));
+  if (!record.notes.empty()) accept = filter_of(request.filter_json, record.notes).value();
+  const auto after = id_of(record, request.cursor);
   if (!after) co_return after.error();
   const auto page = co_await ops::list_points(c, **reader, *accept, limit, skipped, *after);
   if (!page) co_return page.error();
@@ -75,12 +80,12 @@ answer list_vectors(handler_context& c) {
   json_writer w(out);
   w.begin_object().key("vectors").begin_array();
   for (const auto& p : page->points) {
-    if (with_vectors)
+    if (request.with_vectors)
       write_vector(w, p, record.config.name);
     else
       write_without_vector(w, p);
   }
-  w.end_array().member("total", page->total).member("limit", limit).member("offset", *offset);
+  w.end_array().member("total", page->total).member("limit", limit).member("offset", request.offset);
   if (!page->next_cursor.empty()) w.member("next_cursor", cursor_of(record, page->next_cursor));
   w.member("message", std::to_string(page->points.size()) + " of " + std::to_string(page->total) + " vectors");
   w.end_object();

@@ -62,7 +62,7 @@ reply<write_outcome> create_if_allowed(context& c, collection_config config, std
 }
 
 reply<write_outcome> insert_if_allowed(context& c, std::string name,
-                                                 std::shared_ptr<write_command> command) {
+                                       std::shared_ptr<write_command> command) {
   const auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) co_return reader.error();
   auto work = c.db.read_disk(c.scope, [r = *reader, ids = ids_of(*command)] { return count_absent(*r, ids); });

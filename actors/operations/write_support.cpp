@@ -29,8 +29,7 @@ result<collection_config> default_config(context& c, const std::string& name, st
 bool may_create(context& c) { return c.checks.authorize(*c.who, 'C', "create_collection").has_value(); }
 }  // namespace
 
-reply<reader_ptr> open_or_create(
-    context& c, std::string name, std::vector<const point*> coming) {
+reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (reader || reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader;
   auto valid = collection_name::parse(name);

@@ -28,7 +28,7 @@ struct batch_result {
 
 /// As database::create.
 reply<write_outcome> make_collection(context& c, collection_config config, std::string_view step = {},
-                                               std::string notes = {});
+                                     std::string notes = {});
 /// As database::write, for a command that may bring points.
 reply<write_outcome> insert_points(context& c, std::string name, std::shared_ptr<write_command> command);
 
@@ -37,8 +37,7 @@ reply<void> check_room_for(context& c, std::vector<const point*> points, reader_
 
 /// Opens the collection. If it is missing, and the tenant has room for the points that are `coming`, it is made with the configured defaults and
 /// the dimension of the first of them.
-reply<reader_ptr> open_or_create(
-    context& c, std::string name, std::vector<const point*> coming);
+reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming);
 /// The configuration of the collection, or the one that `open_or_create` would give it.
 reply<collection_config> config_or_defaults(context& c, std::string name);
 /// Dimension (400 DIMENSION_MISMATCH with details{expected,actual}) and, for cosine, a length that is not zero.

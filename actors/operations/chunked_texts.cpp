@@ -134,8 +134,7 @@ reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vect
 }
 
 reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,
-                                               const update_point_op& update,
-                                               const std::optional<std::string>& text) {
+                                               const update_point_op& update, const std::optional<std::string>& text) {
   std::vector<std::string> contents;
   auto planning = c.db.read_disk(c.scope, [&]() -> result<std::vector<operation>> {
     const auto chunks = reader.chunks(update.id);

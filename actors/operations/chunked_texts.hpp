@@ -26,7 +26,6 @@ reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vect
 
 /// The operations that do to a chunked text what `update` and a new `text` would do to a point.
 reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,
-                                               const update_point_op& update,
-                                               const std::optional<std::string>& text);
+                                               const update_point_op& update, const std::optional<std::string>& text);
 
 }  // namespace waggle::ops

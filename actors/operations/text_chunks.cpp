@@ -50,7 +50,8 @@ std::string joined_content(std::span<const point_record> chunks) {
   return text;
 }
 
-/// The metadata's members, to be spliced behind our own; ours win, and its `parent_id` and `chunk_index` get the prefix `source_`.
+/// The metadata's members, to be spliced behind our own; ours win, and its `parent_id` and `chunk_index` get the prefix
+/// `source_`.
 void append_members(std::string& payload, std::string_view metadata, std::initializer_list<std::string_view> own) {
   if (metadata.size() <= 2) return;
   json_parser parser;
@@ -75,7 +76,8 @@ std::string text_payload(const text_item& item) {
   return payload;
 }
 
-std::string chunk_payload(const text_item& item, std::string_view chunk, std::size_t n, std::optional<std::size_t> overlap) {
+std::string chunk_payload(const text_item& item, std::string_view chunk, std::size_t n,
+                          std::optional<std::size_t> overlap) {
   std::string payload = "{\"content\":";
   append_json_string(payload, chunk);
   payload += ",\"file_path\":";
@@ -163,12 +165,14 @@ result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_
   const auto chunks = chunk_text(item.text, item.chunk_size, item.chunk_overlap);
   std::size_t bytes = chunks.size() * (item.metadata.size() + item.file_path.size() + 2 * item.id.size());
   for (const auto chunk : chunks) bytes += chunk.size();
-  if (bytes > room) return failure(ec::payload_too_large, "The chunks, each with its metadata, are more than one write may have");
+  if (bytes > room)
+    return failure(ec::payload_too_large, "The chunks, each with its metadata, are more than one write may have");
   room -= bytes;
   const auto overlaps = overlap_bounds(chunks);
   std::size_t n = 0;
   for (const auto chunk : chunks) {
-    if (auto kept = keep(item.id + "#" + std::to_string(n), chunk_payload(item, chunk, n, overlaps[n])); !kept) return kept;
+    if (auto kept = keep(item.id + "#" + std::to_string(n), chunk_payload(item, chunk, n, overlaps[n])); !kept)
+      return kept;
     ++n;
   }
   return {};

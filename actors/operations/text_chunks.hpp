@@ -21,19 +21,20 @@ struct text_options {
 
 /// One text of a request: what to store, before it is embedded.
 struct text_item : text_options {
-  std::string id;          ///< the client's, or a fresh UUIDv4
+  std::string id;  ///< the client's, or a fresh UUIDv4
   bool given_id = false;
   bool integer_id = false;
   std::string text;
-  std::string metadata;    ///< compact JSON object or ""
+  std::string metadata;  ///< compact JSON object or ""
   std::string file_path = "text_input";
   std::int64_t expires_ms = 0;  ///< of each of its points
   bool chunked = false;
   std::vector<point> points;  ///< filled by `cut_text`; their vectors come from the embedding provider
 };
 
-/// Fills `item.points`, one per chunk, and `item.chunked`. Each chunk has all of the metadata, so they may take far more than the request did: they
-/// take that from `room`, in bytes, or are refused with payload_too_large before any is made.
+/// Fills `item.points`, one per chunk, and `item.chunked`. Each chunk has all of the metadata, so they may take far
+/// more than the request did: they take that from `room`, in bytes, or are refused with payload_too_large before any is
+/// made.
 result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_t& room);
 
 /// The `overlap_bytes` that each chunk needs, if any. `chunks` are views into one text.

@@ -79,8 +79,7 @@ result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader
   return all;
 }
 
-reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collection& in,
-                                                  std::vector<point*> points) {
+reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collection& in, std::vector<point*> points) {
   std::erase_if(points, [](const point* p) { return !canonical_uuid(p->id.str()); });
   if (points.empty()) co_return std::vector<std::string>();
   // A node of release 0.1.0 finds a point only by the spelling that the client wrote.

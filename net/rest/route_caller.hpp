@@ -45,7 +45,7 @@ class route_caller {
   virtual front_metrics& counted() = 0;
 
  protected:
-  ~route_caller() = default;
+  virtual ~route_caller() = default;
 
  private:
   friend class open_stream;

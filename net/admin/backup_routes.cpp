@@ -18,12 +18,12 @@ constexpr std::size_t name_characters_max = 128, description_bytes_max = 4096;
 constexpr std::int64_t ask_again_us = 1'000'000;
 constexpr std::uint64_t piece_bytes = 1u << 20;  ///< of a download that is in memory
 
-boost::asio::awaitable<result<backup_record>> find_backup(backup_context& c, std::string id) {
+boost::asio::awaitable<result<backup_record>> find_backup(tenant_backup_context& c, std::string id) {
   auto backup = co_await c.backups->catalog.find(c.scope.who().tenant(), std::move(id));
   if (backup && !may_use(c, backup->collections)) co_return failure(ec::backup_not_found);
   co_return backup;
 }
-boost::asio::awaitable<result<backup_record>> backup_of_path(backup_context& c, ec otherwise) {
+boost::asio::awaitable<result<backup_record>> backup_of_path(tenant_backup_context& c, ec otherwise) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   auto backup = co_await find_backup(c, c.scope.path_value(0));
   if (!backup) co_return told(backup.error(), otherwise);
@@ -31,7 +31,7 @@ boost::asio::awaitable<result<backup_record>> backup_of_path(backup_context& c, 
 }
 
 /// Those that the key does not see.
-boost::asio::awaitable<result<spared_backups>> out_of_reach(backup_context& c) {
+boost::asio::awaitable<result<spared_backups>> out_of_reach(tenant_backup_context& c) {
   spared_backups spared;
   if (!c.scope.is_limited()) co_return spared;
   const auto all = co_await c.backups->catalog.list(c.scope.who().tenant());
@@ -149,7 +149,7 @@ http_response piece_received(std::uint64_t have, std::uint64_t size) {
   return json_response(std::move(out));
 }
 
-answer job_of_backup(backup_context& c, const backup_record& made) {
+answer job_of_backup(tenant_backup_context& c, const backup_record& made) {
   const auto job = co_await c.backups->journal.find_job(c.scope.who().tenant(), made.id);
   if (!job && job.error().code != ec::job_not_found) co_return job.error();
   co_return begun(job ? *job : job_made_of(made));  // it is not on record yet, or no longer
@@ -157,7 +157,7 @@ answer job_of_backup(backup_context& c, const backup_record& made) {
 
 }  // namespace
 
-result<void> backup_requests::check_user(backup_context& c, std::optional<std::string_view> text, ec otherwise) {
+result<void> backup_requests::check_user(tenant_backup_context& c, std::optional<std::string_view> text, ec otherwise) {
   if (!c.backups) return failure(ec::backup_disabled);
   if (!text) return {};
   tenant_id user;
@@ -165,7 +165,7 @@ result<void> backup_requests::check_user(backup_context& c, std::optional<std::s
   return user == c.scope.who().tenant() ? result<void>() : failure(otherwise);
 }
 
-result<void> backup_requests::may_use(backup_context& c, const std::vector<std::string>& collections) {
+result<void> backup_requests::may_use(tenant_backup_context& c, const std::vector<std::string>& collections) {
   // It is not known yet what it is about.
   if (c.scope.is_limited() && collections.empty()) return failure(ec::backup_not_found);
   for (const auto& name : collections)
@@ -173,7 +173,7 @@ result<void> backup_requests::may_use(backup_context& c, const std::vector<std::
   return {};
 }
 
-std::optional<std::vector<std::string>> backup_requests::read_names(backup_context& c, decoder& d) {
+std::optional<std::vector<std::string>> backup_requests::read_names(tenant_backup_context& c, decoder& d) {
   if (d.member({"collections"}).missing()) return std::nullopt;
   std::vector<std::string> names;
   const auto list = d.array({"collections"});
@@ -189,7 +189,7 @@ std::optional<std::vector<std::string>> backup_requests::read_names(backup_conte
   return names;
 }
 
-answer list_backups(backup_context& c) {
+answer list_backups(tenant_backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto all = co_await c.backups->catalog.list(c.scope.who().tenant());
   if (!all) co_return told(all.error(), ec::backup_list_error);
@@ -209,13 +209,13 @@ answer list_backups(backup_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer get_backup(backup_context& c) {
+answer get_backup(tenant_backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_list_error);
   if (!backup) co_return backup.error();
   co_return one_backup("Backup found", *backup);
 }
 
-answer create_backup(backup_context& c) {
+answer create_backup(tenant_backup_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -252,7 +252,7 @@ answer create_backup(backup_context& c) {
   co_return one_backup("Backup '" + made->name + (done ? "' created successfully" : "' is being created"), *made);
 }
 
-answer consolidate_backup(backup_context& c) {
+answer consolidate_backup(tenant_backup_context& c) {
   const auto top = co_await backup_of_path(c, ec::backup_create_error);
   if (!top) co_return top.error();
   const bool only_job = wants_job(c.http());
@@ -267,7 +267,7 @@ answer consolidate_backup(backup_context& c) {
   co_return one_backup("Backup " + made->id + (done ? " has everything that " : " is being made of ") + top->id + (done ? " needs" : ""), *made);
 }
 
-answer delete_backup(backup_context& c) {
+answer delete_backup(tenant_backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_delete_error);
   if (!backup) co_return backup.error();
   const auto gone = co_await c.backups->retention.remove(c.scope.who().tenant(), backup->id);
@@ -278,7 +278,7 @@ answer delete_backup(backup_context& c) {
 }
 
 /// Sends all but the last piece, which the caller returns.
-boost::asio::awaitable<result<void>> send_pieces(backup_context& c, const backup_record& backup, byte_range& rest, http_response head) {
+boost::asio::awaitable<result<void>> send_pieces(tenant_backup_context& c, const backup_record& backup, byte_range& rest, http_response head) {
   const auto stream = open_stream::begin(c, std::move(head), rest.to - rest.from, {});
   if (!stream) co_return stream.error();
   for (auto asked_us = system_clock().steady_us(); rest.to - rest.from > piece_bytes;) {
@@ -299,7 +299,7 @@ boost::asio::awaitable<result<void>> send_pieces(backup_context& c, const backup
   co_return result<void>();
 }
 
-answer download_backup(backup_context& c) {
+answer download_backup(tenant_backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_download_error);
   if (!backup) co_return backup.error();
   const auto tag = "\"" + backup->checksum + "\"";
@@ -334,7 +334,7 @@ answer download_backup(backup_context& c) {
   co_return out;
 }
 
-answer verify_backup(backup_context& c) {
+answer verify_backup(tenant_backup_context& c) {
   const auto backup = co_await backup_of_path(c, ec::backup_download_error);
   if (!backup) co_return backup.error();
   const auto verdict = co_await c.backups->files.verify(*backup);
@@ -354,7 +354,7 @@ answer verify_backup(backup_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer restore_backup(backup_context& c) {
+answer restore_backup(tenant_backup_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -406,7 +406,7 @@ answer restore_backup(backup_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer upload_backup(backup_context& c) {
+answer upload_backup(tenant_backup_context& c) {
   auto& http = c.http();
   if (auto own = check_user(c, http.parameter("user_id")); !own) co_return own.error();
   if (http.body.empty()) co_return failure(ec::invalid_request, "The request has no backup in its body");

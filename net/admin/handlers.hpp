@@ -73,28 +73,28 @@ answer tenant_migrate(transfer_context& c);
 answer set_owner(transfer_context& c);
 
 // backup_routes.cpp
-answer list_backups(backup_context& c);
-answer get_backup(backup_context& c);
-answer create_backup(backup_context& c);
-answer consolidate_backup(backup_context& c);
-answer delete_backup(backup_context& c);
-answer download_backup(backup_context& c);
-answer verify_backup(backup_context& c);
-answer restore_backup(backup_context& c);
-answer upload_backup(backup_context& c);
+answer list_backups(tenant_backup_context& c);
+answer get_backup(tenant_backup_context& c);
+answer create_backup(tenant_backup_context& c);
+answer consolidate_backup(tenant_backup_context& c);
+answer delete_backup(tenant_backup_context& c);
+answer download_backup(tenant_backup_context& c);
+answer verify_backup(tenant_backup_context& c);
+answer restore_backup(tenant_backup_context& c);
+answer upload_backup(tenant_backup_context& c);
 
 // job_routes.cpp
-answer list_backup_jobs(backup_context& c);
-answer get_backup_job(backup_context& c);
-answer cancel_backup_job(backup_context& c);
+answer list_backup_jobs(tenant_backup_context& c);
+answer get_backup_job(tenant_backup_context& c);
+answer cancel_backup_job(tenant_backup_context& c);
 
 // past_routes.cpp
-answer list_restore_points(backup_context& c);
+answer list_restore_points(tenant_backup_context& c);
 
 // schedule_routes.cpp
-answer get_backup_schedule(backup_context& c);
-answer set_backup_schedule(backup_context& c);
-answer delete_backup_schedule(backup_context& c);
+answer get_backup_schedule(tenant_backup_context& c);
+answer set_backup_schedule(tenant_backup_context& c);
+answer delete_backup_schedule(tenant_backup_context& c);
 
 // cluster_backup_routes.cpp
 answer list_cluster_backups(cluster_backup_context& c);

@@ -28,7 +28,7 @@ std::string_view job_status_text(const backup_job& job) {
   return {};
 }
 
-boost::asio::awaitable<result<backup_job>> job_of_path(backup_context& c) {
+boost::asio::awaitable<result<backup_job>> job_of_path(tenant_backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id"), ec::job_not_found); !own) co_return own.error();
   auto job = co_await c.backups->journal.find_job(c.scope.who().tenant(), c.scope.path_value(0));
   if (job && !may_use(c, job->collections)) co_return failure(ec::job_not_found);
@@ -53,7 +53,7 @@ http_response backup_requests::begun(const backup_job& job) {
   return out;
 }
 
-answer list_backup_jobs(backup_context& c) {
+answer list_backup_jobs(tenant_backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id"), ec::job_not_found); !own) co_return own.error();
   const auto all = co_await c.backups->journal.jobs(c.scope.who().tenant());
   if (!all) co_return all.error();
@@ -73,13 +73,13 @@ answer list_backup_jobs(backup_context& c) {
   co_return json_response(std::move(out));
 }
 
-answer get_backup_job(backup_context& c) {
+answer get_backup_job(tenant_backup_context& c) {
   const auto job = co_await job_of_path(c);
   if (!job) co_return job.error();
   co_return one_job(job_status_text(*job), *job);
 }
 
-answer cancel_backup_job(backup_context& c) {
+answer cancel_backup_job(tenant_backup_context& c) {
   const auto job = co_await job_of_path(c);
   if (!job) co_return job.error();
   const auto now = co_await c.backups->journal.cancel(c.scope.who().tenant(), job->id, c.scope.deadline_ms() - 100);

@@ -7,7 +7,7 @@
 namespace waggle::rest {
 using namespace backup_requests;
 
-answer list_restore_points(backup_context& c) {
+answer list_restore_points(tenant_backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto found = co_await c.backups->restorer.points_in_past(c.scope.who().tenant());
   if (!found) co_return told(found.error(), ec::backup_list_error);
@@ -41,7 +41,7 @@ std::optional<restore_point> backup_requests::read_restore_point(decoder& d) {
   return to;
 }
 
-boost::asio::awaitable<result<void>> backup_requests::find_in_past(backup_context& c, restore_point to, restore_wish& wish) {
+boost::asio::awaitable<result<void>> backup_requests::find_in_past(tenant_backup_context& c, restore_point to, restore_wish& wish) {
   const auto found = co_await c.backups->restorer.look_back(c.scope.who().tenant(), to);
   if (!found) co_return found.error();
   wish.lsn = found->lsn;

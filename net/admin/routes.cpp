@@ -76,7 +76,7 @@ constinit const route_group<transfer_context> transfer_routes = {
     {"GET", "/hub/migration/{plan_id}", needs::node_operator, "tenant.migration", migration_status, "How far a migration is", ""},
 };
 
-constinit const route_group<backup_context> backup_routes = {
+constinit const route_group<tenant_backup_context> backup_routes = {
     {"GET", "/hub/backups", needs::read, "backup.list", list_backups, "Backups of a user", ""},
     {"POST", "/hub/backups", needs::write, "backup.create", create_backup, "Make a backup", R"({"name":"daily","collections":["docs"]})"},
     {"GET", "/hub/backups/{id}", needs::read, "backup.get", get_backup, "One backup", ""},

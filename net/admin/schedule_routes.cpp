@@ -23,7 +23,7 @@ http_response one_schedule(std::string_view message, const std::optional<backup_
 }
 
 /// The one that there is. BACKUP_NOT_FOUND: it is about more than the key may see.
-boost::asio::awaitable<result<std::optional<backup_schedule>>> schedule_there(backup_context& c) {
+boost::asio::awaitable<result<std::optional<backup_schedule>>> schedule_there(tenant_backup_context& c) {
   auto there = co_await c.backups->schedules.find(c.scope.who().tenant());
   if (!there) co_return told(there.error(), ec::backup_list_error);
   if (*there)
@@ -31,7 +31,7 @@ boost::asio::awaitable<result<std::optional<backup_schedule>>> schedule_there(ba
   co_return there;
 }
 
-backup_schedule read_schedule(backup_context& c, decoder& d) {
+backup_schedule read_schedule(tenant_backup_context& c, decoder& d) {
   backup_schedule s;
   s.user = c.scope.who().tenant();
   s.every_hours = static_cast<std::uint32_t>(d.integer({"every_hours"}, 0, 1, backup_schedule::every_hours_max));
@@ -54,14 +54,14 @@ backup_schedule read_schedule(backup_context& c, decoder& d) {
 }
 }  // namespace
 
-answer get_backup_schedule(backup_context& c) {
+answer get_backup_schedule(tenant_backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto there = co_await schedule_there(c);
   if (!there) co_return there.error();
   co_return one_schedule(*there ? "Backups are made by themselves" : "There is no schedule", *there);
 }
 
-answer set_backup_schedule(backup_context& c) {
+answer set_backup_schedule(tenant_backup_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   decoder d(body->root());
@@ -75,7 +75,7 @@ answer set_backup_schedule(backup_context& c) {
   co_return one_schedule("Backups are made by themselves from now on", *set);
 }
 
-answer delete_backup_schedule(backup_context& c) {
+answer delete_backup_schedule(tenant_backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto there = co_await schedule_there(c);
   if (!there) co_return there.error();

@@ -84,8 +84,8 @@ extern const route_group<transfer_context> transfer_routes;
 struct backup_route_services {
   backup_service* backups;  ///< null without backup.enabled
 };
-using backup_context = context_with<backup_route_services>;
-extern const route_group<backup_context> backup_routes;
+using tenant_backup_context = context_with<backup_route_services>;
+extern const route_group<tenant_backup_context> backup_routes;
 
 struct cluster_backup_route_services {
   cluster_keeper* cluster_backups;  ///< null without backup.enabled

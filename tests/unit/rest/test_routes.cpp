@@ -22,7 +22,7 @@ namespace {
 template <class... Groups>
 void add_unbound(route_table& table, const Groups&... groups) {
   const auto add = [&table](const auto& group) {
-    for (const auto& row : group) table.add(row, list_collections);
+    for (const auto& row : group) table.add(row, rest::list_collections);
   };
   (add(groups), ...);
 }
@@ -46,7 +46,7 @@ constexpr bool makes_data_route = std::is_constructible_v<route_row<handler_cont
                                                           const char*, answer (*)(Context&), const char*, const char*>;
 static_assert(makes_data_route<handler_context, needs>);
 static_assert(!makes_data_route<handler_context> && !makes_data_route<handler_context, char>, "a route needs a permission");
-static_assert(!makes_data_route<backup_context, needs>, "a handler gets only its group's services");
+static_assert(!makes_data_route<tenant_backup_context, needs>, "a handler gets only its group's services");
 }  // namespace
 
 TEST_CASE("the order of routes does not depend on the order of their groups") {
@@ -57,7 +57,7 @@ TEST_CASE("the order of routes does not depend on the order of their groups") {
 TEST_CASE("a route is refused if it is there already, or has no schema") {
   auto table = whole_table();
   CHECK_THROWS(table.add({{"GET", "/collections/{other}", needs::nothing, "f", not_implemented, "", ""}}));
-  CHECK_THROWS(table.add({{"GET", "/undescribed", needs::read, "f", list_collections, "", ""}}));
+  CHECK_THROWS(table.add({{"GET", "/undescribed", needs::read, "f", rest::list_collections, "", ""}}));
 }
 
 TEST_CASE("every route has a permission, a function and a schema, and is listed once") {

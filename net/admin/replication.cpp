@@ -65,7 +65,7 @@ void write_stats(json_writer& w, replication_context& c) {
   w.end_object();
 }
 
-std::string_view status_of(const node_line& n) {
+std::string_view replica_status(const node_line& n) {
   if (!n.alive) return "Disconnected";
   if (!n.votes) return "Syncing";
   return n.lag > lagging_operations ? "Lagging" : "Connected";
@@ -89,7 +89,7 @@ std::size_t write_replicas(json_writer& w, replication_context& c) {
         const auto [host, port] = parts_of(n.who.address);
         w.member("host", host).member("port", port).member("address", n.who.address);
       }
-      w.member("status", status_of(n)).member("lag_ms", std::max<std::int64_t>(0, n.heard_ms)).key("last_heartbeat");
+      w.member("status", replica_status(n)).member("lag_ms", std::max<std::int64_t>(0, n.heard_ms)).key("last_heartbeat");
       if (n.heard_ms < 0)
         w.null();
       else

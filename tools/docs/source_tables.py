@@ -25,7 +25,7 @@ INTERNAL_LIMITS = {
     "shard_turn_bytes_max",
 }
 
-# Limits that are defined next to the code that enforces them, by folder.
+# Limits that are defined next to the code that enforces them, by folder. An API's limit may be in the operations.
 LOCAL_LIMITS = {
     "subprojects/graphql": ["document_bytes_max"],
     "net/mcp": ["answer_bytes_max", "batch_messages_max", "body_bytes_max"],
@@ -159,5 +159,7 @@ def limits() -> Table:
         if name not in INTERNAL_LIMITS and not name.endswith("_default")
     }
     for folder, names in LOCAL_LIMITS.items():
-        values |= {f"{Path(folder).name}/{name}": constant(name, sources(folder)) for name in names}
+        for name in names:
+            home = folder if f" {name} = " in sources(folder) else "actors/operations"
+            values[f"{Path(folder).name}/{name}"] = constant(name, sources(home))
     return Table(("Limit", "Value", "Description"), {name: [limit_text(name, n)] for name, n in values.items()})

@@ -154,10 +154,11 @@ backup_reply<std::vector<backup_job>> backup_jobs::jobs(tenant_id user) {
     }
     return all;
   };
+  const auto now = with_.jobs.find(backup_slot(user));  // first: it may end while its record is read
   auto all = co_await run_blocking(with_.node.rt, std::move(read));
   if (!all) co_return all;
   std::ranges::sort(*all, [](const auto& a, const auto& b) { return std::tie(b.begun_ms, a.id) < std::tie(a.begun_ms, b.id); });
-  if (const auto now = with_.jobs.find(backup_slot(user)))
+  if (now)
     for (auto& one : *all)
       if (one.id == now->id && one.state == job_state::running) one.points_done = now->done / passes_of(one.kind);
   co_return all;

@@ -5,6 +5,7 @@
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/search.hpp"
 #include "actors/operations/targets.hpp"
+#include "base/text_out.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/stored_vectors.hpp"
 

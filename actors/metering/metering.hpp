@@ -1,6 +1,5 @@
 #pragma once
-// A node's limits, admission, usage and reports. Built, started and stopped on the main thread; it outlives the
-// runtime.
+// A node's limits, admission, usage and reports. Built, started and stopped on the main thread.
 #include "actors/metering/collection_registrar.hpp"
 #include "actors/metering/growth_adviser.hpp"
 #include "actors/metering/operation_log.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // Finds and supervises the tenants' quota ledgers. A request starts its tenant's ledger, or restarts one that failed,
-// from the counts that the last one left. An idle tenant has no ledger. Any thread. It must outlive the runtime, whose
-// unfinished requests hold permits.
+// from the counts that the last one left. An idle tenant has no ledger. Any thread. It must outlive the requests,
+// which hold permits.
 #include "actors/metering/quota_ledger.hpp"
 #include "actors/protocol/call_context.hpp"
 

@@ -99,6 +99,8 @@ class runtime {
   /// Refuses new work; drops what waits in the pool and in job queues (whoever awaits it gets ec::shutting_down); finishes what
   /// runs; ends the actors; joins the threads. Coroutines that still wait are destroyed with the runtime. Idempotent.
   stop_report stop();
+  /// After `stop`: destroys the coroutines that still wait, so that the services they refer to can be destroyed next.
+  void drop_coroutines() { scheduler_.drop_coroutines(); }
 
   /// For the parts of the runtime itself.
   scheduler& internal_scheduler() { return scheduler_; }

@@ -334,6 +334,12 @@ void scheduler::close() {
   destroy_ready();
 }
 
+void scheduler::drop_coroutines() {
+  // Twice, because a frame's destructors may post to a context that was emptied before.
+  for (int pass = 0; pass < 2; ++pass)
+    for (auto& w : workers_) w->context_->shutdown();
+}
+
 void scheduler::drop_contexts() {
   for (auto& w : workers_) {
     w->guard_.reset();

@@ -41,7 +41,11 @@ class worker final : public caf::execution_unit {
   const std::size_t index_;
   cpu_meter meter_;
   job_gathering gathering_;
-  std::optional<boost::asio::io_context> context_{std::in_place, 1};
+  struct event_loop : boost::asio::io_context {
+    using io_context::io_context;
+    using io_context::shutdown;
+  };
+  std::optional<event_loop> context_{std::in_place, 1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> guard_;
   std::thread thread_;
   // under the scheduler's lock
@@ -63,6 +67,8 @@ class scheduler {
   /// Destroys the io_contexts and with them the coroutines that wait on them. After `close`. The workers themselves stay: an
   /// actor remembers the one that ran it last.
   void drop_contexts();
+  /// Destroys only the coroutines.
+  void drop_coroutines();
 
   /// Takes over one reference. On a worker that isn't draining the actor runs before this returns.
   void enqueue(caf::resumable* what);

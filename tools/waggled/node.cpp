@@ -10,8 +10,12 @@
 
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "net/admin/services.hpp"
+#include "net/graphql_front/resolvers.hpp"
 #include "net/identity/hub_authenticator.hpp"
 #include "net/identity/local_authenticator.hpp"
+#include "net/qdrant/handlers.hpp"
+#include "net/rest/handlers.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/shard/recall_sampler.hpp"
@@ -58,11 +62,6 @@ http_options qdrant_options_of(const settings& config) {
   return options;
 }
 
-tenant_limits default_limits_of(const settings& config) {
-  const auto& q = config.quotas;
-  return {{q.collections, q.points, q.bytes, q.requests_per_month}, config.rate_limiting};
-}
-
 /// Names this data in usage reports, for as long as it lives.
 result<std::string> cluster_id_of(const std::string& data_dir) {
   const auto path = std::filesystem::path(data_dir) / "_node" / "cluster_id";
@@ -99,25 +98,44 @@ node::node(settings config, keeping kept, std::vector<embedding_provider> provid
   state_.version = waggle_version;
   state_.node_id = config_.cluster.node_id.empty() ? host_name() : config_.cluster.node_id;
   state_.started_steady_us = clock_.steady_us();
-  state_.mcp = &mcp_;
 }
 
 node::~node() { stop(); }
 
 result<void> node::start() {
-  if (auto found = find_company(); !found) return found;
-  if (auto opened = open_store(); !opened) return opened;
-  if (auto started = start_actors(); !started) return started;
-  if (auto told = tell_orchestrator(); !told) return told;
-  if (auto ready = wait_until_ready(); !ready) return ready;
-  register_metrics();
-  if (auto opened = open_identity(); !opened) return opened;
-  if (auto opened = open_door(); !opened) return opened;
-  if (auto opened = open_audit(); !opened) return opened;
-  if (auto opened = open_tenants(); !opened) return opened;
-  if (auto served = listen(); !served) return served;
-  listening_ = true;
-  return {};
+  using children = node_supervisor;
+  const auto by = [this](auto method) { return std::bind_front(method, this); };
+  auto resume_migration = [this] {
+    if (config_.cluster.enabled) tenancy_->migration->start();
+    return result<void>();
+  };
+  return supervisor_.start({
+      {"node_identity", by(&node::find_company)},
+      {"store", by(&node::open_store), by(&node::close_store)},
+      {"actors", by(&node::start_actors), by(&node::stop_actors)},
+      {"peer_listener", by(&node::hear_peers), by(&node::close_peers)},
+      {"liveness_listener", by(&node::tell_orchestrator)},
+      {"log_replay", by(&node::wait_until_ready)},
+      {"local_identity", by(&node::open_identity)},
+      {"authenticator", by(&node::open_door)},
+      {"audit", by(&node::open_audit)},
+      {"tenancy", by(&node::open_tenants)},
+      {"backup_services", by(&node::open_backups)},
+      {"routes", by(&node::open_front)},
+      children::service("metering", data_->usage),
+      children::service("point_expiry", tenancy_->expiry),
+      children::service("history_retention", tenancy_->history),
+      {"job_runners", resume_migration, [this] { data_->jobs->stop(); }},
+      children::service("tenant_lifecycle", tenancy_->keeper),
+      children::service("tenant_census", tenancy_->census),
+      children::service("tenant_transfer", tenancy_->copies),
+      children::service("backups", tenancy_->backups),
+      children::service("cluster_backups", tenancy_->cluster_backups),
+      children::service("cluster_controller", cluster_->controller),
+      children::service("state_comparison", cluster_->comparison),
+      children::service("audit_witness", access_->witness),
+      {"client_listeners", by(&node::listen), by(&node::drain)},
+  });
 }
 
 bool told_to_stop() {
@@ -135,70 +153,59 @@ result<void> node::tell_orchestrator() {
   auto ready = [this] { return listening_ && state_.takes_requests(); };
   auto served = liveness_server::start(runtime_->context(0), where, std::move(ready));
   if (!served) return served.error();
-  liveness_ = std::move(*served);
+  front_->liveness = std::move(*served);
   return {};
 }
 
 /// Whom the node knows by itself.
 result<void> node::open_identity() {
-  if (!book_) return {};
-  auto identity = local_identity::open(*book_, *records_, *runtime_, config_, clock_, metrics_);
+  if (!known_.identities) return {};
+  auto identity = local_identity::open(*known_.identities, *data_->records, *runtime_, config_, clock_, metrics_);
   if (!identity) return identity.error();
-  identity_ = std::move(*identity);
+  access_->identity = std::move(*identity);
   return {};
 }
 
 /// Who is let in.
 result<void> node::open_door() {
   std::unique_ptr<local_authenticator> local;
-  if (identity_) local = std::make_unique<local_authenticator>(*identity_, config_, clock_);
+  if (access_->identity) local = std::make_unique<local_authenticator>(*access_->identity, config_, clock_);
   if (!config_.hub.enabled) {
     if (local)
-      door_ = std::move(local);
+      access_->door = std::move(local);
     else
-      door_ = std::make_unique<open_loopback>();
+      access_->door = std::make_unique<open_loopback>();
     log_event(log_level::info, "hub", "Hub integration disabled");
     return {};
   }
   auto hub = hub_door();
   if (!hub) return hub.error();
   if (local)
-    door_ = std::make_unique<local_beside_hub>(std::move(local), std::move(*hub));
+    access_->door = std::make_unique<local_beside_hub>(std::move(local), std::move(*hub));
   else
-    door_ = std::move(*hub);
+    access_->door = std::move(*hub);
   return {};
 }
 
 result<std::unique_ptr<authenticator>> node::hub_door() {
-  if (auto opened = inactive_.open(*runtime_, *records_); !opened) return opened.error();
-  auto hub = hub_client::make(config_.hub, clock_, inactive_, metrics_);
+  if (auto opened = known_.inactive.open(*runtime_, *data_->records); !opened) return opened.error();
+  auto hub = hub_client::make(config_.hub, clock_, known_.inactive, metrics_);
   if (!hub) return hub.error();
-  hub_ = std::move(*hub);
-  auto door = hub_authenticator::make(*hub_, config_, clock_, metrics_);
+  access_->hub = std::move(*hub);
+  auto door = hub_authenticator::make(*access_->hub, config_, clock_, metrics_);
   if (!door) return door.error();
-  state_.hub_connection = [this] { return std::string(hub_->reachable() ? "connected" : "disconnected"); };
+  state_.hub_connection = [this] { return std::string(access_->hub->reachable() ? "connected" : "disconnected"); };
   log_event(log_level::info, "hub", "HiveHub integration initialized", {{"url", config_.hub.api_url}});
   log_event(log_level::warn, "hub",
             "compatibility with the live HiveHub is unproven: all of it is tested against mock-hub");
-  hub_limits_ = std::make_unique<hub_limits>(*hub_, *limits_, accounts_, *roll_, clock_, config_.hub);
   auto cluster_id = cluster_id_of(config_.data_dir);
   if (!cluster_id) return cluster_id.error();
-  if (hub_->is_asked_before_growth()) adviser_ = std::make_unique<growth_adviser>(*hub_);
-  if (hub_->takes_logs())
-    operation_log_ = std::make_unique<operation_log>(runtime_->context(0), *hub_,
-                                                     service_id_of(*cluster_id, state_.node_id), metrics_);
-  if (hub_->takes_collections()) {
-    collection_news_.want();
-    registrar_ = std::make_unique<collection_registrar>(*runtime_, *hub_, *ledger_, collection_news_, metrics_);
-  }
-  ledger_identity identity{*cluster_id, state_.node_id, config_.hub.service_name};
-  const usage_reporter::parts with{*runtime_, *hub_, *ledger_, *records_, *usage_writer_, *roll_, clock_, metrics_};
   auto erased = [this](const tenant_id& tenant) {
-    if (restoring_.on()) return erasure::going_on;  // HiveHub was told all that comes back
-    const auto state = standings_.state_of(tenant);
+    if (known_.restoring.on()) return erasure::going_on;  // HiveHub was told all that comes back
+    const auto state = known_.standings.state_of(tenant);
     return state == tenant_state::deleting ? erasure::going_on : state == tenant_state::deleted ? erasure::done : erasure::none;
   };
-  usage_reporter_ = std::make_unique<usage_reporter>(with, std::move(identity), config_.hub, std::move(erased));
+  data_->usage->connect(*access_->hub, {*cluster_id, state_.node_id, config_.hub.service_name}, erased);
   return std::unique_ptr<authenticator>(std::move(*door));
 }
 
@@ -245,6 +252,9 @@ void node::close_store() {
 result<void> node::start_actors() {
   runtime_options options;
   options.workers = config_.server.threads;
+  auto& failures = metrics_.family(metric_kind::counter, "waggle_task_failures_total",
+                                   "Background tasks that threw an exception, and supervised actors that failed", {"service"});
+  options.on_task_failure = [&failures](const std::string& service) { failures.counter({service}).add(); };
   runtime_ = std::make_unique<runtime>(options);
   // One build at a time on small machines: it is one core's work, and searches come first.
   builds_ = std::make_unique<build_pool>(std::max<std::size_t>(1, config_.server.threads / 2));
@@ -258,31 +268,29 @@ result<void> node::start_actors() {
                                   {.5, .8, .9, .95, .98, .99, .999, 1})](double recall) { cell.observe(recall); },
       runtime_->stop_flag()});
   services_->recall = recall_.get();
-  if (config_.auth.enabled) book_ = std::make_unique<identity_book>(local_policy_of(config_));
+  if (config_.auth.enabled) known_.identities = std::make_unique<identity_book>(local_policy_of(config_));
   services_->idle_hibernate_seconds = config_.tenancy.idle_hibernate_seconds;
   if (card_) {
-    trust_ = std::make_unique<peer_trust>(*card_, members_, metrics_);
-    auto tls = trust_->context();
+    cluster_->trust = std::make_unique<peer_trust>(*card_, known_.members, metrics_);
+    auto tls = cluster_->trust->context();
     if (!tls) return tls.error();
-    lines_ = std::make_unique<peer_lines>(*runtime_, members_, card_->member, mode_of(config_), std::move(*tls), metrics_);
-    services_->peers = lines_.get();
+    cluster_->rpc = std::make_unique<peer_lines>(*runtime_, known_.members, card_->member, mode_of(config_), std::move(*tls), metrics_);
+    services_->peers = cluster_->rpc.get();
     services_->place = {card_->member, card_->member != 1, config_.cluster.election_timeout_ms, config_.cluster.heartbeat_ms};
   }
-  moves_ = std::make_unique<move_book>(*groups_);
-  services_->take_records = [this](const auto& changes) {
-    moves_->take(changes);  // first: what is dropped by the placements depends on it
-    members_.take(changes);
-    placements_.take(changes);
-    comparisons_.take(changes);
-    audit_heads_.take(changes);
-    if (book_) book_->take(changes);
-    standings_.take(changes);
-    restoring_.take(changes);
-    inactive_.take(changes);
-    events_seen_.take(changes);
-  };
+  known_.moves = std::make_unique<move_book>(*groups_);
+  data_->entries = std::make_unique<ledger>(*runtime_, *groups_, clock_);
+  data_->records = std::make_unique<node_records>(*data_->entries, *kv_);
+  if (card_)
+    data_->roll = std::make_unique<cluster_roll>(*runtime_, *kv_, clock_, *groups_, *cluster_->rpc);
+  else
+    data_->roll = std::make_unique<tenant_roll>(*runtime_, *kv_, clock_);
+  metering::parts metered{*services_, *data_->entries, *data_->records, *data_->roll, known_.standings, config_, metrics_};
+  if (card_) metered.move_epoch = [this](const tenant_id& tenant) { return known_.moves->epoch_of(tenant); };
+  data_->usage = std::make_unique<metering>(metered);
+  services_->take_records = [this](const auto& changes) { known_.take(changes); };
   services_->take_catalog = [this](const auto& changes) {
-    collection_news_.take(changes);
+    data_->usage->take(changes);
     if (auto* spread = hears_catalog_.load()) spread->take(changes);
   };
   groups_->start([this](group_id id, const auto& status) {
@@ -290,38 +298,30 @@ result<void> node::start_actors() {
     runtime_->adopt(group);
     return group;
   });
-  ledger_ = std::make_unique<ledger>(*runtime_, *groups_, clock_);
-  records_ = std::make_unique<node_records>(*ledger_, *kv_);
-  const auto directory = spawn_tenant_directory(*services_, *groups_, watch_tenants());
-  runtime_->adopt(directory);
-  if (card_)
-    roll_ = std::make_unique<cluster_roll>(*runtime_, *kv_, clock_, *groups_, *lines_);
-  else
-    roll_ = std::make_unique<tenant_roll>(*runtime_, *kv_, clock_);
-  database_ = std::make_unique<database>(*runtime_, directory, accounts_, *roll_, *embeddings_,
-                                         config_.backpressure.queue_high_water);
-  usage_writer_ = std::make_unique<usage_writer>(*runtime_, *ledger_, meter_, accounts_,
-                                                 config_.tenancy.idle_hibernate_seconds);
-  recount_ = std::make_unique<usage_recount>(*runtime_, *kv_, clock_, metrics_);
-  ended_ = std::make_unique<ended_points>(*services_, *ledger_, [this] { return restoring_.on(); });
-  limits_ = std::make_unique<default_limits>(default_limits_of(config_));
-  keeper_ = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory, *groups_, *ledger_, *records_, standings_, *roll_,
-                                                                 *usage_writer_, state_.node_id});
+  directory_ = spawn_tenant_directory(*services_, *groups_, watch_tenants());
+  runtime_->adopt(directory_);
+  data_->grants = std::make_unique<tenant_grants>(*runtime_, directory_);
+  data_->jobs = std::make_unique<job_supervisor>(*runtime_);
+  data_->db = std::make_unique<database>(*services_, directory_, *data_->roll, *embeddings_, config_.backpressure.queue_high_water);
+  tenancy_->expiry = std::make_unique<ended_points>(*services_, *data_->entries, *data_->grants, [this] { return known_.restoring.on(); });
+  tenancy_->keeper = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory_, *groups_, *data_->entries, *data_->records, known_.standings, *data_->roll,
+                                                                 data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants});
   tenant_metrics_ = std::make_unique<rest::tenant_metrics>(
       config_.metrics, [rt = runtime_.get()](const tenant_id& tenant) { return rt->spent(tenant); });
   index_.resized = [counts = tenant_metrics_.get()](const tenant_id& tenant, std::int64_t by) { counts->memory_changed(tenant, by); };
-  return card_ ? hear_peers(directory) : result<void>();
+  return {};
 }
 
 /// Nothing is served yet and this thread has nothing else to do, so a short sleep is enough: it costs a start 2 ms at
 /// most, and the groups need not know who waits for it.
 result<void> node::wait_until_ready() {
   constexpr int step_ms = 2, limit_ms = 120'000;
-  for (int waited = 0; waited < limit_ms; waited += copies_ && copies_->fetching() ? 0 : step_ms) {
+  for (int waited = 0; waited < limit_ms; waited += cluster_->snapshots && cluster_->snapshots->fetching() ? 0 : step_ms) {
     // What this node does not have, or not yet, others answer for.
     const auto is_up = [](const auto& group) { return group.status->ready || (group.status->elsewhere && group.id != group_id{}); };
     if (std::all_of(groups_->begin(), groups_->end(), is_up)) {
       state_.ready = true;
+      register_metrics();
       return {};
     }
     if (groups_->any(&group_status::failed) || wants_restart_) break;
@@ -339,148 +339,107 @@ std::vector<boost::asio::io_context*> node::contexts() {
   return all;
 }
 
-result<void> node::listen() {
-  tenants_.reset(new rest::tenant_services{*overridden_, accounts_, meter_, *usage_writer_, *roll_, *tenant_metrics_,
-                                           *keeper_, hub_events_.get(), *migration_,
-                                           adviser_.get(), operation_log_.get()});
-  open_backups();
-  census_ = std::make_unique<rest::tenant_census>(*runtime_, *tenants_, *door_, clock_);
+rest::route_table node::routes() {
+  auto& usage = *data_->usage;
+  auto& roll = *data_->roll;
+  auto& door = *access_->door;
+  rest::route_table table;
+  table.add(rest::data_routes);
+  table.add(rest::server_routes, {state_, metrics_, front_->tenants->slow});
+  table.add(rest::identity_routes, {access_->identity.get(), door, known_.standings});
+  table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});
+  table.add(rest::usage_routes, {usage.limits, usage.writer});
+  table.add(rest::tenant_admin_routes, {state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,
+                                        tenancy_->events.get(), tenancy_->backups.get()});
+  table.add(rest::transfer_routes, {state_, door, known_.standings, roll, *tenancy_->migration, tenancy_->copies.get()});
+  table.add(rest::backup_routes, {tenancy_->backups.get()});
+  table.add(rest::cluster_backup_routes, {tenancy_->cluster_backups.get()});
+  if (const auto& control = cluster_->controller)
+    table.add(rest::cluster_routes, {state_, roll, &control->members, &control->places, &control->mover, cluster_->comparison.get(),
+                                     static_cast<cluster_roll*>(&roll), &known_.audit_ends});
+  else
+    table.add(rest::cluster_routes, {state_, roll});
+  table.add(rest::replication_routes, {state_, door, metrics_});
+  qdrant::add_routes(table, state_);
+  mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
+  rest::add_graphql_routes(table);
+  return table;
+}
+
+result<void> node::open_front() {
+  auto& usage = *data_->usage;
+  front_->tenants.reset(new rest::tenant_services{usage.limits, accounts_, usage.meter, usage.ledgers, *tenant_metrics_, known_.standings,
+                                                  usage.adviser.get(), usage.operations.get()});
   state_.store_fault = [this] {
     if (groups_->any(&group_status::failed)) return std::string("writes fail");
     if (card_ && groups_->control().status->leader == 0) return std::string("no node leads");
     return groups_->any(&group_status::disk_full) ? std::string("the disk is full") : std::string();
   };
-  if (audit_) audit_records_ = std::make_unique<cluster_audit>(*runtime_, *groups_, lines_.get(), config_.audit.dir);
-  state_.audit_records = audit_records_.get();
-  pipeline_ = std::make_unique<rest::pipeline>(*database_, *door_, config_, metrics_, state_, *tenants_, audit_.get(),
-                                               identity_.get());
+  front_->pipeline = std::make_unique<rest::pipeline>(routes(), *data_->db, *access_->door, config_, metrics_, state_, *front_->tenants,
+                                                      access_->audit.get(), access_->identity != nullptr, cluster_->forwarder.get());
   const auto options = http_options_of(config_);
   if (!options.site.check_host && !options.site.allowed_hosts.empty())
     log_event(log_level::warn, "http", "server.allowed_hosts has no effect here: it takes a key to get in, and any Host is served");
-  server_ = std::make_unique<http_server>(options, contexts(), *pipeline_);
-  if (auto listening = server_->start(); !listening) return listening;
+  front_->server = std::make_unique<http_server>(options, contexts(), *front_->pipeline);
+  return {};
+}
+
+result<void> node::listen() {
+  if (auto listening = front_->server->start(); !listening) return listening;
   if (!config_.qdrant.listen.empty()) {
-    qdrant_ = std::make_unique<rest::mount>(*pipeline_, "qdrant");
-    qdrant_server_ = std::make_unique<http_server>(qdrant_options_of(config_), contexts(), *qdrant_);
-    if (auto listening = qdrant_server_->start(); !listening) return listening;
-    log_event(log_level::info, "http", "Qdrant's routes have a listener", {{"port", qdrant_server_->port()}});
+    front_->qdrant = std::make_unique<rest::mount>(*front_->pipeline, "qdrant");
+    front_->qdrant_server = std::make_unique<http_server>(qdrant_options_of(config_), contexts(), *front_->qdrant);
+    if (auto listening = front_->qdrant_server->start(); !listening) return listening;
+    log_event(log_level::info, "http", "Qdrant's routes have a listener", {{"port", front_->qdrant_server->port()}});
   }
-  if (membership_) {
-    membership_->start();
-    placer_->start();
-    mover_->start();
-    comparison_->start();
-    spread_->start();
-    if (audit_log_) start_audit_witness();
-    peer_door_->open(*pipeline_, *membership_, static_cast<cluster_roll&>(*roll_), audit_records_.get(), *comparison_,
-                     [this](std::vector<tenant_id> tenants) { return keeper_->awake(std::move(tenants)); });
+  if (card_) {
+    cluster_->sharding->start();
+    cluster_->listener->open(*front_->pipeline, cluster_->controller->members, static_cast<cluster_roll&>(*data_->roll), access_->audit_records.get(),
+                             *cluster_->comparison, [this](std::vector<tenant_id> tenants) { return tenancy_->keeper->awake(std::move(tenants)); });
   }
-  usage_writer_->start();
-  recount_->start();
-  ended_->start();
-  keeper_->start();
-  census_->start();
-  if (config_.cluster.enabled) migration_->start();
-  if (tenant_copies_) tenant_copies_->start();
-  if (backups_) backups_->start();
-  if (schedules_) schedules_->start();
-  if (cluster_keeper_) cluster_keeper_->start();
-  history_->start();
-  if (usage_reporter_ && hub_->takes_reports())
-    if (auto started = usage_reporter_->start(); !started) return started;
-  if (operation_log_) operation_log_->start();
-  if (registrar_) registrar_->start();
+  listening_ = true;
   return {};
 }
 
 result<void> node::reload(const settings& fresh) {
-  limits_->change(default_limits_of(fresh));
-  if (auto changed = server_->reload(http_options_of(fresh)); !changed || !qdrant_server_) return changed;
-  return qdrant_server_->reload(qdrant_options_of(fresh));
+  data_->usage->limits.configure(fresh);
+  if (auto changed = front_->server->reload(http_options_of(fresh)); !changed || !front_->qdrant_server) return changed;
+  return front_->qdrant_server->reload(qdrant_options_of(fresh));
 }
 
 void node::stop() {
-  if (std::exchange(stopped_, true)) return;
   state_.draining = true;
+  supervisor_.stop();
+}
+
+void node::drain() {
   const std::chrono::seconds limit(config_.server.drain_seconds);
   std::promise<void> drained, qdrant_drained;
-  if (server_) server_->drain(limit, [&] { drained.set_value(); });
-  if (qdrant_server_) qdrant_server_->drain(limit, [&] { qdrant_drained.set_value(); });
-  if (server_) drained.get_future().wait_for(limit + std::chrono::seconds(5));
-  if (qdrant_server_) qdrant_drained.get_future().wait_for(limit + std::chrono::seconds(5));
-  if (qdrant_server_) qdrant_server_->stop();
-  if (server_) server_->stop();
-  if (audit_witness_) audit_witness_->stop();
-  if (comparison_) comparison_->stop();
-  if (placer_) placer_->stop();
-  if (mover_) mover_->stop();
-  if (membership_) membership_->stop();
-  if (keeper_) keeper_->stop();
-  if (census_) census_->stop();
-  if (migration_) migration_->stop();
-  if (tenant_copies_) tenant_copies_->stop();
-  if (schedules_) schedules_->stop();
-  if (cluster_keeper_) cluster_keeper_->stop();
-  if (backup_replicas_) backup_replicas_->stop();
-  if (backups_) backups_->stop();
-  if (history_) history_->stop();
-  if (recount_) recount_->stop();
-  if (ended_) ended_->stop();
-  if (registrar_) registrar_->stop();
-  if (usage_writer_) usage_writer_->stop();
-  if (usage_reporter_ && hub_->takes_reports()) usage_reporter_->stop();
-  if (operation_log_) operation_log_->stop();
-  if (peer_server_) peer_server_->stop();
-  if (spread_) spread_->stop();
-  if (builds_) builds_->stop();
-  liveness_.reset();
-  if (runtime_) {
-    const auto report = runtime_->stop();
-    if (report.actors_left > 0)
-      log_event(log_level::warn, "node", "actors were still alive at the end", {{"count", report.actors_left}});
-  }
-  qdrant_server_.reset();
-  server_.reset();
-  peer_server_.reset();
-  audit_witness_.reset();
-  comparison_.reset();
-  mover_.reset();
-  move_witness_.reset();
-  placer_.reset();
-  membership_.reset();
-  usage_writer_.reset();
-  recount_.reset();
-  ended_.reset();
-  history_.reset();
-  database_.reset();
-  embeddings_.reset();  // its connections belong to the runtime's contexts
-  door_.reset();
-  identity_.reset();
-  hub_events_.reset();
-  migration_.reset();
-  tenant_copies_.reset();
-  schedules_.reset();
-  cluster_keeper_.reset();
-  backups_.reset();
-  backup_bucket_.reset();  // its connections belong to the runtime's contexts
-  backup_replicas_.reset();
-  backup_copies_.reset();
-  keeper_.reset();
-  spread_.reset();  // when no thread of backups is left to use its lines
-  records_.reset();
-  ledger_.reset();
-  operation_log_.reset();
-  registrar_.reset();
-  hub_.reset();  // likewise
-  audit_records_.reset();
-  audit_.reset();
-  audit_log_.reset();  // writes what waits; who waits for it belongs to the contexts
-  lines_.reset();  // likewise
-  if (groups_) groups_->let_go();
+  front_->server->drain(limit, [&] { drained.set_value(); });
+  if (front_->qdrant_server) front_->qdrant_server->drain(limit, [&] { qdrant_drained.set_value(); });
+  drained.get_future().wait_for(limit + std::chrono::seconds(5));
+  if (front_->qdrant_server) qdrant_drained.get_future().wait_for(limit + std::chrono::seconds(5));
+  if (front_->qdrant_server) front_->qdrant_server->stop();
+  front_->server->stop();
+}
+
+void node::stop_actors() {
+  if (data_->usage) data_->usage->ledgers.stop();
+  builds_->stop();
+  front_->liveness.reset();
+  if (const auto report = runtime_->stop(); report.actors_left > 0)
+    log_event(log_level::warn, "node", "actors were still alive at the end", {{"count", report.actors_left}});
+  // Waiting coroutines refer to the services, whose sockets and actor handles refer to the runtime.
+  runtime_->drop_coroutines();
+  front_.reset();
+  tenancy_.reset();
+  access_.reset();
+  cluster_.reset();
+  data_.reset();
+  embeddings_.reset();
+  directory_ = nullptr;
+  groups_->let_go();
   runtime_.reset();
-  copies_.reset();
-  tenants_.reset();  // requests that were never answered leave its gates with the runtime
-  close_store();
 }
 
 }  // namespace waggle

@@ -20,21 +20,21 @@ void node::register_metrics() {
       .gauge({waggle_version, waggle_commit})
       .set(1);
   gauge("waggle_connections_open", "Open client connections",
-        [this] { return server_ ? static_cast<double>(server_->stats().connections_open) : 0; });
+        [this] { return front_->server ? static_cast<double>(front_->server->stats().connections_open) : 0; });
   gauge("waggle_streams_open", "Answers that are sent while they are made",
-        [this] { return server_ ? static_cast<double>(server_->stats().streams_open) : 0; });
+        [this] { return front_->server ? static_cast<double>(front_->server->stats().streams_open) : 0; });
   // Refused before a route is looked for, so not by the pipeline.
   metrics_.family(metric_kind::counter, "vectorizer_api_errors_total", "Requests answered with an error",
                   {"endpoint", "error_type", "status_code"}, {}, 20000)
       .sampled({"unmatched", "ip_denied", "403"},
-               [this] { return server_ ? static_cast<double>(server_->stats().ip_denied) : 0; });
+               [this] { return front_->server ? static_cast<double>(front_->server->stats().ip_denied) : 0; });
   gauge("vectorizer_collections_total", "Collections", [this] { return number(groups_->sum(&group_status::collections)); });
   gauge("vectorizer_vectors_total", "Stored points", [this] { return number(groups_->sum(&group_status::points)); });
   gauge("vectorizer_memory_usage_bytes", "Resident memory of the process",
         [this] { return static_cast<double>(state_.resident_bytes()); });
   gauge("waggle_mcp_sessions", "MCP sessions that are remembered", [this] { return number(mcp_.sessions.size()); });
   metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Points that this node has deleted after their end")
-      .sampled({}, [this] { return number(ended_->deleted()); });
+      .sampled({}, [this] { return number(tenancy_->expiry->deleted()); });
   register_write_metrics();
   register_cluster_metrics();
   auto& used = metrics_.family(metric_kind::counter, "waggle_usage_events_total", "What tenants are billed for, all of them together",
@@ -94,10 +94,12 @@ void node::register_cluster_metrics() {
   metrics_.family(metric_kind::counter, "waggle_fenced_writes_total", "Writes that came under a lead, or to a place, that was over")
       .sampled({}, [this] { return number(groups_->sum(&group_status::fenced)); });
   gauge("waggle_under_replicated_units", "Groups that this node leads, and that have fewer replicas that vote and answer than they should", [this] {
-    return static_cast<double>(std::count_if(groups_->begin(), groups_->end(), [this](const auto& group) {
-      if (!placer_ || !group.status->leads) return false;
-      const auto there = std::ranges::count_if(group.status->members(), [this](const auto& m) { return m.votes && lines_->reaches(m.id); });
-      return static_cast<std::size_t>(there) < placer_->wanted(group).size();
+    if (!card_) return 0.0;
+    const auto view = cluster_->controller->places.view();
+    return static_cast<double>(std::count_if(groups_->begin(), groups_->end(), [&](const auto& group) {
+      if (!group.status->leads) return false;
+      const auto there = std::ranges::count_if(group.status->members(), [this](const auto& m) { return m.votes && cluster_->rpc->reaches(m.id); });
+      return static_cast<std::size_t>(there) < view.wanted(group.id).size();
     }));
   });
   metrics_.family(metric_kind::gauge, "waggle_replica_lag_operations", "Committed entries that a node lacks, of the groups that this one leads", {"peer"})
@@ -116,9 +118,9 @@ void node::register_cluster_metrics() {
 void node::register_door_metrics() {
   if (!config_.auth.enabled && !config_.cluster.enabled) return;
   metrics_.family(metric_kind::counter, "waggle_auth_blocked_total", "Blocks of addresses with too many failed authentications")
-      .sampled({}, [this] { return static_cast<double>(door_->counts().blocks); });
+      .sampled({}, [this] { return static_cast<double>(access_->door->counts().blocks); });
   metrics_.family(metric_kind::counter, "waggle_spoofed_user_id_total", "Requests for a user whom who asks may not act for")
-      .sampled({}, [this] { return static_cast<double>(door_->counts().spoofed_user_ids); });
+      .sampled({}, [this] { return static_cast<double>(access_->door->counts().spoofed_user_ids); });
 }
 
 /// From a write's arrival to the disk.
@@ -130,9 +132,9 @@ void node::register_write_metrics() {
     metrics_.family(metric_kind::counter, name, help).sampled({}, std::move(read));
   };
   metrics_.family(metric_kind::gauge, "vectorizer_upsert_in_flight", "Writes that wait for their answer", {"collection"})
-      .sampled({""}, [this] { return static_cast<double>(database_->writes_in_flight()); });
+      .sampled({""}, [this] { return static_cast<double>(data_->db->writes_in_flight()); });
   counter("waggle_write_stalls_total", "Large writes that waited for graphs of a collection that is being searched",
-          [this] { return number(database_->writes_stalled()); });
+          [this] { return number(data_->db->writes_stalled()); });
   metrics_.family(metric_kind::gauge, "vectorizer_upsert_queue_depth", "Log entries that wait for a log write",
                   {"collection"})
       .sampled({""}, [this] { return number(groups_->sum(&group_status::waiting)); });
@@ -193,7 +195,7 @@ void node::register_tenant_metrics() {
       .sampled({}, [this] { return static_cast<double>(accounts_.size()); });
   auto& states = metrics_.family(gauge, "waggle_tenants", "Tenants that ever wrote or were counted, by state", {"state"});
   for (std::size_t i = 0; i < rest::tenant_census::states.size(); ++i)
-    states.sampled({rest::tenant_census::states[i]}, [this, i] { return census_ ? static_cast<double>(census_->in_state(i)) : 0; });
+    states.sampled({rest::tenant_census::states[i]}, [this, i] { return tenancy_->census ? static_cast<double>(tenancy_->census->in_state(i)) : 0; });
   if (!config_.cluster.enabled) return;
   if (config_.metrics.hub_unprefixed) metrics_.also_without("vectorizer_hub_", std::string_view("vectorizer_").size());
   list(counter, "vectorizer_hub_api_requests_total", "Requests that count as a tenant's, by their answers",
@@ -205,7 +207,7 @@ void node::register_tenant_metrics() {
   list(gauge, "vectorizer_hub_quota_usage", "What of a quota is used", {"tenant_id", "quota_type"},
        [this, counts] { return counts->quota_use(accounts_, utc_month(clock_.unix_ms())); });
   metrics_.family(gauge, "vectorizer_hub_active_tenants", "Tenants with a request in the last five minutes")
-      .sampled({}, [this] { return static_cast<double>(tenants_->gates.active_since(clock_.unix_ms() - 300'000)); });
+      .sampled({}, [this] { return static_cast<double>(data_->usage->ledgers.active_since(clock_.unix_ms() - 300'000)); });
 }
 
 }  // namespace waggle

@@ -8,7 +8,6 @@
 #include "cluster/control/copied_state.hpp"
 #include "config/values.hpp"
 #include "net/peers/join.hpp"
-#include "actors/protocol/peer_wire.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
@@ -82,39 +81,40 @@ result<void> node::find_company() {
     card_->groups = one ? 1 : cluster.groups;
     if (auto kept = save_card(directory, *card_); !kept) return kept;
   }
-  if (card_) members_.hear_of(card_->peers);
+  if (card_) known_.members.hear_of(card_->peers);
   return {};
 }
 
 /// From now on the others' cores are heard. Clients' requests come later, when there is somebody to answer them.
-result<void> node::hear_peers(tenant_directory_actor directory) {
+result<void> node::hear_peers() {
+  if (!card_) return {};
   auto exchange = [this](group_id group) {
-    return keeper_->exchange_state(group, [this, group] {
+    return tenancy_->keeper->exchange_state(group, [this, group] {
       return adopt_copied_group(*kv_, config_.data_dir, group, groups_->size(), [this] { return state_.draining.load(); });
     });
   };
-  copies_ = std::make_unique<state_copy>(*runtime_, *lines_, groups_->size(), std::filesystem::path(config_.data_dir) / "_node",
+  cluster_->snapshots = std::make_unique<state_copy>(*runtime_, *cluster_->rpc, groups_->size(), std::filesystem::path(config_.data_dir) / "_node",
                                          config_.cluster.copy_bytes_per_second, std::move(exchange),
                                          [this, main = pthread_self()] {
                                            wants_restart_ = true;
                                            pthread_kill(main, SIGUSR2);
                                          },
                                          metrics_);
-  lines_->give_copies(*copies_);
-  peer_door_ = std::make_unique<peer_door>(*runtime_, *groups_, mode_of(config_), *trust_, *copies_, metrics_);
-  auto tls = trust_->context();
+  cluster_->rpc->give_copies(*cluster_->snapshots);
+  cluster_->listener = std::make_unique<peer_door>(*runtime_, *groups_, mode_of(config_), *cluster_->trust, *cluster_->snapshots, metrics_);
+  auto tls = cluster_->trust->context();
   if (!tls) return tls.error();
-  peer_server_ = std::make_unique<http_server>(peer_options(config_, std::move(*tls)), contexts(), *peer_door_);
+  cluster_->server = std::make_unique<http_server>(peer_options(config_, std::move(*tls)), contexts(), *cluster_->listener);
   for (const auto space : {moves_space, members_space, join_tokens_space, placement_space, comparisons_space, audit_heads_space}) {
-    auto stored = records_->read(space);
+    auto stored = data_->records->read(space);
     if (!stored) return stored.error();
-    moves_->take(*stored, true);
-    members_.take(*stored);
-    placements_.take(*stored);
-    comparisons_.take(*stored);
-    audit_heads_.take(*stored);
+    known_.moves->take(*stored, true);
+    known_.members.take(*stored);
+    known_.placements.take(*stored);
+    known_.comparisons.take(*stored);
+    known_.audit_ends.take(*stored);
   }
-  const auto own = members_.find(card_->member);
+  const auto own = known_.members.find(card_->member);
   if (own && own->version > 0 && !config_.cluster.says_where && own->member.address != address_of(config_.cluster)) {
     failure f(ec::conflict, "cluster.listen is not set, and the other nodes reach this one at " + own->member.address);
     f.log_text = f.message;
@@ -123,18 +123,18 @@ result<void> node::hear_peers(tenant_directory_actor directory) {
   const std::int64_t doubt_us = 2000 * std::int64_t{config_.cluster.election_timeout_ms};
   // Until its record has a longer time, the others wait for this node only as long as before.
   const auto stated_us = own && own->member.doubt_us > 0 ? own->member.doubt_us : doubt_us;
-  forwarder_ = std::make_unique<request_forwarder>(*groups_, *lines_, std::min(doubt_us, stated_us));
-  state_.has_leader = [this] { return forwarder_->has_leader(); };
-  membership_.reset(new membership({*runtime_, *groups_, *records_, members_, placements_, *lines_, clock_,
+  cluster_->forwarder = std::make_unique<request_forwarder>(*groups_, *cluster_->rpc, std::min(doubt_us, stated_us));
+  state_.has_leader = [this] { return cluster_->forwarder->has_leader(); };
+  const membership::parts as_member{*runtime_, *groups_, *data_->records, known_.members, known_.placements, *cluster_->rpc, clock_,
                                     std::filesystem::path(config_.data_dir) / "_node", card_->identity, state_.node_id,
                                     address_of(config_.cluster), state_.version, doubt_us, config_.cluster.replication_factor,
                                     [this] {
                                       std::ofstream(std::filesystem::path(config_.data_dir) / "_node" / removed_mark) << "\n";
                                       state_.ready = false;
-                                      forwarder_->close();
+                                      cluster_->forwarder->close();
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster; it answers nobody any more");
                                     },
-                                    [this, doubt_us] { forwarder_->set_doubt_us(doubt_us); }}));
+                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }};
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {
@@ -142,36 +142,33 @@ result<void> node::hear_peers(tenant_directory_actor directory) {
       if (dropped) log_event(log_level::info, "cluster", "other nodes have the shard: its data are deleted here", {{"shard", group.value}});
       return dropped;
     };
-    return keeper_->exchange_state(group, std::move(how), true);
+    return tenancy_->keeper->exchange_state(group, std::move(how), true);
   };
-  placer_.reset(new placer({*runtime_, *membership_, *records_, placements_, *moves_, clock_,
-                            1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)}));
   // Who only waits for news is no work.
-  auto has_requests = [this](const tenant_id& tenant) { return tenants_->gates.inside(tenant) > tenants_->listeners.inside(tenant); };
-  move_witness_.reset(new move_witness({*runtime_, *kv_, *groups_, *moves_, *copies_, std::move(directory), card_->member, has_requests}));
-  peer_door_->answer_about_moves([this](std::uint64_t, std::string question) { return move_witness_->answer(std::move(question)); });
-  mover_.reset(new tenant_mover({*runtime_, *membership_, *ledger_, *records_, placements_, *placer_, *moves_, *move_witness_, clock_, metrics_}));
-  comparison_.reset(new state_comparison({*runtime_, *membership_, *records_, comparisons_, *copies_, *kv_, clock_,
+  auto has_requests = [&ledgers = data_->usage->ledgers](const tenant_id& tenant) {
+    return ledgers.in_flight(tenant, activity::request) > ledgers.in_flight(tenant, activity::listener);
+  };
+  const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests};
+  cluster_->controller = std::make_unique<cluster_controller>(
+      cluster_controller::parts{as_member, in_moves, *data_->entries, metrics_, 1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)});
+  auto& members = cluster_->controller->members;
+  services_->all_speak = [&members](std::uint32_t speaks) { return members.who_lacks(speaks) == 0; };
+  cluster_->listener->answer_about_moves([this](std::uint64_t, std::string question) { return cluster_->controller->witness.answer(std::move(question)); });
+  cluster_->comparison.reset(new state_comparison({*runtime_, members, *data_->records, known_.comparisons, *cluster_->snapshots, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
   open_spread();
-  records_->when_written([this](std::uint64_t index) { return membership_->spread(index); });
-  state_.forwarder = forwarder_.get();
-  state_.members = membership_.get();
-  state_.places = placer_.get();
-  state_.mover = mover_.get();
-  state_.audit_ends = &audit_heads_;
-  state_.states = comparison_.get();
-  state_.all_tenants = static_cast<cluster_roll*>(roll_.get());
+  data_->records->when_written([&members](std::uint64_t index) { return members.spread(index); });
+  state_.members = &members;
   log_event(log_level::info, "cluster", "this node is one of a cluster",
             {{"member", card_->member}, {"address", address_of(config_.cluster)}});
-  return peer_server_->start();
+  return cluster_->server->start();
 }
 
-void node::start_audit_witness() {
-  audit_witness_.reset(new audit_witness({*runtime_, *records_, audit_heads_, clock_, card_->member, config_.audit.dir, config_.audit.retain_days,
-                                          [log = audit_log_.get()] { return log->last(); }},
-                                         metrics_));
-  audit_witness_->start();
+void node::close_peers() {
+  tenancy_->keeper->stop();  // it installs snapshots even before it is started
+  if (cluster_->snapshots) cluster_->snapshots->stop();
+  if (cluster_->server) cluster_->server->stop();
+  if (cluster_->sharding) cluster_->sharding->stop();
 }
 
 }  // namespace waggle

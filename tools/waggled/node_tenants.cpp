@@ -4,18 +4,19 @@
 namespace waggle {
 
 result<void> node::open_tenants() {
-  limits_source& limits = hub_limits_ ? static_cast<limits_source&>(*hub_limits_) : *limits_;
-  overridden_ = std::make_unique<overridden_limits>(limits, standings_, clock_);
-  migration_ = std::make_unique<tenant_migration>(*services_, *ledger_, *records_, *overridden_, standings_);
-  keeper_->when_erased([this](const tenant_id& tenant, const tenant_standing& standing) {
-    if (hub_) hub_->forget_keys_of(tenant);
-    if (audit_) audit_->record_done("TENANT_ERASED", "tenant.cleanup", tenant, standing.receipt);
+  tenancy_->migration = std::make_unique<tenant_migration>(*services_, *data_->entries, *data_->records, data_->usage->limits, known_.standings,
+                                                           *data_->jobs, *data_->grants);
+  auto suspended = [this](const tenant_id& tenant) { return access_->door->suspended(tenant); };
+  tenancy_->census = std::make_unique<rest::tenant_census>(*runtime_, *data_->roll, *tenancy_->keeper, suspended, clock_);
+  tenancy_->keeper->when_erased([this](const tenant_id& tenant, const tenant_standing& standing) {
+    if (access_->hub) access_->hub->forget_keys_of(tenant);
+    if (access_->audit) access_->audit->record_done("TENANT_ERASED", "tenant.cleanup", tenant, standing.receipt);
   });
-  keeper_->forget_by([this](const tenant_id& tenant) { tenants_->slow.forget(tenant); });
-  if (identity_) keeper_->end_access_by([this](tenant_id tenant) { return identity_->erase_all_of(tenant); });
-  if (auto opened = keeper_->open(); !opened || !hub_) return opened;
-  hub_events_ = std::make_unique<hub_events>(*hub_, *keeper_, *records_, events_seen_, clock_, config_.tenancy.delete_grace_seconds);
-  return hub_events_->open();
+  tenancy_->keeper->forget_by([this](const tenant_id& tenant) { front_->tenants->slow.forget(tenant); });
+  if (access_->identity) tenancy_->keeper->end_access_by([this](tenant_id tenant) { return access_->identity->erase_all_of(tenant); });
+  if (auto opened = tenancy_->keeper->open(); !opened || !access_->hub) return opened;
+  tenancy_->events = std::make_unique<hub_events>(*access_->hub, *tenancy_->keeper, *data_->records, known_.events, clock_, config_.tenancy.delete_grace_seconds);
+  return tenancy_->events->open();
 }
 
 /// Who was let in to what is written down.
@@ -29,9 +30,13 @@ result<void> node::open_audit() {
   }
   auto log = audit_log::open(std::move(options), clock_, metrics_);
   if (!log) return log.error();
-  audit_log_ = std::move(*log);
+  access_->log = std::move(*log);
   const bool blocks = config_.cluster.enabled && config_.audit.on_failure == "block";
-  audit_ = std::make_unique<rest::audit_trail>(*audit_log_, clock_, blocks);
+  access_->audit = std::make_unique<rest::audit_trail>(*access_->log, clock_, blocks);
+  access_->audit_records = std::make_unique<cluster_audit>(*runtime_, *groups_, cluster_->rpc.get(), config_.audit.dir);
+  if (card_)
+    access_->witness.reset(new audit_witness({*runtime_, *data_->records, known_.audit_ends, clock_, card_->member, config_.audit.dir,
+                                              config_.audit.retain_days, [log = access_->log.get()] { return log->last(); }}, metrics_));
   return {};
 }
 

@@ -1,0 +1,121 @@
+#pragma once
+// A node's services, by subsystem. The node builds them, and destroys them when no coroutine is left.
+#include <memory>
+
+#include "actors/audit/audit_log.hpp"
+#include "actors/backup/backup_service.hpp"
+#include "actors/client/database.hpp"
+#include "actors/cluster/audit_witness.hpp"
+#include "actors/cluster/cluster_controller.hpp"
+#include "actors/cluster_backup/cluster_keeper.hpp"
+#include "actors/identity/local_identity.hpp"
+#include "actors/metering/metering.hpp"
+#include "actors/sharding/spread_collections.hpp"
+#include "actors/tenancy/ended_points.hpp"
+#include "actors/tenancy/history_upkeep.hpp"
+#include "actors/tenancy/hub_events.hpp"
+#include "actors/tenancy/inactive_users.hpp"
+#include "actors/tenancy/tenant_census.hpp"
+#include "actors/tenancy/tenant_keeper.hpp"
+#include "actors/transfer/tenant_copies.hpp"
+#include "actors/transfer/tenant_migration.hpp"
+#include "net/http/liveness_server.hpp"
+#include "net/http/server.hpp"
+#include "net/hub/hub_client.hpp"
+#include "net/objects/bucket.hpp"
+#include "net/peers/peer_door.hpp"
+#include "net/peers/peer_lines.hpp"
+#include "net/peers/request_forwarder.hpp"
+#include "net/rest/audit_trail.hpp"
+#include "net/rest/mount.hpp"
+#include "net/rest/pipeline.hpp"
+#include "net/rest/tenant_services.hpp"
+
+namespace waggle {
+
+/// Group 0's records in memory. The group updates them before it answers the writer.
+struct control_records {
+  void take(const std::vector<record_change>& changes) {
+    moves->take(changes);  // first: what is dropped by the placements depends on it
+    members.take(changes);
+    placements.take(changes);
+    comparisons.take(changes);
+    audit_ends.take(changes);
+    if (identities) identities->take(changes);
+    standings.take(changes);
+    restoring.take(changes);
+    inactive.take(changes);
+    events.take(changes);
+  }
+  std::unique_ptr<move_book> moves;
+  member_book members;
+  placement_book placements;
+  comparison_book comparisons;
+  audit_heads audit_ends;
+  std::unique_ptr<identity_book> identities;  ///< null without auth.enabled
+  standing_book standings;
+  restore_watch restoring;
+  inactive_users inactive;
+  event_book events;
+};
+
+/// The way to tenants' data, and its metering.
+struct data_subsystem {
+  std::unique_ptr<ledger> entries;
+  std::unique_ptr<node_records> records;
+  std::unique_ptr<tenant_roll> roll;
+  std::unique_ptr<metering> usage;
+  std::unique_ptr<tenant_grants> grants;
+  std::unique_ptr<database> db;
+  std::unique_ptr<job_supervisor> jobs;
+};
+
+/// All empty on a single node.
+struct cluster_subsystem {
+  std::unique_ptr<peer_trust> trust;
+  std::unique_ptr<peer_lines> rpc;
+  std::unique_ptr<state_copy> snapshots;
+  std::unique_ptr<peer_door> listener;
+  std::unique_ptr<http_server> server;
+  std::unique_ptr<request_forwarder> forwarder;
+  std::unique_ptr<cluster_controller> controller;
+  std::unique_ptr<state_comparison> comparison;
+  std::unique_ptr<spread_collections> sharding;
+};
+
+/// Authentication and audit.
+struct access_subsystem {
+  std::unique_ptr<local_identity> identity;  ///< null without auth.enabled
+  std::unique_ptr<hub_client> hub;           ///< null without hub.enabled
+  std::unique_ptr<authenticator> door;
+  std::unique_ptr<audit_log> log;  ///< null without audit.enabled, as are the rest
+  std::unique_ptr<rest::audit_trail> audit;
+  std::unique_ptr<cluster_audit> audit_records;
+  std::unique_ptr<audit_witness> witness;
+};
+
+/// The life cycle of tenants, and their jobs.
+struct tenancy_subsystem {
+  std::unique_ptr<tenant_keeper> keeper;
+  std::unique_ptr<ended_points> expiry;
+  std::unique_ptr<history_upkeep> history;
+  std::unique_ptr<rest::tenant_census> census;
+  std::unique_ptr<hub_events> events;  ///< null without hub.enabled
+  std::unique_ptr<tenant_migration> migration;
+  std::unique_ptr<tenant_copies> copies;    ///< null in standalone mode
+  std::unique_ptr<bucket> s3;               ///< null without backup.s3
+  std::unique_ptr<backup_service> backups;  ///< null without backup.enabled, as is the next
+  std::unique_ptr<cluster_keeper> cluster_backups;
+};
+
+/// What serves clients.
+struct front_subsystem {
+  std::unique_ptr<rest::tenant_services> tenants;
+  std::unique_ptr<rest::pipeline> pipeline;
+  std::unique_ptr<http_server> server;
+  std::unique_ptr<rest::mount> qdrant;  ///< null without qdrant.listen, as is the next
+  std::unique_ptr<http_server> qdrant_server;
+  std::unique_ptr<liveness_server> liveness;  ///< null without server.liveness.listen
+};
+
+}  // namespace waggle

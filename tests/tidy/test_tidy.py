@@ -5,9 +5,21 @@ import subprocess
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
+SUBPROJECTS = ["base", "auth", "config", "metrics"]
+# What every service builds on.
+CORE = [*SUBPROJECTS, "storage", "storage/*", "cluster/control", "actors/runtime", "actors/protocol", "actors/data", "actors/client"]
+# The value types that an API decodes and encodes. No folder of net/ may include storage/kv.
+API = [*SUBPROJECTS, "storage", "storage/apply", "storage/index", "storage/json", "storage/payload", "storage/text", "net/http"]
+
 # Who may include whom: leaves first. A folder may include itself and what stands in its row.
 DIRECTIONS = {
     "base": [],
+    "auth": ["base"],
+    "config": ["base", "auth"],
+    "metrics": ["base"],
+    "graphql": ["base"],
+    "storage/audit": ["base"],
+    "storage/compression": ["base"],
     "storage/seal": ["base"],
     "storage/kv": ["base", "storage/seal"],
     "storage/log": ["base", "storage"],
@@ -17,51 +29,53 @@ DIRECTIONS = {
     "storage/segment": ["base", "storage", "storage/seal", "storage/index", "storage/text", "storage/payload"],
     "storage/shard": ["base", "storage", "storage/segment", "storage/index", "storage/text", "storage/payload"],
     "storage/apply": ["base", "storage", "storage/kv", "storage/log", "storage/payload"],
+    "storage/json": ["base", "config", "storage", "storage/index", "storage/log", "storage/payload"],
+    "storage/backup": ["base", "config", "storage", "storage/*"],
     "cluster/raft": ["base", "storage/kv"],
+    "cluster/control": ["base", "cluster/raft", "storage/apply", "storage/kv", "storage/log", "storage/seal"],
     "actors/runtime": ["base"],
-    "actors/protocol": ["base", "storage", "storage/*", "actors/runtime"],
+    "actors/protocol": ["base", "auth", "storage", "storage/*", "cluster/control", "actors/runtime"],
     "actors/data": ["base", "storage", "storage/*", "actors/runtime", "actors/protocol"],
-    "actors/tenancy": ["base", "storage", "storage/*", "actors/runtime", "actors/protocol", "actors/data"],
     "actors/replication": ["base", "storage", "storage/*", "cluster/raft", "actors/runtime", "actors/protocol"],
-    "net/auth": ["base"],
-    "net/config": ["base", "net/auth"],
-    "net/metrics": ["base"],
-    "net/http": ["base", "net/auth", "net/metrics"],
-    "net/audit": ["base", "actors/runtime", "net/metrics"],
-    "net/bridge": ["base", "storage", "storage/*", "actors/*", "net/auth", "net/http", "net/config"],
-    "net/hub": ["base", "actors/runtime", "net/auth", "net/config", "net/http", "net/metrics"],
-    "net/objects": ["base", "net/config", "net/http", "net/metrics"],
-    "net/usage": ["base", "storage", "storage/*", "actors/*", "net/auth", "net/bridge", "net/config", "net/hub", "net/http", "net/metrics"],
-    "net/tenants": ["base", "storage", "storage/*", "actors/*", "net/auth", "net/bridge", "net/hub", "net/usage"],
-    "net/identity": ["base", "storage/*", "actors/*", "net/auth", "net/bridge", "net/config", "net/http", "net/hub", "net/metrics"],
-    "net/peers": ["net/audit", "base", "storage/apply", "storage/log", "storage/kv", "storage/seal", "cluster/raft", "actors/*", "net/bridge", "net/http", "net/metrics"],
-    "net/spread": ["base", "storage", "storage/*", "actors/*", "net/bridge", "net/metrics", "net/peers"],
-    # What is in a file, and who keeps it; linked into net/rest, whose reading of requests it uses.
-    "net/backups": ["base", "storage", "storage/*", "actors/*", "net/bridge", "net/config", "net/http", "net/metrics", "net/objects", "net/peers", "net/rest", "net/usage"],
-    # Likewise.
-    "net/cluster_backups": ["base", "storage", "storage/*", "actors/*", "net/backups", "net/bridge", "net/config", "net/metrics", "net/peers", "net/rest", "net/tenants", "net/usage"],
-    "net/copies": ["base", "storage", "storage/*", "actors/*", "net/backups", "net/bridge", "net/identity", "net/metrics", "net/rest", "net/tenants"],
-    "net/rest": ["base", "net/graphql", "storage", "storage/*", "actors/*", "net/peers", "net/audit", "net/auth", "net/bridge", "net/http", "net/config", "net/identity", "net/metrics", "net/tenants", "net/usage"],
-    "net/qdrant": ["base", "storage", "storage/*", "actors/data", "net/config", "net/http", "net/peers", "net/rest"],
-    "net/mcp": ["base", "actors/*", "net/auth", "net/bridge", "net/http", "net/config", "net/rest"],
-    "net/graphql": ["base"],
-    # It is linked into net/rest, which knows of it by front_handlers.hpp only.
-    "net/graphql_front": ["base", "net/graphql", "net/http", "net/config", "net/rest"],
+    "actors/audit": ["base", "metrics", "storage/audit", "actors/runtime"],
+    "actors/jobs": ["base", "actors/runtime", "actors/protocol"],
+    "actors/client": CORE,
+    "actors/identity": CORE,
+    "actors/metering": CORE,
+    "actors/cluster": CORE,
+    "actors/sharding": CORE,
+    "actors/tenancy": [*CORE, "actors/jobs", "actors/metering"],
+    "actors/operations": [*CORE, "actors/metering", "actors/tenancy"],
+    "actors/backup": [*CORE, "actors/jobs", "actors/metering"],
+    "actors/cluster_backup": [*CORE, "actors/backup", "actors/jobs", "actors/tenancy"],
+    "actors/transfer": [*CORE, "actors/backup", "actors/jobs", "actors/metering", "actors/tenancy"],
+    "net/http": ["base", "auth", "metrics", "storage/compression"],
+    # Each implements an interface of actors/protocol.
+    "net/embedding": ["base", "actors/protocol", "actors/runtime", "net/http"],
+    "net/hub": [*SUBPROJECTS, "actors/protocol", "actors/runtime", "net/http"],
+    "net/objects": [*SUBPROJECTS, "actors/protocol", "actors/runtime", "net/http"],
+    "net/peers": [*SUBPROJECTS, "cluster/control", "actors/cluster", "actors/protocol", "actors/runtime", "net/http"],
+    "net/identity": [*SUBPROJECTS, "actors/identity", "actors/runtime", "net/http", "net/hub"],
+    "net/rest": [*API, "actors/*", "net/identity", "net/peers"],
+    "net/admin": [*API, "storage/audit", "storage/backup", "storage/seal", "actors/*", "net/identity", "net/rest"],
+    "net/qdrant": [*API, "storage/segment", "storage/shard", "actors/operations", "net/rest"],
+    "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
+    "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
-    "tools/wagglectl": ["base", "net/audit", "net/config", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
+    "tools/wagglectl": ["base", "config", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests
-    "tools/waggled": ["base", "storage/*", "actors/*", "net/*", "tools/wagglectl"],
+    "tools/waggled": [*SUBPROJECTS, "cluster/control", "storage/*", "actors/*", "net/*", "tools/wagglectl"],
 }
 
 # One door per library: the only files (prefixes) that may include it.
 DOORS = {
-    r"tao/pegtl": ["net/graphql/"],
+    r"tao/pegtl": ["subprojects/graphql/"],
     r"simdjson\.h": ["subprojects/base/base/json.hpp"],
     r"cryptopp/": ["subprojects/base/base/checksum.cpp", "subprojects/base/base/crypto.cpp"],
     r"spdlog/": ["subprojects/base/base/log.cpp"],
     r"rocksdb/": ["storage/kv/"],
     r"lz4": ["storage/log/"],
-    r"argon2": ["net/identity/password.cpp"],
+    r"argon2": ["actors/identity/password.cpp"],
     r"roaring/": ["storage/payload/row_bitmap.cpp"],
     r"hwy/": ["storage/index/"],
     r"faiss/": ["storage/index/"],
@@ -72,15 +86,29 @@ DOORS = {
     # tools/mock-hub is the other side of the wire: it has doors of its own to HTTP, TLS and YAML.
     r"boost/beast": ["net/http/", "tools/mock-hub/server.cpp", "tools/mock-hub/event_sender.cpp"],
     r"boost/json": ["tools/mock-hub/json_access.hpp"],  # answers that are taken apart and spoiled need a model
-    r"openssl/|boost/asio/ssl": ["net/http/", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "net/audit/audit_key.cpp", "net/peers/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
-    r"yaml-cpp": ["net/config/", "tools/mock-hub/seed_file.cpp"],
-    r"prometheus/": ["net/metrics/"],
+    r"openssl/|boost/asio/ssl": ["net/http/", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "storage/audit/audit_key.cpp", "cluster/control/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
+    r"yaml-cpp": ["subprojects/config/", "tools/mock-hub/seed_file.cpp"],
+    r"prometheus/": ["subprojects/metrics/"],
     r"CLI/": ["tools/wagglectl/", "tools/waggled/main.cpp", "tools/mock-hub/main.cpp"],
-    r"zlib\.h": ["net/http/"],
+    r"zlib\.h": ["storage/compression/"],
 }
 
-# Identity is minted where a request is authenticated, or where a member of the cluster asks for a shard; nowhere else.
-MINTS = {"subprojects/base/base/tenant_context.hpp", "net/identity/authenticator.cpp", "net/spread/inner_request.hpp"}
+# Identity is minted where a request is authenticated, where a member of the cluster asks for a shard, and where the tenant
+# directory grants it to background work; nowhere else.
+MINTS = {"subprojects/base/base/tenant_context.hpp", "net/identity/authenticator.cpp", "actors/sharding/shard_host.cpp",
+         "actors/tenancy/tenant_directory.cpp"}
+
+# Names that only some files (prefixes) may use, and what the others do instead.
+RESTRICTED = {
+    r"asio(::|/)detached": (["actors/runtime/", "net/http/session.cpp", "net/http/liveness_server.cpp", "tools/mock-hub/"],
+                            "it drops exceptions; use a task_group"),
+    r"of_verified_owner": (["storage/apply/",  # the state machine and recovery
+                            "actors/tenancy/tenant_state.cpp",  # a tenant's actor loads its own catalog
+                            "actors/data/shard_loader.cpp",  # a shard's actor loads its own rows
+                            "actors/data/collection_reader.hpp"],  # the tenant's actor has verified the record
+                           "get a tenant_context from the request or from tenant_grants"),
+    r"\bshard_view\b": (["storage/", "actors/"], "call an operation of actors/operations"),
+}
 
 BANNED = {
     r"\b(TODO|FIXME|XXX|HACK)\b": "finish it, or leave it out and say so in the note",
@@ -106,8 +134,8 @@ def text_of(path):
 
 
 def folder_of(path):
-    if path.startswith("subprojects/base/"):
-        return "base"
+    if path.startswith("subprojects/"):
+        return path.split("/")[1]
     return os.path.dirname(path)
 
 
@@ -197,6 +225,11 @@ def test_identity_is_minted_in_few_places():
     complain(problems)
 
 
+def test_restricted_names():
+    complain([f"{path}: uses {found[0]}; {remedy}" for path in product_sources() for pattern, (users, remedy) in RESTRICTED.items()
+              if not path.startswith(tuple(users)) and (found := re.search(pattern, text_of(path)))])
+
+
 def test_file_sizes():
     problems = []
     for path in tracked(*LINES_MAX):
@@ -227,7 +260,7 @@ def test_names():
 
 def test_every_folder_explains_itself():
     folders = {os.path.dirname(f) for f in product_sources()} | {"tests"}
-    folders = {("subprojects/base" if f.startswith("subprojects/base") else f) for f in folders}
+    folders = {(os.path.dirname(f) if f.startswith("subprojects/") else f) for f in folders}
     folders = {area_of(f) or f for f in folders if f != "storage" and f != "base"} | {"storage", "subprojects/base"}
     problems = [f"{f}: write a README.md of one screen: what, flow, invariants"
                 for f in sorted(folders) if not os.path.exists(os.path.join(ROOT, f, "README.md"))]

@@ -11,7 +11,7 @@ from pathlib import Path
 from markdown_tables import Rows, Table
 
 ROOT = Path(__file__).resolve().parents[2]
-NODE_FOLDERS = ("subprojects/base", "storage", "cluster", "actors", "net", "tools/waggled")
+NODE_FOLDERS = ("subprojects", "storage", "cluster", "actors", "net", "tools/waggled")
 STRING = r'"(?:[^"\\]|\\.)*"'
 
 # Constants of waggle::limits that tune the implementation and bound no request.

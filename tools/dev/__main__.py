@@ -27,6 +27,8 @@ def run(arguments: list[str]) -> int:
             tally = commands.check(full="--full" in arguments)
         case ["fuzz", seconds]:
             tally = commands.fuzz(int(seconds))
+        case ["tsan", *tests]:
+            tally = commands.tsan(tests)
         case ["upgrade", revision]:
             tally = commands.upgrade(revision)
         case _:

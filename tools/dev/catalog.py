@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from tools.dev import instrumented_caf
 from tools.dev.build import FUZZ, RELEASE, TSAN, BuildTree
 from tools.dev.process import CORES, ROOT
 from tools.dev.suites import Suite
@@ -17,6 +18,8 @@ LONG_RUN_WORKERS = min(16, CORES + 1)
 PYTEST_SECONDS_MAX = 5400
 # The suites in which threads meet.
 TSAN_SUITES = ("runtime", "auth")
+# Links to the nodes of the TSAN tree, and to the other programs of the release.
+TSAN_PROGRAMS = TSAN.path / "programs"
 
 LINT = Suite("linters", [sys.executable, "-m", "tools.lint"], seconds_max=3600)
 
@@ -55,9 +58,21 @@ def pytest_suite(
 
 
 def tsan_suites() -> list[Suite]:
-    env = {"TSAN_OPTIONS": f"exitcode=66 suppressions={ROOT}/tests/unit/runtime/tsan.supp"}
     suites = {suite.name: suite for suite in native_suites(TSAN)}
-    return [replace(suites[name], name=f"tsan {name}", env=env) for name in TSAN_SUITES]
+    return [replace(suites[name], name=f"tsan {name}", env=_tsan_env("exitcode=66")) for name in TSAN_SUITES]
+
+
+def tsan_server_suite(reports: Path, tests: Sequence[str]) -> Suite:
+    """Tests kill their nodes, so reports go into files, and not into an exit status."""
+    env = {"WAGGLE_BUILD_DIR": str(TSAN_PROGRAMS), **_tsan_env(f"exitcode=0 log_path={reports}/node")}
+    return replace(pytest_suite([*tests, "-m", "not full"], LONG_RUN_WORKERS, env), name="tsan server")
+
+
+def _tsan_env(options: str) -> dict[str, str]:
+    return {
+        "TSAN_OPTIONS": f"{options} suppressions={ROOT}/tests/support/tsan.supp",
+        "LD_LIBRARY_PATH": str(instrumented_caf.library_folder()),
+    }
 
 
 def fuzz_suites(corpus: Path, seconds: int, options: Sequence[str] = ()) -> list[Suite]:

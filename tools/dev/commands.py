@@ -9,12 +9,13 @@ from pathlib import Path
 from tools.dev import catalog
 from tools.dev.build import FUZZ, RELEASE, RELEASE_FILE, TSAN, BuildTree
 from tools.dev.process import CORES, ROOT, CommandError
-from tools.dev.selection import PROGRAMS, Selection, select
+from tools.dev.selection import BLACK_BOX, NODES, PROGRAMS, Selection, select
 from tools.dev.suites import Suite, Tally, run_suite, run_suites
 
 LOGS = RELEASE.path / "suites"
 CASE_RUNNER = "tests/contract/test_cases.py"
 UPGRADE_TESTS = "tests/cluster/test_mixed_versions.py"
+TSAN_TESTS = ("tests/faults", "tests/hub", "tests/backups", "tests/cluster", f"--ignore={UPGRADE_TESTS}")
 # A check is repeatable: the fuzzers start from one seed and make so many runs, fewer where those take too long.
 FUZZ_OPTIONS = ("-seed=20261121", "-runs=60000")
 FUZZ_SECONDS = 30
@@ -59,6 +60,26 @@ def check(full: bool) -> Tally:
 
 def fuzz(seconds: int) -> Tally:
     return _build_and_run(FUZZ, catalog.fuzz_suites(FUZZ.path / "corpus", seconds))
+
+
+def tsan(tests: Sequence[str]) -> Tally:
+    """Black-box tests against an instrumented node. Each node process that reports anything is a failure."""
+    RELEASE.build(BLACK_BOX)
+    TSAN.build(NODES)
+    for program in {*BLACK_BOX, *NODES}:
+        link = catalog.TSAN_PROGRAMS / program
+        link.parent.mkdir(parents=True, exist_ok=True)
+        link.unlink(missing_ok=True)
+        link.symlink_to((TSAN if program in NODES else RELEASE).path / program)
+    reports = TSAN.path / "reports"
+    shutil.rmtree(reports, ignore_errors=True)
+    reports.mkdir()
+    tally = run_suite(catalog.tsan_server_suite(reports, tests or TSAN_TESTS), TSAN.path / "suites")
+    texts = [file.read_text(errors="replace") for file in reports.iterdir()]
+    if texts:
+        print(f"{len(texts)} nodes wrote reports into {reports}:")
+        print(*sorted({line for text in texts for line in text.splitlines() if line.startswith("SUMMARY")}), sep="\n")
+    return tally + Tally(failed=len(texts))
 
 
 def upgrade(revision: str) -> Tally:

@@ -12,17 +12,18 @@ PYTHON_TEST = re.compile(r"^def (test_\w+)", re.MULTILINE)
 DOCTEST_CASE = re.compile(r'^TEST_CASE\w*\([^"]*"(.*)"', re.MULTILINE)
 
 PROGRAMS = ["tools/waggled/waggled", "tools/wagglectl/wagglectl", "tools/mock-hub/mock-hub"]
-_BLACK_BOX = [
+NODES = [PROGRAMS[0], "tests/faults/waggled-faults"]
+BLACK_BOX = [
     *PROGRAMS,
     "tests/support/fake_dns.so",
     "tests/support/faultfs.so",
     "tests/support/skewed_clock.so",
     "tests/support/spoil-state",
 ]
-# What the Python tests of a folder need, where it differs from _BLACK_BOX.
+# What the Python tests of a folder need, where it differs from BLACK_BOX.
 _TARGETS = {
     "bench": [*PROGRAMS, "tools/bench/search_core/bench-search-core"],
-    "faults": [*_BLACK_BOX, "tests/faults/waggled-faults"],
+    "faults": [*BLACK_BOX, *NODES],
     "mcp": [*PROGRAMS, "tests/mcp/fixture_node/fixture_node"],
     "package": ["installables"],
     "compile": [],
@@ -48,7 +49,7 @@ class Selection:
 
     def python_targets(self) -> list[str]:
         folders = {test.split("/")[1] for test in self.python} | ({"contract"} if self.case_files else set())
-        return sorted({target for folder in folders for target in _TARGETS.get(folder, _BLACK_BOX)})
+        return sorted({target for folder in folders for target in _TARGETS.get(folder, BLACK_BOX)})
 
 
 def select(argument: str, cwd: Path) -> Selection:

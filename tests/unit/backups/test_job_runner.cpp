@@ -4,7 +4,6 @@
 
 using namespace waggle;
 using namespace runtime_test;
-using namespace std::chrono_literals;
 
 namespace {
 
@@ -23,8 +22,8 @@ struct runner_fixture {
     if (++running > 1) overlapped = true;
     const std::shared_ptr<void> counted(nullptr, [this](void*) { --running; });
     ++attempts;
-    while (!finish && !job.stopped()) co_await job.sleep(1ms);
-    co_await sleep_for(30ms);
+    while (!finish && !job.stopped()) co_await job.sleep(std::chrono::milliseconds(1));
+    co_await sleep_for(std::chrono::milliseconds(30));
     if (!job.commit()) co_return failure(ec::shutting_down);
     co_return result<void>();
   }

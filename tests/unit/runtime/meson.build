@@ -4,5 +4,4 @@ t = executable('test_runtime',
     'test_fairness.cpp', 'test_fiber_pool.cpp', 'test_jobs.cpp', 'test_long_jobs.cpp', 'test_ready_queue.cpp', 'test_shutdown.cpp',
     'test_tasks.cpp', 'test_wakeups.cpp']),
   dependencies: [actors_runtime_dep, test_dep, rapidcheck_dep], include_directories: root_inc)
-# A second build with -Db_sanitize=thread runs the same program: TSAN_OPTIONS=suppressions=tests/unit/runtime/tsan.supp
 test('runtime', t, timeout: 120)

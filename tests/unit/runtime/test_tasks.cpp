@@ -5,7 +5,6 @@
 
 using namespace waggle;
 using namespace runtime_test;
-using namespace std::chrono_literals;
 using boost::asio::awaitable;
 
 namespace {
@@ -40,8 +39,8 @@ TEST_CASE_FIXTURE(task_fixture, "task_group: a supervised task is restarted unti
 }
 
 TEST_CASE_FIXTURE(task_fixture, "task_group: a periodic task survives an injected fault, and stop ends its sleep") {
-  others.every(1h, [&] { return throw_until(count, 0); });
-  tasks.every(1ms, [&] { return throw_until(count, 0); });
+  others.every(std::chrono::hours(1), [&] { return throw_until(count, 0); });
+  tasks.every(std::chrono::milliseconds(1), [&] { return throw_until(count, 0); });
   CHECK(fault_injection::inject("throw tested") == 1);
   REQUIRE(eventually([&] { return failures == 1; }));
   CHECK(eventually([&, before = count.load()] { return count > before + 3; }));
@@ -52,9 +51,9 @@ TEST_CASE_FIXTURE(task_fixture, "task_group: a periodic task survives an injecte
 
 TEST_CASE_FIXTURE(task_fixture, "task_group: retry ends with the first success, or when cancelled") {
   const auto third_time = [&]() -> awaitable<bool> { co_return ++count == 3; };
-  CHECK(on_worker(rt, 0, tasks.retry({1ms, 2ms}, third_time)));
+  CHECK(on_worker(rt, 0, tasks.retry({std::chrono::milliseconds(1), std::chrono::milliseconds(2)}, third_time)));
   tasks.cancel();
-  CHECK_FALSE(on_worker(rt, 0, tasks.retry({1ms, 2ms}, third_time)));
+  CHECK_FALSE(on_worker(rt, 0, tasks.retry({std::chrono::milliseconds(1), std::chrono::milliseconds(2)}, third_time)));
   CHECK(count == 3);
 }
 
@@ -74,7 +73,7 @@ TEST_CASE_FIXTURE(task_fixture, "async_event: two workers that take turns lose n
   others.spawn(player(1));
   REQUIRE((tasks.stop(patience) && others.stop(patience)));
   CHECK(count == turns);
-  CHECK_FALSE(on_worker(rt, 0, event.wait([] { return false; }, 2ms)));
+  CHECK_FALSE(on_worker(rt, 0, event.wait([] { return false; }, std::chrono::milliseconds(2))));
 }
 
 TEST_CASE_FIXTURE(task_fixture, "async_semaphore: holders never outnumber the permits, and all permits come back") {
@@ -82,7 +81,7 @@ TEST_CASE_FIXTURE(task_fixture, "async_semaphore: holders never outnumber the pe
   const auto hold = [&]() -> awaitable<void> {
     const auto permit = co_await semaphore.acquire();
     if (!permit || ++count > 2) throw std::logic_error("too many");
-    co_await sleep_for(1ms);
+    co_await sleep_for(std::chrono::milliseconds(1));
     --count;
   };
   for (int i = 0; i < 40; ++i) (i % 2 == 0 ? tasks : others).spawn(hold());
@@ -90,14 +89,14 @@ TEST_CASE_FIXTURE(task_fixture, "async_semaphore: holders never outnumber the pe
   CHECK(failures == 0);
   const auto first = semaphore.try_acquire(), second = semaphore.try_acquire();
   CHECK((first && second));
-  CHECK(!on_worker(rt, 0, semaphore.acquire(2ms)));
+  CHECK(!on_worker(rt, 0, semaphore.acquire(std::chrono::milliseconds(2))));
 }
 
 TEST_CASE_FIXTURE(task_fixture, "supervised: a killed actor restarts with fresh state, after its tasks have ended") {
   std::atomic<int> overlaps{0};
   const auto linger = [&](task_group group) -> awaitable<void> {
-    co_await group.sleep(1h);
-    co_await sleep_for(80ms);
+    co_await group.sleep(std::chrono::hours(1));
+    co_await sleep_for(std::chrono::milliseconds(80));
     --count;
   };
   const supervised<counter_actor> actor(rt, "counter", [&](const task_group& group) {

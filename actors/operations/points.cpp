@@ -12,9 +12,7 @@
 namespace waggle::ops {
 namespace {
 
-failure no_such_point(const std::string& id) {
-  return failure(ec::vector_not_found, "Vector '" + id + "' not found");
-}
+failure no_such_point(const std::string& id) { return failure(ec::vector_not_found, "Vector '" + id + "' not found"); }
 
 /// Why the write of this one point was refused, if it was.
 result<void> point_status(const result<write_outcome>& outcome, const std::string& id) {
@@ -45,11 +43,13 @@ result<std::string> with_text(std::string_view payload, std::string_view text, s
 }
 
 /// A point that was read may be sent back with its sparse vector, but no update changes that.
-reply<void> check_same_sparse(context& c, const collection_reader& reader, const std::string& id, const sparse_vector& sparse) {
+reply<void> check_same_sparse(context& c, const collection_reader& reader, const std::string& id,
+                              const sparse_vector& sparse) {
   return c.db.read_disk(c.scope, [&]() -> result<void> {
     const auto stored = get_point_or_text(reader, id);
     if (!stored) return stored.error();
-    if (*stored && (*stored)->data.sparse != sparse) return failure::validation("sparse", "cannot be updated; insert the point again");
+    if (*stored && (*stored)->data.sparse != sparse)
+      return failure::validation("sparse", "cannot be updated; insert the point again");
     return {};
   });
 }
@@ -67,7 +67,8 @@ update_size size_of_update(const std::vector<operation>& ops) {
   for (const auto& op : ops) {
     if (const auto* update = std::get_if<update_point_op>(&op)) {
       ++size.items;
-      size.bytes += (update->payload ? update->payload->size() : 0) + (update->vector ? update->vector->size() * sizeof(float) : 0);
+      size.bytes += (update->payload ? update->payload->size() : 0) +
+                    (update->vector ? update->vector->size() * sizeof(float) : 0);
       continue;
     }
     for (const auto& p : std::get<replace_text_op>(op).points) ++size.items, size.bytes += logical_bytes(p);
@@ -77,12 +78,14 @@ update_size size_of_update(const std::vector<operation>& ops) {
 
 /// A text that is cut again may have more chunks than before, so it is written as an insert.
 reply<write_outcome> write_updates(context& c, const std::string& name, std::shared_ptr<write_command> command) {
-  if (std::ranges::any_of(command->ops, holds_one_of<replace_text_op>)) return insert_points(c, name, std::move(command));
+  if (std::ranges::any_of(command->ops, holds_one_of<replace_text_op>))
+    return insert_points(c, name, std::move(command));
   return c.db.write(c.scope, name, std::move(command));
 }
 
 /// Consumes `update`.
-reply<std::vector<operation>> plan_update(context& c, const collection_reader& reader, point_update& update, bool chunked) {
+reply<std::vector<operation>> plan_update(context& c, const collection_reader& reader, point_update& update,
+                                          bool chunked) {
   auto& [op, text, sparse, keep_content, invalid] = update;
   if (invalid) co_return *invalid;
   const auto payload_max = c.config.limits.payload_bytes_max;
@@ -125,12 +128,14 @@ point_record record_of(const row_fields& row) {
   made.data.id = point_id::trusted(std::string(row.id), row.integer_id);
   made.data.vector.assign(row.vector.begin(), row.vector.end());
   made.data.payload = row.payload;
-  made.data.sparse = {{row.sparse.indices.begin(), row.sparse.indices.end()}, {row.sparse.values.begin(), row.sparse.values.end()}};
+  made.data.sparse = {{row.sparse.indices.begin(), row.sparse.indices.end()},
+                      {row.sparse.values.begin(), row.sparse.values.end()}};
   return made;
 }
 
 /// The points that match, as `collection_reader::list` gives all of them.
-point_page matching_page(const collection_reader& reader, const filter& accept, std::size_t limit, std::size_t offset, const std::string& after) {
+point_page matching_page(const collection_reader& reader, const filter& accept, std::size_t limit, std::size_t offset,
+                         const std::string& after) {
   const auto views = reader.views();
   point_page page;
   page.total = shard_view::count(views, &accept);

@@ -43,9 +43,11 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
   result<void> fine;
   for (auto& q : queries)
     each_step(q.root, [&](query_step& step) {
-      if (!step.using_name.empty() && step.using_name != in.vector) fine = unknown_vector("using", step.using_name, in.vector);
+      if (!step.using_name.empty() && step.using_name != in.vector)
+        fine = unknown_vector("using", step.using_name, in.vector);
       if (step.lookup_from == in.config().name || step.lookup_from == in.name) {
-        if (!step.lookup_name.empty() && step.lookup_name != in.vector) fine = unknown_vector("lookup_from.vector", step.lookup_name, in.vector);
+        if (!step.lookup_name.empty() && step.lookup_name != in.vector)
+          fine = unknown_vector("lookup_from.vector", step.lookup_name, in.vector);
         step.lookup_from.reset();
       }
       for (auto* list : {&step.positive, &step.negative})
@@ -59,14 +61,16 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
     });
   if (!fine) co_return fine.error();
   constexpr std::size_t example_floats_max = 16u << 20;  // of one request; each example has its own copy
-  if (all.size() * in.config().dimension > example_floats_max) co_return failure::validation("searches", "name too many examples");
+  if (all.size() * in.config().dimension > example_floats_max)
+    co_return failure::validation("searches", "name too many examples");
   for (auto& [from, examples] : named) {
     auto reader = in.reader;
     if (!from.empty()) {
       auto other = co_await open(c, from, false);
       if (!other) co_return other.error();
       const auto asked = vector_names.find(from);
-      if (asked != vector_names.end() && asked->second != other->vector) co_return unknown_vector("lookup_from.vector", asked->second, other->vector);
+      if (asked != vector_names.end() && asked->second != other->vector)
+        co_return unknown_vector("lookup_from.vector", asked->second, other->vector);
       reader = other->reader;
     }
     auto work = c.db.read_disk(c.scope, [&reader, &examples] { return look_up(*reader, examples); });
@@ -86,7 +90,8 @@ std::size_t weight_of(const std::vector<scored_point>& points, const open_collec
 }
 
 failure too_large() {
-  return failure(ec::payload_too_large, "The answer would be larger than 128 MiB; ask for fewer points, or less of them");
+  return failure(ec::payload_too_large,
+                 "The answer would be larger than 128 MiB; ask for fewer points, or less of them");
 }
 
 /// The stored id of each. Several spellings of a UUID give its point once.
@@ -102,8 +107,10 @@ result<std::vector<std::string>> ids_to_read(const collection_reader& reader, co
   return ids;
 }
 
-/// A scroll lists a point once for each of its values. The first `limit` entries all belong to the first `limit` points.
-std::vector<scored_point> once_per_value(const std::vector<scored_point>& points, const ordering& order, std::size_t limit) {
+/// A scroll lists a point once for each of its values. The first `limit` entries all belong to the first `limit`
+/// points.
+std::vector<scored_point> once_per_value(const std::vector<scored_point>& points, const ordering& order,
+                                         std::size_t limit) {
   using entry = std::pair<long double, const scored_point*>;
   const auto before = [&](const entry& a, const entry& b) {
     return a.first != b.first ? order.before(a.first, b.first) : place_of(a.second->row) < place_of(b.second->row);
@@ -151,7 +158,9 @@ bool all_nodes_know_dialect(const context& c) {
   return all_know_newest_operations(c, known_since).has_value();
 }
 
-filter_context open_collection::filters() const { return qdrant_filter_context(reader->record().notes, shards_know_dialect); }
+filter_context open_collection::filters() const {
+  return qdrant_filter_context(reader->record().notes, shards_know_dialect);
+}
 
 result<filter> open_collection::read_filter(const json_value& body) const {
   if (body["filter"].missing()) return filter();

@@ -19,7 +19,8 @@ void sort_scored(std::vector<scored>& list) {
 }
 
 /// One text search of one collection. The named collection must exist.
-reply<std::vector<scored>> search_one(context& c, const std::string& name, std::string_view query, const search_options& options) {
+reply<std::vector<scored>> search_one(context& c, const std::string& name, std::string_view query,
+                                      const search_options& options) {
   auto searching = search_text(c, name, std::string(query), options);
   auto found = co_await std::move(searching);
   if (!found) co_return found.error();
@@ -89,7 +90,8 @@ class left_out {
   }
   /// An endpoint that failed once isn't waited for again.
   bool has(const std::string& collection, const std::string& provider) {
-    if (const auto dead = providers_.find(provider); dead != providers_.end()) collections_.emplace(collection, dead->second);
+    if (const auto dead = providers_.find(provider); dead != providers_.end())
+      collections_.emplace(collection, dead->second);
     return collections_.contains(collection);
   }
   std::size_t size() const { return collections_.size(); }
@@ -119,7 +121,8 @@ reply<std::vector<scored>> search_collections(context& c, ranked_search& request
   co_return all;
 }
 
-reply<expanded_result> search_expanded(context& c, ranked_search& request, bool expand, std::optional<double> mmr_lambda) {
+reply<expanded_result> search_expanded(context& c, ranked_search& request, bool expand,
+                                       std::optional<double> mmr_lambda) {
   auto& [names, query, options, max_results] = request;
   const bool all = names.empty();
   std::map<std::string, std::string> providers;
@@ -163,7 +166,9 @@ reply<expanded_result> search_expanded(context& c, ranked_search& request, bool 
   if (mmr_lambda) {
     // The results behind the diversified ones follow by score.
     const auto best_end = pool.begin() + static_cast<std::ptrdiff_t>(std::min(pool.size(), mmr_pool_max));
-    auto work = c.db.compute(c.scope, [&] { return result<std::vector<scored>>(diversify({pool.begin(), best_end}, request.max_results, *mmr_lambda)); });
+    auto work = c.db.compute(c.scope, [&] {
+      return result<std::vector<scored>>(diversify({pool.begin(), best_end}, request.max_results, *mmr_lambda));
+    });
     auto diverse = co_await std::move(work);
     if (!diverse) co_return diverse.error();
     std::ranges::move(*diverse, pool.begin());
@@ -184,7 +189,8 @@ reply<std::vector<scored>> search_in_context(context& c, ranked_search& request,
     found = co_await std::move(work);
     if (!found) co_return found.error();
   }
-  if (found->size() > max_results) found->erase(found->begin() + static_cast<std::ptrdiff_t>(max_results), found->end());
+  if (found->size() > max_results)
+    found->erase(found->begin() + static_cast<std::ptrdiff_t>(max_results), found->end());
   co_return found;
 }
 

@@ -28,8 +28,16 @@ proven_text prove_answer(std::string text, std::string_view key, std::string_vie
 
 std::string write_join_request(const join_request& r) {
   std::string out;
-  json_writer(out).begin_object().member("token_digest", r.token_digest).member("name", r.name).member("address", r.address)
-      .member("version", r.version).member("public_key", r.public_key).member("shown", r.shown).member("speaks", r.speaks).end_object();
+  json_writer(out)
+      .begin_object()
+      .member("token_digest", r.token_digest)
+      .member("name", r.name)
+      .member("address", r.address)
+      .member("version", r.version)
+      .member("public_key", r.public_key)
+      .member("shown", r.shown)
+      .member("speaks", r.speaks)
+      .end_object();
   return out;
 }
 
@@ -38,8 +46,9 @@ result<join_request> read_join_request(std::string_view body) {
   const auto root = parser.parse(body);
   if (!root) return root.error();
   join_request r;
-  for (const auto& [name, to] : {std::pair("token_digest", &r.token_digest), std::pair("name", &r.name), std::pair("address", &r.address),
-                                 std::pair("version", &r.version), std::pair("public_key", &r.public_key), std::pair("shown", &r.shown)})
+  for (const auto& [name, to] :
+       {std::pair("token_digest", &r.token_digest), std::pair("name", &r.name), std::pair("address", &r.address),
+        std::pair("version", &r.version), std::pair("public_key", &r.public_key), std::pair("shown", &r.shown)})
     if (!read_text(*root, name, *to)) return failure::validation(name, "must be a string");
   if (std::uint64_t speaks = 0; (*root)["speaks"].get_uint64(speaks)) r.speaks = static_cast<std::uint32_t>(speaks);
   if (r.address.empty()) return failure::validation("address", "must say where the node can be reached");
@@ -48,8 +57,12 @@ result<join_request> read_join_request(std::string_view body) {
 
 std::string write_join_answer(const join_answer& a) {
   std::string out;
-  json_writer(out).begin_object().member_raw("card", write_card(a.card)).member("cluster_id", a.cluster_id)
-      .member("jwt_secret", a.jwt_secret).end_object();
+  json_writer(out)
+      .begin_object()
+      .member_raw("card", write_card(a.card))
+      .member("cluster_id", a.cluster_id)
+      .member("jwt_secret", a.jwt_secret)
+      .end_object();
   return out;
 }
 
@@ -60,7 +73,8 @@ result<join_answer> read_join_answer(std::string_view body) {
   auto card = read_card((*root)["card"].to_text());
   if (!card) return card.error();
   join_answer a{std::move(*card), {}, {}};
-  if (!read_text(*root, "cluster_id", a.cluster_id) || !read_text(*root, "jwt_secret", a.jwt_secret)) return failure(ec::corrupt_data);
+  if (!read_text(*root, "cluster_id", a.cluster_id) || !read_text(*root, "jwt_secret", a.jwt_secret))
+    return failure(ec::corrupt_data);
   return a;
 }
 

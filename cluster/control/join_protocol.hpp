@@ -1,7 +1,8 @@
 #pragma once
-// How a node becomes one of a cluster: it asks any of its nodes with a token, and gets a number, a certificate, and what all nodes share.
-// The token itself does not travel: it is the key of the proofs on the question and on the answer. The question also says whose certificate
-// the other side has shown, so nobody in between can pass it on and read the answer. Pure.
+// How a node becomes one of a cluster: it asks any of its nodes with a token, and gets a number, a certificate, and
+// what all nodes share. The token itself does not travel: it is the key of the proofs on the question and on the
+// answer. The question also says whose certificate the other side has shown, so nobody in between can pass it on and
+// read the answer. Pure.
 #include <string>
 #include <string_view>
 

@@ -64,7 +64,7 @@ struct tenant_admin_route_services {
   limits_source& limits;
   usage_writer& writer;
   quota_ledgers& ledgers;
-  hub_events* events;      ///< null without HiveHub
+  hub_events* events;       ///< null without HiveHub
   backup_service* backups;  ///< null without backup.enabled
 };
 using tenant_admin_context = context_with<tenant_admin_route_services>;

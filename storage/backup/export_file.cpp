@@ -2,7 +2,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t piece_bytes = 256u << 10;
+constexpr std::size_t export_piece_bytes = 256u << 10;
 constexpr std::size_t checked_at_once_bytes = 16u << 20;
 }  // namespace
 
@@ -14,7 +14,7 @@ result<std::unique_ptr<export_file>> export_file::create(const std::filesystem::
 }
 
 result<void> export_file::flush() {
-  if (text.size() < piece_bytes) return {};
+  if (text.size() < export_piece_bytes) return {};
   auto written = out_->write(text);
   text.clear();
   return written;
@@ -39,11 +39,11 @@ result<bool> export_file::check_more() {
     again_.emplace(std::move(*opened));
   }
   for (const auto upto = read_bytes_ + checked_at_once_bytes; read_bytes_ < upto;) {
-    const auto piece = again_->read(read_bytes_, piece_bytes);
+    const auto piece = again_->read(read_bytes_, export_piece_bytes);
     if (!piece) return piece.error();
     read_.add(*piece);
     read_bytes_ += piece->size();
-    if (piece->size() == piece_bytes) continue;
+    if (piece->size() == export_piece_bytes) continue;
     again_.reset();
     whole_ = read_bytes_ == facts_.bytes && read_.take_hex() == facts_.sha256;
     if (whole_) return false;

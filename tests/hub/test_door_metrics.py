@@ -78,11 +78,12 @@ def test_keys_looked_for_in_memory(start_world):
     world = start_world(**{"hub.cache.api_key_ttl_seconds": "10"})
     client, found = world.client("acme"), lambda: {r: Scrape(world)["waggle_auth_cache_total", r] for r in ("hit", "stale", "miss", "refresh")}
     client.ok("GET", "/collections")
+    cached = time.monotonic()
     client.ok("GET", "/collections")
     assert found() == {"hit": 1, "stale": 0, "miss": 1, "refresh": 0}
     world.node.client().get("/collections", headers={"X-API-Key": "no key"})
     assert found()["miss"] == 1, "what has no key's shape is not looked for"
-    time.sleep(8.2)  # its last fifth
+    time.sleep(max(0, cached + 8.05 - time.monotonic()))  # its last fifth
     client.ok("GET", "/collections")
     assert found()["refresh"] == 1
     world.hub.fault("refuse")

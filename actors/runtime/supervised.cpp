@@ -56,7 +56,8 @@ struct supervised_actor::state : std::enable_shared_from_this<state> {
 
   task_group::task restart_after(task_group previous) {
     co_await previous.join();
-    if (co_await restarts.sleep(delay)) launch();
+    const bool wanted = co_await restarts.sleep(delay);
+    if (wanted) launch();
   }
 
   runtime& rt;

@@ -54,7 +54,12 @@ struct task_group::state {
   }
 
   static task run_periodic(task_group group, wait_time interval, std::function<task()> step) {
-    while (co_await group.sleep(interval)) co_await step();
+    for (;;) {
+      // GCC 12.2 miscompiles a coroutine that awaits in a condition and has no local variable (GCC bug 106188).
+      const bool running = co_await group.sleep(interval);
+      if (!running) co_return;
+      co_await step();
+    }
   }
 
   runtime& rt;

@@ -29,9 +29,10 @@ result<void> gauge_reports::open() {
 }
 
 boost::asio::awaitable<void> gauge_reports::go_on(std::int64_t until_us, const task_group& tasks) {
-  const auto now_ms = with_.time.unix_ms();
+  const hub_settings& hub = with_.config;
+  const auto now_ms = with_.time.unix_ms(), hour_ms = 1000 * hub.usage_gauge_interval_seconds;
   // A round that took longer than an hour ends first: else those at its end would never be told.
-  if (const auto hour = now_ms - now_ms % hour_ms_; place_.done && hour > place_.hour_ms) place_ = {hour, std::nullopt, false};
+  if (const auto hour = now_ms - now_ms % hour_ms; place_.done && hour > place_.hour_ms) place_ = {hour, std::nullopt, false};
   while (!place_.done && !tasks.cancelled() && with_.time.steady_us() < until_us) {
     auto found = co_await with_.roll.idle_since(place_.hour_ms, place_.after, tenants_per_page);
     if (!found) {

@@ -11,8 +11,7 @@ namespace waggle {
 
 class gauge_reports {
  public:
-  gauge_reports(const reporting_services& with, node_records& records)
-      : with_(with), records_(records), hour_ms_(1000 * with.config.usage_gauge_interval_seconds) {}
+  gauge_reports(const reporting_services& with, node_records& records) : with_(with), records_(records) {}
 
   /// Reads the place. Blocking: before the first `go_on`.
   result<void> open();
@@ -37,7 +36,6 @@ class gauge_reports {
 
   const reporting_services& with_;
   node_records& records_;
-  const std::int64_t hour_ms_;
   place place_;
 };
 

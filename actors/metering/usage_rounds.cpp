@@ -47,7 +47,8 @@ result<void> usage_rounds::start() {
 
 task_group::task usage_rounds::run() {
   const auto& groups = with_.book.groups();
-  const wait_time interval = std::chrono::seconds(with_.config.usage_report_interval_seconds);
+  const hub_settings& hub = with_.config;
+  const wait_time interval = std::chrono::seconds(hub.usage_report_interval_seconds);
   const std::function<bool()> backlog_lost = [this] { return backlog_lost_.load(); };
   auto pause = interval;
   while (co_await tasks_.wait(restarted_, backlog_lost, pause)) {

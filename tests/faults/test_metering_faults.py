@@ -43,7 +43,9 @@ def use_with_faults(nodes, key, number, steps):
 
     send("POST", "/collections", {"name": name, "dimension": 2}, collections_created=1)
     for step in range(1, steps):
-        send("PUT", f"/collections/{name}/points", {"points": [{"id": str(step), "vector": [1, 0]}]}, vectors_inserted=1)
+        send(
+            "PUT", f"/collections/{name}/points", {"points": [{"id": str(step), "vector": [1, 0]}]}, vectors_inserted=1
+        )
         for _ in range(3):
             send("POST", f"/collections/{name}/search", {"vector": [1, 0], "limit": 1}, search_count=1)
         if step % 4 == 0:

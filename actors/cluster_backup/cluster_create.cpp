@@ -44,7 +44,10 @@ cluster_keeper::reply<cluster_job> cluster_keeper::begin_backup(std::string requ
 
 cluster_keeper::reply<void> cluster_keeper::make(running& mine) {
   const auto& id = mine.job.backup;
-  auto prepare = [this, &id] { return folder_.begin(id, true); };
+  auto prepare = [this, &id] {
+    static_cast<void>(folder_.remove(id, true));  // what an attempt that threw has left
+    return folder_.begin(id, true);
+  };
   result<void> done = co_await run_blocking(with_.node.rt, std::move(prepare));
   if (done) done = co_await find_tenants(mine);
   if (done) {

@@ -2,6 +2,7 @@
 #include "actors/cluster_backup/cluster_keeper.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 
 #include "actors/runtime/jobs.hpp"
 #include "actors/runtime/lanes.hpp"
@@ -242,7 +243,8 @@ cluster_keeper::reply<void> cluster_keeper::for_each_tenant(running& mine, std::
   auto lane = [this, &mine, &what] { return take_next(mine, what); };
   co_await run_lanes(std::min(lanes, mine.manifest.tenants.size()), std::move(lane));
   if (mine.attempt.stopped()) co_return failure(ec::shutting_down);
-  if (mine.outcome && mine.attempt.done != mine.manifest.tenants.size()) co_return failure::internal("an exception ended the work on a tenant");
+  // `run_lanes` only logs a lane's exception. The runner has to repeat the job.
+  if (mine.outcome && mine.attempt.done != mine.manifest.tenants.size()) throw std::runtime_error("an exception ended the work on a tenant");
   co_return mine.outcome;
 }
 

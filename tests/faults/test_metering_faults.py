@@ -5,6 +5,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+
 from cluster_nodes import Cluster
 from faults import fault_names, inject
 from mcp_client import Mcp, McpError

@@ -83,8 +83,10 @@ backup_reply<void> backup_schedules::remove(tenant_id user) {
 
 void backup_schedules::start() {
   with_.tasks.supervise([this]() -> task_group::task {
-    do co_await look();
-    while (co_await with_.tasks.sleep(beat_every));
+    for (bool running = true; running;) {
+      co_await look();
+      running = co_await with_.tasks.sleep(beat_every);
+    }
   });
 }
 

@@ -30,7 +30,7 @@ class outbox {
   template <class Send>
   boost::asio::awaitable<bool> drain(std::size_t batch_max, Send send) {
     for (put_back(); take(batch_max); sending_.clear()) {
-      if (co_await send(sending_)) continue;
+      if (const bool sent = co_await send(sending_); sent) continue;
       put_back();
       co_return false;
     }

@@ -90,7 +90,8 @@ void usage_rounds::stop() {
   // A group of its own, so that the node does not wait for gauge reports.
   const task_group last(with_.rt, "usage_rounds");
   last.spawn([](usage_rounds& self) -> task_group::task {
-    if (!co_await self.round() && !self.with_.rt.stopping()) co_await self.round();
+    const bool complete = co_await self.round();
+    if (!complete && !self.with_.rt.stopping()) co_await self.round();
   }(*this));
   if (!last.stop(std::chrono::seconds(10)))
     log_event(log_level::warn, "usage",

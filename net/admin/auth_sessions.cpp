@@ -3,6 +3,7 @@
 #include "base/clock.hpp"
 #include "net/admin/auth_wire.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
 
 namespace waggle::rest {
@@ -72,10 +73,7 @@ answer auth_me(identity_context& c) {
   const auto user = who.kind == principal_kind::jwt ? c.identity->book().find_user(who.username) : nullptr;
   w.member("roles", user ? user->record.roles : std::vector<std::string>());
   w.member("permissions", permissions_of(c));
-  if (who.tenant && !who.tenant->is_nil())
-    w.member("tenant_id", to_string(*who.tenant));
-  else
-    w.key("tenant_id").null();
+  write_tenant_id(w, who.tenant == tenant_id{} ? std::nullopt : who.tenant);
   if (who.kind != principal_kind::jwt && !who.key_id.empty()) w.member("key_id", who.key_id);
   w.end_object();
   co_return json_response(std::move(out));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/limits.hpp"
+#include "net/admin/usage_shapes.hpp"
 #include "net/http/types.hpp"
 
 namespace waggle::rest {
@@ -169,10 +170,7 @@ void write_key(json_writer& w, const live_key& key, std::int64_t now_unix_s) {
   const auto status = status_of(record, now_unix_s);
   w.begin_object().member("id", key.id).member("name", record.name).member("kind", record.kind);
   w.member("user_id", record.user_id);
-  if (record.tenant)
-    w.member("tenant_id", to_string(*record.tenant));
-  else
-    w.key("tenant_id").null();
+  write_tenant_id(w, record.tenant);
   write_grant(w, record.grant);
   w.member("created_at", record.created_at);
   write_seconds(w, "last_used", key.usage->last_used());
@@ -186,10 +184,7 @@ void write_key(json_writer& w, const live_key& key, std::int64_t now_unix_s) {
 void write_user(json_writer& w, const live_user& user) {
   w.begin_object().member("user_id", user.record.user_id).member("username", user.name);
   w.member("roles", user.record.roles);
-  if (user.record.tenant)
-    w.member("tenant_id", to_string(*user.record.tenant));
-  else
-    w.key("tenant_id").null();
+  write_tenant_id(w, user.record.tenant);
   w.member("created_at", user.record.created_at).end_object();
 }
 

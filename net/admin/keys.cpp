@@ -2,6 +2,7 @@
 #include "actors/tenancy/standing_book.hpp"
 #include "base/text_out.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/identity/credentials.hpp"
 
@@ -22,23 +23,12 @@ boost::asio::awaitable<result<principal_ptr>> owner_of(identity_context& c, cons
   co_return std::move(*who);
 }
 
-void write_tenant(json_writer& w, const principal& who) {
-  w.key("tenant_id");
-  if (who.tenant)
-    w.value(to_string(*who.tenant));
-  else
-    w.null();
-}
-
 void write_permissions(json_writer& w, const principal& who) {
   w.member("permissions", who.may.permissions.names());
 }
 
 void write_expiry(json_writer& w, const principal& who) {
-  if (who.expires_at.empty())
-    w.key("expires_at").null();
-  else
-    w.member("expires_at", who.expires_at + "Z");
+  write_text_or_null(w, "expires_at", who.expires_at.empty() ? "" : who.expires_at + "Z");
 }
 
 void write_functions(json_writer& w, const principal& who) {
@@ -69,7 +59,7 @@ answer validate_own_key(identity_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("valid", true);
-  write_tenant(w, **who);
+  write_tenant_id(w, (*who)->tenant);
   w.member("tenant_name", (*who)->tenant_name);
   write_permissions(w, **who);
   write_functions(w, **who);
@@ -90,7 +80,7 @@ answer validate_key(identity_context& c) {
   json_writer w(out);
   w.begin_object().member("valid", *who != nullptr);
   if (*who) {
-    write_tenant(w, **who);
+    write_tenant_id(w, (*who)->tenant);
     write_permissions(w, **who);
     write_expiry(w, **who);
   } else {

@@ -15,11 +15,8 @@ namespace {
 
 void write_move(json_writer& w, const collection_move& m) {
   w.begin_object().member("original_name", m.name).member("new_name", canonical_name(m.owner, m.name));
-  w.member("owner_id", to_string(m.owner)).member("status", name_of(m.status)).key("error");
-  if (m.error.empty())
-    w.null();
-  else
-    w.value(m.error);
+  w.member("owner_id", to_string(m.owner)).member("status", name_of(m.status));
+  write_text_or_null(w, "error", m.error);
   w.member("vector_count", m.points).member("snapshots_left_behind", m.snapshots);
   write_moment(w, "migrated_at", m.migrated_ms);
   w.member("source_deleted", m.source_deleted).end_object();

@@ -10,6 +10,7 @@
 #include "actors/protocol/groups.hpp"
 #include "base/text_out.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/admin/usage_shapes.hpp"
 #include "net/rest/node_lines.hpp"
 
 namespace waggle::rest {
@@ -143,11 +144,7 @@ answer cluster_role(cluster_context& c) {
 
 namespace {
 void write_comparison(json_writer& w, const std::optional<comparison>& last, std::uint64_t node) {
-  w.key("compared_at");
-  if (last)
-    w.value(format_rfc3339(last->at_ms));
-  else
-    w.null();
+  write_text_or_null(w, "compared_at", last ? format_rfc3339(last->at_ms) : "");
   w.member("differs", last && std::binary_search(last->differ.begin(), last->differ.end(), node));
 }
 }  // namespace
@@ -175,11 +172,8 @@ answer shard_distribution(cluster_context& c) {
     const auto compared = c.states ? c.states->book().find(group.id) : std::nullopt;
     for (const auto& replica : replicas) {
       ++by_node[replica.id];
-      w.begin_object().member("shard_id", std::to_string(group.id.value)).member("node_id", std::to_string(replica.id)).key("tenant_id");
-      if (tenant)
-        w.value(to_string(*tenant));
-      else
-        w.null();
+      w.begin_object().member("shard_id", std::to_string(group.id.value)).member("node_id", std::to_string(replica.id));
+      write_tenant_id(w, tenant);
       w.key("collection").null().member("role", replica.id == leader ? "leader" : "follower").member("epoch", group.status->term.load());
       write_comparison(w, compared, replica.id);
       w.end_object();

@@ -5,6 +5,7 @@
 #include "base/text_out.hpp"
 #include "metrics/metrics.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/rest/node_lines.hpp"
 
@@ -89,11 +90,8 @@ std::size_t write_replicas(json_writer& w, replication_context& c) {
         const auto [host, port] = parts_of(n.who.address);
         w.member("host", host).member("port", port).member("address", n.who.address);
       }
-      w.member("status", replica_status(n)).member("lag_ms", std::max<std::int64_t>(0, n.heard_ms)).key("last_heartbeat");
-      if (n.heard_ms < 0)
-        w.null();
-      else
-        w.value(format_rfc3339(now_ms - n.heard_ms));
+      w.member("status", replica_status(n)).member("lag_ms", std::max<std::int64_t>(0, n.heard_ms));
+      write_moment(w, "last_heartbeat", n.heard_ms < 0 ? 0 : now_ms - n.heard_ms);
       if (whole) w.member("operations_synced", offset).member("offset", offset).member("lag", n.lag).member("lag_operations", n.lag);
       w.end_object();
     }

@@ -8,6 +8,7 @@
 #include "actors/cluster/tenant_mover.hpp"
 #include "base/text_out.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/admin/usage_shapes.hpp"
 #include "net/rest/node_lines.hpp"
 
 namespace waggle::rest {
@@ -41,11 +42,7 @@ std::string_view name_of(rebalancing::state state) {
 
 /// Null: nobody.
 void write_node_id(json_writer& w, std::string_view name, std::uint64_t id) {
-  w.key(name);
-  if (id == 0)
-    w.null();
-  else
-    w.value(std::to_string(id));
+  write_text_or_null(w, name, id == 0 ? "" : std::to_string(id));
 }
 
 /// The first of `some` that `others` lack.

@@ -5,6 +5,7 @@
 #include "actors/transfer/tenant_migration.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/new_owner.hpp"
+#include "net/admin/usage_shapes.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/shapes.hpp"
 
@@ -67,11 +68,8 @@ http_response answer_about(const transfer_context& c, const copy_job& job, bool 
     const bool good = move.status == (dry_run ? move_status::pending : move_status::completed);
     ++(good ? sum.collections : sum.left);
     if (good) sum.vectors += move.points;
-    rows.begin_object().member("name", move.name).member("status", name_of(move.status)).member("vectors", move.points).key("error");
-    if (move.error.empty())
-      rows.null();
-    else
-      rows.value(move.error);
+    rows.begin_object().member("name", move.name).member("status", name_of(move.status)).member("vectors", move.points);
+    write_text_or_null(rows, "error", move.error);
     rows.end_object();
   }
   rows.end_array();

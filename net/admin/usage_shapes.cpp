@@ -42,12 +42,15 @@ void write_quota_limit(json_writer& w, std::string_view name, const std::optiona
     w.key(name).null();
 }
 
-void write_moment(json_writer& w, std::string_view name, std::int64_t unix_ms) {
-  if (unix_ms > 0)
-    w.member(name, format_rfc3339(unix_ms));
-  else
+void write_text_or_null(json_writer& w, std::string_view name, std::string_view text) {
+  if (text.empty())
     w.key(name).null();
+  else
+    w.member(name, text);
 }
+
+void write_tenant_id(json_writer& w, const std::optional<tenant_id>& tenant) { write_text_or_null(w, "tenant_id", tenant ? to_string(*tenant) : ""); }
+void write_moment(json_writer& w, std::string_view name, std::int64_t unix_ms) { write_text_or_null(w, name, unix_ms > 0 ? format_rfc3339(unix_ms) : ""); }
 
 void write_period(json_writer& w, std::int64_t now_unix_ms) {
   w.member("period_start", month_begins(utc_month(now_unix_ms)));

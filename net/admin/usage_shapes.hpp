@@ -13,6 +13,8 @@ namespace waggle::rest {
 double usage_percent(std::uint64_t used, const std::optional<std::uint64_t>& limit);
 /// null for a limit that there is not.
 void write_quota_limit(json_writer& w, std::string_view name, const std::optional<std::uint64_t>& limit);
+void write_text_or_null(json_writer& w, std::string_view name, std::string_view text);
+void write_tenant_id(json_writer& w, const std::optional<tenant_id>& tenant);
 /// null for a time that is 0.
 void write_moment(json_writer& w, std::string_view name, std::int64_t unix_ms);
 /// `period_start` and `period_end` of the UTC month.

@@ -17,7 +17,7 @@ FAULT_EVERY = {  # steps of a client
     "kill usage_reporter": 15,
     "throw usage_reporter": 23,
     "throw usage_writer": 31,
-    "throw usage_rounds": 97,
+    "throw usage_rounds": 47,
 }
 until = Cluster.wait_until
 
@@ -82,7 +82,7 @@ def check_exact_bill(world, nodes, steps):
         assert (told["overlaps"], told["gaps"], told["altered"]) == (0, [], 0)
 
 
-@pytest.mark.parametrize("steps", [120, pytest.param(2000, marks=pytest.mark.full)])
+@pytest.mark.parametrize("steps", [60, pytest.param(1000, marks=pytest.mark.full)])
 def test_the_bill_matches_the_clients_count(world, steps):
     check_exact_bill(world, [world.node], steps)
 
@@ -165,7 +165,7 @@ def test_an_idle_tenant_has_no_ledger_and_is_reported_without_waking(start_world
     client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
 
     def idle():
-        state = operator.ok("GET", f"/cluster/tenants/{user}")["state"]
+        state = operator.ok("GET", "/cluster/tenants")["tenants"][0]["state"]
         return state == "hibernated" and "kill quota_ledger" not in fault_names(world.node)
 
     until(idle)

@@ -100,16 +100,27 @@ shard_calls::reply<shard_reply> shard_calls::call_at(std::uint64_t node, const s
   co_return reply_in(answer);
 }
 
+/// Without a limit, a node that has stalled would face thousands of TLS handshakes when it continues.
+async_semaphore& shard_calls::read_slots(std::uint64_t node) {
+  constexpr std::size_t reads_per_node_max = 256;
+  const std::lock_guard guard(lock_);
+  return read_slots_.try_emplace(node, reads_per_node_max).first->second;
+}
+
 shard_calls::reply<shard_reply> shard_calls::call_leader(std::uint64_t node, const shard_call& call, std::int64_t until_us) {
   struct waiting {
     std::optional<result<shard_reply>> reply;
     async_event replied;
+    bool abandoned = false;
   };
   const auto here = co_await boost::asio::this_coro::executor;
   const auto state = std::make_shared<waiting>();
-  const auto timeout_ms = timeout_ms_until(until_us);
-  auto ask = [&lines = lines_, node, state, timeout_ms, body = encode_call(call, timeout_ms)]() mutable -> boost::asio::awaitable<void> {
-    const auto answer = co_await lines.call(node, "shard", std::move(body), timeout_ms);
+  auto* slots = call.what == shard_call::kind::ask ? &read_slots(node) : nullptr;
+  auto ask = [this, node, state, slots, until_us, body = encode_call(call, timeout_ms_until(until_us))]() mutable -> boost::asio::awaitable<void> {
+    async_semaphore::permit slot;
+    if (slots) slot = co_await slots->acquire(wait_time(until_us - steady_now_us()));
+    if (slots && (!slot || state->abandoned)) co_return;
+    const auto answer = co_await lines_.call(node, "shard", std::move(body), timeout_ms_until(until_us));
     state->reply.emplace(reply_in(answer));
     state->replied.notify();
   };
@@ -118,7 +129,8 @@ shard_calls::reply<shard_reply> shard_calls::call_leader(std::uint64_t node, con
   for (auto led_us = steady_now_us(); !state->reply;) {
     const auto now_us = steady_now_us();
     if (status.leader == node || (call.age_ms && lines_.reaches(node))) led_us = now_us;
-    if (now_us - led_us > farewell_us || now_us > until_us || stopping()) co_return failure(ec::not_ready);
+    state->abandoned = now_us - led_us > farewell_us || now_us > until_us || stopping();
+    if (state->abandoned) co_return failure(ec::not_ready);
     auto watching = state->replied.wait([&state] { return state->reply.has_value(); }, std::chrono::milliseconds(100));
     co_await std::move(watching);
   }

@@ -1,5 +1,6 @@
 #pragma once
 // Brings calls to whoever answers for a shard, this node or another, through elections and handovers. Owned by the node; coroutines on any worker.
+#include "actors/runtime/async_semaphore.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "actors/sharding/shard_host.hpp"
 #include "metrics/metrics.hpp"
@@ -25,12 +26,15 @@ class shard_calls {
   std::uint64_t whom_to_ask(const shard_call& call, unsigned attempt) const;
   /// Gives up a node that has not led the group for a second, and may stand still.
   reply<shard_reply> call_leader(std::uint64_t node, const shard_call& call, std::int64_t until_us);
+  async_semaphore& read_slots(std::uint64_t node);
 
   const group_set& groups_;
   peer_rpc& lines_;
   shard_host& here_;
   const task_group& service_;
   counter_cell &answered_here_, &answered_elsewhere_, &unanswered_;
+  std::mutex lock_;
+  std::map<std::uint64_t, async_semaphore> read_slots_;
 };
 
 /// The first of them.

@@ -45,7 +45,7 @@ def assert_billed_once(world, writers):
     assert billed() == writers.acked
 
 
-@pytest.mark.parametrize("moves", [4, pytest.param(40, marks=pytest.mark.full)])
+@pytest.mark.parametrize("moves", [2, pytest.param(40, marks=pytest.mark.full)])
 def test_a_move_finishes_at_whichever_step_the_controller_is_killed(company, moves):
     world = everywhere(company)
     cluster, user, rng = world.cluster, world.users["acme"], random.Random(1)

@@ -16,7 +16,12 @@ def failures(world):
 
 
 def test_every_service_survives_exceptions(company):
-    world = company(**{"hub.logs.enabled": "true", "hub.paths.create_collection": "POST /api/internal/{service}/user/{user_id}/collections"})
+    world = company(
+        **{
+            "hub.logs.enabled": "true",
+            "hub.paths.create_collection": "POST /api/internal/{service}/user/{user_id}/collections",
+        }
+    )
     node = world.node
     groups = {name.removeprefix("throw ") for name in fault_names(node) if name.startswith("throw ")}
     looping = groups - ON_DEMAND

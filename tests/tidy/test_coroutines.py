@@ -9,7 +9,9 @@ from test_tidy import complain, text_of, tracked
 
 COROUTINE = re.compile(r"^(?=( *)(\S.*(?:wait|reply<|task |answer )[^{};]*\{|\w.*\{)\n((?:\1 .*\n|\n)*))", re.M)
 AWAITS_IN_CONDITION = re.compile(r"\b(if|while|switch) \((?:[^()]|\([^()]*\))*co_await")
-LOCAL = re.compile(r"\bauto\b|(^ *|\()(?!co_|return|else|do )(const )?[\w:]+(<.*>)?[&*]? \w+( = |;|\{|\()", re.M)
+LOCAL = re.compile(
+    r"\bauto\b|(^ *|\()(?!co_|return|else|do )(const |constexpr )?[\w:]+(<.*>)?[&*]? \w+( = |;|\{|\()", re.M
+)
 
 
 def miscompiled(source):

@@ -109,6 +109,7 @@ reply<collection_state> inspect_collection(context& c, const collection_reader& 
   return c.db.compute(c.scope, [&]() -> result<collection_state> {
     const auto views = reader.views();
     std::vector<std::string> keys;
+    keys.reserve(notes.indexes.size());
     for (const auto& [key, schema] : notes.indexes) keys.push_back(key);
     const auto files = shard_view::files(views);
     return collection_state{files.rows_in_graphs, files.runs, count_keys(views, keys)};

@@ -18,6 +18,7 @@ namespace {
 /// Vectors of the points that the examples name, from one collection.
 result<void> look_up(const collection_reader& reader, const std::vector<example*>& examples) {
   std::vector<std::string> ids;
+  ids.reserve(examples.size());
   for (const auto* e : examples) ids.push_back(e->id->str());
   const auto stored = stored_ids(reader, ids);
   if (!stored) return stored.error();
@@ -146,6 +147,7 @@ std::vector<const facet_hit*> sorted_facet(const counts& counted) {
       by_value.emplace(hit.first == "true", &hit);
   }
   std::vector<const facet_hit*> hits;
+  hits.reserve(by_value.size());
   for (const auto& [value, hit] : by_value) hits.push_back(hit);
   std::ranges::stable_sort(hits, std::greater(), &facet_hit::second);
   return hits;

@@ -6,7 +6,7 @@
 namespace waggle::qdrant {
 
 /// Bodies of `…/search`, `…/recommend` and `…/query`.
-enum class query_form { search, recommend, query };
+enum class query_form : std::uint8_t { search, recommend, query };
 request_kind kind_of(query_form form);
 result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection);
 

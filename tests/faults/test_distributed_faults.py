@@ -5,6 +5,7 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+
 from faults import inject
 from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric

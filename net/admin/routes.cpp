@@ -3,6 +3,7 @@
 
 namespace waggle::rest {
 
+// NOLINTBEGIN(bugprone-throwing-static-initialization): rows are built at compile time
 // clang-format off
 constinit const route_group<identity_context> identity_routes = {
     {"POST", "/auth/login", needs::nothing, "auth.login", auth_login, "A token for a user name and password", R"({"username":"annie","password":"a long password"})"},
@@ -138,5 +139,6 @@ constinit const route_group<replication_context> replication_routes = {
     {"POST", "/replication/configure", needs::node_operator, "replication.configure", replication_configure, "Not here: replication follows membership", ""},
 };
 // clang-format on
+// NOLINTEND(bugprone-throwing-static-initialization)
 
 }  // namespace waggle::rest

@@ -8,6 +8,7 @@ using rest::not_implemented;
 using rest::route_group;
 
 namespace {
+// NOLINTBEGIN(bugprone-throwing-static-initialization): rows are built at compile time
 // clang-format off
 constinit const route_group<service_context> service_routes = {
     {"GET", "/qdrant", needs::nothing, "server_info", version, "Name and API level", ""},
@@ -101,6 +102,7 @@ constinit const route_group<handler_context> collection_routes = {
     {"GET", "/qdrant/quotas", needs::node_operator, "tenant.quota", not_implemented, "Limits of the node", ""},
 };
 // clang-format on
+// NOLINTEND(bugprone-throwing-static-initialization)
 
 }  // namespace
 

@@ -263,7 +263,8 @@ class Writer(threading.Thread):
         return " ".join([f"w{n}"] + self.random.choices(WORDS, k=words) + [f"end{n}"])
 
     def text_number(self):
-        return self.random.randrange(3 if self.moves_onto_texts else 20)  # few ids, so that collections share them
+        """One id is frequent, so that collections share it."""
+        return 0 if self.moves_onto_texts and self.random.random() < 0.5 else self.random.randrange(20)
 
     def insert_text(self):
         name = self.any_collection()

@@ -18,16 +18,22 @@ vector_query vector_query_of(std::span<const float> vector, const search_options
           .ef = options.ef, .exact = options.exact, .vectors = options.show.vectors, .offset = options.offset};
 }
 
-/// A vector search that counts as one query of the call.
-result<search_hits> counted_search(context& c, shard_view::views views, const vector_query& q) {
+/// A vector search that counts as one query of the call. It counts last, because an interrupted job runs again.
+template <class Finish>
+std::invoke_result_t<Finish, search_hits> counted_search(context& c, shard_view::views views, const vector_query& q, Finish finish) {
   auto hits = shard_view::search(views, q);
   c.scope.asked_for(q.limit);
-  if (hits) c.scope.saw_results(hits->hits.size(), hits->explain.visited_nodes);
-  return hits;
+  if (!hits) return hits.error();
+  const auto results = hits->hits.size(), visited_nodes = hits->explain.visited_nodes;
+  auto finished = finish(std::move(*hits));
+  c.scope.saw_results(results, visited_nodes);
+  return finished;
 }
 
 reply<search_hits> search_by_vector(context& c, const collection_reader& reader, const std::vector<float>& vector, const search_options& options) {
-  return c.db.compute(c.scope, [&] { return counted_search(c, reader.views_to_search(), vector_query_of(vector, options)); });
+  return c.db.compute(c.scope, [&] {
+    return counted_search(c, reader.views_to_search(), vector_query_of(vector, options), [](result<search_hits> hits) { return hits; });
+  });
 }
 
 // Rows with the phrases of a hybrid search, the best by their words, of which the nearest are taken.
@@ -198,8 +204,7 @@ reply<std::string> search(context& c, const std::string& name, vector_search& re
     const system_clock time;
     auto q = vector_query_of(request.vector, request.options);
     if (request.explain) q.time = &time;
-    auto hits = counted_search(c, (*reader)->views_to_search(), q);
-    return hits ? encode({*reader, std::move(*hits)}) : hits.error();
+    return counted_search(c, (*reader)->views_to_search(), q, [&](search_hits hits) { return encode({*reader, std::move(hits)}); });
   });
   co_return co_await std::move(work);
 }
@@ -221,8 +226,7 @@ reply<std::string> search_by_file(context& c, const std::string& name, const std
     const auto vector = middle_of(rows, config);
     auto q = vector_query_of(vector, options);
     q.accept = &*wanted;
-    auto hits = counted_search(c, views, q);
-    return hits ? encode({reader, std::move(*hits)}) : hits.error();
+    return counted_search(c, views, q, [&](search_hits hits) { return encode({reader, std::move(hits)}); });
   });
   co_return co_await std::move(work);
 }

@@ -37,14 +37,15 @@ struct supervised_actor::state : std::enable_shared_from_this<state> {
 
   void on_exit(const task_group& group, const caf::error& why) {
     constexpr backoff delays{.first = std::chrono::milliseconds(10)};
+    constexpr std::chrono::milliseconds stable_after{100};
     group.cancel();
     if (!why || rt.stopping()) restarts.cancel();
     {
       const std::lock_guard guard(lock);
       actor = nullptr;
       fault = nullptr;
-      const bool crash_loop = std::chrono::steady_clock::now() - launched < delay;
-      delay = crash_loop ? std::min(2 * delay, delays.longest) : delays.first;
+      const bool crash_loop = std::chrono::steady_clock::now() - launched < delay + stable_after;
+      delay = crash_loop ? std::clamp(2 * delay, delays.first, delays.longest) : delays.first;
     }
     changed.notify();
     if (restarts.cancelled()) return;

@@ -10,7 +10,7 @@ from faults import inject
 from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric
 
-GROUPS = 4
+GROUPS = 6
 POINTS = {"points": [{"id": f"p{n}", "vector": [n, 1]} for n in range(20)]}
 
 
@@ -39,10 +39,10 @@ def test_reads_that_wait_for_a_stalled_node_hold_up_no_other_tenant(company):
     # No election replaces the stalled node, so the reads wait until it continues.
     world = company(**{"cluster.groups": GROUPS, "cluster.election_timeout_ms": 30000})
     cluster = world.cluster
-    cluster.wait_until(lambda: sorted(cluster.shards().values()) == ["1", "1", "2", "3"])
+    cluster.wait_until(lambda: sorted(cluster.shards().values()) == ["1", "1", "2", "2", "3", "3"])
     coordinator = cluster.leader()
     stalled = next(node for node in cluster.nodes if node is not coordinator)
-    other, *waiting = itertools.islice(tenants_led_by(world, coordinator), 13)
+    other, *waiting = itertools.islice(tenants_led_by(world, coordinator), 17)
     bystander, operator = coordinator.client(headers=other), coordinator.client(headers=cluster.headers)
     cluster.wait_until(lambda: hits(bystander, "eventual") == 20)
     clients = [coordinator.client(headers=headers) for headers in waiting for _ in range(8)]

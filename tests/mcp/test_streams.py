@@ -145,9 +145,15 @@ def test_who_can_listen(make_node):
     assert Events(client, "GET", {"Mcp-Session-Id": "A" * 22}).status == 404
     assert client.request("HEAD", "/mcp", headers={"Mcp-Session-Id": mcp.session}).headers["Content-Type"] == "text/event-stream"
     first = mcp.listen()
-    second = mcp.listen()
+    # A second stream of the same session would end the first, and free its place.
+    other = Mcp(client, "2025-11-25")
+    other.open()
+    beside = other.listen()
     refused = mcp.listen()
     assert refused.status == 429 and json.loads(refused.answer.read())["error"]["code"] == -32008
+    assert client.delete("/mcp", headers={"Mcp-Session-Id": other.session}).status == 204 and beside.next() is None
+    eventually(lambda: "waggle_streams_open 1" in client.get("/metrics").text)
+    second = mcp.listen()
     assert first.next() is None, "the newest stream is the one that hears"
     eventually(lambda: "waggle_streams_open 1" in client.get("/metrics").text)
     assert client.delete("/mcp", headers={"Mcp-Session-Id": mcp.session}).status == 204

@@ -95,3 +95,20 @@ def test_a_backup_and_its_restore_finish_and_are_billed_once(start_world, fault,
     assert (reported["overlaps"], reported["gaps"]) == (0, [])
     for counter in ("vectors_inserted", "storage_added", "storage_freed"):
         assert reported["totals"][counter] == counted[counter]
+
+
+def test_a_restore_that_is_cancelled_during_a_runner_restart_is_recorded_as_cancelled(start_world):
+    world = start_world(**{"backup.max_mb_per_second": "1"})
+    acme = world.client("acme")
+    populate(acme)
+    backup = acme.post("/hub/backups", {"name": "daily"}).json()["backup"]
+    for attempt in range(20):  # A restore may finish before it is cancelled.
+        before = names(acme)
+        body = {"backup_id": backup["id"], "target_suffix": f"_{attempt}"}
+        job = acme.post("/hub/backups/restore", body, headers={"Prefer": "respond-async"}).json()["job"]
+        inject(world.node, "kill job_runner")
+        job = acme.ok("DELETE", f"/hub/jobs/{job['id']}")["job"]
+        if job["state"] != "completed":
+            break
+    assert job["state"] == "cancelled", job
+    assert names(acme) == before

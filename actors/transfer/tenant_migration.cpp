@@ -118,7 +118,12 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
     named += wanted != what.owners.end();
     move.owner = wanted == what.owners.end() ? what.default_owner : wanted->second;
     const auto owner = co_await grants_.grant(move.owner);
-    if (!owner) co_return owner.error();
+    if (!owner) {
+      if (owner.error().code != ec::tenant_not_found) co_return owner.error();
+      move.status = move_status::failed;
+      move.error = shown(owner.error());
+      continue;
+    }
     auto look = [&kv = node_.kv, &owner, &move]() -> result<std::pair<bool, usage_mark>> {
       auto taken = find_stored(kv, *owner, move.name);
       if (!taken) return taken.error();

@@ -77,8 +77,9 @@ shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::i
     const auto now_us = steady_now_us();
     if (now_us >= give_up_us) break;
     if (attempt == 0) continue;
+    constexpr std::int64_t stop_check_us = 100'000;
     // No event says that another node has become ready, so one that was asked is retried.
-    const auto timeout = leader == 0 && !what.age_ms ? wait_time(give_up_us - now_us) : peer_retry_delay(began_us);
+    const auto timeout = leader == 0 && !what.age_ms ? wait_time(std::min(give_up_us - now_us, stop_check_us)) : peer_retry_delay(began_us);
     auto waiting = status.role_changed.wait([&] { return status.leader != leader; }, timeout);
     co_await std::move(waiting);
   }

@@ -414,11 +414,14 @@ void node::stop() {
 
 void node::drain() {
   const std::chrono::seconds limit(config_.server.drain_seconds);
-  std::promise<void> drained, qdrant_drained;
-  front_->server->drain(limit, [&] { drained.set_value(); });
-  if (front_->qdrant_server) front_->qdrant_server->drain(limit, [&] { qdrant_drained.set_value(); });
-  drained.get_future().wait_for(limit + std::chrono::seconds(5));
-  if (front_->qdrant_server) qdrant_drained.get_future().wait_for(limit + std::chrono::seconds(5));
+  std::vector<std::future<void>> drained;
+  for (auto* server : {front_->server.get(), front_->qdrant_server.get()}) {
+    if (!server) continue;
+    const auto done = std::make_shared<std::promise<void>>();  // may outlive the wait
+    drained.push_back(done->get_future());
+    server->drain(limit, [done] { done->set_value(); });
+  }
+  for (const auto& one : drained) one.wait_for(limit + std::chrono::seconds(5));
   if (front_->qdrant_server) front_->qdrant_server->stop();
   front_->server->stop();
 }

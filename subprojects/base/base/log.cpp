@@ -28,8 +28,8 @@ class callback_sink final : public spdlog::sinks::base_sink<std::mutex> {
 
 /// Everything a running log needs. Replaced as a whole, so a logging thread keeps the one it saw alive.
 struct engine {
-  std::shared_ptr<spdlog::details::thread_pool> pool;
   std::shared_ptr<spdlog::async_logger> logger;
+  std::shared_ptr<spdlog::details::thread_pool> pool;  ///< destroyed first, which joins the thread that uses the logger
   log_format format = log_format::text;
 };
 

@@ -137,13 +137,18 @@ membership::reply<void> membership::remove(std::uint64_t member) {
     // they may be a majority that was given up by mistake.
     static_cast<void>(co_await with_.lines.call(member, "removed", std::string(), goodbye_ms_max));
   }
-  if (struck_off) co_return result<void>();
+  // Read again: the controller strikes off a member that has left the group, and may have been faster.
+  const auto recorded = [&] {
+    known = with_.book.find(member);
+    return !known || known->member.removed;
+  };
+  if (recorded()) co_return result<void>();
   known->member.removed = true;
   std::vector<operation> changes{put_member(known->member, known->version)};
   // It has what proves a token: none that is open may let it in again.
   for (const auto& token : with_.book.open_tokens()) changes.push_back(put_record_op{std::string(join_tokens_space), token, "0", std::nullopt});
   const auto noted = co_await with_.records.write(std::move(changes), false);
-  if (!noted) co_return noted.error();
+  if (!noted) co_return recorded() ? result<void>() : noted;
   log_event(log_level::warn, "cluster", "a node was removed", {{"member", member}, {"name", known->member.name}});
   co_return result<void>();
 }

@@ -52,7 +52,6 @@ def check(full: bool) -> Tally:
         long_runs = catalog.pytest_suite([*tests, "-m", "full"], catalog.LONG_RUN_WORKERS)
         tally += run_suite(replace(long_runs, name="pytest full"), LOGS)
         tally += _build_and_run(TSAN, catalog.tsan_suites())
-        tally += tsan(TSAN_TESTS)
         corpus = FUZZ.path / "corpus-of-check"
         shutil.rmtree(corpus, ignore_errors=True)
         tally += _build_and_run(FUZZ, catalog.fuzz_suites(corpus, FUZZ_SECONDS, FUZZ_OPTIONS))

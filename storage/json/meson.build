@@ -1,4 +1,5 @@
-json_deps = [config_dep, payload_dep]
+# Only the settings' types. The fuzzers link this library, and clang 14 cannot compile the configuration parser.
+json_deps = [config_dep.partial_dependency(includes: true), auth_dep, payload_dep]
 json_lib = static_library('waggle_json',
   custom_target(kwargs: core_unit, output: 'json.unity.cpp', input: [
     'collection_request.cpp', 'decoder.cpp', 'point_request.cpp', 'record_reader.cpp']),

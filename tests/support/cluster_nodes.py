@@ -1,10 +1,13 @@
 """Several nodes that are one database, started and members of one another."""
+import os
 import time
 
 from client import Disconnected
 from ports import free_port
 
 PATIENCE = 60.0
+# An instrumented node stalls for longer than the short timeout.
+ELECTION_TIMEOUT_MS = 3000 if "TSAN_OPTIONS" in os.environ else 600
 
 
 class Cluster:
@@ -22,7 +25,7 @@ class Cluster:
     def add(self, token=None, start=True, machine=None):
         address = f"{machine.address}:15003" if machine else f"127.0.0.1:{free_port()}"
         settings = {"cluster.listen": address, "cluster.node_id": f"n{len(self.nodes) + 1}", "server.threads": 1,
-                    "cluster.election_timeout_ms": 600, "cluster.heartbeat_ms": 100, **self.settings}
+                    "cluster.election_timeout_ms": ELECTION_TIMEOUT_MS, "cluster.heartbeat_ms": 100, **self.settings}
         node = self.make_node(settings=settings, **dict(self.each[len(self.nodes)] if len(self.nodes) < len(self.each) else {}))
         node.machine = machine
         if token is not None:

@@ -71,7 +71,7 @@ def tsan_server_suite(reports: Path, tests: Sequence[str]) -> Suite:
 def _tsan_env(options: str) -> dict[str, str]:
     return {
         "TSAN_OPTIONS": f"{options} suppressions={ROOT}/tests/support/tsan.supp",
-        "LD_LIBRARY_PATH": str(instrumented_caf.library_folder()),
+        "LD_LIBRARY_PATH": str(instrumented_caf.ensure_built()),
     }
 
 

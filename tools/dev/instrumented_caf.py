@@ -15,8 +15,8 @@ SHA256 = "e2bf5bd243f08bb7d8adde197cfe3e6d71314ed3378fe0692f8932f4c3b3928c"
 FOLDER = ROOT / "build/tsan-caf"
 
 
-def library_folder() -> Path:
-    """For LD_LIBRARY_PATH. The first call downloads and compiles."""
+def ensure_built() -> Path:
+    """Returns the folder for LD_LIBRARY_PATH. The first call downloads and compiles."""
     library = FOLDER / f"libcaf_core.so.{VERSION}"
     if library.exists():
         return FOLDER

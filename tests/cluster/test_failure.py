@@ -48,6 +48,7 @@ def write_meanwhile(cluster, act, may_refuse=()):
     writers = [Writer(cluster, i, may_refuse) for i in range(3)]
     for writer in writers:
         writer.start()
+    cluster.wait_until(lambda: all(writer.acked for writer in writers))
     act()
     for writer in writers:
         writer.done.set()

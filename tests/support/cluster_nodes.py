@@ -103,5 +103,7 @@ class Cluster:
         """After a quiet moment every node holds what the leader has."""
         truth = self.points(self.leader(), collection)
         for node in self.alive():
+            # A follower that lags may not have the collection yet.
+            self.wait_until(lambda node=node: node.client().get(f"/collections/{collection}/vectors?limit=1&consistency=eventual").status != 404)
             self.wait_until(lambda node=node: self.points(node, collection, "eventual") == truth)
         return truth

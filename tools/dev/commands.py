@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from tools.dev import catalog
+from tools.dev import catalog, tsan_tests
 from tools.dev.build import FUZZ, RELEASE, RELEASE_FILE, TSAN, BuildTree
 from tools.dev.process import CORES, ROOT, CommandError
 from tools.dev.selection import BLACK_BOX, NODES, PROGRAMS, Selection, select
@@ -15,7 +15,7 @@ from tools.dev.suites import Suite, Tally, run_suite, run_suites
 LOGS = RELEASE.path / "suites"
 CASE_RUNNER = "tests/contract/test_cases.py"
 UPGRADE_TESTS = "tests/cluster/test_mixed_versions.py"
-TSAN_TESTS = ("tests/faults", "tests/hub", "tests/backups", "tests/cluster", f"--ignore={UPGRADE_TESTS}")
+TSAN_TESTS = (*tsan_tests.ARGUMENTS, f"--ignore={UPGRADE_TESTS}")
 # A check is repeatable: the fuzzers start from one seed and make so many runs, fewer where those take too long.
 FUZZ_OPTIONS = ("-seed=20261121", "-runs=60000")
 FUZZ_SECONDS = 30
@@ -52,6 +52,7 @@ def check(full: bool) -> Tally:
         long_runs = catalog.pytest_suite([*tests, "-m", "full"], catalog.LONG_RUN_WORKERS)
         tally += run_suite(replace(long_runs, name="pytest full"), LOGS)
         tally += _build_and_run(TSAN, catalog.tsan_suites())
+        tally += tsan(TSAN_TESTS)
         corpus = FUZZ.path / "corpus-of-check"
         shutil.rmtree(corpus, ignore_errors=True)
         tally += _build_and_run(FUZZ, catalog.fuzz_suites(corpus, FUZZ_SECONDS, FUZZ_OPTIONS))

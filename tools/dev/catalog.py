@@ -65,7 +65,9 @@ def tsan_suites() -> list[Suite]:
 def tsan_server_suite(reports: Path, tests: Sequence[str]) -> Suite:
     """Tests kill their nodes, so reports go into files, and not into an exit status."""
     env = {"WAGGLE_BUILD_DIR": str(TSAN_PROGRAMS), **_tsan_env(f"exitcode=0 log_path={reports}/node")}
-    return replace(pytest_suite([*tests, "-m", "not full"], LONG_RUN_WORKERS, env), name="tsan server")
+    suite = pytest_suite([*tests, "-m", "not full"], LONG_RUN_WORKERS, env)
+    # Instrumented nodes saturate the cores and would starve each other's background pools, which run at nice 10.
+    return replace(suite, name="tsan server", command=["nice", "-n", "10", *suite.command])
 
 
 def _tsan_env(options: str) -> dict[str, str]:

@@ -1,4 +1,5 @@
 """What /metrics says about replication (contract metrics.md §2, §3) moves when the cluster does."""
+from cluster_nodes import ELECTION_TIMEOUT_MS
 from spread_collections import metric
 
 ONE_GROUP = {"cluster.groups": "1"}
@@ -38,7 +39,7 @@ def test_a_write_under_a_lead_that_is_over_counts_as_fenced(make_cluster):
         for node in rest:
             node.freeze()
         try:
-            assert write(leading.client(), 1, **{"X-Request-Timeout-Ms": "3000"}).status in (503, 504)
+            assert write(leading.client(), 1, **{"X-Request-Timeout-Ms": str(5 * ELECTION_TIMEOUT_MS)}).status in (503, 504)
         finally:
             for node in rest:
                 node.thaw()

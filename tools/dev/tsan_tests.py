@@ -9,6 +9,8 @@ NEED_RELEASE_SPEED = (
     "tests/hub/test_audit_read.py::test_few_records_among_a_million_of_others",
     # Their input takes longer to process than the client waits.
     "tests/backups/test_uploads.py::test_a_large_file_from_the_command_line",
+    "tests/cluster/test_backups_by_replicas.py::test_a_follower_writes_it[False-json]",
+    "tests/cluster/test_backups_by_replicas.py::test_a_follower_writes_it[True-json]",
     "tests/cluster/test_spread_answers.py::test_a_write_that_no_log_would_take_is_refused",
     # It starts 128 reads within one read's deadline.
     "tests/faults/test_distributed_faults.py::test_reads_that_wait_for_a_stalled_node_hold_up_no_other_tenant",

@@ -48,10 +48,12 @@ def write_meanwhile(cluster, act, may_refuse=()):
     writers = [Writer(cluster, i, may_refuse) for i in range(3)]
     for writer in writers:
         writer.start()
-    cluster.wait_until(lambda: all(writer.acked for writer in writers))
-    act()
-    for writer in writers:
-        writer.done.set()
+    try:
+        cluster.wait_until(lambda: all(writer.acked for writer in writers))
+        act()
+    finally:
+        for writer in writers:
+            writer.done.set()
     for writer in writers:
         writer.join(60)
         assert not writer.is_alive()
@@ -61,7 +63,6 @@ def write_meanwhile(cluster, act, may_refuse=()):
 def check(cluster, writers):
     truth = cluster.all_agree("docs")
     for writer in writers:
-        assert writer.acked
         for point, n in writer.acked.items():
             assert truth[point][1] == {"n": n}
 

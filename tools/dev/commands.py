@@ -15,7 +15,6 @@ from tools.dev.suites import Suite, Tally, run_suite, run_suites
 LOGS = RELEASE.path / "suites"
 CASE_RUNNER = "tests/contract/test_cases.py"
 UPGRADE_TESTS = "tests/cluster/test_mixed_versions.py"
-TSAN_TESTS = (*tsan_tests.ARGUMENTS, f"--ignore={UPGRADE_TESTS}")
 # A check is repeatable: the fuzzers start from one seed and make so many runs, fewer where those take too long.
 FUZZ_OPTIONS = ("-seed=20261121", "-runs=60000")
 FUZZ_SECONDS = 30
@@ -52,7 +51,7 @@ def check(full: bool) -> Tally:
         long_runs = catalog.pytest_suite([*tests, "-m", "full"], catalog.LONG_RUN_WORKERS)
         tally += run_suite(replace(long_runs, name="pytest full"), LOGS)
         tally += _build_and_run(TSAN, catalog.tsan_suites())
-        tally += tsan(TSAN_TESTS)
+        tally += tsan(tsan_tests.FOLDERS)
         corpus = FUZZ.path / "corpus-of-check"
         shutil.rmtree(corpus, ignore_errors=True)
         tally += _build_and_run(FUZZ, catalog.fuzz_suites(corpus, FUZZ_SECONDS, FUZZ_OPTIONS))
@@ -75,7 +74,8 @@ def tsan(tests: Sequence[str]) -> Tally:
     reports = TSAN.path / "reports"
     shutil.rmtree(reports, ignore_errors=True)
     reports.mkdir()
-    tally = run_suite(catalog.tsan_server_suite(reports, tests or TSAN_TESTS), TSAN.path / "suites")
+    chosen = [*(tests or tsan_tests.FOLDERS), *tsan_tests.DESELECTIONS, f"--ignore={UPGRADE_TESTS}"]
+    tally = run_suite(catalog.tsan_server_suite(reports, chosen), TSAN.path / "suites")
     texts = [file.read_text(errors="replace") for file in reports.iterdir()]
     if texts:
         print(f"{len(texts)} nodes wrote reports into {reports}:")

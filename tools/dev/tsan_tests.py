@@ -18,4 +18,4 @@ NEED_RELEASE_SPEED = (
     "tests/hub/test_tenant_lifecycle.py::test_no_request_fails_or_is_lost_when_tenants_sleep",
 )
 
-ARGUMENTS = (*FOLDERS, *(f"--deselect={test}" for test in NEED_RELEASE_SPEED))
+DESELECTIONS = tuple(f"--deselect={test}" for test in NEED_RELEASE_SPEED)

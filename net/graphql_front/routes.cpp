@@ -46,7 +46,8 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
     if (!call) continue;  // it fails when its turn comes
     const auto& to = *c.routes.table().match(call->method, call->segments).found;
     if (const auto admitted = c.routes.admit(*c.who, to); !admitted) {
-      co_await c.routes.refused(c, to, admitted.error().code);
+      const auto collection = to.path.starts_with("/collections/{name}") ? std::string_view(call->segments[1]) : std::string_view();
+      co_await c.routes.refused(c, to, admitted.error().code, collection);
       out.add(field, told(c, admitted.error()));
       may = false;
     }

@@ -70,7 +70,7 @@ boost::asio::awaitable<result<std::string>> run(endpoint_context& c, const tool&
 
 std::string_view collection_of(const tool& t, const json_value& arguments) {
   for (const auto& a : t.arguments)
-    if (const auto value = given(a, arguments); a.required && a.name != "query" && value.is_string()) return value.as_string();
+    if (const auto value = given(a, arguments); a.required && (a.name.starts_with("collection") || a.name == "name") && value.is_string()) return value.as_string();
   return {};
 }
 
@@ -135,9 +135,10 @@ rpc_answer call_tool(const turn& t) {
   const auto* wanted = name.is_string() ? find_tool(name.as_string()) : nullptr;
   if (!wanted) co_return bad_params(name.is_string() ? "Unknown tool: " + std::string(name.as_string()) : "name: must be a string");
   const auto& id = c.http().correlation_id;
+  const auto given_arguments = t.asked.params["arguments"];
   if (auto may = c.routes.admit(*c.who, route_of(*wanted)); !may) {
     c.routes.counted().tool_refused(wanted->name);
-    co_await c.routes.refused(c, route_of(*wanted), may.error().code);
+    co_await c.routes.refused(c, route_of(*wanted), may.error().code, collection_of(*wanted, given_arguments));
     co_return error_of(may.error(), id, wanted->name);
   }
   const auto& limits = c.config.mcp;
@@ -148,11 +149,10 @@ rpc_answer call_tool(const turn& t) {
     if (admitted) admitted = check_concurrency(mine.permit, limits);
     if (!admitted) {
       c.routes.counted().tool_refused(wanted->name);
-      co_await c.routes.refused(c, route_of(*wanted), admitted.error().code);
+      co_await c.routes.refused(c, route_of(*wanted), admitted.error().code, collection_of(*wanted, given_arguments));
       co_return error_of(admitted.error(), id, wanted->name);
     }
   }
-  const auto given_arguments = t.asked.params["arguments"];
   if (!given_arguments.missing() && !given_arguments.is_object()) co_return bad_params("arguments: must be an object");
   const auto began_us = system_clock().steady_us();
   auto answer = co_await run(c, *wanted, given_arguments);

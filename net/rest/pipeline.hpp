@@ -40,7 +40,7 @@ class pipeline final : public http_handler, public route_caller {
   boost::asio::awaitable<http_response> handle(http_request& request) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
   boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) override;
-  boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why) override;
+  boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why, std::string_view collection) override;
   boost::asio::awaitable<result<void>> count_another(handler_context& outer) override;
   boost::asio::awaitable<result<principal_ptr>> who_now(handler_context& outer) override;
   void tell_tenant(const handler_context& outer, http_response& head) const override;

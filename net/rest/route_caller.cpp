@@ -53,13 +53,14 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   co_return answer;
 }
 
-boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const route& to, ec why) {
+boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const route& to, ec why, std::string_view collection) {
   outer.scope.calls_route();  // what it was part of is recorded as this
   route_match match;
   match.found = &to;
   request_outcome outcome;
   outcome.who = outer.who;
   outcome.code = why;
+  outcome.seen.named = collection;
   if (why == ec::function_not_allowed) functions_denied_.counter({to.function}).add();
   static_cast<void>(co_await record_call(outer.http(), match, outcome, info(why).http_status));
 }

@@ -31,7 +31,7 @@ class route_caller {
   /// The route's own answer, or why there is none. `outer`: of the request that is being answered.
   virtual boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) = 0;
   /// Writes down that `to` was refused before it was called.
-  virtual boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why) = 0;
+  virtual boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why, std::string_view collection) = 0;
   /// Lets one more of several requests in that came as one: its rates, and the month's.
   virtual boost::asio::awaitable<result<void>> count_another(handler_context& outer) = 0;
   /// Who sent the request, and may still do so: for answers that go on for long.

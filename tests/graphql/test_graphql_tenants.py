@@ -116,6 +116,14 @@ def test_the_rate_limit_counts_requests(start_world):
     assert error["code"] == "RATE_LIMIT_EXCEEDED" and error["retry_after_seconds"] == int(answers[-1].headers["Retry-After"])
 
 
+def test_a_refused_mutation_is_recorded_with_its_collection(world):
+    reader = world.client(world.hub.key(world.users["acme"], "READ_ONLY"))
+    body = {"query": 'mutation { deleteVector(collection: "docs", id: "p0") { success } }'}
+    reader.post("/graphql", body, headers={"Content-Type": "application/json", "X-Correlation-ID": "refused"})
+    found = [record for record in map(json.loads, world.node.audit_lines()) if record.get("correlation_id") == "refused"]
+    assert [(r["result"], r["target"]) for r in found] == [("denied", "docs")]
+
+
 def test_each_field_has_its_record_in_the_audit_log(world):
     client = world.client("acme")
     fill(client)

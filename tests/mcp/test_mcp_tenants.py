@@ -163,6 +163,13 @@ def test_calls_are_recorded_as_what_they_do(world):
     assert calls["get_collection_stats"]["target"] == "docs" and calls["create_collection"]["result"] == "ok", entries[:3]
 
 
+def test_a_refused_call_is_recorded_with_its_collection(world):
+    with pytest.raises(McpError):
+        Mcp(world.client(world.hub.key(world.users["acme"], "READ_ONLY"))).ask("insert_text", collection="docs", text="private")
+    found = [record for record in map(json.loads, world.node.audit_lines()) if record.get("function") == "insert_text"]
+    assert [(r["result"], r["target"]) for r in found] == [("denied", "docs")]
+
+
 def test_many_at_once(world):
     mcp = Mcp(world.client("acme"))
     fill(mcp, "docs")

@@ -43,6 +43,7 @@ result<void> placer::may_place() const {
 placer::reply<rebalancing> placer::rebalance() {
   if (const auto may = may_place(); !may) co_return may.error();
   rebalancing balance{rebalancing::state::running, static_cast<std::uint32_t>(plan(true).size()), 0, with_.time.unix_ms()};
+  if (view().groups.size() < 2) balance.now = rebalancing::state::completed;  // group 0 is on every node
   if (const auto begun = co_await write(put_rebalancing(balance)); !begun) co_return begun.error();
   co_return balance;
 }

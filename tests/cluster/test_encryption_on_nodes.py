@@ -86,6 +86,7 @@ def test_a_state_that_is_copied_comes_under_keys_of_its_own(company, tmp_path, g
     leave(world.client("acme"), "m")
     shown_everywhere(world, "acme", "m")
     for _ in range(2):
+        cluster.rebalance()
         leader = cluster.leader()
         gone = next(n for n in cluster.nodes if n is not leader and "tenancy.encryption.enabled" not in n.settings)
         number = next(m["id"] for m in cluster.members() if m["name"] == gone.settings["cluster.node_id"])

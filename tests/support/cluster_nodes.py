@@ -52,6 +52,12 @@ class Cluster:
     def voters(self):
         return [m for m in self.members() if m["status"] == "active"]
 
+    def rebalance(self):
+        """Returns when the replicas of all groups vote. `voters` speaks of group 0 alone, which takes in a new node first."""
+        operator = self.any()
+        operator.ok("POST", "/cluster/rebalance")
+        self.wait_until(lambda: operator.ok("GET", "/cluster/rebalance/status")["status"] == "completed")
+
     def leader(self):
         """The node that says so of itself."""
         found = []

@@ -289,38 +289,80 @@ result<chunks_by_text> collection_reader::chunk_ids(std::span<const std::string>
   return texts;
 }
 
-result<point_page> collection_reader::list(std::size_t limit, std::size_t offset, std::string_view after) const {
+/// The least ids that the shards have offered, up to a number of points and of bytes.
+struct collection_reader::id_window {
+  std::size_t limit;
+  std::size_t bytes_max;
+  std::map<std::string, std::string> points = {};  ///< stored values by id
+  std::size_t bytes = 0;
+  std::string first_outside = {};  ///< "": everything has fit
+
+  /// False: no greater id can enter.
+  bool offer(std::string_view id, std::string_view value) {
+    if (!first_outside.empty() && id >= first_outside) return false;
+    points.emplace_hint(points.end(), id, value);
+    bytes += value.size();
+    while (points.size() > limit || (points.size() > 1 && bytes - points.rbegin()->second.size() >= bytes_max)) {
+      const auto last = std::prev(points.end());
+      first_outside = last->first;
+      bytes -= last->second.size();
+      points.erase(last);
+    }
+    return id != first_outside;
+  }
+};
+
+result<void> collection_reader::scan_shards(const std::string& after, kv_store::visitor visit) const {
+  const auto now_ms = time_->unix_ms();
+  for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
+    auto [begin, end] = keys_.range(record_->id, shard_id(i), 'P');
+    if (!after.empty()) begin = keys_.point(record_->id, shard_id(i), after + '\0');
+    const auto scanned = store().scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
+      return has_ended(value, now_ms) || visit(tenant_keyspace::rest(key), value);
+    });
+    if (!scanned) return scanned.error();
+  }
+  return {};
+}
+
+result<std::string> collection_reader::cursor_at(std::size_t offset) const {
+  constexpr std::size_t ids_per_step = 16'384;
+  std::string cursor;
+  if (offset > 0 && record_->config.shard_count == 1) {
+    const auto scanned = scan_shards("", [&](std::string_view id, std::string_view) {
+      cursor = id;
+      return --offset > 0;
+    });
+    if (!scanned) return scanned.error();
+    return cursor;
+  }
+  while (offset > 0) {
+    id_window skipped{std::min(offset, ids_per_step), std::numeric_limits<std::size_t>::max()};
+    const auto scanned = scan_shards(cursor, [&](std::string_view id, std::string_view) { return skipped.offer(id, ""); });
+    if (!scanned) return scanned.error();
+    if (skipped.points.empty()) break;
+    cursor = skipped.points.rbegin()->first;
+    offset -= skipped.points.size();
+  }
+  return cursor;
+}
+
+result<point_page> collection_reader::list(std::size_t limit, std::size_t offset, std::string_view after, std::size_t bytes_max) const {
   point_page page;
   auto counted = summary();
   if (!counted) return counted.error();
   page.total = counted->counters.points;
-  if (!after.empty()) offset = 0;
-  const auto now_ms = time_->unix_ms();
-  // Each shard gives its first offset+limit+1 points; the merge by id keeps the page.
-  const auto wanted = offset + limit + 1;
-  std::vector<std::pair<std::string, std::string>> found;
-  for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
-    auto [begin, end] = keys_.range(record_->id, shard_id(i), 'P');
-    if (!after.empty()) begin = keys_.point(record_->id, shard_id(i), std::string(after) + '\0');
-    std::size_t n = 0;
-    const bool skip_here = record_->config.shard_count == 1;
-    auto scanned = store().scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
-      if (has_ended(value, now_ms)) return true;
-      if (++n <= offset && skip_here) return true;  // one shard: what is skipped needs no copy
-      found.emplace_back(tenant_keyspace::rest(key), value);
-      return n < wanted;
-    });
-    if (!scanned) return scanned.error();
-  }
-  const auto from = record_->config.shard_count == 1 ? 0 : std::min(offset, found.size());
-  if (record_->config.shard_count > 1) std::sort(found.begin(), found.end());
-  for (auto i = from; i < found.size() && page.points.size() < limit; ++i) {
-    auto record = decode_point(found[i].first, found[i].second);
+  const auto cursor = after.empty() ? cursor_at(offset) : result<std::string>(std::string(after));
+  if (!cursor) return cursor.error();
+  id_window window{limit, bytes_max};
+  const auto scanned = scan_shards(*cursor, [&](std::string_view id, std::string_view value) { return window.offer(id, value); });
+  if (!scanned) return scanned.error();
+  for (auto at = window.points.begin(); at != window.points.end(); at = window.points.erase(at)) {
+    auto record = decode_point(at->first, at->second);
     if (!record) return record.error();
     page.points.push_back(std::move(*record));
   }
-  if (from + page.points.size() < found.size() && !page.points.empty())
-    page.next_cursor = page.points.back().data.id.str();
+  if (!window.first_outside.empty() && !page.points.empty()) page.next_cursor = page.points.back().data.id.str();
   return page;
 }
 

@@ -130,12 +130,18 @@ class collection_reader {
   result<std::vector<point_record>> chunks(const std::string& id) const;
   /// Those of `ids` that have chunks. Each other id costs one key look-up.
   result<chunks_by_text> chunk_ids(std::span<const std::string> ids) const;
-  /// Points by id bytes. `after` (a cursor, exclusive) wins over `offset`.
-  result<point_page> list(std::size_t limit, std::size_t offset, std::string_view after) const;
+  /// Points by id bytes. `after` (a cursor, exclusive) wins over `offset`. The page ends with the point at which its stored bytes reach `bytes_max`.
+  result<point_page> list(std::size_t limit, std::size_t offset, std::string_view after,
+                          std::size_t bytes_max = std::numeric_limits<std::size_t>::max()) const;
   result<std::vector<snapshot_record>> snapshots() const;
 
  private:
   collection_store store() const { return {*kv_, nullptr, *record_, line_}; }
+  struct id_window;
+  /// visit(id, stored value) for the unexpired points after a cursor, shard by shard. False goes on to the next shard.
+  result<void> scan_shards(const std::string& after, kv_store::visitor visit) const;
+  /// The cursor that skips `offset` points. Holds a bounded number of ids, and no value.
+  result<std::string> cursor_at(std::size_t offset) const;
   std::string key_of(const std::string& id) const;
   result<std::optional<point_record>> unless_ended(const std::string& id, const collection_store::value& bytes) const;
   result<collection_summary> gather_summary() const;

@@ -33,15 +33,6 @@ inline failure unknown_vector(std::string_view field, std::string_view asked, co
   return failure::validation(field, "Not existing vector name error: " + std::string(asked) + "; the collection's vector " + known);
 }
 
-/// Integers ascending, then strings by bytes.
-struct id_place {
-  std::string_view id;
-  bool integer = false;
-  bool operator<(const id_place& other) const {
-    if (integer != other.integer) return integer;
-    return integer && id.size() != other.id.size() ? id.size() < other.id.size() : id < other.id;
-  }
-};
 inline id_place place_of(const row_fields& row) { return {row.id, row.integer_id}; }
 
 /// What to look near: a vector, or the vector of a point.

@@ -276,6 +276,13 @@ result<query_run::list> query_run::best_score(const query_step& step) {
 }
 
 query_run::list query_run::in_order(const query_step& step) {
+  if (step.what == kind::by_id && !shard_view::line_of(shards_)) {
+    listing_query query{&step.accept, step.limit, id_collation::integers_first, std::nullopt};
+    if (step.from) query.from = id_place{step.from->str(), step.from->integer()};
+    list points;
+    for (auto& one : shard_view::list(shards_, query)) points.push_back({std::move(one), 1, std::nullopt});
+    return points;
+  }
   struct placed {
     scored_point point;
     long double place;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "storage/shard/id_order.hpp"
+#include "storage/shard/match_cache.hpp"
 #include "storage/shard/sketch_excerpts.hpp"
 #include "storage/text/row_set.hpp"
 
@@ -57,8 +59,19 @@ std::shared_ptr<const row_set> row_run::dead_rows(std::size_t count, std::size_t
   return {made, &made->rows};
 }
 
+struct sealed_run::listing_caches {
+  explicit listing_caches(const segment& of)
+      : by_bytes(of, of.rows(), id_collation::bytes), integers_first(of, of.rows(), id_collation::integers_first) {}
+  id_order by_bytes, integers_first;
+  match_cache filters;
+};
+
+id_order& sealed_run::sorted_by(id_collation by) const { return by == id_collation::bytes ? listing_->by_bytes : listing_->integers_first; }
+
+match_cache& sealed_run::matches() const { return listing_->filters; }
+
 sealed_run::sealed_run(std::shared_ptr<const segment> file)
-    : file_(std::move(file)), excerpts_(std::make_unique<sketch_excerpts>(file_->rows())) {}
+    : file_(std::move(file)), excerpts_(std::make_unique<sketch_excerpts>(file_->rows())), listing_(std::make_unique<listing_caches>(*file_)) {}
 
 sealed_run::~sealed_run() = default;
 
@@ -82,6 +95,7 @@ void sealed_run::store_deleted(std::size_t row, std::uint64_t at) {
 run_bytes sealed_run::bytes() const {
   auto bytes = file_->bytes();
   bytes.index += (stretch_at(0).tombstones ? file_->rows() * sizeof(std::uint64_t) : 0) + excerpts_->bytes();
+  bytes.index += listing_->by_bytes.bytes() + listing_->integers_first.bytes() + listing_->filters.bytes();
   return {bytes.vectors, bytes.payload, bytes.index};
 }
 

@@ -22,7 +22,11 @@
 
 namespace waggle {
 
+enum class id_collation : std::uint8_t;
+class id_order;
+class match_cache;
 class row_set;
+class sealed_run;
 class sketch_excerpts;
 struct memory_lists;
 
@@ -55,6 +59,7 @@ class row_run : public row_source {
   virtual const memory_lists* lists() const = 0;
   /// Of rows in a file, else null.
   virtual sketch_excerpts* excerpts() const { return nullptr; }
+  virtual const sealed_run* as_sealed() const { return nullptr; }
 
   /// The dead ones of the first `count` rows, of which `live` are visible as of that seq. The largest set is kept: dead
   /// rows only get more, so sets of the same size are the same, and a larger one starts with those of a smaller one.
@@ -83,6 +88,9 @@ class sealed_run final : public row_run {
   const segment* file() const override { return file_.get(); }
   const memory_lists* lists() const override { return nullptr; }
   sketch_excerpts* excerpts() const override { return excerpts_.get(); }
+  const sealed_run* as_sealed() const override { return this; }
+  id_order& sorted_by(id_collation by) const;
+  match_cache& matches() const;
   std::uint32_t text_length(std::size_t row) const override;
   run_bytes bytes() const override;
 
@@ -93,6 +101,8 @@ class sealed_run final : public row_run {
   std::unique_ptr<std::atomic<std::uint64_t>[]> tombstones_;  ///< the writer's
   std::atomic<const std::atomic<std::uint64_t>*> shown_tombstones_{nullptr};
   std::unique_ptr<sketch_excerpts> excerpts_;
+  struct listing_caches;
+  std::unique_ptr<listing_caches> listing_;
 };
 
 /// Calls f(stretch, rows of it) for the first `count` rows of `run`, in order.

@@ -106,6 +106,26 @@ struct text_query {
   const text_statistics* whole = nullptr;  ///< of a collection that has more than these shards
 };
 
+/// Integers ascending, then strings by bytes.
+struct id_place {
+  std::string_view id;
+  bool integer = false;
+  bool operator<(const id_place& other) const {
+    if (integer != other.integer) return integer;
+    return integer && id.size() != other.id.size() ? id.size() < other.id.size() : id < other.id;
+  }
+};
+
+/// The native routes treat every id as a string; Qdrant's do not.
+enum class id_collation : std::uint8_t { bytes, integers_first };
+
+struct listing_query {
+  const filter* accept = nullptr;
+  std::size_t limit = 0;
+  id_collation by = id_collation::bytes;
+  std::optional<id_place> from;  ///< the least id; none for the first page
+};
+
 class shard_view {
  public:
   using view_ptr = std::shared_ptr<const shard_view>;
@@ -190,6 +210,9 @@ class shard_view {
   static std::vector<found_row> matching(views shards, const filter* accept, std::size_t limit,
                                          std::string_view after_id = {}, bool vectors = true);
   std::vector<found_row> matching(const filter* accept, std::size_t limit, std::string_view after_id = {}) const;
+
+  /// The first matching rows in either order of ids, of shards that are here.
+  static std::vector<found_row> list(views shards, const listing_query& query);
 
   static file_figures files(views shards);
 

@@ -1,0 +1,236 @@
+// Counts, and pages in the order of ids (ADR 0074).
+#include <algorithm>
+
+#include "base/checksum.hpp"
+#include "storage/shard/id_order.hpp"
+#include "storage/shard/match_cache.hpp"
+#include "storage/shard/ranking.hpp"
+#include "storage/shard/scatter.hpp"
+#include "storage/text/row_set.hpp"
+
+namespace waggle {
+namespace {
+
+// Smaller segments are scanned.
+constexpr std::size_t listed_rows_min = 1024;
+constexpr std::size_t listed_rows_per_check = 256;
+// A page scans the segments that are still unsorted after this time.
+constexpr std::chrono::seconds sorting_per_page{1};
+
+/// Null if the part is always scanned.
+const sealed_run* large_segment(const searched_part& part) {
+  return part.count() >= listed_rows_min ? part.rows().as_sealed() : nullptr;
+}
+
+/// The parts of some views, and what is known about their rows that match a filter.
+class listed_parts {
+ public:
+  /// `continues`: an earlier page has asked the payload index, and its answer will do even if it is inexact.
+  listed_parts(std::span<const shard_view* const> shards, const filter* accept, bool continues)
+      : parts_(parts_of(shards, nullptr)), acceptor_(accept, evaluations_) {
+    if (accept == nullptr || accept->matches_all()) return;
+    key_ = sha256(accept->text());
+    for (auto& part : parts_) {
+      const auto* sealed = large_segment(part);
+      if (sealed == nullptr) continue;
+      part.selected = sealed->matches().find(key_);
+      if (part.selected && (part.selected->exact || continues)) continue;
+      part.selected = sealed->file()->values().select(*accept);
+      if (part.selected) sealed->matches().put(key_, part.selected);
+    }
+  }
+
+  const std::vector<searched_part>& all() const { return parts_; }
+  bool accepts(const searched_part& part, std::uint32_t number) const { return acceptor_(part, number); }
+
+  std::size_t count() const {
+    std::size_t total = 0;
+    for (const auto& part : parts_) {
+      if (acceptor_.accepts_all()) {
+        total += part.live();
+      } else if (const auto* sealed = large_segment(part)) {
+        const auto found = exact_matches(part, *sealed);
+        total += found->count;
+        if (part.live() != part.count())
+          total -= sealed->dead_rows(part.count(), part.live(), part.as_of)->count_in(found->bits);
+      } else {
+        part.for_each_visible([&](std::uint32_t number) { total += accepts(part, number) ? 1 : 0; });
+      }
+    }
+    return total;
+  }
+
+ private:
+  match_cache::matches exact_matches(const searched_part& part, const sealed_run& sealed) const {
+    if (part.selected && part.selected->exact) return part.selected;
+    auto found = std::make_shared<selected_rows>();
+    found->bits.resize((part.count() + 63) / 64);
+    for (std::size_t n = 0; n < part.count(); ++n)
+      if (const auto number = static_cast<std::uint32_t>(n); accepts(part, number)) set_bit(found->bits, number);
+    found->count = count_bits(found->bits);
+    sealed.matches().put(key_, found);
+    return found;
+  }
+
+  std::vector<searched_part> parts_;
+  std::uint64_t evaluations_ = 0;
+  row_acceptor acceptor_;
+  match_cache::key key_{};
+};
+
+/// Collects one page. Unsorted parts are scanned first, because what they yield bounds the merge of the sorted ones.
+class page_collector {
+ public:
+  page_collector(std::span<const shard_view* const> shards, const listing_query& query)
+      : query_(query), parts_(shards, query.accept, query.from.has_value()) {}
+
+  std::vector<found_row> run() {
+    if (query_.limit == 0) return {};
+    const auto until = std::chrono::steady_clock::now() + sorting_per_page;
+    for (const auto& part : parts_.all()) {
+      if (part.selected && part.selected->count == 0) continue;
+      if (const auto sorted = sorted_rows(part, until); !sorted.empty())
+        seek(part, sorted);
+      else
+        scan_part(part);
+    }
+    merge();
+    std::sort(page_.begin(), page_.end());
+    std::vector<found_row> out;
+    out.reserve(page_.size());
+    for (const auto& one : page_) {
+      step();
+      out.push_back({one.part->part->rows, one.part->rows().row(one.number)});
+    }
+    return out;
+  }
+
+ private:
+  struct candidate {
+    id_place key;
+    const searched_part* part;
+    std::uint32_t number;
+    bool operator<(const candidate& other) const { return key < other.key; }
+  };
+  struct cursor {
+    candidate head;
+    std::span<const std::uint32_t> rest;
+    bool operator<(const cursor& other) const { return other.head < head; }
+  };
+
+  /// Only a page with a cursor pays for sorting: most first pages have no second.
+  std::span<const std::uint32_t> sorted_rows(const searched_part& part, work_limit::time_point until) const {
+    const auto* sealed = large_segment(part);
+    if (sealed == nullptr || query_.limit >= part.count()) return {};
+    auto& order = sealed->sorted_by(query_.by);
+    if (query_.from) order.build(until);
+    return order.rows();
+  }
+
+  void scan_part(const searched_part& part) {
+    part.for_each_visible([&](std::uint32_t number) {
+      step();
+      if (part.selected && !part.selected->has(number)) return;
+      const auto one = candidate_at(part, number);
+      if (!before_cursor(one) && fits(one)) offer(one);
+    });
+  }
+
+  void seek(const searched_part& part, std::span<const std::uint32_t> sorted) {
+    const auto passed = [&](std::uint32_t number) { return before_cursor(candidate_at(part, number)); };
+    const auto first = std::partition_point(sorted.begin(), sorted.end(), passed);
+    advance(part, sorted.subspan(static_cast<std::size_t>(first - sorted.begin())));
+  }
+
+  /// Skips only a few rows at a time. Otherwise each page would run to the end of a part that has no further match.
+  void advance(const searched_part& part, std::span<const std::uint32_t> rest) {
+    if (rest.empty()) return;
+    const auto last = std::min(rest.size(), listed_rows_per_check) - 1;
+    std::size_t at = 0;
+    while (at < last && part.selected && !part.selected->has(rest[at])) ++at;
+    cursors_.push_back({candidate_at(part, rest[at]), rest.subspan(at + 1)});
+    std::push_heap(cursors_.begin(), cursors_.end());
+  }
+
+  void merge() {
+    while (!cursors_.empty() && fits(cursors_.front().head)) {
+      step();
+      std::pop_heap(cursors_.begin(), cursors_.end());
+      const auto next = cursors_.back();
+      cursors_.pop_back();
+      if (next.head.part->visible(next.head.number)) offer(next.head);
+      advance(*next.head.part, next.rest);
+    }
+  }
+
+  void offer(const candidate& one) {
+    if (!parts_.accepts(*one.part, one.number)) return;
+    if (page_.size() == query_.limit) {
+      std::pop_heap(page_.begin(), page_.end());
+      page_.back() = one;
+      std::push_heap(page_.begin(), page_.end());
+    } else {
+      page_.push_back(one);
+      if (page_.size() == query_.limit) std::make_heap(page_.begin(), page_.end());
+    }
+  }
+
+  candidate candidate_at(const searched_part& part, std::uint32_t number) const {
+    return {sort_key(part.rows().row(number), query_.by), &part, number};
+  }
+  bool before_cursor(const candidate& one) const { return query_.from && one.key < *query_.from; }
+  bool fits(const candidate& one) const { return page_.size() < query_.limit || one < page_.front(); }
+  void step() {
+    if (steps_++ % listed_rows_per_check == 0) work_limit::check();
+  }
+
+  const listing_query& query_;
+  listed_parts parts_;
+  std::vector<candidate> page_;  ///< once full, a heap with the greatest id on top
+  std::vector<cursor> cursors_;  ///< a heap with the least id on top
+  std::size_t steps_ = 0;
+};
+
+std::vector<const shard_view*> view_pointers(shard_view::views shards) {
+  std::vector<const shard_view*> out;
+  out.reserve(shards.size());
+  for (const auto& view : shards) out.push_back(view.get());
+  return out;
+}
+
+std::vector<found_row> rows_after(std::span<const shard_view* const> shards, const filter* accept, std::size_t limit,
+                                  std::string_view after_id) {
+  const auto successor = std::string(after_id) + '\0';
+  listing_query query{accept, limit, id_collation::bytes, std::nullopt};
+  if (!after_id.empty()) query.from = id_place{successor, false};
+  return page_collector(shards, query).run();
+}
+
+}  // namespace
+
+std::size_t shard_view::count(views shards, const filter* accept) {
+  if (const auto* line = line_of(shards)) return scatter::count(*line, accept);
+  return listed_parts(view_pointers(shards), accept, false).count();
+}
+
+std::size_t shard_view::count(const filter* accept) const {
+  const shard_view* self = this;
+  return listed_parts({&self, 1}, accept, false).count();
+}
+
+std::vector<found_row> shard_view::list(views shards, const listing_query& query) {
+  return page_collector(view_pointers(shards), query).run();
+}
+
+std::vector<found_row> shard_view::matching(views shards, const filter* accept, std::size_t limit,
+                                            std::string_view after_id, bool vectors) {
+  if (const auto* line = line_of(shards)) return scatter::matching(*line, accept, limit, after_id, vectors);
+  return rows_after(view_pointers(shards), accept, limit, after_id);
+}
+
+std::vector<found_row> shard_view::matching(const filter* accept, std::size_t limit, std::string_view after_id) const {
+  const shard_view* self = this;
+  return rows_after({&self, 1}, accept, limit, after_id);
+}
+
+}  // namespace waggle

@@ -56,6 +56,21 @@ prepared_query::prepared_query(metric measure, std::span<const float> query)
 
 namespace {
 
+/// Of a shorter row, the products underflow in float, and its inverse norm may be capped.
+constexpr float inverse_norm_max = 1e36f;
+
+[[gnu::cold, gnu::noinline]] void redo_short_rows(const vector_block& block, const prepared_query& query, const std::uint32_t* rows,
+                                                  std::size_t count, float* out) {
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::size_t r = rows ? rows[i] : i;
+    if (block.inverse_norms[r] <= inverse_norm_max) continue;
+    const float* x = block.row(r);
+    double product = 0;
+    for (std::size_t d = 0; d < block.dimension; ++d) product += double{x[d]} * double{query.data()[d]};
+    out[i] = product == 0 ? 0.0f : static_cast<float>(-product / std::sqrt(squared_norm({x, block.dimension})));
+  }
+}
+
 /// The kernel's part of it.
 void products_with(const vector_block& block, const prepared_query& query, const std::uint32_t* rows, std::size_t count, float* out) {
   static const kernels& k = best_kernels();
@@ -90,9 +105,16 @@ void distances_to(const vector_block& block, const prepared_query& query, const 
     case metric::dot:
       for (std::size_t i = 0; i < count; ++i) out[i] = ordered(-out[i]);
       break;
-    case metric::cosine:
-      for (std::size_t i = 0; i < count; ++i) out[i] = ordered(-out[i] * block.inverse_norms[rows ? rows[i] : i]);
+    case metric::cosine: {
+      unsigned short_rows = 0;
+      for (std::size_t i = 0; i < count; ++i) {
+        const float inverse = block.inverse_norms[rows ? rows[i] : i];
+        out[i] = ordered(-out[i] * inverse);
+        short_rows += inverse > inverse_norm_max;
+      }
+      if (short_rows != 0) redo_short_rows(block, query, rows, count, out);
       break;
+    }
   }
 }
 

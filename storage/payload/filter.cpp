@@ -1,6 +1,7 @@
 #include "storage/payload/filter.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "storage/payload/filter_reader.hpp"
 #include "storage/payload/uuid.hpp"
@@ -55,11 +56,26 @@ std::uint64_t count_of(const json_value& value) {
   return value.is_array() ? value.size() : 1;
 }
 
+/// The tokens of one row's strings, so that many text conditions split each string once.
+class row_tokens {
+ public:
+  /// `text` is a string of the parsed payload, which its address identifies.
+  const std::vector<std::string>& of(std::string_view text, const tokenizer& split) {
+    auto& [by, tokens] = known_[text.data()];
+    if (!by || !(*by == split)) tokens = split(text);
+    by = &split;
+    return tokens;
+  }
+
+ private:
+  std::map<const char*, std::pair<const tokenizer*, std::vector<std::string>>> known_;
+};
+
 /// Asks conditions about a `row` or an `element`.
 template <class Subject>
 class question {
  public:
-  explicit question(Subject& subject) : subject_(subject) {}
+  question(Subject& subject, row_tokens& tokens) : subject_(subject), tokens_(tokens) {}
 
   bool holds(const filter_clauses& clauses) {
     const auto check = [this](const filter_condition& c) { return std::visit(*this, c); };
@@ -80,9 +96,11 @@ class question {
   }
   bool operator()(const constant_condition& c) { return c.value && subject_.id(); }
   bool operator()(const value_condition& c) {
-    if (const auto* words = std::get_if<has_words>(&c.test); words && words->across_values) {
+    if (const auto* words = std::get_if<has_words>(&c.test)) {
+      if (!words->across_values)
+        return any_value(c.path, [&](const json_value& value) { return value.is_string() && words->holds_for(tokens_.of(value.as_string(), words->tokens)); });
       has_words::progress found(*words);
-      return any_value(c.path, [&](const json_value& value) { return found.add(value); });
+      return any_value(c.path, [&](const json_value& value) { return value.is_string() && found.add(tokens_.of(value.as_string(), words->tokens)); });
     }
     return std::visit([&](const auto& test) { return any_value(c.path, [&](const json_value& value) { return test.holds(value); }); }, c.test);
   }
@@ -107,7 +125,7 @@ class question {
     return c.path.any(subject_.payload(), [&](const json_value& value) {
       if (!value.is_object()) return false;
       element inner(value);
-      return question<element>(inner).holds(*c.clauses);
+      return question<element>(inner, tokens_).holds(*c.clauses);
     });
   }
   bool operator()(const group_condition& c) { return holds(*c.clauses); }
@@ -125,6 +143,7 @@ class question {
   }
 
   Subject& subject_;
+  row_tokens& tokens_;
 };
 
 bool always_holds(const filter_clauses& clauses);
@@ -185,7 +204,8 @@ result<filter> filter::of_text(std::string_view text, tokenizer tokens, analyzer
 bool filter::matches(std::string_view id, std::string_view payload, bool padded) const {
   if (!clauses_) return true;
   row subject(id, payload, padded);
-  return question<row>(subject).holds(*clauses_) && !subject.broken();
+  row_tokens tokens;
+  return question<row>(subject, tokens).holds(*clauses_) && !subject.broken();
 }
 
 const std::vector<std::string>* filter::has_id_only() const {

@@ -58,20 +58,24 @@ bool any_matching_word(const has_words& test, std::string_view token, Visit visi
 
 }  // namespace
 
-bool has_words::progress::add(const json_value& value) {
-  if (!value.is_string()) return false;
+bool has_words::progress::add(const std::vector<std::string>& found) {
   const auto completes = [this](std::size_t word) {
     if (seen_[word]) return false;
     seen_[word] = true;
     return --missing_ == 0;
   };
-  return std::ranges::any_of(test_.tokens(value.as_string()), [&](const auto& token) { return any_matching_word(test_, token, completes); });
+  return std::ranges::any_of(found, [&](const auto& token) { return any_matching_word(test_, token, completes); });
 }
 
-bool has_words::holds(const json_value& value) const {
-  if (!value.is_string() || words.empty()) return false;
-  if (how == mode::every) return progress(*this).add(value);
-  const auto found = tokens(value.as_string());
+bool has_words::holds(const json_value& value) const { return value.is_string() && !words.empty() && holds_for(tokens(value.as_string())); }
+
+bool has_words::holds_for(const std::vector<std::string>& found) const {
+  if (words.empty()) return false;
+  if (how == mode::every) {
+    // Most strings lack the first word, which is cheaper to find out than to track them all.
+    if (!tokens.matches_prefixes() && std::ranges::find(found, words.front()) == found.end()) return false;
+    return progress(*this).add(found);
+  }
   if (how == mode::phrase) {
     const auto* incomplete = tokens.matches_prefixes() ? &words.back() : nullptr;
     const auto same = [&](const std::string& token, const std::string& word) { return &word == incomplete ? token.starts_with(word) : token == word; };

@@ -63,13 +63,15 @@ struct has_words {
   std::vector<std::string> words;  ///< sorted and unique unless a phrase
   bool across_values = false;      ///< every: the words may be in different strings of a point
   bool holds(const json_value& value) const;
+  /// The same for a string that `tokens` has split.
+  bool holds_for(const std::vector<std::string>& found) const;
 
   /// The words of an `every` test that the strings so far have had.
   class progress {
    public:
     explicit progress(const has_words& test) : test_(test), seen_(test.words.size()), missing_(test.words.size()) {}
-    /// True when this value supplies the last missing word.
-    bool add(const json_value& value);
+    /// True when these tokens supply the last missing word.
+    bool add(const std::vector<std::string>& found);
 
    private:
     const has_words& test_;

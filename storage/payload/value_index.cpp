@@ -63,7 +63,7 @@ class value_index::selection {
   selected_rows operator()(const value_condition& c) {
     selected_rows out = none();
     const auto* test = std::get_if<has_words>(&c.test);
-    const auto values = test && (test->across_values || knows_words(c.path, test->tokens)) ? nullptr : index_.column_of(c.path, c.test);
+    const auto values = test && (test->across_values || ++word_tests_ > word_tests_on_values_max || knows_words(c.path, test->tokens)) ? nullptr : index_.column_of(c.path, c.test);
     if (values) return values->select(c.test, out.bits) ? std::move(out) : all(false);
     const auto words = test ? index_.column_of(c.path, c.test, test->tokens) : nullptr;
     if (!words) return all(false);
@@ -96,7 +96,11 @@ class value_index::selection {
     intersect(out.bits, by.bits);
   }
 
+  /// Each splits all distinct values again. Further ones use the column of words, which splits them once.
+  static constexpr std::size_t word_tests_on_values_max = 8;
+
   const value_index& index_;
+  std::size_t word_tests_ = 0;
 };
 
 value_index::value_index(std::uint32_t rows, payload_of_row payload, std::size_t bytes_max)

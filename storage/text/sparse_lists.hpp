@@ -1,6 +1,6 @@
 #pragma once
-// The sparse vectors of a segment turned round: for each index the rows that have it, with their values. Made when a
-// search first asks: whoever asks works at it until his work_limit, the next one goes on from there. Any thread.
+// The sparse vectors of a segment turned round: for each index the rows that have it, with their values. Made by the segment's build, or
+// when a search first asks: whoever asks works at it until his work_limit, the next one goes on from there. Any thread.
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -27,9 +27,10 @@ class sparse_lists {
   std::span<const item> find(std::uint32_t index) const;
   /// Memory beside the vectors; 0 until the lists are whole.
   std::size_t bytes() const;
+  /// Makes the lists now. Calls work_limit::check.
+  void complete() const;
 
  private:
-  void complete() const;
   void count_uses() const;
   void place_lists() const;
   void fill_lists() const;

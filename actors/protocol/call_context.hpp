@@ -72,6 +72,8 @@ class call_context {
   virtual std::uint64_t fingerprint() const { return 0; }
   /// The size of the encoded request. A large one is decoded outside the workers.
   virtual std::size_t input_bytes() const { return 0; }
+  /// Call it before building an answer of so many bytes in all. 429 or 413 if the node has no room (ADR 0067).
+  virtual result<void> reserve_answer(std::size_t /*bytes*/) { return {}; }
   /// W3C Trace Context, for calls to other services; "" when absent.
   virtual std::string_view traceparent() const { return {}; }
   /// How stale a read may be; none: it must be linearizable. VALIDATION_ERROR for a malformed option, as in the next

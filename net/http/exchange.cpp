@@ -36,6 +36,7 @@ void exchange::forget_forwarding() {
 /// Nothing of the request before shall be taken for this one's.
 void exchange::begin_request() {
   reader_.start(request_);
+  request_.memory.reset();
   request_.unread = nullptr;
   request_.answered_steady_us = 0;
   request_.identified_before = false;
@@ -119,6 +120,24 @@ bool exchange::count_body(sender from) {
   if (from == sender::known) return true;
   unproven_counted_ += more;
   return gate.unproven_body_bytes.fetch_add(more, std::memory_order_relaxed) + more <= options_.unproven_body_bytes_max;
+}
+
+boost::asio::awaitable<result<void>> exchange::reserve_body() {
+  constexpr std::size_t step_bytes_max = 1 << 20;
+  const auto held = request_.body.size();
+  auto expected = reader_.announced_bytes();
+  if (expected < held) expected = std::max(held, std::min(2 * held, options_.body_bytes_max));  // chunked or compressed
+  if (reader_.state() == read_state::complete) expected = held;
+  body_reserved_ = std::min(expected, held + std::min(held, step_bytes_max));
+  const auto began_us = steady_now_us();
+  auto reserved = co_await request_.memory->reserve_body(body_reserved_, expected);
+  body_began_us_ += steady_now_us() - began_us;
+  co_return reserved;
+}
+
+void exchange::release_memory() {
+  std::string().swap(request_.body);  // an assignment would keep the capacity
+  request_.memory.reset();
 }
 
 /// It is here, or will never be. Whoever sent it is proven at once, or refused.

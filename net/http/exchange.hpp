@@ -27,6 +27,9 @@ class exchange {
   outcome check_head();
   outcome refuse(failure why);
   bool count_body(sender from);
+  /// Raises `body_reserved_` to what has been decoded and a step more. The wait does not count against the sender.
+  boost::asio::awaitable<result<void>> reserve_body();
+  void release_memory();
   void body_ended();
   void forget_body();
   /// False: the server has as many answers in pieces as it may have.
@@ -45,6 +48,11 @@ class exchange {
   bool may_hold_back() const;
   std::int64_t transfer_ms(std::size_t bytes) const { return static_cast<std::int64_t>(bytes * 1000 / options_.bytes_per_second_min); }
   std::int64_t write_ms(std::size_t bytes) const { return options_.write_stall_timeout_ms + transfer_ms(bytes); }
+  /// A very large response holds memory that others need, so its reader may not pause for as long as `write_ms`.
+  std::int64_t stalled_write_deadline_us() const {
+    constexpr std::size_t large_bytes = 16u << 20;
+    return large_body_.size() > large_bytes ? steady_now_us() + write_ms(0) * 1000 : no_deadline;
+  }
 
   const std::shared_ptr<shard> home_;
   const http_options& options_;
@@ -59,6 +67,8 @@ class exchange {
     bool must_flush;  ///< before anything else is done
   };
   std::optional<answered> answered_;  ///< from when the answer is in `out_` until the handler has ended
+  std::int64_t body_began_us_ = 0;
+  std::size_t body_received_ = 0, body_reserved_ = 0;
   failure refusal_;
   std::string_view cors_origin_;  ///< the request's Origin when it is an allowed foreign one
 

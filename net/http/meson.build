@@ -1,7 +1,7 @@
 # Bytes to requests needs no socket: a library of its own, for tests and fuzzers.
 http_reading_lib = static_library('waggle_http_reading',
   custom_target(kwargs: hot_unit, output: 'http_reading.unity.cpp', input: [
-    'body_coding.cpp', 'request_reader.cpp', 'target.cpp']),
+    'body_coding.cpp', 'byte_pool.cpp', 'request_reader.cpp', 'target.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: [auth_dep, asio_dep, compression_dep, threads_dep])
 http_reading_dep = declare_dependency(link_with: http_reading_lib, dependencies: [auth_dep, asio_dep, compression_dep, threads_dep])
 net_http_deps = [http_reading_dep, base_dep, auth_dep, metrics_dep, asio_ssl_dep, threads_dep]

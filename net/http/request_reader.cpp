@@ -45,6 +45,7 @@ struct reading {
   body_coding coding = body_coding::identity;
   std::optional<body_inflater> inflater;  ///< made for the first packed body of the connection
   std::size_t announced = 0;
+  std::size_t pause_at = 0;
   bool dropping = false;
 
   void fail(failure why, boost::beast::error_code& ec) {
@@ -136,10 +137,14 @@ class beast_parser final : public http::basic_parser<true> {
       // Few, large steps: each copies what has come while other requests wait.
       if (body.size() + bytes.size() > body.capacity()) body.reserve(std::min(r_.announced, 8 * body.size()) + json_parser::padding);
       body.append(bytes.data(), bytes.size());
-    } else if (auto fed = r_.inflater->feed(std_view(bytes), r_.request->body, r_.limits.body_bytes_max); !fed) {
-      r_.fail(fed.error(), ec);
+      return bytes.size();
     }
-    return bytes.size();
+    // Deflate expands at most so many times, so this slice ends close to `pause_at`.
+    constexpr std::size_t expansion_max = 1032, slice_bytes_min = 64;
+    const auto room = r_.pause_at - std::min(r_.pause_at, r_.request->body.size());
+    const auto slice = std_view(bytes).substr(0, std::max(slice_bytes_min, room / expansion_max));
+    if (auto fed = r_.inflater->feed(slice, r_.request->body, r_.limits.body_bytes_max); !fed) r_.fail(fed.error(), ec);
+    return slice.size();
   }
   std::size_t on_body_impl(string_view bytes, error_code& ec) override { return take_body(bytes, ec); }
   void on_chunk_header_impl(std::uint64_t, string_view, error_code&) override {}
@@ -213,7 +218,7 @@ void request_reader::start(http_request& into) {
   now.dropping = false;
   // A connection that once carried a large body must not keep its memory while idle.
   constexpr std::size_t kept_bytes_max = 256 * 1024;
-  if (into.body.capacity() > kept_bytes_max) into.body = std::string();
+  if (into.body.capacity() > kept_bytes_max) std::string().swap(into.body);
   into.body.clear();
   into.head_bytes.clear();
   into.target.clear();
@@ -223,8 +228,9 @@ void request_reader::start(http_request& into) {
   parser_->beast.emplace(now);
 }
 
-std::size_t request_reader::feed(std::string_view bytes) {
+std::size_t request_reader::feed(std::string_view bytes, std::size_t pause_at) {
   auto& p = *parser_;
+  p.now.pause_at = pause_at;
   std::size_t taken = 0;
   const bool had_head = p.now.head_done;
   while (!p.now.failed && !p.beast->is_done() && !p.now.chunk_end.offers_too_little(bytes.size() - taken)) {
@@ -242,7 +248,7 @@ std::size_t request_reader::feed(std::string_view bytes) {
       break;
     }
     if (more_needed || (!had_head && p.now.head_done)) break;
-    if (taken == bytes.size()) break;
+    if (taken == bytes.size() || p.now.request->body.size() > pause_at) break;
   }
   if (!had_head && p.now.head_done && !p.now.failed) p.publish_head();
   if (!p.now.failed && p.beast->is_done()) {

@@ -40,7 +40,8 @@ class request_reader {
   void start(http_request& into);
   /// Takes what it can from `bytes` and returns how many it took; the rest must be offered again with more behind it.
   /// Stops when the head is done and when the request is complete.
-  std::size_t feed(std::string_view bytes);
+  /// Also stops once the decoded body is larger than `pause_at`.
+  std::size_t feed(std::string_view bytes, std::size_t pause_at = std::string_view::npos);
   read_state state() const;
   /// Valid in state `failed`. The request then holds what was understood, for the correlation id.
   const failure& error() const;

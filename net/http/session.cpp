@@ -89,8 +89,6 @@ class session final : public connection,
   std::string early_out_;
   asio::steady_timer early_done_;  ///< never expires: cancelled when something is done
   streamed_body streamed_;
-  std::int64_t body_began_us_ = 0;
-  std::size_t body_received_ = 0;
   phase phase_ = phase::handshake;
   bool expired_ = false, early_active_ = false, watching_ = false, broken_ = false;
 };
@@ -207,13 +205,14 @@ auto session<Stream>::read_body(sender from) -> awaitable<outcome> {
   enter(phase::body, options_.body_stall_timeout_ms);
   body_began_us_ = steady_now_us();
   body_received_ = 0;
+  body_reserved_ = request_.memory ? request_memory::free_bytes : std::string_view::npos;
   if (reader_.expects_continue() && in_.empty()) {
     out_ += "HTTP/1.1 100 Continue\r\n\r\n";
     if (!flush_at_once() && !co_await flush()) co_return outcome::gone;
     enter(phase::body, options_.body_stall_timeout_ms);
   }
   for (;;) {
-    const std::size_t taken = reader_.feed(in_.unread());
+    const std::size_t taken = reader_.feed(in_.unread(), body_reserved_);
     in_.consume(taken);
     body_received_ += taken;
     if (!count_body(from)) {
@@ -222,6 +221,11 @@ auto session<Stream>::read_body(sender from) -> awaitable<outcome> {
       co_return refuse(std::move(busy));
     }
     if (reader_.state() == read_state::failed) co_return refuse(reader_.error());
+    if (request_.body.size() > body_reserved_) {
+      allow(-1);
+      if (const auto reserved = co_await reserve_body(); !reserved) co_return refuse(reserved.error());
+      if (!in_.empty()) continue;
+    }
     if (reader_.state() == read_state::complete) co_return outcome::ready;
     // Answers that are ready must not wait for the rest of this body.
     if (!out_.empty() && !flush_at_once() && !co_await flush()) co_return outcome::gone;
@@ -268,11 +272,15 @@ awaitable<bool> session<Stream>::flush() {
   while (early_active_) co_await early_done_.async_wait(asio::redirect_error(asio::use_awaitable, code));
   if (broken_) co_return false;
   code = {};
-  const std::size_t n = co_await asio::async_write(stream_, pending(), asio::redirect_error(asio::use_awaitable, code));
+  auto each_step = [this, until_us = deadline_us](const error_code& failed, std::size_t sent) {
+    deadline_us = std::min(until_us, stalled_write_deadline_us());
+    return asio::transfer_all()(failed, sent);
+  };
+  const std::size_t n = co_await asio::async_write(stream_, pending(), each_step, asio::redirect_error(asio::use_awaitable, code));
   home_->bytes_out.add(n);
   out_.clear();
-  large_body_ = std::string();
-  if (out_.capacity() > kept_out_bytes_max) out_ = std::string();
+  std::string().swap(large_body_);
+  if (out_.capacity() > kept_out_bytes_max) std::string().swap(out_);
   gathered_ = 0;
   if (code) broken_ = true;
   co_return !code;
@@ -423,11 +431,7 @@ awaitable<void> session<Stream>::serve() {
     answer(response);
     const auto [keep, must_flush] = *std::exchange(answered_, std::nullopt);
     if (must_flush && !co_await flush()) co_return;
-    if (!keep) {
-      request_.body = std::string();  // the connection lingers for a while
-      co_await close_politely();
-      co_return;
-    }
+    if (!keep) co_return co_await close_politely();
     if (request_.unread && !co_await skip_body()) co_return;
   }
 }
@@ -436,6 +440,7 @@ awaitable<void> session<Stream>::serve() {
 /// way. So: say that we are done, then throw away what comes until the peer is done too.
 template <class Stream>
 awaitable<void> session<Stream>::close_politely() {
+  release_memory();
   enter(phase::closing, options_.linger_ms);
   error_code code;
   if constexpr (tls) co_await stream_.async_shutdown(asio::redirect_error(asio::use_awaitable, code));
@@ -457,6 +462,7 @@ awaitable<void> session<Stream>::run(std::shared_ptr<session> self) {
       s.home_->remove(s);
       s.body_ended();
       s.forget_body();
+      s.release_memory();
       s.leave_streams();
       error_code ignored;
       s.socket().close(ignored);

@@ -15,6 +15,7 @@
 #include "auth/ip_address.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "net/http/request_memory.hpp"
 
 namespace waggle {
 
@@ -46,7 +47,7 @@ enum class sender : std::uint8_t {
 /// The rest of a request whose head alone has been read.
 class http_body_source {
  public:
-  /// Reads the body into the request. After a failure (400, 408, 413, 415, 503) the connection ends with the answer.
+  /// Reads the body into the request. After a failure (400, 408, 413, 415, 429, 503) the connection ends with the answer.
   virtual boost::asio::awaitable<result<void>> read(sender from) = 0;
 
  protected:
@@ -98,6 +99,7 @@ struct http_request {
   std::string body;                        ///< decoded; `json_parser::padding` bytes of capacity follow it
   http_body_source* unread = nullptr;      ///< gives `body`, once; null: it is here already
   http_answer_stream* stream = nullptr;    ///< for handlers that begin the answer before they end; null: they can't
+  std::shared_ptr<request_memory> memory;  ///< set by the handler; null: only the server's own limits apply
   std::int64_t answered_steady_us = 0;     ///< when they did
   std::string correlation_id;              ///< the client's, or a fresh UUIDv7
   ip_address peer;                         ///< TCP peer; with a proxy in between, the proxy

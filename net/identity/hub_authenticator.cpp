@@ -151,6 +151,7 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::look(http_reque
     co_return who;
   }
   auto who = co_await owner_of_key(request, blocked);
+  if (who && (*who)->tenant && request.memory) request.memory->set_owner(*(*who)->tenant);  // a signature covers the body
   if (who && inbound_.every_request_signed && !request.identified_before)
     if (auto holds = co_await check_signature_of(request, sender::known); !holds) co_return holds.error();
   co_return who;

@@ -206,6 +206,9 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
       if (headers.empty()) {
         if (request.unread && request.method != "GET")
           if (auto came = co_await request.unread->read(sender::known); !came) co_return came.error();
+        // This node's call and the HTTP client each have a copy of the body.
+        if (request.memory && request.body.size() > request_memory::free_bytes)
+          if (auto room = co_await request.memory->reserve_forwarding(2 * request.body.size()); !room) co_return room.error();
         // With an id it can be sent again, or done here, when the leader is gone, and happens once all the same.
         if (writes && !request.header("X-Waggle-Request-Id")) {
           request.write_id = new_uuid_v4();

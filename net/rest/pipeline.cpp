@@ -58,7 +58,7 @@ principal_ptr acting_by_name(principal_ptr who, const route_match& match) {
 }  // namespace
 
 pipeline::pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
-                   tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder)
+                   tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory)
     : table_(std::move(table)),
       db_(db),
       door_(door),
@@ -82,6 +82,7 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
                                        "Requests for a function that the key's list does not have", {"function"})),
       work_(metrics),
       fronts_(metrics),
+      budget_(memory, metrics),
       by_route_(table_.all().size() + 1) {
   if (config.cluster.enabled)
     quota_seconds_ = &metrics.histogram("vectorizer_hub_quota_check_latency_seconds", "Time to know a tenant's limits and count its request",
@@ -101,6 +102,7 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
 }
 
 boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
+  request.memory = budget_.open(request);
   in_flight_.add(1);
   const bool off = !config_.qdrant.enabled && !request.segments.empty() && request.segments.front() == "qdrant";
   const auto match = off ? route_match() : table_.match(request.method, request.segments);
@@ -118,6 +120,7 @@ boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
   if (first)
     if (const auto recorded = co_await audit_->record(*audited); !recorded) response = refuse(recorded.error(), request, match, outcome);
   in_flight_.add(-1);
+  request.memory->handled(response.body.size());
   if (outcome.billed) {
     tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, response.body.size());
     tenants_.metrics.bytes(*outcome.billed, outcome.body_bytes, response.body.size());
@@ -183,6 +186,9 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
   principal_ptr as = outcome.who ? outcome.who : nobody;
   auto answer = co_await answer_as(std::move(as), request, match, outcome);
   if (!answer) co_return refuse(answer.error(), request, match, outcome);
+  // Responses that nobody reads must not pile up. A write has happened by now, so its response is always sent.
+  if (match.found && match.found->permission == 'R')
+    if (const auto room = request.memory->reserve_answer(answer->body.size()); !room) co_return refuse(room.error(), request, match, outcome);
   if (!outcome.elsewhere) tell_tenant(outcome, *answer);
   co_return std::move(*answer);
 }
@@ -245,6 +251,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   if (!match.found) co_return failure(match.allow.empty() ? ec::route_not_found : ec::method_not_allowed);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);
+  if (outcome.who) request.memory->set_owner(who->tenant.value_or(tenant_id()));
   const auto waits_for = forwarder_ && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
   if (waits_for) {
     auto where = co_await forwarder_->find(request, *waits_for, calls_routes(*match.found) ? request_forwarder::reads_and_writes : match.found->permission);
@@ -299,6 +306,12 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (auto came = co_await request.unread->read(from); !came) co_return came.error();
   }
   outcome.body_bytes = request.body.size();
+  // Public routes refuse a large body without parsing it.
+  if (outcome.body_bytes > request_memory::free_bytes && match.found->permission != 'P') {
+    const std::size_t converted = calls_routes(*match.found) ? 2 * outcome.body_bytes : 0;
+    const auto needed = decoding_bytes(request.body) + converted;
+    if (const auto room = co_await request.memory->reserve_decoding(needed); !room) co_return room.error();
+  }
   handler_context context{{scope, db_, config_, std::move(who), admission_}, scope, *this};
   co_return co_await run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome);
 }

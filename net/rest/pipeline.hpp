@@ -1,6 +1,6 @@
 #pragma once
 // From a decoded HTTP request to an answer. One ordered list of steps (contract auth.md §11; what standalone mode has):
-//   identity → its tenant's addresses → suspended → route → class and function → rate limit → monthly usage → concurrency → body → handler
+//   identity → its tenant's addresses → suspended → route → class and function → rate limit → monthly usage → concurrency → body → memory → handler
 //   (validation, look-up, quotas, execute) → usage → error body → audit of changes → metrics → log → HiveHub's log
 //   → the answer leaves → audit of the rest
 // Up to the body the head decides: nobody's bytes are held before it is known whose they are. An unknown path is told
@@ -21,6 +21,7 @@
 #include "net/rest/audit_trail.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"
+#include "net/rest/request_budget.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/rest/routes.hpp"
 #include "net/rest/tenant_services.hpp"
@@ -35,7 +36,7 @@ class pipeline final : public http_handler, public route_caller {
  public:
   /// `table`: complete. `audit`: none in standalone mode. `forwarder`: none on a single node.
   pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
-           tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder);
+           tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory);
   const route_table& table() const override { return table_; }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
@@ -118,6 +119,7 @@ class pipeline final : public http_handler, public route_caller {
   metric_family& functions_denied_;
   work_metrics work_;
   front_metrics fronts_;
+  request_budget budget_;
   std::vector<route_metrics> by_route_;  ///< one per route, then one for what matched none
 };
 

@@ -25,6 +25,7 @@ class request_scope : public call_context {
   }
   static std::uint64_t fingerprint_of(const http_request& request);
   std::size_t input_bytes() const override { return http_.body.size(); }
+  result<void> reserve_answer(std::size_t bytes) override { return http_.memory ? http_.memory->reserve_answer(bytes) : result<void>(); }
   std::string_view traceparent() const override;
   result<std::optional<std::int64_t>> max_staleness_ms() const override;
   result<write_concern> requested_write_concern() const override;

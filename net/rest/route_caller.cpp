@@ -18,6 +18,7 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   request.client = asked.client;
   request.client_address = asked.client_address;
   request.tls = asked.tls;
+  request.memory = asked.memory;
   request.arrived_steady_us = system_clock().steady_us();
   request.deadline_steady_us = asked.deadline_steady_us;
   if (const auto copies = asked.parameter("write_concern")) request.parameters.push_back({"write_concern", std::string(*copies)});

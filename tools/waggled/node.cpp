@@ -376,7 +376,7 @@ result<void> node::open_front() {
     return groups_->any(&group_status::disk_full) ? std::string("the disk is full") : std::string();
   };
   front_->pipeline = std::make_unique<rest::pipeline>(routes(), *data_->db, *access_->door, config_, metrics_, state_, *front_->tenants,
-                                                      access_->audit.get(), access_->identity != nullptr, cluster_->forwarder.get());
+                                                      access_->audit.get(), access_->identity != nullptr, cluster_->forwarder.get(), *memory_);
   const auto options = http_options_of(config_);
   if (!options.site.check_host && !options.site.allowed_hosts.empty())
     log_event(log_level::warn, "http", "server.allowed_hosts has no effect here: it takes a key to get in, and any Host is served");

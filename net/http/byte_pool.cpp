@@ -1,0 +1,42 @@
+#include "net/http/byte_pool.hpp"
+
+namespace waggle {
+
+void byte_pool::add(const claim& held) {
+  if (held.bytes == 0 || outside_ == &held) return;
+  by_owner_[held.owner] += held.bytes;
+  used_ += held.bytes;
+}
+
+void byte_pool::remove(const claim& held) {
+  if (held.bytes == 0 || outside_ == &held) return;
+  used_ -= held.bytes;
+  auto& owned = by_owner_[held.owner];
+  owned -= held.bytes;
+  if (owned == 0) by_owner_.erase(held.owner);
+}
+
+bool byte_pool::try_grow(claim& held, const tenant_id& owner, std::size_t bytes, std::size_t expected) {
+  if (bytes <= held.bytes) return true;
+  const std::lock_guard guard(lock_);
+  remove(held);
+  const auto found = by_owner_.find(owner);
+  const std::size_t owned = found == by_owner_.end() ? 0 : found->second;
+  const bool fits = (owned + expected) * 3 / 2 + (used_ - owned) <= capacity_;
+  if (!fits && !outside_ && is_large(expected)) outside_ = &held;
+  const bool granted = fits || outside_ == &held;
+  if (granted) held = {owner, bytes};
+  add(held);
+  return granted;
+}
+
+void byte_pool::resize(claim& held, const tenant_id& owner, std::size_t bytes) {
+  if (bytes == 0 && held.bytes == 0) return;
+  const std::lock_guard guard(lock_);
+  remove(held);
+  if (outside_ == &held && !is_large(bytes)) outside_ = nullptr;
+  held = {owner, bytes};
+  add(held);
+}
+
+}  // namespace waggle

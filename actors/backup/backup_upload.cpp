@@ -1,5 +1,6 @@
 #include "actors/backup/backup_upload.hpp"
 
+#include "actors/client/refusal.hpp"
 #include "storage/backup/json_pieces.hpp"
 
 namespace waggle {
@@ -9,12 +10,27 @@ backup_uploads::current& backup_uploads::upload_of(const tenant_id& user) {
   return uploads_[user];
 }
 
+backup_reply<void> backup_uploads::check_quota(tenant_id user, std::uint64_t bytes) {
+  const auto allowed = co_await with_.limits.find(user);
+  // Admitting the request has loaded the account.
+  const auto used = with_.node.accounts.bytes_of(user).value_or(0);
+  const auto most = allowed.quota.no_growth ? used : allowed.quota.bytes.value_or(used + bytes);
+  if (used + bytes <= most) co_return result<void>();
+  quota_refusal over{quota_type::storage, most, used, bytes, allowed.quota.bytes.value_or(0), used, bytes};
+  over.entitlement_expired = allowed.quota.no_growth;
+  auto why = refusal_of(over);
+  why.message = "Storage quota exceeded. Cannot create backup.";
+  co_return why;
+}
+
 backup_reply<std::optional<backup_record>> backup_uploads::upload(tenant_id user, upload_piece piece, upload_wish wish, int deadline_ms,
                                                                          bool begun_is_enough) {
   const bool in_pieces = !piece.key.empty();
   const auto id = job_id_of(user, in_pieces ? "upload " + piece.key : piece.key);  // a backup may have the same key
   if (in_pieces)  // its last piece may have come before
     if (auto made = co_await catalog_.find_made(user, id)) co_return std::move(*made);
+  if (in_pieces && with_.backup.counts)
+    if (const auto room = co_await check_quota(user, piece.size); !room) co_return room.error();
   auto& now = upload_of(user);
   auto mine = co_await now.busy.acquire(backup_slot_patience / 2);
   if (!mine) co_return failure(ec::conflict, "Another upload of this tenant is at work");

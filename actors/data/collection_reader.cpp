@@ -30,7 +30,10 @@ std::vector<std::shared_ptr<const shard_view>> collection_reader::views() const 
   std::vector<std::shared_ptr<const shard_view>> views;
   for (const auto& cell : cells_)
     if (cell)
-      if (auto view = cell->view()) views.push_back(std::move(view));
+      if (auto view = cell->view()) {
+        cell->memory.touch();
+        views.push_back(std::move(view));
+      }
   return views;
 }
 

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/data/shard_memory.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "base/clock.hpp"
 #include "base/error.hpp"
@@ -43,6 +44,7 @@ class view_cell {
   /// From then on the view shows a point that has ended: whoever reads asks the shard for a newer one first. Unix ms.
   std::atomic<std::int64_t> good_until_ms{std::numeric_limits<std::int64_t>::max()};
   mutable std::atomic<std::int64_t> searched_ms{0};  ///< when somebody took the view for that, roughly. Unix ms
+  mutable shard_memory memory;
   mutable async_event changed;  ///< of the view, `build_runs` or `build_errors`
 
  private:

@@ -41,7 +41,9 @@ answer auth_login(identity_context& c) {
   auto password = d.text({"password"});
   if (d.failed()) co_return d.fault();
   auto from = failure_key(c.http().client);
-  auto token = co_await c.identity->log_ins().login(std::move(username), std::move(password), std::move(from));
+  auto token = co_await c.identity->log_ins().login(username, std::move(password), std::move(from));
+  // It becomes the audit record's target. A name that no account has may be a password in the wrong field.
+  if (!token && c.identity->book().find_user(username)) c.scope.names_collection(username);
   if (!token) co_return token.error();
   if (!c.door.admits_address(*token->who, c.http().client)) co_return failure(ec::ip_denied);
   c.who = token->who;

@@ -320,8 +320,8 @@ answer download_backup(tenant_backup_context& c) {
   if (range->partial)
     out.headers.push_back({"Content-Range", "bytes " + std::to_string(range->from) + "-" + std::to_string(range->to - 1) + "/" +
                                                 std::to_string(backup->bytes)});
-  // Whatever is wrong with the file is said before the first byte. Who goes on with a download has had that.
-  if (range->from == 0) c.backups->files.doubt(*backup);
+  // Whatever is wrong with the file is said before the first byte. A part relies on a recent check: it must not cost a hash of the whole.
+  if (range->from == 0 && range->to == backup->bytes) c.backups->files.doubt(*backup);
   auto first = co_await c.backups->files.read(*backup, range->from, 1);
   if (!first) co_return told(first.error(), ec::backup_download_error);
   if (range->to - range->from > piece_bytes) {

@@ -94,6 +94,9 @@ void hub_client::register_gauges(metric_registry& metrics) {
   entries.sampled({"key"}, [this] { return static_cast<double>(keys_.size()); });
   entries.sampled({"user"}, [this] { return static_cast<double>(users_.size()); });
   entries.sampled({"quota"}, [this] { return static_cast<double>(quotas_.size()); });
+  auto& lookups = metrics.family(metric_kind::counter, "vectorizer_cache_requests_total", "Cache lookups", {"cache_type", "result"});
+  lookups.sampled({"api_key", "hit"}, [this] { return static_cast<double>(key_lookups_[1]->value() + key_lookups_[2]->value()); });
+  lookups.sampled({"api_key", "miss"}, [this] { return static_cast<double>(key_lookups_[0]->value() + key_lookups_[3]->value()); });
   metrics.family(metric_kind::gauge, "waggle_hub_calls_per_request_ratio",
                  "Calls to HiveHub that requests needed, by requests, since the start")
       .sampled({}, [this] {

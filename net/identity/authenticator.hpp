@@ -31,6 +31,8 @@ class authenticator {
   virtual boost::asio::awaitable<result<bool>> tenant_exists(tenant_id tenant, std::string_view trace);
   /// By the last word there was.
   virtual bool suspended(const tenant_id&) { return false; }
+  /// The client's address has failed to authenticate too often.
+  virtual bool is_blocked(const http_request&) const { return false; }
   virtual door_counts counts() const { return {}; }
   /// True: what a request may do depends on what it shows.
   virtual bool mandatory() const = 0;

@@ -24,6 +24,9 @@ class hub_authenticator final : public authenticator {
     return hub_.user_exists(tenant, trace);
   }
   bool suspended(const tenant_id& tenant) override { return hub_.known_inactive(tenant); }
+  bool is_blocked(const http_request& request) const override {
+    return !contains(inbound_.allowed_peers, request.peer) && failures_.blocked(failure_key(request.client), time_.steady_us());
+  }
   door_counts counts() const override {
     return {failures_.blocks_total() + guesses_.blocks_total() + prefixes_.blocks_total(), spoofed_user_ids_};
   }

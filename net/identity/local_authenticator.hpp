@@ -23,6 +23,7 @@ class local_authenticator final : public authenticator {
   bool admits_address(const principal& who, const ip_address& client) const override;
   door_counts counts() const override;
   bool mandatory() const override { return true; }
+  bool is_blocked(const http_request& request) const override { return identity_.failures().blocked(failure_key(request.client), time_.steady_us()); }
   bool public_routes_open() const override { return !cluster_mode_; }
 
   /// The request shows a local key or a token of a local user.
@@ -51,6 +52,7 @@ class local_beside_hub final : public authenticator {
   boost::asio::awaitable<result<bool>> tenant_exists(tenant_id tenant, std::string_view trace) override {
     return hub_->tenant_exists(tenant, trace);
   }
+  bool is_blocked(const http_request& request) const override { return local_->is_blocked(request) || hub_->is_blocked(request); }
   bool suspended(const tenant_id& tenant) override { return hub_->suspended(tenant); }
   door_counts counts() const override;
   bool mandatory() const override { return true; }

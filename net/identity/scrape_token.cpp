@@ -13,13 +13,21 @@ scrape_token::scrape_token(std::string token) : token_(std::move(token)) {
   collector_ = std::move(who);
 }
 
-principal_ptr scrape_token::owner_of(const http_request& request) const {
+principal_ptr scrape_token::owner_of(const http_request& request, const authenticator& door) const {
   if (token_.empty() || request.header("x-hivehub-service")) return nullptr;
   constexpr std::string_view bearer = "bearer ";
   const auto carrier = request.header("authorization");
   if (!carrier || !equals_ignoring_case(carrier->substr(0, bearer.size()), bearer)) return nullptr;
   const auto key = find_key(request, false);
-  return key && *key && constant_time_equal(token_, **key) ? collector_ : nullptr;
+  if (!key || !*key || !constant_time_equal(token_, **key)) return nullptr;
+  constexpr std::size_t collectors_max = 1024;
+  const auto from = failure_key(request.client);
+  const std::lock_guard hold(mutex_);
+  if (collectors_.contains(from)) return collector_;
+  if (door.is_blocked(request)) return nullptr;
+  if (collectors_.size() == collectors_max) collectors_.clear();
+  collectors_.insert(from);
+  return collector_;
 }
 
 }  // namespace waggle

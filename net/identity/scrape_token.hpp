@@ -1,8 +1,10 @@
 #pragma once
 // A credential for whoever collects metrics: `metrics.scrape_token`, shown as Bearer, calls nothing else (contract auth.md §6).
-// Immutable; any thread.
-#include "auth/principal.hpp"
-#include "net/http/types.hpp"
+// Any thread.
+#include <mutex>
+#include <set>
+
+#include "net/identity/authenticator.hpp"
 
 namespace waggle {
 
@@ -10,12 +12,15 @@ class scrape_token {
  public:
   /// "": there is none.
   explicit scrape_token(std::string token);
-  /// Null when the request doesn't show it, or something else besides.
-  principal_ptr owner_of(const http_request& request) const;
+  /// Null when the request doesn't show it, or something else besides. A blocked address must not learn that a guess was right, so
+  /// it is admitted only if it has shown the token before.
+  principal_ptr owner_of(const http_request& request, const authenticator& door) const;
 
  private:
   const std::string token_;
   principal_ptr collector_;
+  mutable std::mutex mutex_;
+  mutable std::set<std::string> collectors_;  ///< addresses that have shown the token, by `failure_key`
 };
 
 }  // namespace waggle

@@ -16,18 +16,6 @@ std::string_view shortened(std::string_view text, std::size_t end = limits::audi
   return text.substr(0, end);
 }
 
-/// Up to the prefix of the first key that is in it: clients put them anywhere.
-std::string_view without_key(std::string_view text) {
-  constexpr std::size_t key_bytes_min = 32;
-  constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
-  for (auto gap = text.find('_', 2); gap != text.npos; gap = text.find('_', gap + 1)) {
-    const auto rest = text.substr(gap - 2);
-    if ((rest.starts_with("hh") || rest.starts_with("wk")) && rest.substr(0, rest.find_first_not_of(letters)).size() >= key_bytes_min)
-      return text.substr(0, gap - 2 + prefix_of_key(rest).size());
-  }
-  return text;
-}
-
 std::string_view name_of_class(char permission_class) {
   constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
   return letters.substr(letters.find(permission_class), 1);

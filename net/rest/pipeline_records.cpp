@@ -148,8 +148,8 @@ void pipeline::count(const route_match& match, const http_request& request, int 
   }
   if (log_enabled(log_level::debug))
     log_event(log_level::debug, "http", "request",
-              {{"method", request.method}, {"path", request.raw_path}, {"status", status}, {"us", us},
-               {"correlation_id", request.correlation_id}, {"traceparent", trace_parent(request)},
+              {{"method", request.method}, {"path", without_key(request.raw_path)}, {"status", status}, {"us", us},
+               {"correlation_id", without_key(request.correlation_id)}, {"traceparent", trace_parent(request)},
                {"client", request.client_address}});
 }
 

@@ -2,6 +2,13 @@
 from identity_world import new_tenant
 
 
+def test_a_failed_login_names_an_account_that_exists(world):
+    root, (username, password) = world.root(), world.root_credentials()
+    assert world.login(username, "a wrong password").status == world.login(password, username).status == 401
+    entries = root.ok("GET", "/auth/audit?action=auth.login")["entries"]
+    assert [entry["target"] for entry in entries if entry["target"]] == [username]
+
+
 def test_without_tenants_administrators_and_log_readers_see_all(world):
     root = world.root()
     key = world.key(by=root, permissions=["read"])

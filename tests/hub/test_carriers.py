@@ -100,6 +100,31 @@ def test_the_scrape_token_is_shown_as_bearer_only(scraped):
     assert TOKEN[8:].encode() not in everything_written(node)
 
 
+@pytest.mark.parametrize("scraped_before", [False, True])
+def test_a_blocked_address_scrapes_only_if_it_did_before(start_world, scraped_before):
+    node = start_world(environment={"WAGGLE_METRICS__SCRAPE_TOKEN": TOKEN}, **{"auth.brute_force.failures": "3"}).node
+    right, wrong = (node.client(headers={"Authorization": f"Bearer {token}"}) for token in (TOKEN, TOKEN + "x"))
+    if scraped_before:
+        assert right.get("/metrics").status == 200
+    refused = [wrong.get("/metrics").status for _ in range(5)][-1]
+    assert refused in (401, 429) and right.get("/metrics").status == (200 if scraped_before else refused)
+
+
+def test_a_key_in_the_path_reaches_no_log(start_world):
+    world = start_world(**{"logging.level": "debug"})
+    key = world.keys["acme"]["key"]
+    assert world.client("acme").get(f"/collections/{key}").status == 404
+    assert world.node.stop() == 0
+    written = everything_written(world.node)
+    assert f"/collections/{key[:8]}".encode() in written and key[8:].encode() not in written
+
+
+def test_two_request_ids_must_agree(world):
+    client, body = world.client("acme", **{"X-Waggle-Request-Id": "a"}), {"name": "docs", "dimension": 2}
+    assert client.post("/collections", body, headers={"x-waggle-request-id": "b"}).code == "VALIDATION_ERROR"
+    assert client.post("/collections", body, headers={"x-waggle-request-id": "a"}).status == 200
+
+
 def test_without_a_token_nobody_has_it(world):
     for shown in ("Bearer ", "Bearer", "Bearer null"):
         assert world.node.client(headers={"Authorization": shown}).get("/metrics").status == 401

@@ -35,6 +35,13 @@ class Scrape:
         return self.samples.get(key if isinstance(key, tuple) else (key,), 0)
 
 
+def test_cache_requests_count_key_lookups(world):
+    for _ in range(3):
+        world.client("acme").ok("GET", "/collections")
+    seen = Scrape(world)
+    assert [seen["vectorizer_cache_requests_total", "api_key", result] for result in ("miss", "hit")] == [1, 2]
+
+
 def test_who_is_not_let_in_is_counted_by_reason(start_world):
     world = start_world(**{"auth.brute_force.failures": "4", "auth.brute_force.block_seconds": "2"})
     acme, birch = world.users["acme"], world.users["birch"]

@@ -42,6 +42,7 @@ struct command_line {
   tenant_quota_options quota;
   std::string tenant_id;
   std::string collection;
+  std::string listed_tenant;
   std::string shell;
   std::string output = "table";
   CLI::App* status = nullptr;
@@ -150,6 +151,7 @@ struct command_line {
     collections->require_subcommand(0, 1);
     collections->fallthrough();
     list = collections->add_subcommand("list", "List collections (the default command)");
+    list->add_option("--tenant", listed_tenant, "List this tenant's collections, as an operator")->type_name("UUID");
     show = collections->add_subcommand("show", "Describe a collection");
     show->add_option("name", collection, "Name of the collection")->required();
     remove = collections->add_subcommand("delete", "Delete a collection and its points");
@@ -414,7 +416,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.show->parsed()) return run_collections_show(*context, line.collection);
   if (line.create_command->parsed()) return run_collections_create(*context, line.create);
   if (line.remove->parsed()) return run_collections_delete(*context, line.collection);
-  if (line.collections->parsed()) return run_collections_list(*context);
+  if (line.collections->parsed()) return run_collections_list(*context, line.listed_tenant);
   if (line.search_command->parsed()) return run_search(*context, line.search);
   if (line.audit_verify_command->parsed()) return run_audit_verify(*context, line.audit_verify);
   if (line.audit_tail_command->parsed()) return run_audit_tail(*context, line.audit_tail);

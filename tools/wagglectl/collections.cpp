@@ -32,9 +32,9 @@ void print_collection(std::ostream& out, json_value c) {
 }
 }  // namespace
 
-outcome<exit_code> run_collections_list(command_context& context) {
+outcome<exit_code> run_collections_list(command_context& context, const std::string& tenant) {
   auto api = context.api();
-  auto root = api.get("/collections");
+  auto root = api.get(tenant.empty() ? std::string("/collections") : "/collections?user_id=" + encode_segment(tenant));
   if (!root) return root.error();
   if (context.json()) {
     context.io.out << root->to_text() << '\n';

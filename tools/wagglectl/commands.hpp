@@ -22,7 +22,7 @@ struct command_context {
 outcome<exit_code> run_status(command_context& context);
 /// Again and again, also while the node can't be reached. Ends with the process.
 [[noreturn]] outcome<exit_code> watch_status(command_context& context, std::uint32_t seconds);
-outcome<exit_code> run_collections_list(command_context& context);
+outcome<exit_code> run_collections_list(command_context& context, const std::string& tenant);
 outcome<exit_code> run_collections_show(command_context& context, const std::string& name);
 outcome<exit_code> run_collections_create(command_context& context, const create_options& options);
 outcome<exit_code> run_collections_delete(command_context& context, const std::string& name);

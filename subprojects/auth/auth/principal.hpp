@@ -52,4 +52,16 @@ using principal_ptr = std::shared_ptr<const principal>;
 /// What logs and records may show of a key.
 inline std::string_view prefix_of_key(std::string_view key) { return key.substr(0, 8); }
 
+/// Up to the prefix of the first key that is in it: clients put them anywhere.
+inline std::string_view without_key(std::string_view text) {
+  constexpr std::size_t key_bytes_min = 32;
+  constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
+  for (auto gap = text.find('_', 2); gap != text.npos; gap = text.find('_', gap + 1)) {
+    const auto rest = text.substr(gap - 2);
+    if ((rest.starts_with("hh") || rest.starts_with("wk")) && rest.substr(0, rest.find_first_not_of(letters)).size() >= key_bytes_min)
+      return text.substr(0, gap - 2 + prefix_of_key(rest).size());
+  }
+  return text;
+}
+
 }  // namespace waggle

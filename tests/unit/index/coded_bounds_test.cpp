@@ -50,6 +50,17 @@ TEST_CASE("no row is nearer than its bound, and bounds leave out most rows") {
   }
 }
 
+TEST_CASE("the cosine of a subnormal row does not depend on its length") {
+  const std::vector<float> query{1, 0};
+  for (const float size : {0x1p-149f, 0x1p-132f, 0x1p-120f}) {
+    const std::vector<float> x{3 * size, 4 * size};
+    const float inverse = inverse_norm(x);
+    float distance = 0;
+    distances_to({x.data(), 1, 2, &inverse, metric::cosine}, prepared_query(metric::cosine, query), nullptr, 1, &distance);
+    CHECK(distance == doctest::Approx(-0.6));
+  }
+}
+
 TEST_CASE("bounds hold for rows and queries of any size") {
   const float sizes[] = {0, 1e-44f, 1e-38f, 1e-25f, 1e-20f, 1e-10f, 1, 1e10f, 1e18f, 1e20f, 3e38f};
   auto rows = clustered(4 * std::size(sizes), 70, 3, 7);

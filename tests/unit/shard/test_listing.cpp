@@ -19,6 +19,8 @@ struct listed_shard {
       next.seq = seq_no(n);
       next.data.id = point_id::trusted(std::to_string(n * 7919 % 10007), n % 3 != 0);
       next.data.vector = {1, 2};
+      next.data.sparse.indices.push_back(7);
+      next.data.sparse.values.push_back(1);
       next.data.payload = "{\"n\":" + std::to_string(n) + R"(,"parts":[{"w":")" + (n % 4 == 0 ? "a" : "b") + "\"}]}";
       live.emplace(n, next.data);
       REQUIRE(core.insert(std::move(next)).has_value());
@@ -129,6 +131,11 @@ TEST_CASE("listing: an interrupted sort continues") {
   const auto misplaced = [&](std::uint32_t a, std::uint32_t b) { return part.rows->row(a).id >= part.rows->row(b).id; };
   const bool ascending = std::ranges::adjacent_find(sorted, misplaced) == sorted.end();
   CHECK(ascending);
+}
+
+TEST_CASE("a build makes the sparse postings before any search") {
+  const listed_shard shard;
+  CHECK(shard.view->parts().front().rows->file()->sparse()->bytes() > 0);
 }
 
 TEST_CASE("listing: many text conditions split each string of a row once") {

@@ -21,7 +21,7 @@ result<record_change> record_of(const node_records& records, std::string_view sp
 
 /// By another node that led the user since somebody looked for it here. A backup that failed, or is gone, may be made again.
 result<bool> is_done(const node_records& records, const backup_job& job, const record_change& known) {
-  if (job.kind == job_kind::backup) return records.has(backups_space(job.user), job.backup_id);
+  if (job.kind == backup_job_kind::backup) return records.has(backups_space(job.user), job.backup_id);
   if (known.version == 0) return false;
   const auto before = decode_job(*known.value);
   if (!before) return before.error();
@@ -29,7 +29,7 @@ result<bool> is_done(const node_records& records, const backup_job& job, const r
 }
 
 /// How often a job looks at each point.
-std::uint64_t passes_of(job_kind kind) { return kind == job_kind::backup ? 2 : 3; }
+std::uint64_t passes_of(backup_job_kind kind) { return kind == backup_job_kind::backup ? 2 : 3; }
 }  // namespace
 
 /// What is written down of a tenant's jobs besides `now`: whoever has the turn knows that no other one is at work.

@@ -156,7 +156,7 @@ backup_reply<restore_report> backup_restorer::carry_out(tenant_id user, running_
   const auto& wish = running.wish;
   auto from = co_await find_saved(mine.who, wish, mine.stop);
   if (!from) co_return from.error();
-  backup_job job{.id = running.job, .user = user, .kind = job_kind::restore, .backup_id = wish.backup_id, .collections = from->collections};
+  backup_job job{.id = running.job, .user = user, .kind = backup_job_kind::restore, .backup_id = wish.backup_id, .collections = from->collections};
   job.begun_ms = running.begun_ms;
   job.points = from->points;
   if (!wish.suffix.empty())

@@ -11,11 +11,31 @@
 #include "base/checksum.hpp"
 #include "base/text_out.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/seal/guard.hpp"
 
 namespace waggle {
 namespace {
 constexpr int inner_deadline_ms = limits::ask_deadline_ms_max;
 constexpr std::size_t history_minutes_max = 60;
+constexpr std::chrono::milliseconds memory_recheck_interval(20);
+constexpr std::int64_t load_wait_us_max = 5'000'000, write_delay_us_max = 2'000'000, unload_wait_us_max = 250'000;
+
+/// Roughly what the command adds to mutable segments; 0 if it writes no row.
+std::uint64_t added_row_bytes(const write_command& command, std::uint64_t dimension) {
+  const auto vector_bytes = dimension * sizeof(float);
+  std::uint64_t bytes = 0;
+  const auto add_points = [&](const std::vector<point>& written) {
+    for (const auto& one : written) bytes += vector_bytes + one.payload.size() + 2 * sizeof(float) * one.sparse.indices.size();
+  };
+  for (const auto& op : command.ops) {
+    if (const auto* upsert = std::get_if<upsert_points_op>(&op)) add_points(upsert->points);
+    if (const auto* text = std::get_if<replace_text_op>(&op)) add_points(text->points);
+    if (const auto* patch = std::get_if<patch_payloads_op>(&op)) bytes += patch->ids.size() * (vector_bytes + patch->patch.size());
+    if (const auto* copy = std::get_if<copy_points_op>(&op)) bytes += copy->ids.size() * vector_bytes;
+    if (std::holds_alternative<update_point_op>(op)) bytes += vector_bytes;
+  }
+  return bytes;
+}
 
 class collection_state final : public collection_actor::base, public tenanted {
  public:
@@ -35,13 +55,20 @@ class collection_state final : public collection_actor::base, public tenanted {
         [this](const write_points& m) {
           auto promise = make_response_promise<write_reply>();
           keep_awake(m.who);
-          write(m.command, promise);
+          write_within_budget(m.command, promise);
           return promise;
         },
         [this](const hold_points& m) -> result<bool> { return hold(m.ms); },
         [this](const hold_is_over& m) {
           if (m.number == holds_) hold(0);
         },
+        [this](const reclaim_memory& m) { reclaim(m.what); },
+        [this](const load_estimated& m) {
+          load_bytes_ = m.bytes;
+          enter(residency::awaiting_memory, load_wait_us_max);
+          try_load();
+        },
+        [this](const recheck_memory&) { recheck(); },
         [this](const flush_points& m) { return flush(m.who); },
         [this](const is_at_rest&) { return rest(); },
         [this](const catalog_changed& m) { changed(m.change); },
@@ -53,6 +80,11 @@ class collection_state final : public collection_actor::base, public tenanted {
     for (auto& s : shards_)
       if (s && !dropped_) caf::anon_send_exit(*s, caf::exit_reason::user_shutdown);
     shards_.clear();
+    cells_.clear();
+    loading_.resize(0);
+    // Their promises refer to this actor, and would keep it alive.
+    awaiting_load_.clear();
+    delayed_.clear();
   }
 
   const char* name() const override { return "collection"; }
@@ -61,6 +93,14 @@ class collection_state final : public collection_actor::base, public tenanted {
   using reader_reply = result<std::shared_ptr<const collection_reader>>;
   using write_reply = result<write_outcome>;
   using write_promise = caf::typed_response_promise<write_reply>;
+  using continuation = std::function<void(const failure*)>;  ///< null: go on
+  enum class residency { unloaded, estimating, awaiting_memory, loaded, unloading };
+  struct delayed_write {
+    std::shared_ptr<write_command> command;
+    write_promise promise;
+    std::uint64_t bytes;
+    std::int64_t until_us;
+  };
 
   shard_actor shard(std::size_t i) {
     if (!shards_[i])
@@ -72,45 +112,177 @@ class collection_state final : public collection_actor::base, public tenanted {
     return std::make_shared<collection_reader>(record_, node_.kv, node_.time, cells_, history_, &node_);
   }
 
+  std::vector<shard_actor> all_shards() {
+    std::vector<shard_actor> all;
+    for (std::size_t i = 0; i < shards_.size(); ++i) all.push_back(shard(i));
+    return all;
+  }
+
+  bool has_cells() const {
+    return std::all_of(cells_.begin(), cells_.end(), [](const auto& cell) { return cell != nullptr; });
+  }
+
   caf::typed_response_promise<reader_reply> open(const tenant_context& who, bool views) {
     auto promise = make_response_promise<reader_reply>();
-    bool awake = true;
-    for (const auto& cell : cells_) awake &= cell != nullptr;
-    if (auto reader = make_reader(); !views || (awake && !reader->is_late())) {
+    if (auto reader = make_reader(); !views || (has_cells() && !reader->is_late() && residency_ != residency::unloading)) {
       promise.deliver(reader_reply(std::move(reader)));
       return promise;
     }
-    std::vector<shard_actor> all;
-    for (std::size_t i = 0; i < shards_.size(); ++i) all.push_back(shard(i));
-    gather<std::shared_ptr<const view_cell>>(
-        this, all, wake_shard{who}, inner_deadline_ms,
-        [this, promise](std::vector<result<std::shared_ptr<const view_cell>>> replies) mutable {
-          for (std::size_t i = 0; i < replies.size() && !record_->spread; ++i) {
-            if (!replies[i]) {
-              promise.deliver(reader_reply(replies[i].error()));
-              return;
-            }
-            cells_[i] = std::move(*replies[i]);
-          }
-          promise.deliver(reader_reply(make_reader()));
-        });
+    wake(who, [this, promise](const failure* why) mutable {
+      if (why)
+        promise.deliver(reader_reply(*why));
+      else
+        promise.deliver(reader_reply(make_reader()));
+    });
     return promise;
   }
 
   /// What is written to is kept in memory from the first write on: its segments are built while data comes in, and the
   /// first search finds them.
   void keep_awake(const tenant_context& who) {
-    if (waking_ || std::all_of(cells_.begin(), cells_.end(), [](const auto& cell) { return cell != nullptr; })) return;
-    waking_ = true;
-    std::vector<shard_actor> all;
-    for (std::size_t i = 0; i < shards_.size(); ++i) all.push_back(shard(i));
+    if (waking_ == 0 && awaiting_load_.empty() && !has_cells()) wake(who, [](const failure*) {});
+  }
+
+  /// Loads the shards, when the memory budget has room for all of them.
+  void wake(const tenant_context& who, continuation then) {
+    if (residency_ != residency::loaded && !record_->spread) {
+      awaiting_load_.emplace_back(who, std::move(then));
+      if (residency_ == residency::unloaded) estimate_load();
+      return;
+    }
+    ++waking_;
     gather<std::shared_ptr<const view_cell>>(
-        this, all, wake_shard{who}, inner_deadline_ms,
-        [this](std::vector<result<std::shared_ptr<const view_cell>>> replies) {
-          waking_ = false;
-          for (std::size_t i = 0; i < replies.size() && !record_->spread; ++i)
-            if (replies[i]) cells_[i] = std::move(*replies[i]);
+        this, all_shards(), wake_shard{who}, inner_deadline_ms,
+        [this, then = std::move(then)](std::vector<result<std::shared_ptr<const view_cell>>> replies) {
+          --waking_;
+          loading_.resize(0);
+          std::optional<failure> why;
+          for (std::size_t i = 0; i < replies.size() && !record_->spread; ++i) {
+            if (replies[i])
+              cells_[i] = std::move(*replies[i]);
+            else if (!why)
+              why = replies[i].error();
+          }
+          then(why ? &*why : nullptr);
         });
+  }
+
+  void enter(residency next, std::int64_t for_us) {
+    residency_ = next;
+    residency_until_us_ = node_.time.steady_us() + for_us;
+  }
+
+  void estimate_load() {
+    // Where all of the tenant's data fits with ease, the counters need not be read.
+    if (const auto all = node_.accounts.bytes_of(record_->owner); all && node_.memory->has_spare(4 * *all)) {
+      loading_.resize(*all);
+      return admit_load();
+    }
+    residency_ = residency::estimating;
+    auto estimate = [&node = node_, record = record_, self = collection_actor(this)] {
+      // If the store fails, so will the load, which reports it.
+      const auto held = collection_reader(record, node.kv, node.time, {}).summary();
+      load_estimated message;
+      if (held) message.bytes = estimate_load_bytes(record->config, held->counters.points, held->counters.bytes, guard_of(node.data_dir).has_value());
+      caf::anon_send(self, std::move(message));
+    };
+    if (const auto queued = node_.rt.submit_blocking(std::move(estimate)); !queued) refuse_load(queued.error());
+  }
+
+  void try_load() {
+    if (record_->spread || loading_.try_resize(load_bytes_)) return admit_load();
+    if (node_.time.steady_us() < residency_until_us_) return recheck_later();
+    refuse_load(node_.memory->refuse("loading collection '" + record_->config.name + "'"));
+  }
+
+  void admit_load() {
+    residency_ = residency::loaded;
+    for (auto& [who, then] : std::exchange(awaiting_load_, {})) wake(who, std::move(then));
+    if (waking_ == 0) loading_.resize(0);
+  }
+
+  void refuse_load(const failure& why) {
+    residency_ = residency::unloaded;
+    for (const auto& waiter : std::exchange(awaiting_load_, {})) waiter.second(&why);
+  }
+
+  void reclaim(reclaim_memory::action what) {
+    if (what != reclaim_memory::action::unload) return tell_shards(what);
+    if (residency_ != residency::loaded) return;
+    enter(residency::unloading, unload_wait_us_max);
+    try_unload();
+  }
+
+  void tell_shards(reclaim_memory::action what) {
+    for (auto& s : shards_)
+      if (s) anon_send(*s, reclaim_memory{record_->owner, record_->id, what});
+  }
+
+  /// A reader that outlived the unload would miss later writes. Every reader with cells shares `history_`, and only this
+  /// actor makes them, so the count says whether one is left. New searches wait meanwhile.
+  void try_unload() {
+    if (history_.use_count() > 1 || waking_ > 0) {
+      if (node_.time.steady_us() < residency_until_us_) return recheck_later();
+      return admit_load();
+    }
+    const auto held = memory_held();
+    tell_shards(reclaim_memory::action::unload);
+    for (auto& cell : cells_) cell = nullptr;
+    ++node_.memory->unloads;
+    residency_ = awaiting_load_.empty() ? residency::unloaded : residency::estimating;
+    // The load for which this one has made room goes first.
+    if (!awaiting_load_.empty()) delayed_send(this, 5 * memory_recheck_interval, load_estimated{held.unsealed + held.indexes});
+  }
+
+  shard_memory::usage memory_held() const {
+    shard_memory::usage all;
+    for (const auto& cell : cells_) {
+      const auto one = cell ? cell->memory.now() : shard_memory::usage{};
+      all.unsealed += one.unsealed;
+      all.indexes += one.indexes;
+    }
+    return all;
+  }
+
+  write_admission admission_of(std::uint64_t bytes) {
+    for (const auto& cell : cells_)
+      if (cell) cell->memory.touch();
+    if (bytes == 0 || record_->spread) return write_admission::admit;
+    const auto held = memory_held();
+    return node_.memory->admit_write(bytes, held.unsealed, held.indexes);
+  }
+
+  void write_within_budget(const std::shared_ptr<write_command>& command, const write_promise& promise) {
+    const auto bytes = added_row_bytes(*command, record_->config.dimension);
+    if (admission_of(bytes) == write_admission::admit) return write(command, promise);
+    ++node_.memory->delayed_writes;
+    delayed_.push_back({command, promise, bytes, node_.time.steady_us() + write_delay_us_max});
+    recheck_later();
+  }
+
+  void recheck_later() {
+    if (!std::exchange(recheck_due_, true)) delayed_send(this, memory_recheck_interval, recheck_memory{});
+  }
+
+  void recheck() {
+    recheck_due_ = false;
+    if (residency_ == residency::awaiting_memory) try_load();
+    if (residency_ == residency::unloading) try_unload();
+    for (auto& one : std::exchange(delayed_, {})) {
+      const auto admission = admission_of(one.bytes);
+      if (admission != write_admission::admit && node_.time.steady_us() < one.until_us) {
+        delayed_.push_back(std::move(one));
+      } else if (admission != write_admission::refuse) {
+        write(one.command, one.promise);
+      } else {
+        auto why = node_.memory->refuse("more points");
+        name_collection(why);
+        one.promise.deliver(write_reply(std::move(why)));
+      }
+    }
+    if (delayed_.empty()) return;
+    if (memory_held().unsealed >= memory_budget::small_bytes / 2) tell_shards(reclaim_memory::action::seal_all);
+    recheck_later();
   }
 
   bool hold(int ms) {
@@ -175,28 +347,28 @@ class collection_state final : public collection_actor::base, public tenanted {
 
   caf::typed_response_promise<result<bool>> flush(const tenant_context& who) {
     auto promise = make_response_promise<result<bool>>();
-    std::vector<shard_actor> all;
-    for (std::size_t i = 0; i < shards_.size(); ++i) all.push_back(shard(i));
-    gather<std::shared_ptr<const view_cell>>(
-        this, all, wake_shard{who}, inner_deadline_ms, [this, promise, who, all](auto replies) mutable {
-          for (std::size_t i = 0; i < replies.size() && !record_->spread; ++i)
-            if (replies[i]) cells_[i] = *replies[i];
-          gather<bool>(this, all, flush_shard{who}, inner_deadline_ms,
-                       [promise](std::vector<result<bool>> flushed) mutable {
-                         for (const auto& f : flushed)
-                           if (!f) {
-                             promise.deliver(result<bool>(f.error()));
-                             return;
-                           }
-                         promise.deliver(result<bool>(true));
-                       });
-        });
+    wake(who, [this, promise, who](const failure* why) mutable {
+      if (why && why->code == ec::queue_full) {
+        promise.deliver(result<bool>(*why));
+        return;
+      }
+      ++waking_;
+      gather<bool>(this, all_shards(), flush_shard{who}, inner_deadline_ms, [this, promise](std::vector<result<bool>> flushed) mutable {
+        --waking_;
+        for (const auto& f : flushed)
+          if (!f) {
+            promise.deliver(result<bool>(f.error()));
+            return;
+          }
+        promise.deliver(result<bool>(true));
+      });
+    });
     return promise;
   }
 
   caf::typed_response_promise<result<bool>> rest() {
     auto promise = make_response_promise<result<bool>>();
-    if (writing_ > 0 || waking_ || is_held_) {
+    if (writing_ > 0 || waking_ > 0 || !awaiting_load_.empty() || !delayed_.empty() || is_held_) {
       promise.deliver(result<bool>(false));
       return promise;
     }
@@ -225,7 +397,9 @@ class collection_state final : public collection_actor::base, public tenanted {
       cells_.clear();
     }
     hold(0);
+    for (const auto& one : std::exchange(delayed_, {})) write(one.command, one.promise);
     if (!change.dropped) return;
+    refuse_load(failure(ec::collection_not_found, "Collection '" + record_->config.name + "' not found"));
     // The write that dropped it is still to be answered.
     dropped_ = true;
     if (writing_ == 0) quit();
@@ -257,7 +431,14 @@ class collection_state final : public collection_actor::base, public tenanted {
   std::vector<std::optional<shard_actor>> shards_;
   std::vector<std::shared_ptr<const view_cell>> cells_;
   const std::shared_ptr<history_cell> history_ = std::make_shared<history_cell>();
-  bool waking_ = false;
+  std::size_t waking_ = 0;  ///< wakes and flushes that the shards have not answered
+  residency residency_ = residency::unloaded;
+  std::int64_t residency_until_us_ = 0;  ///< when a wait for memory, or for readers to end, is given up
+  std::uint64_t load_bytes_ = 0;
+  memory_charge loading_{*node_.memory, memory_use::loads};
+  std::vector<std::pair<tenant_context, continuation>> awaiting_load_;
+  std::vector<delayed_write> delayed_;
+  bool recheck_due_ = false;
   bool dropped_ = false;
   bool is_held_ = false;
   std::uint64_t holds_ = 0;  ///< so far

@@ -8,6 +8,7 @@
 
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
+#include "storage/seal/guard.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
 
@@ -37,11 +38,12 @@ class shard_state final : public shard_actor::base, public tenanted {
           return resting_;
         },
         [this](const drop_shard&) { quit(); },
+        [this](const reclaim_memory& m) { reclaim(m.what); },
         [this](const catalog_changed& m) { changed(m.change->record); },
         [this](const shard_loaded& m) { loaded(*m.shard); },
         [this](const segment_built& m) { built(*m.build); },
         [this](const manifest_recorded& m) { recorded(*m.manifest); },
-        [this](const look_for_builds&) { look(); },
+        [this](const look_for_builds&) { unloading_ ? unload() : look(); },
         [this](const take_more_rows&) { take_rows(); },
     };
   }
@@ -72,6 +74,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   caf::typed_response_promise<wake_reply> wake() {
     auto promise = make_response_promise<wake_reply>();
+    unloading_ = false;
     resting_ = false;
     if (phase_ == phase::awake && core_->next_end_ms() > node_.time.unix_ms()) {
       promise.deliver(wake_reply(cell_));
@@ -111,6 +114,8 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.vectors_as = vectors_as();
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
+    const std::size_t affordable_rows = node_.memory->limit() / 4 / build_bytes_per_row(config, encrypted_);
+    config.bounds.segment_rows_max = std::clamp(affordable_rows, 2 * limits::seal_rows, config.bounds.segment_rows_max);
     return config;
   }
 
@@ -221,7 +226,33 @@ class shard_state final : public shard_actor::base, public tenanted {
     core_->set_indexes(declared_indexes(record_->notes, &word_tokens, &make_field_analyzer));
   }
 
+  void reclaim(reclaim_memory::action what) {
+    if (what == reclaim_memory::action::unload) {
+      unloading_ = true;
+      return unload();
+    }
+    const std::size_t rows_min = what == reclaim_memory::action::seal ? limits::graph_rows_min : 1;
+    if (phase_ != phase::awake || cell_->indexing || cell_->memory.now().unsealed_rows < rows_min) return;
+    ++node_.memory->early_seals;
+    resting_ = false;
+    core_->freeze();
+    look();
+  }
+
+  /// The store has every row, including those of deltas that no view shows yet. After a load or a build, `look` comes back here.
+  void unload() {
+    if (phase_ == phase::loading || building_) return;
+    phase_ = phase::asleep;
+    anon_send(group_, detach_shard{key_, address()});
+    acknowledge_all();
+    for (auto& p : std::exchange(flushing_, {})) p.deliver(result<bool>(false));
+    core_.reset();
+    cell_ = std::make_shared<view_cell>();
+    show_size(nullptr);
+  }
+
   void look() {
+    if (unloading_) return send(this, look_for_builds{});  // not here: the caller still uses the core
     if (phase_ != phase::awake || building_ || resting_) return;
     auto job = core_->next_job();
     note_build(job.has_value());
@@ -231,11 +262,13 @@ class shard_state final : public shard_actor::base, public tenanted {
       return;
     }
     building_ = true;
-    auto build = [&node = node_, key = key_, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)](const std::atomic<bool>& cancel) {
+    const auto build_bytes = job->rows() * build_bytes_per_row(core_->config(), encrypted_);
+    auto build = [&node = node_, key = key_, build_bytes, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)](const std::atomic<bool>& cancel) {
       const auto say_runs = [&cell](bool runs) {
         if (const auto shown = cell.lock()) shown->set_build_runs(runs);
       };
       const auto begun = node.time.steady_us();
+      const memory_charge working(*node.memory, memory_use::builds, build_bytes);
       say_runs(true);
       const auto has_room = make_shard_directory(node.kv, key, shard_directory(node, key));
       auto outcome = has_room ? job.run(cancel) : has_room.error();
@@ -338,6 +371,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     auto view = core_->publish();
     show_size(view.get());
     cell_->publish(std::move(view));
+    if (cell_->memory.measure(*node_.memory, *cell_)) node_.loaded->add(key_, cell_);
     cell_->changed.notify();
     cell_->good_until_ms = core_->next_end_ms();
     for (auto& p : std::exchange(waiting_, {})) p.deliver(wake_reply(cell_));
@@ -365,6 +399,8 @@ class shard_state final : public shard_actor::base, public tenanted {
   std::int64_t bytes_ = 0;           ///< likewise
   seq_no loaded_to_;
   std::stop_source ended_;  ///< for its build
+  const bool encrypted_ = guard_of(node_.data_dir).has_value();
+  bool unloading_ = false;  ///< its collection has dropped the cell
   bool building_ = false;
   bool resting_ = false;  ///< it may be ended any moment
   std::vector<caf::typed_response_promise<wake_reply>> waiting_;

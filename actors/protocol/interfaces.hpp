@@ -8,6 +8,7 @@
 #include <caf/typed_actor.hpp>
 #include <concepts>
 
+#include "actors/protocol/memory_messages.hpp"
 #include "actors/protocol/messages.hpp"
 
 namespace waggle {
@@ -41,6 +42,8 @@ using shard_actor = caf::typed_actor<
     asks<is_at_rest, bool>,
     /// Deletes the shard's files and ends.
     tells<drop_shard>,
+    /// Seals early, or unloads once its build has ended, unless it is woken before.
+    tells<reclaim_memory>,
     /// How its graphs are built may have changed.
     tells<catalog_changed>,
     /// From the background: rows loaded, a segment built, a manifest on disk; time to see whether a build is due.
@@ -57,6 +60,10 @@ using collection_actor = caf::typed_actor<
     asks_as_tenant<flush_points, bool>,
     /// Writes of points wait from now on, for so long or until the collection is spread; true when none is under way.
     asks_as_tenant<hold_points, bool>, tells<hold_is_over>,
+    /// Has its shards sealed, or unloaded once no reader is left.
+    tells<reclaim_memory>,
+    /// From the background: what a load will take. From its timer: loads and writes that wait for memory try again.
+    tells<load_estimated>, tells<recheck_memory>,
     /// Whether it and its shards may end now.
     asks<is_at_rest, bool>,
     /// The catalog's news about this collection.
@@ -76,6 +83,8 @@ using tenant_actor = caf::typed_actor<
     asks<hibernate, bool>,
     /// Refuses every request from now on as if the tenant were not there, and goes on hearing the catalog.
     asks<close_door, bool>,
+    /// Passed on to the collection, if that is open.
+    tells<reclaim_memory>,
     tells<tenant_loaded>, tells<look_at_idleness>>;
 
 using tenant_directory_actor = caf::typed_actor<
@@ -85,6 +94,8 @@ using tenant_directory_actor = caf::typed_actor<
     asks<grant_tenant, tenant_context>,
     /// True when it sleeps now; false while something is under way.
     asks<hibernate_tenant, bool>,
+    /// Passed on to the tenant, if that is loaded.
+    tells<reclaim_memory>,
     asks<wake_tenant, bool>,
     asks<which_are_awake, std::vector<bool>>,
     /// No request gets in from now on: TENANT_NOT_FOUND.

@@ -7,10 +7,12 @@
 #include "actors/protocol/account_board.hpp"
 #include "actors/protocol/build_pool.hpp"
 #include "actors/protocol/index_figures.hpp"
+#include "actors/protocol/loaded_shards.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "base/clock.hpp"
 #include "base/limits.hpp"
+#include "base/memory_budget.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/types.hpp"
@@ -30,6 +32,8 @@ struct group_place {
   bool joins = false;  ///< has no state yet: waits until a leader brings it
   int election_timeout_ms = 1000;
   int heartbeat_ms = 100;
+  /// Of a group that was added later, where they replace `joins`; else empty.
+  std::function<std::vector<std::uint64_t>(group_id)> first_voters = nullptr;
 };
 
 /// What a replica of a group needs.
@@ -47,6 +51,7 @@ struct group_services {
   std::function<void(const std::vector<record_change>&)> take_records = [](const auto&) {};
   /// Who hears of collections that were made or deleted. Likewise.
   std::function<void(const std::vector<catalog_change>&)> take_catalog = [](const auto&) {};
+  std::shared_ptr<memory_budget> memory = std::make_shared<memory_budget>();
 };
 
 /// Tenant actors that have ended, counted when the directory has forgotten them.
@@ -65,6 +70,7 @@ struct node_services : group_services {
   std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
   shard_pinner pin_shards = nullptr;  ///< none on a node that is alone
   std::shared_ptr<tenant_exits> exits = std::make_shared<tenant_exits>();
+  std::shared_ptr<loaded_shards> loaded = std::make_shared<loaded_shards>();
 };
 
 /// Null for one that is at home.

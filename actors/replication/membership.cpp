@@ -45,11 +45,14 @@ raft_options options_of(const group_services& node, group_id group) {
   raft_options options;
   options.group = group;
   options.self_id = node.place.member;
-  options.joins = node.place.joins;
+  const auto voters = node.place.first_voters ? node.place.first_voters(group) : std::vector<std::uint64_t>();
+  for (const auto id : voters) options.bootstrap.push_back({id, "member-" + std::to_string(id), raft_role::voter});
+  options.joins = voters.empty() ? node.place.joins : std::ranges::count(voters, node.place.member) == 0;
   options.election_timeout_ms = node.place.election_timeout_ms;
   options.heartbeat_ms = node.place.heartbeat_ms;
   options.seed = static_cast<std::uint64_t>(node.time.unix_ms()) ^ node.place.member << 48;
   options.log_memory_bytes_max = limits::raft_log_memory_bytes_max;
+  options.memory = node.memory.get();
   return options;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 // Memory that an allocator keeps for a thread's next allocations. A thread that has nothing to do would keep it for ever.
+#include <atomic>
 #include <chrono>
 
 namespace waggle {
@@ -9,5 +10,13 @@ inline constexpr std::chrono::seconds spare_memory_kept{5};
 
 /// What the calling thread's allocator holds and does not need goes back to the system.
 void give_back_spare_memory();
+
+/// Set while the process is near its memory budget.
+inline std::atomic<bool> memory_is_scarce{false};
+/// For busy threads: gives spare memory back while it is scarce, at most once in `spare_memory_interval`.
+void give_back_if_scarce();
+inline std::chrono::milliseconds spare_memory_interval() {
+  return memory_is_scarce ? std::chrono::milliseconds(100) : std::chrono::milliseconds(spare_memory_kept);
+}
 
 }  // namespace waggle

@@ -1,7 +1,7 @@
 tenancy_deps = [jobs_dep, metering_dep]
 tenancy_lib = static_library('waggle_tenancy',
   custom_target(kwargs: async_unit, output: 'tenancy.unity.cpp', input: [
-    'tenant_directory.cpp', 'tenant_state.cpp']),
+    'memory_reclaimer.cpp', 'tenant_directory.cpp', 'tenant_state.cpp']),
   custom_target(kwargs: async_unit, output: 'lifecycle.unity.cpp', input: [
     'ended_points.cpp', 'history_upkeep.cpp', 'hub_events.cpp', 'inactive_users.cpp',
     'standing_book.cpp', 'tenant_census.cpp', 'tenant_keeper.cpp', 'tenant_standing.cpp', 'tenant_traces.cpp']),

@@ -29,6 +29,9 @@ class directory_state final : public tenant_directory_actor::base {
           return context_mint::tenant(m.owner);
         },
         [this](const hibernate_tenant& m) { return tell(m.owner, hibernate{}); },
+        [this](const reclaim_memory& m) {
+          if (const auto it = tenants_.find(m.owner); it != tenants_.end()) anon_send(it->second, reclaim_memory(m));
+        },
         [this](const wake_tenant& m) -> result<bool> {
           const auto woken = open(m.owner);
           return woken ? result<bool>(true) : result<bool>(woken.error());

@@ -107,6 +107,7 @@ class tenant_state final : public tenant_actor::base,
         [this](const catalog_changed& m) -> result<bool> { return changed(*m.change); },
         [this](const hibernate&) { return sleep(); },
         [this](const close_door&) -> result<bool> { return closed_ = true; },
+        [this](const reclaim_memory& m) { reclaim(m); },
         [this](const look_at_idleness&) { look(); },
         [this](const tenant_loaded& m) { loaded(*m.catalog); },
     };
@@ -209,6 +210,14 @@ class tenant_state final : public tenant_actor::base,
                    if (at_rest) quit();
                  });
     return promise;
+  }
+
+  void reclaim(const reclaim_memory& m) {
+    const auto id = ids_.find(m.collection.value);
+    const auto it = id == ids_.end() ? by_name_.end() : by_name_.find(id->second);
+    if (it == by_name_.end() || !it->second.actor) return;
+    if (m.what == reclaim_memory::action::unload) it->second.reader = nullptr;  // it would pin the collection
+    anon_send(*it->second.actor, reclaim_memory(m));
   }
 
   /// Four looks without a use between them: idle.

@@ -12,9 +12,9 @@ namespace {
 constexpr std::array<std::string_view, 2> kinds = {"backup", "restore"};
 constexpr std::array<std::string_view, 4> states = {"running", "completed", "failed", "cancelled"};
 
-std::string_view name_of(job_kind kind) { return kinds[static_cast<std::size_t>(kind)]; }
+std::string_view name_of(backup_job_kind kind) { return kinds[static_cast<std::size_t>(kind)]; }
 std::string_view name_of(job_state state) { return states[static_cast<std::size_t>(state)]; }
-std::string_view outcome_name(job_kind kind) { return kind == job_kind::backup ? "backup" : "restore_result"; }
+std::string_view outcome_name(backup_job_kind kind) { return kind == backup_job_kind::backup ? "backup" : "restore_result"; }
 
 void write_backup_id(json_writer& w, const std::string& id) {
   w.key("backup_id");
@@ -70,7 +70,7 @@ void backup_job::end_with(const failure& why, bool cancelled, std::int64_t now_m
   state = cancelled ? job_state::cancelled : job_state::failed;
   ended_ms = now_ms;
   if (cancelled) return;
-  const auto shown = told(why, kind == job_kind::backup ? ec::backup_create_error : ec::backup_restore_error);
+  const auto shown = told(why, kind == backup_job_kind::backup ? ec::backup_create_error : ec::backup_restore_error);
   error_code = info(shown.code).name;
   error = shown.message;
 }
@@ -109,7 +109,7 @@ result<backup_job> decode_job(std::string_view json) {
   backup_job job;
   job.id = r.text("id");
   job.user = r.tenant("user");
-  job.kind = r.one_of<job_kind>("kind", kinds);
+  job.kind = r.one_of<backup_job_kind>("kind", kinds);
   job.state = r.one_of<job_state>("state", states);
   job.backup_id = r.text("backup_id");
   job.collections = r.texts(r["collections"]);

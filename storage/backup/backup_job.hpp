@@ -15,13 +15,13 @@ void write_restore_report(json_writer& w, const restore_report& report);
 /// "Restored 2 collections with 10 vectors with 1 errors"
 std::string sentence_of(const restore_report& report);
 
-enum class job_kind : std::uint8_t { backup, restore };
+enum class backup_job_kind : std::uint8_t { backup, restore };
 enum class job_state : std::uint8_t { running, completed, failed, cancelled };
 
 struct backup_job {
   std::string id;  ///< UUIDv4; of one that makes a backup, that backup's
   tenant_id user;
-  job_kind kind = job_kind::backup;
+  backup_job_kind kind = backup_job_kind::backup;
   job_state state = job_state::running;
   std::string backup_id;                 ///< "": the tenant's own past
   std::vector<std::string> collections;  ///< all that it reads or makes: bare names

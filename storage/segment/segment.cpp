@@ -254,6 +254,11 @@ row_fields segment::row(std::size_t i) const {
   return fields;
 }
 
+std::uint64_t segment::evictable_bytes() const {
+  if (!file_.shows_file() || locks_segments) return 0;
+  return file_.bytes().size() - (stored_ ? floats().size() : 0) - (packed_ ? links().size() : 0);
+}
+
 segment_bytes segment::bytes() const {
   segment_bytes out;
   out.vectors = stored_ ? 0 : floats().size();

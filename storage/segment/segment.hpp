@@ -52,6 +52,8 @@ class segment final : public row_source {
   /// Rows by the values of their payloads.
   const value_index& values() const { return *values_; }
   segment_bytes bytes() const;
+  /// The part of `bytes` that the kernel may drop and read from the file again.
+  std::uint64_t evictable_bytes() const;
   /// After many rows' `vector` or `level0_list` was looked at: where those are on disk, they are in memory no longer.
   void let_go() const;
   /// False: it has to be written again for that. Opened all the same, it is so as `sq8`.

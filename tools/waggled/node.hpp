@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "actors/replication/group_state.hpp"
+#include "actors/tenancy/memory_reclaimer.hpp"
 #include "actors/tenancy/tenant_state.hpp"
 #include "net/embedding/embeddings.hpp"
 #include "net/mcp/desk.hpp"
@@ -38,6 +39,8 @@ class node {
   void close_store();
   result<void> start_actors();
   void stop_actors();
+  static std::uint64_t memory_limit_of(const settings& config);
+  result<void> start_reclaimer();
   result<void> wait_until_ready();
   result<void> open_identity();
   result<void> open_door();
@@ -59,6 +62,7 @@ class node {
   void register_tenant_metrics();
 
   settings config_;
+  const std::shared_ptr<memory_budget> memory_ = std::make_shared<memory_budget>(memory_limit_of(config_));
   const keeping kept_;
   system_clock clock_;
   metric_registry metrics_;
@@ -76,6 +80,7 @@ class node {
   std::unique_ptr<build_pool> builds_;
   std::unique_ptr<node_services> services_;
   tenant_directory_actor directory_;
+  std::unique_ptr<memory_reclaimer> reclaimer_;
   std::optional<peer_card> card_;  ///< none on a single node
   std::optional<data_subsystem> data_{std::in_place};
   std::optional<cluster_subsystem> cluster_{std::in_place};

@@ -286,6 +286,7 @@ settings config::settings() const {
   s.cluster.heartbeat_ms = whole("cluster.heartbeat_ms");
   const auto& isolation = get("hub.tenant_isolation");
   s.tenancy.isolation = isolation.set ? isolation.text : s.cluster.enabled ? "collection" : "none";
+  s.tenancy.memory_budget_bytes = size("tenancy.memory_budget_mb") << 20;
   s.tenancy.open_stores_max = size("tenancy.open_stores_max");
   s.hub.enabled = s.cluster.enabled && text("cluster.trust") == "hub";
   s.hub.api_url = text("hub.api_url");

@@ -139,7 +139,7 @@ struct cluster_settings {
 /// How tenants are kept apart.
 struct tenancy_settings {
   std::string isolation, export_dir;  ///< none|collection|storage; where files of whole tenants go
-  std::size_t open_stores_max = 0;    ///< databases of tenants open at a time, with storage
+  std::size_t open_stores_max = 0, memory_budget_bytes = 0;  ///< databases of tenants open at a time, with storage; 0 is automatic
   int idle_hibernate_seconds = 0;  ///< without a request; then a tenant keeps next to nothing in memory
   std::int64_t delete_grace_seconds = 0;
 };

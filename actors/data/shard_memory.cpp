@@ -1,0 +1,70 @@
+#include "actors/data/shard_memory.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/data/collection_reader.hpp"
+#include "storage/shard/row_run.hpp"
+
+namespace waggle {
+namespace {
+
+std::uint64_t code_bytes_per_row(encoding vectors_as, std::uint64_t dimension) {
+  constexpr std::uint64_t bookkeeping = 64;
+  const bool compact = vectors_as == encoding::binary || vectors_as == encoding::pq;
+  return bookkeeping + (compact ? dimension / 4 : dimension + dimension / 8);
+}
+
+}  // namespace
+
+bool shard_memory::measure(memory_budget& budget, const view_cell& cell) {
+  const auto view = cell.view();
+  std::uint64_t bytes = 0, rows = 0;
+  for (const auto& part : view->parts()) {
+    if (part.rows->file()) continue;
+    bytes += part.rows->bytes().total();
+    rows += part.live;
+  }
+  std::unique_lock hold(lock_);
+  const bool first = !std::exchange(measured_, true);
+  if (first) {
+    unsealed_ = memory_charge(budget, memory_use::unsealed);
+    indexes_ = memory_charge(budget, memory_use::indexes);
+  }
+  unsealed_.resize(bytes);
+  unsealed_rows_ = rows;
+  hold.unlock();
+  measure_indexes(cell);
+  return first;
+}
+
+void shard_memory::measure_indexes(const view_cell& cell) {
+  const std::lock_guard hold(lock_);  // before the view is taken, or an older one could be charged last
+  const auto view = cell.view();
+  std::uint64_t bytes = 0;
+  for (const auto& part : view->parts())
+    if (const auto* file = part.rows->file()) bytes += part.rows->bytes().total() - file->evictable_bytes();
+  indexes_.resize(bytes);
+}
+
+shard_memory::usage shard_memory::now() const {
+  const std::lock_guard hold(lock_);
+  return {unsealed_.bytes(), unsealed_rows_, indexes_.bytes()};
+}
+
+std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted) {
+  // The bottom layer has 2m links a row, and the builder has scratch space beside them.
+  const std::uint64_t graph = 3 * sizeof(std::uint32_t) * config.hnsw.m;
+  const std::uint64_t floats = encrypted ? sizeof(float) * config.dimension : 0;
+  return graph + code_bytes_per_row(encoding::sq8, config.dimension) + floats;
+}
+
+std::uint64_t estimate_load_bytes(const collection_config& config, std::uint64_t points, std::uint64_t bytes,
+                                  bool encrypted) {
+  const auto vectors_as = encoding_of(config.quantization).value_or(encoding::none);
+  const std::uint64_t segment_bytes = bytes / std::max<std::uint64_t>(points, 1) * limits::seal_rows;
+  const std::uint64_t unsealed = std::min<std::uint64_t>(segment_bytes, limits::seal_bytes) * config.shard_count;
+  return points * code_bytes_per_row(vectors_as, config.dimension) + (encrypted ? bytes : std::min(bytes, unsealed));
+}
+
+}  // namespace waggle

@@ -1,0 +1,36 @@
+// The node's memory budget: its size, its metrics and its reclaimer.
+#include <algorithm>
+
+#include "base/log.hpp"
+#include "base/system_memory.hpp"
+#include "tools/waggled/node.hpp"
+
+namespace waggle {
+
+std::uint64_t node::memory_limit_of(const settings& config) {
+  constexpr std::uint64_t smallest = std::uint64_t{32} << 20;
+  const std::uint64_t configured = config.tenancy.memory_budget_bytes;
+  // The last third is for mapped segments, the allocator and the kernel.
+  return std::max(smallest, configured != 0 ? configured : system_memory_limit() / 3 * 2);
+}
+
+result<void> node::start_reclaimer() {
+  log_event(log_level::info, "node", "memory budget", {{"mib", memory_->limit() >> 20}});
+  metrics_.family(metric_kind::gauge, "waggle_memory_budget_bytes", "The node's memory budget").sampled({}, [this] {
+    return static_cast<double>(memory_->limit());
+  });
+  auto& used = metrics_.family(metric_kind::gauge, "waggle_memory_used_bytes", "Heap memory by use", {"use"});
+  for (std::size_t i = 0; i < memory_use_names.size(); ++i)
+    used.sampled({memory_use_names[i]},
+                 [this, i] { return static_cast<double>(memory_->used(static_cast<memory_use>(i))); });
+  auto& actions = metrics_.family(metric_kind::counter, "waggle_memory_pressure_total",
+                                  "What the node did to stay within its memory budget", {"action"});
+  actions.sampled({"seal"}, [this] { return static_cast<double>(memory_->early_seals); });
+  actions.sampled({"unload"}, [this] { return static_cast<double>(memory_->unloads); });
+  actions.sampled({"delay"}, [this] { return static_cast<double>(memory_->delayed_writes); });
+  actions.sampled({"refuse"}, [this] { return static_cast<double>(memory_->refusals); });
+  reclaimer_ = std::make_unique<memory_reclaimer>(*services_, *groups_, directory_);
+  return {};
+}
+
+}  // namespace waggle

@@ -72,19 +72,25 @@ cluster_controller::cluster_controller(const parts& with)
           {members, with.node.records, with.node.placements, with.moves.book, with.node.time, with.replace_after_us}),
       witness(with.moves),
       mover({members, with.entries, with.node.records, places, with.moves.book, witness, with.metrics}),
+      balancer({with.node.rt, with.node.groups, with.roll, places, mover, with.node.time}),
       rt_(with.node.rt),
       drop_(with.drop),
       news_(rt_, "group_news"),
+      balancing_(rt_, "tenant_balancer"),
       actor_(rt_, "cluster_controller",
-             [this](const task_group& tasks) { return rt_.system().spawn<actor>(this, tasks); }) {}
+             [this](const task_group& tasks) { return rt_.system().spawn<actor>(this, tasks); }) {
+  members.defers_join = [this] { return balancer.yield_to_join(); };
+}
 
 void cluster_controller::start() {
   actor_.start();
+  balancing_.supervise([this] { return balancer.run(balancing_); });
   news_.supervise([this] { return places.tell_others(news_); });
 }
 
 void cluster_controller::stop() {
   constexpr std::chrono::seconds limit{1};
+  balancing_.cancel();
   news_.cancel();
   actor_.stop(wait_time::zero());
   const task_group last(rt_, "cluster_controller");

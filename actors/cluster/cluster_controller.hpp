@@ -1,7 +1,7 @@
 #pragma once
 // The node's control plane (ADR 0063). A supervised actor owns the `controller_core`, feeds it events and runs its
 // effects as tasks. Operators' commands only write records, so they do not depend on the actor. Owned by the node.
-#include "actors/cluster/tenant_mover.hpp"
+#include "actors/cluster/tenant_balancer.hpp"
 #include "actors/runtime/supervised.hpp"
 
 namespace waggle {
@@ -12,6 +12,7 @@ class cluster_controller {
     membership::parts node;
     move_witness::parts moves;
     ledger& entries;
+    tenant_roll& roll;
     metric_registry& metrics;
     std::int64_t replace_after_us;
     /// Deletes this node's data of a group in which it has no part.
@@ -27,6 +28,7 @@ class cluster_controller {
   placer places;
   move_witness witness;
   tenant_mover mover;
+  tenant_balancer balancer;
 
  private:
   class actor;
@@ -34,6 +36,7 @@ class cluster_controller {
   runtime& rt_;
   const decltype(parts::drop) drop_;
   task_group news_;  ///< not the actor's: other nodes route by the news, so it must continue during a restart
+  task_group balancing_;
   supervised<cluster_controller_actor> actor_;
 };
 

@@ -14,9 +14,10 @@ template <class Pending>
 boost::asio::awaitable<bool> await_groups(const group_set& groups, Pending pending, wait_time timeout) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   while (true) {
-    const auto group = std::find_if(groups.begin(), groups.end(), pending);
+    const auto end = groups.end();
+    const auto group = std::find_if(groups.begin(), end, pending);
     const auto left = std::chrono::ceil<wait_time>(deadline - std::chrono::steady_clock::now());
-    if (group == groups.end() || left.count() <= 0) co_return group == groups.end();
+    if (group == end || left.count() <= 0) co_return group == end;
     auto waiting = group->status->role_changed.wait([&] { return !pending(*group); }, left);
     co_await std::move(waiting);
   }

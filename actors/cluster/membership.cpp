@@ -75,11 +75,12 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   // What the others know may be in the log already.
   if (asked->speaks < peer_wire::speaks && who_lacks(peer_wire::speaks) == 0)
     co_return failure(ec::forbidden, "All nodes of the cluster run a newer version, and so has the new one to");
+  if (defers_join && defers_join()) co_return failure(ec::not_ready, "A rebalance is moving a tenant; the node can join after that move");
   cluster_member fresh{0, asked->name.substr(0, name_bytes_max), asked->address, asked->version, {}, with_.time.unix_ms(), false};
   fresh.speaks = asked->speaks;
   join_answer answer{{0, {}, {}}, first_word_of(with_.node_directory / "cluster_id"),
                      first_word_of(with_.node_directory / "jwt_secret.key")};
-  answer.card.groups = with_.groups.size();
+  answer.card.groups = with_.groups.hashed();
   for (const auto& m : with_.book.all()) {
     fresh.id = std::max(fresh.id, m.id);
     if (!m.removed) answer.card.peers.push_back({m.id, m.address, m.certificate});
@@ -92,7 +93,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   // Both or neither: a token is used once, a number given once.
   put_record_op used{std::string(join_tokens_space), asked->token_digest, "0", token->version};
   std::vector<operation> changes{std::move(used), put_member(fresh, 0)};
-  if (fresh.speaks >= 3 && who_lacks(3) == 0) make_room(fresh.id, changes);
+  if (fresh.speaks >= 3 && who_lacks(3) == 0) make_room(fresh.id, fresh.joined_ms, changes);
   if (const auto noted = co_await with_.records.write(std::move(changes), true); !noted) co_return noted.error();
   if (const auto added = co_await change_group(with_.groups.control(), change_member::act::add, fresh.id); !added) co_return added.error();
   log_event(log_level::info, "cluster", "a node joins", {{"member", fresh.id}, {"name", fresh.name}, {"address", fresh.address}});
@@ -105,7 +106,7 @@ std::uint64_t membership::who_lacks(std::uint32_t speaks) const {
   return 0;
 }
 
-void membership::make_room(std::uint64_t fresh, std::vector<operation>& changes) const {
+void membership::make_room(std::uint64_t fresh, std::int64_t joined_ms, std::vector<operation>& changes) const {
   placement_rules rules{.factor = with_.replication_factor, .able = {fresh}, .leaving = {}, .gone = {}, .evenly = false};
   for (const auto& group : with_.groups) {
     if (group.id == group_id{}) continue;
@@ -116,7 +117,7 @@ void membership::make_room(std::uint64_t fresh, std::vector<operation>& changes)
     const auto missing = placed.nodes.empty() ? std::vector<replica_move>() : plan_replicas({{group.id, placed.nodes}}, rules);
     if (missing.empty() && version > 0) continue;
     placed.before = placed.nodes;
-    placed.since_ms = with_.time.unix_ms();
+    placed.since_ms = joined_ms;  // `placer::is_joining` recognizes the join by it
     for (const auto& move : missing) move_replica(placed.nodes, move);
     if (!placed.nodes.empty()) changes.push_back(put_placement(group.id, placed, version));
   }

@@ -62,6 +62,9 @@ class membership {
   /// lets nobody in.
   boost::asio::awaitable<void> spread(std::uint64_t index);
 
+  /// Asked before a token is used. True: the node must ask again. Set before the first call.
+  std::function<bool()> defers_join;
+
   bool admitting() const { return admitting_ > 0; }
   bool draining(std::uint64_t member) const;
   /// The first node whose program does not understand that yet; 0: all do. Nodes of two versions are one cluster, which does what both can.
@@ -80,7 +83,7 @@ class membership {
   /// A node that joins has asked one that does not lead.
   reply<proven_text> pass_on(proven_text asked);
   /// Gives a node that is taken in the replicas that are missing.
-  void make_room(std::uint64_t fresh, std::vector<operation>& changes) const;
+  void make_room(std::uint64_t fresh, std::int64_t joined_ms, std::vector<operation>& changes) const;
   /// NO_QUORUM, CONFLICT: another change is under way.
   reply<void> change_group(const group_set::group& group, change_member::act what, std::uint64_t member);
 

@@ -68,6 +68,8 @@ void move_book::take(const std::vector<record_change>& changes, bool at_start) {
     auto& held = moves_[move->tenant];
     if (held.version >= move->version) continue;  // read from the store while it changed
     held = *move;
+    running_.erase(held.tenant);
+    if (held.now != phase::over) running_.insert(held.tenant);
     groups_.set_home(held.tenant, held.home, door_in(held.now, at_start));
   }
 }
@@ -107,8 +109,7 @@ std::vector<tenant_move> move_book::all() const {
 
 std::optional<tenant_move> move_book::under_way() const {
   const std::lock_guard guard(lock_);
-  const auto it = std::ranges::find_if(moves_, [](const auto& one) { return one.second.now != phase::over; });
-  return it == moves_.end() ? std::nullopt : std::optional(it->second);
+  return running_.empty() ? std::nullopt : std::optional(moves_.at(*running_.begin()));
 }
 
 }  // namespace waggle

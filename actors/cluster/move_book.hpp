@@ -37,6 +37,7 @@ class move_book {
   group_set& groups_;
   mutable std::mutex lock_;
   std::map<tenant_id, tenant_move> moves_;
+  std::set<tenant_id> running_;  ///< whose last move is not over
   std::atomic<bool> any_{false};  ///< until somebody has moved, requests take no lock here
   std::uint64_t turn_version_ = 0;
 };

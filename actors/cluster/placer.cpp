@@ -4,6 +4,7 @@
 
 #include "actors/cluster/group_changes.hpp"
 #include "actors/protocol/peer_wire.hpp"
+#include "cluster/control/added_groups.hpp"
 
 namespace waggle {
 namespace {
@@ -29,7 +30,24 @@ cluster_view placer::view() const {
   now.admitting = members.admitting();
   for (const auto& m : members.book().all()) now.nodes[m.id] = {m.removed, m.draining, members.lines().reaches(m.id), members.lines().heard_us(m.id)};
   now.nodes[self()].reachable = true;  // also before it has a record
+  now.groups_added = static_cast<std::uint32_t>(now.groups.size()) - groups().hashed();
+  now.tenants_pending = now.groups_added > 0 && now.balance && now.balance->since_ms != tenants_balanced_ms_;
+  now.keeps_replicas = keeps_replicas_;
+  if (now.groups.size() != groups().size()) return view();  // the records may name a group that was added meanwhile
   return now;
+}
+
+bool placer::is_joining(std::uint64_t member) const {
+  return std::any_of(groups().begin() + 1, groups().end(), [&](const group_set::group& group) {
+    const auto known = with_.placements.find(group.id);
+    const auto replicas = group.status->members();
+    const auto* own = find_member(replicas, member);
+    if (!known || !has_node(known->placed.nodes, member) || (own && own->votes)) return false;
+    if (replicas.empty() && member != self()) return false;  // nothing is known of the group
+    // The next node's join may have rewritten the placement.
+    const auto placed_it = [&](const cluster_member& m) { return m.id >= member && m.joined_ms == known->placed.since_ms; };
+    return std::ranges::any_of(with_.members.book().all(), placed_it);
+  });
 }
 
 // ---- what operators ask for ----------------------------------------------------------------------------------------------
@@ -38,6 +56,21 @@ result<void> placer::may_place() const {
   const auto old = with_.members.who_lacks(3);
   if (old == 0) return {};
   return failure(ec::conflict, "Node " + std::to_string(old) + " has an older version, with which every node has every shard: upgrade it first");
+}
+
+placer::reply<void> placer::add_groups(std::uint32_t count) {
+  constexpr std::uint32_t adds_groups_since = 12;  // peer_wire::speaks
+  constexpr std::chrono::seconds election{8};
+  if (const auto old = with_.members.who_lacks(adds_groups_since); old != 0)
+    co_return failure(ec::conflict, "Node " + std::to_string(old) + " has an older version, which cannot add replication groups: upgrade it first");
+  auto records = add_group_records(view(), count);
+  if (!records) co_return records.error();
+  if (records->empty()) co_return result<void>();
+  const auto written = co_await with_.records.write(std::move(*records), false);
+  if (!written) co_return written.error();
+  const auto elects = [](const group_set::group& group) { return group.status->leader == 0; };
+  co_await await_groups(groups(), elects, election);
+  co_return result<void>();
 }
 
 placer::reply<rebalancing> placer::rebalance() {

@@ -38,7 +38,15 @@ class placer {
   void set_led_since(std::int64_t steady_us) { led_since_us_ = steady_us; }
   task_group::task tell_others(task_group tasks);
 
+  /// It does not vote yet in a group that it got when it joined.
+  bool is_joining(std::uint64_t member) const;
+  // Published by the tenant balancer; see `cluster_view`.
+  void keep_replicas(bool on) { keeps_replicas_ = on; }
+  void tenants_balanced(std::int64_t rebalance_ms) { tenants_balanced_ms_ = rebalance_ms; }
+
   // Where group 0 is led:
+  /// Raises the number of groups to `count`, and waits a few seconds for their leaders. CONFLICT.
+  reply<void> add_groups(std::uint32_t count);
   std::vector<replica_move> plan(bool evenly) const { return plan_placement(view(), evenly, led_since_us_); }
   /// Makes it so from now on, or stops and goes on with it.
   reply<rebalancing> rebalance();
@@ -67,6 +75,8 @@ class placer {
   reply<void> write(put_record_op record) { return with_.records.write({std::move(record)}, false); }
 
   const parts with_;
+  std::atomic<bool> keeps_replicas_{false};
+  std::atomic<std::int64_t> tenants_balanced_ms_{0};
   std::atomic<std::int64_t> led_since_us_{0};  ///< group 0; 0: another node does
 };
 

@@ -134,7 +134,7 @@ state_comparison::reply<std::string> state_comparison::digest(std::string questi
   if (!shown) co_return shown.error();
   if (!*seen) co_return failure(ec::not_ready);
   auto work = [this, at = std::move(*seen), id = group->id]() -> result<std::string> {
-    const auto digest = digest_of_group(with_.kv, at.get(), id, groups().size(), [this] { return tasks_.cancelled() || with_.kv.failed(); });
+    const auto digest = digest_of_group(with_.kv, at.get(), id, groups().hashed(), [this] { return tasks_.cancelled() || with_.kv.failed(); });
     if (!digest) return digest.error();
     return std::string(digest->begin(), digest->end());
   };

@@ -9,6 +9,7 @@
 #include "base/uuid.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "storage/apply/group_scan.hpp"
+#include "storage/apply/home_group.hpp"
 #include "storage/log/lz4_block.hpp"
 
 namespace waggle {
@@ -102,7 +103,7 @@ boost::asio::awaitable<result<std::string>> state_copy::open_ticket(group_id gro
 boost::asio::awaitable<result<std::string>> state_copy::part(std::string body) {
   auto asked = read_request(body);
   if (!asked) co_return asked.error();
-  if (asked->group.value >= groups_) co_return failure(ec::corrupt_data);
+  if (asked->group.value >= replication_groups_max) co_return failure(ec::corrupt_data);
   const bool first = asked->ticket.empty();
   if (first) {
     auto ticket = co_await open_ticket(asked->group);

@@ -36,12 +36,14 @@ std::optional<group_id> tenant_mover::group_for(const tenant_id& tenant, std::ui
   return best ? std::optional(best->id) : std::nullopt;
 }
 
-tenant_mover::reply<void> tenant_mover::begin(tenant_id tenant, group_id to) {
+tenant_mover::reply<void> tenant_mover::begin(tenant_id tenant, group_id to, bool keep_replicas) {
   auto turn = with_.book.take_turn();  // first: the write fails if another move begins after this
   const auto now = with_.places.view();
   const auto last = with_.book.find(tenant).value_or(tenant_move{.tenant = tenant, .home = groups().home_of(tenant).id});
+  if (last.home == to) co_return failure(ec::conflict, "The tenant is in that replication group already");
   auto first = begin_move(now, last, to);
   if (!first) co_return first.error();
+  if (keep_replicas) first->move->from_nodes = first->move->to_nodes = first->move->nodes();
   first->records.emplace(first->records.begin(), std::move(turn));
   const auto begun = co_await write(*first);
   if (begun) log_event(log_level::info, "cluster", "a tenant moves", {{"tenant", to_string(tenant)}, {"from_shard", last.home.value}, {"to_shard", to.value}});

@@ -25,7 +25,8 @@ class tenant_mover {
   /// Where the tenant can go to be led by that node, with fewest replicas to copy. None: the node leads it already, or no group but 0.
   std::optional<group_id> group_for(const tenant_id& tenant, std::uint64_t node) const;
   /// On record when this returns. CONFLICT: another tenant or one of the two groups is moving, a node drains, or does not answer.
-  reply<void> begin(tenant_id tenant, group_id to);
+  /// With `keep_replicas`, both groups stay on each other's nodes afterwards, ready for the next move.
+  reply<void> begin(tenant_id tenant, group_id to, bool keep_replicas = false);
   /// CONFLICT: it is too late.
   reply<void> cancel(tenant_id tenant);
 

@@ -11,7 +11,7 @@ usage_rounds::usage_rounds(reporting_services with, usage_writer& writer, node_r
     : with_(std::move(with)),
       writer_(writer),
       gauges_(with_, records),
-      statuses_(with_.book.groups().size()),
+      statuses_(replication_groups_max),
       tasks_(with_.rt, "usage_rounds") {
   metrics.family(metric_kind::gauge, "waggle_usage_unacked_reports", "Tenants whose usage HiveHub has not taken yet")
       .sampled({}, [this] {
@@ -33,7 +33,16 @@ usage_rounds::usage_rounds(reporting_services with, usage_writer& writer, node_r
 result<void> usage_rounds::start() {
   if (with_.config.report_usage_path.empty()) return {};
   if (auto opened = gauges_.open(); !opened) return opened;
-  for (auto& status : statuses_) {
+  reporters_.reserve(statuses_.size());
+  start_reporters();
+  tasks_.supervise([this] { return run(); });
+  return {};
+}
+
+std::size_t usage_rounds::start_reporters() {
+  const std::lock_guard guard(growth_lock_);
+  while (!stopped_ && reporters_.size() < with_.book.groups().size()) {
+    auto& status = statuses_.at(reporters_.size());
     const auto spawn = [this, &status, first = true](const task_group& tasks) mutable {
       if (!std::exchange(first, false)) backlog_lost_ = true;
       restarted_.notify();
@@ -41,8 +50,7 @@ result<void> usage_rounds::start() {
     };
     reporters_.emplace_back(with_.rt, "usage_reporter", spawn).start();
   }
-  tasks_.supervise([this] { return run(); });
-  return {};
+  return reporters_.size();
 }
 
 task_group::task usage_rounds::run() {
@@ -62,7 +70,7 @@ task_group::task usage_rounds::run() {
 
 boost::asio::awaitable<bool> usage_rounds::round() {
   const auto& groups = with_.book.groups();
-  std::vector<report_backlog> backlogs(groups.size());
+  std::vector<report_backlog> backlogs(statuses_.size());
   if (std::any_of(groups.begin(), groups.end(), [&](const auto& one) { return groups.leads(one); })) {
     co_await writer_.flush();
     const auto tenants = co_await with_.roll.with_news();
@@ -74,8 +82,9 @@ boost::asio::awaitable<bool> usage_rounds::round() {
       if (const auto& home = groups.home_of(one.tenant); groups.leads(home))
         backlogs[home.id.value].tenants.push_back(one);
   }
-  const auto done = std::make_shared<answers<bool>>(groups.size());
-  for (std::size_t group = 0; group < groups.size(); ++group) {
+  const auto count = start_reporters();
+  const auto done = std::make_shared<answers<bool>>(count);
+  for (std::size_t group = 0; group < count; ++group) {
     backlogs[group].done = std::make_shared<owed_answer<bool>>(done, group, ec::not_ready);
     auto asking = reporters_[group].ask<bool>(std::move(backlogs[group]), limits::ask_deadline_ms_max);
     if (const auto taken = co_await std::move(asking); !taken) done->put(group, taken);
@@ -85,7 +94,7 @@ boost::asio::awaitable<bool> usage_rounds::round() {
 }
 
 void usage_rounds::stop() {
-  if (reporters_.empty()) return;
+  if (const std::lock_guard guard(growth_lock_); reporters_.empty()) return;
   tasks_.cancel();
   // A group of its own, so that the node does not wait for gauge reports.
   const task_group last(with_.rt, "usage_rounds");
@@ -96,6 +105,8 @@ void usage_rounds::stop() {
   if (!last.stop(std::chrono::seconds(10)))
     log_event(log_level::warn, "usage",
               "the node stops before HiveHub has taken all usage; the rest is kept and reported after its start");
+  const std::lock_guard guard(growth_lock_);
+  stopped_ = true;
   for (const auto& reporter : reporters_) reporter.stop(wait_time::zero());
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Supervises the usage reporters and starts their rounds: every interval, after a reporter's restart, and when the node
 // stops. One scan of the stored accounts serves all groups and wakes no tenant. Gauge reports run between the rounds.
+#include <mutex>
 #include <vector>
 
 #include "actors/metering/gauge_reports.hpp"
@@ -20,6 +21,8 @@ class usage_rounds {
   void stop();
 
  private:
+  /// Gives each group a reporter, also one that was added since the last call. Returns how many there are.
+  std::size_t start_reporters();
   task_group::task run();
   /// False if the scan or a reporter failed, so that some tenant was not tried.
   boost::asio::awaitable<bool> round();
@@ -29,6 +32,8 @@ class usage_rounds {
   gauge_reports gauges_;
   std::vector<reporter_status> statuses_;  ///< by group, as the next
   std::vector<supervised<usage_reporter_actor>> reporters_;
+  std::mutex growth_lock_;  ///< `reporters_` grows under it, and never reallocates
+  bool stopped_ = false;
   std::atomic<bool> backlog_lost_{false};
   async_event restarted_;
   const task_group tasks_;

@@ -56,6 +56,7 @@ std::uint64_t shard_calls::whom_to_ask(const shard_call& call, unsigned attempt)
 
 shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::int64_t until_us) {
   if (what.body.size() > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
+  if (!groups_.find(what.group)) co_return failure(ec::not_ready, "This node has not heard of a shard's replication group yet; retry");
   const auto began_us = steady_now_us(), give_up_us = std::min(until_us, began_us + patience_us);
   const auto& status = *groups_.find(what.group)->status;
   const bool writes = what.what == shard_call::kind::write;

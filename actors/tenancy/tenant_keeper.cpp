@@ -284,7 +284,7 @@ tenant_keeper::reply<void> tenant_keeper::erase_annexes(tenant_context who, std:
   result<void> done = co_await drop_shards_(who);
   std::vector<tenant_id> annexes;
   for (const auto& group : with_.groups)
-    if (done && (in_groups >> group.id.value & 1) != 0) annexes.push_back(annex_of(who.tenant(), group.id, with_.groups.size()));
+    if (done && (in_groups >> group.id.value & 1) != 0) annexes.push_back(annex_of(who.tenant(), group.id, with_.groups.hashed()));
   const auto erase_one = [&](tenant_id annex) -> boost::asio::awaitable<void> {
     std::string no_key;
     const auto erased = co_await erase(annex, false, std::move(no_key), limits::ask_deadline_ms_max);

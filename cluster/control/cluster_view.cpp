@@ -76,11 +76,11 @@ std::vector<operation> next_placement(const cluster_view& now, std::int64_t led_
     return placement_records(now, needed);
   }
   auto balance = now.balance.value_or(rebalancing{});
-  if (balance.now != rebalancing::state::running || running >= optional_moves_max) return {};
+  if (balance.now != rebalancing::state::running || running >= optional_moves_max || now.keeps_replicas) return {};
   auto chosen = plan_placement(now, true, led_since_us);
   balance.to_move = static_cast<std::uint32_t>(chosen.size());
   // Here a group without a leader counts: that is the last step of a move away from its leader.
-  if (chosen.empty() && std::ranges::any_of(now.groups, unsettled)) return {};
+  if (chosen.empty() && (now.tenants_pending || std::ranges::any_of(now.groups, unsettled))) return {};
   if (chosen.empty()) balance.now = rebalancing::state::completed;
   if (chosen.size() > 1) chosen.resize(1);
   balance.moved += static_cast<std::uint32_t>(chosen.size());

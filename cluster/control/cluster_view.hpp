@@ -36,6 +36,10 @@ struct cluster_view {
   std::optional<tenant_move> move;                      ///< the running one
   std::function<std::vector<tenant_move>()> all_moves;  ///< on demand, because there may be many
 
+  std::uint32_t groups_added = 0;  ///< the last of `groups`; no tenant id hashes to them
+  bool tenants_pending = false;    ///< the rebalance has yet to move its tenants
+  bool keeps_replicas = false;     ///< its next move needs the extra replicas of the last one
+
   const group_view& control() const { return groups.front(); }
   const group_view& group(group_id id) const { return groups[id.value]; }
   node_view node(std::uint64_t id) const { return nodes.contains(id) ? nodes.at(id) : node_view{}; }

@@ -91,6 +91,20 @@ result<bool> exchange_stores(const fs::path& data_dir) {
   return true;
 }
 
+/// Whether the copy of group 0 must leave the node's replicas of added groups in place. Votes outlast every installation.
+result<bool> shares_store(const fs::path& directory) {
+  if (!fs::exists(incoming_state(directory, group_id{})) || !fs::exists(directory / "kv")) return false;
+  const auto own = open_store(directory / "kv");
+  if (!own) return own.error();
+  std::string value;
+  for (std::uint32_t number = 1; number < replication_groups_max; ++number) {
+    const auto found = (*own)->get(kv_family::raft_log, vote_key(group_id(number)), value);
+    if (!found) return found.error();
+    if (*found) return true;
+  }
+  return false;
+}
+
 fs::path begun_mark(const fs::path& node_directory, group_id group) {
   auto mark = incoming_state(node_directory, group);
   return mark += ".begun";
@@ -308,7 +322,13 @@ result<void> adopt_copied_state(const fs::path& data_dir) {
   if (!card) return card.error();
   const auto groups = *card ? (*card)->groups : 1;
   // Where tenants have keys of their own, the copy's values have to come under them.
-  if (groups == 1 && !is_anew(incoming_mark(directory, group_id{})) && !guard_of(data_dir)) {
+  bool whole_store = groups == 1 && !is_anew(incoming_mark(directory, group_id{})) && !guard_of(data_dir);
+  if (whole_store) {
+    const auto shared = shares_store(directory);
+    if (!shared) return shared.error();
+    whole_store = !*shared;
+  }
+  if (whole_store) {
     if (fs::exists(incoming_mark(directory, group_id{}))) {
       const auto taken = exchange_stores(data_dir);
       if (!taken) return taken.error();
@@ -316,10 +336,9 @@ result<void> adopt_copied_state(const fs::path& data_dir) {
       tell(group_id{}, *taken);
     }
     clear(directory, group_id{});
-    return {};
   }
   std::unique_ptr<kv_store> own;
-  for (std::uint32_t number = 0; number < groups; ++number) {
+  for (std::uint32_t number = 0; number < replication_groups_max; ++number) {
     const group_id group(number);
     if (!fs::exists(incoming_state(directory, group))) continue;
     if (!own) {

@@ -131,7 +131,7 @@ control_effects residence_repair::step(const std::string& error, const cluster_v
   } else if (!now.move && !std::exchange(planned_, true)) {
     for (const auto& move : now.all_moves()) {
       if (move.now != tenant_move::phase::over) continue;
-      for (const auto group : {move.from, move.to, home_group(move.tenant, now.groups.size())})
+      for (const auto group : {move.from, move.to, home_group(move.tenant, now.groups.size() - now.groups_added)})
         if (group != move.home) steps_.push_back(residence_step(group, move, residence::stage::gone));
       steps_.push_back(residence_step(move.home, move, residence::stage::here));  // last, so it never has two homes
     }

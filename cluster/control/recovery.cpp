@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "base/json.hpp"
+#include "cluster/control/added_groups.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/layout.hpp"
@@ -37,7 +38,9 @@ result<opened> open_survivor(const std::filesystem::path& data_dir) {
   if (!kv) return kv.error().code == ec::not_found ? kv.error() : failure(ec::conflict, "The node runs, or its store is damaged: stop it first");
   const auto card = load_card(data_dir / "_node");
   opened out{std::move(*kv), {*member, {}, {}}};
-  for (std::uint32_t group = 0; group < (card && *card ? (*card)->groups : 1); ++group) {
+  const auto added = read_added_groups(*out.kv);
+  if (!added) return added.error();
+  for (std::uint32_t group = 0; group < (card && *card ? (*card)->groups : 1) + added->size(); ++group) {
     const auto end = end_of_log(*out.kv, group_id(group));
     if (!end) return end.error();
     if (end->index == 0 && group == 0) return failure(ec::conflict, "The node has no data yet");
@@ -78,8 +81,7 @@ result<survivor> go_on_alone(const std::filesystem::path& data_dir) {
   }
   std::error_code ignored;
   std::filesystem::remove(data_dir / "_node" / "removed", ignored);  // whoever removed it is gone
-  const auto card = load_card(data_dir / "_node");
-  for (std::uint32_t group = 0; group < (*card)->groups; ++group)
+  for (std::uint32_t group = 0; group < found.ends.size(); ++group)
     if (auto alone = make_lone_voter(*opened->kv, group_id(group), {found.member, "member-" + std::to_string(found.member)}); !alone)
       return alone.error();
   return std::move(found);

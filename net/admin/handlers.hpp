@@ -119,6 +119,7 @@ answer shard_distribution(cluster_context& c);
 answer cluster_failover(cluster_context& c);
 
 // shard_moves.cpp
+answer add_groups(cluster_context& c);
 answer rebalance(cluster_context& c);
 answer rebalance_status(cluster_context& c);
 answer list_migrations(cluster_context& c);

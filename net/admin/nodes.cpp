@@ -26,7 +26,8 @@ std::size_t replicas_on(const node_state& node, std::uint64_t id) {
 void write_node(json_writer& w, const cluster_context& c, const node_line& n) {
   const auto [host, port] = parts_of(n.who.address);
   w.begin_object().member("id", std::to_string(n.who.id)).member("name", n.who.name).member("address", host);
-  w.member("grpc_port", port).member("status", !n.alive ? "down" : n.who.draining ? "draining" : n.votes ? "active" : "joining");
+  const bool joined = n.votes && !(c.places && c.places->is_joining(n.who.id));
+  w.member("grpc_port", port).member("status", !n.alive ? "down" : n.who.draining ? "draining" : joined ? "active" : "joining");
   w.member("role", n.leads ? "leader" : "follower").member("shard_count", replicas_on(c.node, n.who.id)).member("lag_operations", n.lag);
   w.key("metadata").begin_object().member("version", n.who.version).key("capabilities").begin_array().end_array().end_object();
   if (c.audit_ends) c.audit_ends->describe(n.who.id, w);

@@ -119,6 +119,7 @@ constinit const route_group<cluster_context> cluster_routes = {
     {"POST", "/cluster/peers", needs::node_operator, "cluster.nodes.add", add_node, "Not here: a node joins by itself", ""},
     {"POST", "/cluster/rebalance", needs::node_operator, "cluster.rebalance", rebalance, "Share out the shards' replicas evenly", R"({"dry_run":true})"},
     {"GET", "/cluster/rebalance/status", needs::node_operator, "cluster.rebalance", rebalance_status, "How far that is", ""},
+    {"POST", "/cluster/groups", needs::node_operator, "cluster.groups.add", add_groups, "Raise the number of replication groups", R"({"total":3})"},
     {"GET", "/cluster/migrations", needs::node_operator, "cluster.migrations", list_migrations, "Tenants and shards that move or have moved", ""},
     {"GET", "/cluster/migrations/{id}", needs::node_operator, "cluster.migrations", show_migration, "One of them", ""},
     {"DELETE", "/cluster/migrations/{id}", needs::node_operator, "cluster.migrations.cancel", cancel_migration, "Leave it where it was", ""},

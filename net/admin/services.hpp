@@ -23,6 +23,7 @@ class tenant_copies;
 class tenant_grants;
 class tenant_keeper;
 class tenant_migration;
+class tenant_balancer;
 class tenant_mover;
 class tenant_roll;
 class usage_writer;
@@ -102,6 +103,7 @@ struct cluster_route_services {
   state_comparison* states = nullptr;
   cluster_roll* all_tenants = nullptr;
   const audit_heads* audit_ends = nullptr;
+  tenant_balancer* balancer = nullptr;
 };
 using cluster_context = context_with<cluster_route_services>;
 extern const route_group<cluster_context> cluster_routes;

@@ -5,7 +5,7 @@
 #include "actors/client/tenant_roll.hpp"
 #include "actors/cluster/placer.hpp"
 #include "actors/cluster/state_comparison.hpp"
-#include "actors/cluster/tenant_mover.hpp"
+#include "actors/cluster/tenant_balancer.hpp"
 #include "base/text_out.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/usage_shapes.hpp"
@@ -89,11 +89,13 @@ http_response begun_answer(const std::string& job, group_id shard) {
   return json_response(std::move(out), 202);
 }
 
-http_response balance_answer(const rebalancing& balance, std::string_view message, const std::vector<replica_move>* plan) {
+http_response balance_answer(const rebalancing& balance, const tenant_balancer::progress& tenants, std::string_view message, const std::vector<replica_move>* plan) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("job_id", "rebalance").member("status", name_of(balance.now)).member("shards_to_move", balance.to_move);
   w.member("shards_moved", balance.moved).key("last_checkpoint_node").null().member("success", true).member("message", message);
+  w.member("tenants_to_move", tenants.to_move).member("tenants_moved", tenants.moved).member("tenants_failed", tenants.failed);
+  if (!tenants.reason.empty()) w.member("reason", tenants.reason);
   if (plan) {
     w.key("moves").begin_array();
     for (const auto& move : *plan) {
@@ -109,6 +111,21 @@ http_response balance_answer(const rebalancing& balance, std::string_view messag
 }
 }  // namespace
 
+answer add_groups(cluster_context& c) {
+  if (!c.places) co_return alone();
+  auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  std::uint64_t total = 0;
+  if (!body->root()["total"].get_uint64(total) || total == 0 || total > replication_groups_max)
+    co_return failure::validation("total", "must be 1 to " + std::to_string(replication_groups_max));
+  if (c.config.tenancy.isolation == "storage") co_return failure(ec::conflict, "hub.tenant_isolation: storage allows only one replication group");
+  const auto added = co_await c.places->add_groups(static_cast<std::uint32_t>(total));
+  if (!added) co_return added.error();
+  std::string out;
+  json_writer(out).begin_object().member("total", total).end_object();
+  co_return json_response(std::move(out));
+}
+
 answer rebalance(cluster_context& c) {
   if (!c.places) co_return alone();
   auto body = co_await read_body(c, true);
@@ -122,7 +139,11 @@ answer rebalance(cluster_context& c) {
   if (dry_run) {
     const auto plan = places.plan(true);
     const auto now = places.balance().value_or(rebalancing{});
-    co_return balance_answer({now.now, static_cast<std::uint32_t>(plan.size()), now.moved, now.since_ms}, "Nothing was changed", &plan);
+    const auto moves = co_await c.balancer->plan();
+    if (!moves) co_return moves.error();
+    auto tenants = c.balancer->progress_of(now);
+    tenants.to_move = moves->size();
+    co_return balance_answer({now.now, static_cast<std::uint32_t>(plan.size()), now.moved, now.since_ms}, tenants, "Nothing was changed", &plan);
   }
   result<rebalancing> done = failure(ec::conflict);
   if (pause || resume)
@@ -130,12 +151,12 @@ answer rebalance(cluster_context& c) {
   else
     done = co_await places.rebalance();
   if (!done) co_return done.error();
-  co_return balance_answer(*done, pause ? "Moves that have begun end; no other begins" : "Replicas are shared out evenly", nullptr);
+  co_return balance_answer(*done, c.balancer->progress_of(*done), pause ? "Moves that have begun end; no other begins" : "Replicas are shared out evenly", nullptr);
 }
 
 answer rebalance_status(cluster_context& c) {
   const auto balance = c.places ? c.places->balance() : std::nullopt;
-  if (balance) co_return balance_answer(*balance, "", nullptr);
+  if (balance) co_return balance_answer(*balance, c.balancer->progress_of(*balance), "", nullptr);
   std::string out;
   json_writer(out).begin_object().member("status", "idle").end_object();
   co_return json_response(std::move(out));

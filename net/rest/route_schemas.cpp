@@ -98,7 +98,7 @@ constexpr named_schema named[] = {
      " audit?: {seq: integer, hash: string, at: string, losses: integer, lost?: {seq: integer, hash: string}}}"},
     {"Draining", "{job_id: string, status: string, tenants_to_move: integer, shards_to_move: integer}"},
     {"Rebalancing", "{status: \"idle\" | \"running\" | \"paused\" | \"completed\", job_id?: string, shards_to_move?: integer, shards_moved?: integer, success?: boolean, message?: string,"
-     " moves?: [{shard_id: string, from: string | null, to: string | null}]}"},
+     " tenants_to_move?: integer, tenants_moved?: integer, tenants_failed?: integer, reason?: string, moves?: [{shard_id: string, from: string | null, to: string | null}]}"},
     {"ShardMove", "{id: string, shard_id: string | null, from: string | null, to: string | null, leader: string | null, state: string, operations_done?: integer, operations_total?: integer, started_at?: string, shards_left?: integer,"
      " tenant_id?: string | null, cutover_ms?: integer, reason?: string}"},
     {"Replication", "{lag_ms: integer, bytes_sent: integer, bytes_received: integer, last_sync: string | null, operations_pending: integer, snapshot_size: integer, connected_replicas: integer,"
@@ -276,6 +276,7 @@ constexpr route_schema schemas[] = {
     {"POST /cluster/nodes/{id}/undrain", "Draining", "", ""},
     {"POST /cluster/nodes", "object", "object", ""},
     {"POST /cluster/peers", "object", "object", ""},
+    {"POST /cluster/groups", "{total: integer}", "{total: integer}", ""},
     {"POST /cluster/rebalance", "Rebalancing", "{dry_run?: boolean, pause?: boolean, resume?: boolean}?", ""},
     {"GET /cluster/rebalance/status", "Rebalancing", "", ""},
     {"GET /cluster/migrations", "{migrations: [ShardMove]}", "", ""},

@@ -9,7 +9,10 @@ namespace waggle {
 inline constexpr std::uint8_t annex_version = 0xfa, annex_variant = 0xea;
 inline bool is_annex(const tenant_id& id) { return id.bytes[6] == annex_version && id.bytes[8] == annex_variant; }
 
-/// At home in `group`, one of `groups`. It reaches the disk, so the function never changes.
+/// In byte 7: no id hashes to an added group, so byte 9 names it.
+inline constexpr std::uint8_t annex_in_added_group = 0xff;
+
+/// At home in `group`, in a cluster that was created with `groups`. It reaches the disk, so the function never changes.
 tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups);
 
 }  // namespace waggle

@@ -6,12 +6,16 @@
 #include <string_view>
 
 #include "base/ids.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
 
-/// Until the tenant is moved (residence.hpp); a cluster's number of groups never changes. Nobody in particular, and a node's own records, are in group 0.
+inline constexpr std::uint32_t replication_groups_max = 64;  ///< sets of groups are stored as bit masks
+
+/// Until the tenant is moved (residence.hpp). `groups`: those that the cluster was created with. Nobody in particular, and a node's own records, are in group 0.
 inline group_id home_group(const tenant_id& tenant, std::uint32_t groups) {
   if (tenant.is_nil()) return group_id{};
+  if (is_annex(tenant) && tenant.bytes[7] == annex_in_added_group) return group_id(tenant.bytes[9]);
   const auto mix = [](std::uint64_t x) {  // MurmurHash3's finalizer
     x = (x ^ (x >> 33)) * 0xff51afd7ed558ccdull;
     x = (x ^ (x >> 33)) * 0xc4ceb9fe1a85ec53ull;

@@ -54,6 +54,11 @@ tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups)
   std::copy_n(digest.begin(), id.bytes.size(), id.bytes.begin());
   id.bytes[6] = annex_version;
   id.bytes[8] = annex_variant;
+  if (group.value >= groups) {
+    id.bytes[7] = annex_in_added_group;
+    id.bytes[9] = static_cast<std::uint8_t>(group.value);
+    return id;
+  }
   // Two bytes are counted up until it is at home there.
   for (std::uint32_t n = 0; n <= 0xffff; ++n) {
     id.bytes[7] = static_cast<std::uint8_t>(n >> 8);

@@ -21,7 +21,9 @@ move_commands::move_commands(CLI::App& app) {
   drain_ = app.add_subcommand("drain", "Move leadership and replicas off a node, so that it can be stopped or removed");
   drain_->add_option("node", node_, "Node name or number, as shown by `members`")->required();
   auto* undo = drain_->add_flag("--undo", undo_, "Allow the node to lead and receive replicas again");
-  rebalance_ = app.add_subcommand("rebalance", "Distribute replicas evenly across the nodes");
+  add_groups_ = app.add_subcommand("add-groups", "Add replication groups, which `rebalance` then moves tenants into");
+  add_groups_->add_option("--total", total_groups_, "Number of groups afterwards, including group 0")->required()->check(CLI::Range(1, 64));
+  rebalance_ = app.add_subcommand("rebalance", "Distribute replicas evenly across the nodes, and tenants across added groups");
   auto* status = rebalance_->add_flag("--status", status_, "Show the progress without starting a rebalance");
   auto* pause = rebalance_->add_flag("--pause", pause_, "Pause the rebalance: start no further moves")->excludes(status);
   rebalance_->add_flag("--resume", resume_, "Resume a paused rebalance")->excludes(status)->excludes(pause);
@@ -39,10 +41,11 @@ move_commands::move_commands(CLI::App& app) {
   }
 }
 
-bool move_commands::parsed() const { return drain_->parsed() || rebalance_->parsed() || move_->parsed() || resync_->parsed(); }
+bool move_commands::parsed() const { return drain_->parsed() || rebalance_->parsed() || move_->parsed() || resync_->parsed() || add_groups_->parsed(); }
 
 outcome<exit_code> move_commands::run(command_context& context) const {
   if (drain_->parsed()) return drain(context);
+  if (add_groups_->parsed()) return add_groups(context);
   if (resync_->parsed()) return resync(context);
   return rebalance_->parsed() ? rebalance(context) : move(context);
 }
@@ -79,6 +82,17 @@ outcome<exit_code> move_commands::drain(command_context& context) const {
                 undo_ ? name + " may lead and take shards again" : name + " leads nothing and has nothing that others lack: it can be stopped or removed");
 }
 
+outcome<exit_code> move_commands::add_groups(command_context& context) const {
+  std::string body;
+  json_writer(body).begin_object().member("total", total_groups_).end_object();
+  auto api = context.api();
+  const auto root = api.post("/cluster/groups", std::move(body));
+  if (!root) return root.error();
+  const auto line = "the cluster has " + number_in((*root)["total"]) + " replication groups; `wagglectl rebalance` moves tenants into new ones";
+  context.io.out << (context.json() ? root->to_text() : line) << '\n';
+  return exit_code::ok;
+}
+
 outcome<exit_code> move_commands::rebalance(command_context& context) const {
   auto api = context.api();
   if (!status_) {
@@ -99,9 +113,10 @@ outcome<exit_code> move_commands::rebalance(command_context& context) const {
           const auto node = [&](std::string_view end) { return move[end].is_string() ? printable(std::string(text_of(move[end]))) : "-"; };
           rows.push_back({printable(std::string(text_of(move["shard_id"]))), node("from"), node("to")});
         }
-      if (dry_run && !rows.empty())
-        print_table(context.io.out, {"SHARD", "FROM", "TO"}, rows);
-      else
+      if (dry_run && !rows.empty()) print_table(context.io.out, {"SHARD", "FROM", "TO"}, rows);
+      if (const auto tenants = number_in((*root)["tenants_to_move"]); dry_run && tenants != "0")
+        context.io.out << tenants << " tenants would move\n";
+      else if (rows.empty())
         context.io.out << (dry_run ? "nothing would move" : "paused: no other move begins") << '\n';
       return exit_code::ok;
     }
@@ -109,9 +124,17 @@ outcome<exit_code> move_commands::rebalance(command_context& context) const {
   const auto left = [this](json_value root) -> std::string {
     const auto state = text_of(root["status"]);
     if (state != "running" && state != "paused") return "";
-    return std::string(state) + ": " + number_in(root["shards_moved"]) + " replicas moved, " + number_in(root["shards_to_move"]) + " to move";
+    auto line = std::string(state) + ": " + number_in(root["shards_moved"]) + " replicas moved, " + number_in(root["shards_to_move"]) + " to move";
+    if (const auto tenants = number_in(root["tenants_to_move"]); tenants != "0") line += "; " + number_in(root["tenants_moved"]) + " tenants moved, " + tenants + " to move";
+    if (root["reason"].is_string()) line += " (" + printable(std::string(text_of(root["reason"]))) + ")";
+    return line;
   };
-  if (!status_) return follow(context, [](node_api& a) { return a.get("/cluster/rebalance/status"); }, left, "replicas are shared out evenly");
+  const auto ask = [](node_api& a) -> outcome<json_value> {
+    auto root = a.get("/cluster/rebalance/status");
+    if (!root || text_of((*root)["status"]) != "completed" || number_in((*root)["tenants_failed"]) == "0") return root;
+    return command_failure(exit_code::failed, number_in((*root)["tenants_failed"]) + " tenants did not move; run it again. " + printable(std::string(text_of((*root)["reason"]))));
+  };
+  if (!status_) return follow(context, ask, left, "replicas are shared out evenly");
   const auto root = api.get("/cluster/rebalance/status");
   if (!root) return root.error();
   const auto now = left(*root);

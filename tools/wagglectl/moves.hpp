@@ -22,6 +22,7 @@ class move_commands {
  private:
   outcome<exit_code> drain(command_context& context) const;
   outcome<exit_code> rebalance(command_context& context) const;
+  outcome<exit_code> add_groups(command_context& context) const;
   outcome<exit_code> move(command_context& context) const;
   outcome<exit_code> resync(command_context& context) const;
   /// Asks again and again; the last answer is printed. `left`: what is yet to come, "" when nothing is.
@@ -33,6 +34,8 @@ class move_commands {
   CLI::App* rebalance_;
   CLI::App* move_;
   CLI::App* resync_;
+  CLI::App* add_groups_;
+  std::uint64_t total_groups_ = 0;
   bool undo_ = false, no_wait_ = false, with_shard_ = false;
   bool status_ = false, pause_ = false, resume_ = false;
   std::string node_, tenant_, replica_, shard_;

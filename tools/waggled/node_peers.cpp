@@ -90,10 +90,10 @@ result<void> node::hear_peers() {
   if (!card_) return {};
   auto exchange = [this](group_id group) {
     return tenancy_->keeper->exchange_state(group, [this, group] {
-      return adopt_copied_group(*kv_, config_.data_dir, group, groups_->size(), [this] { return state_.draining.load(); });
+      return adopt_copied_group(*kv_, config_.data_dir, group, groups_->hashed(), [this] { return state_.draining.load(); });
     });
   };
-  cluster_->snapshots = std::make_unique<state_copy>(*runtime_, *cluster_->rpc, groups_->size(), std::filesystem::path(config_.data_dir) / "_node",
+  cluster_->snapshots = std::make_unique<state_copy>(*runtime_, *cluster_->rpc, groups_->hashed(), std::filesystem::path(config_.data_dir) / "_node",
                                          config_.cluster.copy_bytes_per_second, std::move(exchange),
                                          [this, main = pthread_self()] {
                                            wants_restart_ = true;
@@ -138,7 +138,7 @@ result<void> node::hear_peers() {
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {
-      auto dropped = drop_group(*kv_, config_.data_dir, group, groups_->size(), is_at_home);
+      auto dropped = drop_group(*kv_, config_.data_dir, group, groups_->hashed(), is_at_home);
       if (dropped) log_event(log_level::info, "cluster", "other nodes have the shard: its data are deleted here", {{"shard", group.value}});
       return dropped;
     };
@@ -150,7 +150,7 @@ result<void> node::hear_peers() {
   };
   const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests};
   cluster_->controller = std::make_unique<cluster_controller>(
-      cluster_controller::parts{as_member, in_moves, *data_->entries, metrics_, 1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)});
+      cluster_controller::parts{as_member, in_moves, *data_->entries, *data_->roll, metrics_, 1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)});
   auto& members = cluster_->controller->members;
   services_->all_speak = [&members](std::uint32_t speaks) { return members.who_lacks(speaks) == 0; };
   cluster_->listener->answer_about_moves([this](std::uint64_t, std::string question) { return cluster_->controller->witness.answer(std::move(question)); });

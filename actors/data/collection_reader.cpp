@@ -369,7 +369,7 @@ result<point_page> collection_reader::list(std::size_t limit, std::size_t offset
   return page;
 }
 
-result<std::vector<snapshot_record>> collection_reader::snapshots() const {
+result<std::vector<snapshot_record>> collection_reader::snapshots(std::vector<std::string>* incomplete) const {
   std::vector<snapshot_record> list;
   std::map<std::string, std::uint32_t> shards_with;
   for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
@@ -396,6 +396,8 @@ result<std::vector<snapshot_record>> collection_reader::snapshots() const {
     if (!bad) return bad.error();
   }
   // Shards in several groups may not all have made one.
+  for (const auto& [id, shards] : shards_with)
+    if (incomplete && shards < record_->config.shard_count) incomplete->push_back(id);
   std::erase_if(list, [&](const auto& one) { return shards_with[one.id] < record_->config.shard_count; });
   std::sort(list.begin(), list.end(), [](const auto& a, const auto& b) {
     return std::tie(a.created_ms, a.id) < std::tie(b.created_ms, b.id);

@@ -135,7 +135,8 @@ class collection_reader {
   /// Points by id bytes. `after` (a cursor, exclusive) wins over `offset`. The page ends with the point at which its stored bytes reach `bytes_max`.
   result<point_page> list(std::size_t limit, std::size_t offset, std::string_view after,
                           std::size_t bytes_max = std::numeric_limits<std::size_t>::max()) const;
-  result<std::vector<snapshot_record>> snapshots() const;
+  /// `incomplete` gets the ids of those that only some shards have.
+  result<std::vector<snapshot_record>> snapshots(std::vector<std::string>* incomplete = nullptr) const;
 
  private:
   collection_store store() const { return {*kv_, nullptr, *record_, line_}; }

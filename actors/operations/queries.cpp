@@ -86,7 +86,7 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
 /// About what the points take in an answer.
 std::size_t weight_of(const std::vector<scored_point>& points, const open_collection& in, const selection& show) {
   std::size_t bytes = 0;
-  for (const auto& p : points) bytes += p.row.payload.size() + (show.vector ? 12 * in.config().dimension : 0);
+  for (const auto& p : points) bytes += (show.payload.any() ? p.row.payload.size() : 0) + (show.vector ? 12 * in.config().dimension : 0);
   return bytes;
 }
 
@@ -196,7 +196,9 @@ reply<std::vector<std::string>> query(context& c, const open_collection& in, std
       query_run run(views, q.show.vector);
       auto found = run.page(q.root, q.offset);
       if (!found) return found.error();
-      if (answered + weight_of(*found, in, q.show) > answer_bytes_max) return too_large();
+      const auto bytes = answered + weight_of(*found, in, q.show);
+      if (bytes > answer_bytes_max) return too_large();
+      if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
       if (q.show.vector) read_vectors(*found);
       auto out = encode(*found, q.show);
       c.scope.saw_results(found->size(), run.visited_nodes());
@@ -221,6 +223,7 @@ reply<std::string> query_groups(context& c, const open_collection& in, query_req
     std::size_t hits = 0, bytes = 0;
     for (const auto& group : *groups) bytes += weight_of(group.hits, in, request.show);
     if (bytes > answer_bytes_max) return too_large();
+    if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
     if (request.show.vector)
       for (auto& group : *groups) read_vectors(group.hits);
     auto out = encode(*groups);

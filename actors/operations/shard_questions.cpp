@@ -138,7 +138,7 @@ std::vector<found_row> candidates_of_shards(const shard_line& line, const query_
   return all;
 }
 
-result<std::string> answer_for_shard(shard_view::views shards, std::string_view question) {
+result<std::string> answer_for_shard(shard_view::views shards, std::string_view question, std::size_t bytes_max) {
   byte_reader r(question);
   const auto what = static_cast<asked>(r.fixed<std::uint8_t>());
   const auto accept = scatter::read_filter(r);
@@ -151,6 +151,7 @@ result<std::string> answer_for_shard(shard_view::views shards, std::string_view 
     step->accept = accept;
     auto found = query_run(shards, vectors).run(*step);
     if (!found) return found.error();
+    if (const auto fit = scatter::rows_fit(*found, vectors, bytes_max); !fit) return fit.error();
     if (vectors) read_vectors(*found);
     for (const auto& one : *found) scatter::write_row(w, one.row, vectors);
     return out;

@@ -17,6 +17,6 @@ counts count_keys(shard_view::views shards, const std::vector<std::string>& keys
 std::vector<found_row> candidates_of_shards(const shard_line& line, const query_step& step, bool vectors);
 
 /// The other end of the line, for `shard_topic::qdrant`. BAD_REQUEST.
-result<std::string> answer_for_shard(shard_view::views shards, std::string_view question);
+result<std::string> answer_for_shard(shard_view::views shards, std::string_view question, std::size_t bytes_max);
 
 }  // namespace waggle::ops

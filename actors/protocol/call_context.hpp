@@ -43,7 +43,7 @@ struct quota_decisions {
 /// Whoever waits for long work and wants to know how far it is, or no longer wants it. Outlives the request.
 class work_watcher {
  public:
-  /// On the connection's thread.
+  /// On the handler's executor.
   virtual void reached(std::size_t part, std::size_t parts) = 0;
   /// Any thread. What is under way ends at its next step; what was written stays.
   void stop() { stopped_ = true; }

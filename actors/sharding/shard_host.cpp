@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/shard/scatter.hpp"
 
@@ -28,8 +29,9 @@ shard_host::reply<std::string> shard_host::answer(std::string encoded) {
 shard_host::reply<shard_reply> shard_host::answer(shard_call call, std::int64_t until_us) {
   const auto& groups = with_.book.groups();
   const auto* group = groups.find(call.group);
-  if (!group || is_annex(call.owner)) co_return failure(ec::bad_request);
-  const auto annex = annex_of(call.owner, call.group, groups.size());
+  if (is_annex(call.owner)) co_return failure(ec::bad_request);
+  if (!group) co_return failure(ec::not_ready);
+  const auto annex = annex_of(call.owner, call.group, groups.hashed());
   if (call.pin != 0) co_return co_await use_pin(call, annex);
   const auto staleness = co_await may_answer(*group->status, call.what == kind::ask ? call.age_ms : std::nullopt);
   if (!staleness) co_return staleness.error();
@@ -106,6 +108,8 @@ shard_host::reply<shard_reply> shard_host::carry_out(shard_call& call, tenant_id
       if (!text) return text.error();
       out.body = std::move(*text);
     }
+    if (call.what == kind::ask || call.what == kind::pin)
+      if (auto whole = check_not_restoring(with_.node.kv, at.get(), tenant_keyspace(request.who()), call.shard); !whole) return whole.error();
     if (!at) return std::move(out);
     out.number = std::bit_cast<std::array<std::uint64_t, 2>>(random_uuid_v4())[0];  // never 0: it has the version's bits
     const std::lock_guard guard(lock_);
@@ -133,6 +137,7 @@ shard_host::reply<shard_reply> shard_host::write(shard_call& call, call_context&
   command->fingerprint = call.fingerprint;
   auto done = co_await with_.db.submit(scope, to_string(call.shard), std::move(command));
   if (!done) co_return done.error();
+  if (done->code == ec::not_ready) co_return failure(ec::not_ready, done->message);  // it is fenced; the caller retries
   shard_reply out;
   out.outcome = std::move(*done);
   out.outcome.collection.reset();
@@ -156,7 +161,8 @@ shard_host::reply<std::string> shard_host::ask(const shard_call& call, call_cont
   call_context of_owner(context_mint::tenant(call.owner), scope.deadline_us());
   auto work = with_.db.compute(of_owner, [&] {
     const auto views = (*reader)->views_to_search();
-    return call.topic == shard_topic::rows ? scatter::answer(views, call.body) : with_.qdrant(views, call.body);
+    const auto bytes_max = call.reply_bytes_max == 0 ? answer_bytes_max : std::min<std::size_t>(call.reply_bytes_max, answer_bytes_max);
+    return call.topic == shard_topic::rows ? scatter::answer(views, call.body, bytes_max) : with_.qdrant(views, call.body, bytes_max);
   });
   co_return co_await std::move(work);
 }

@@ -19,7 +19,7 @@ class shard_host {
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
   /// For `shard_topic::qdrant`.
-  using front_end = std::function<result<std::string>(shard_view::views shards, std::string_view question)>;
+  using front_end = std::function<result<std::string>(shard_view::views shards, std::string_view question, std::size_t bytes_max)>;
   struct parts {
     node_services& node;
     database& db;

@@ -37,8 +37,28 @@ class shard_lines::request_line final : public shard_line {
       call.body = std::move(text);
       call.age_ms = *age_ms;
     }
-    auto asking = [&to = lines_.calls_, calls = std::move(calls), until_us = scope_.deadline_us()]() mutable { return to.call_all(std::move(calls), until_us); };
-    auto all = lines_.wait_for(std::move(asking), questions.size());
+    // The shards share an allowance. Those that need more are asked again, once a larger one is reserved (ADR 0067).
+    replies all(calls.size(), failure(ec::payload_too_large));
+    std::size_t received = 0;
+    constexpr std::size_t allowances[] = {16u << 20, 96u << 20, 256u << 20};
+    for (const auto allowance : allowances) {
+      std::vector<std::size_t> open;
+      for (std::size_t i = 0; i < all.size(); ++i)
+        if (!all[i] && all[i].error().code == ec::payload_too_large) open.push_back(i);
+      if (open.empty()) break;
+      if (allowance != allowances[0] && scope_.only_reads())
+        if (const auto room = scope_.reserve_answer(received + allowance); !room) return room.error();
+      std::vector<shard_call> round;
+      for (const auto i : open) round.emplace_back(calls[i]).reply_bytes_max = allowance / open.size();
+      auto asking = [&to = lines_.calls_, round = std::move(round), until_us = scope_.deadline_us()]() mutable { return to.call_all(std::move(round), until_us); };
+      auto answered = lines_.wait_for(std::move(asking), open.size());
+      for (std::size_t n = 0; n < open.size(); ++n) {
+        if (answered[n]) received += answered[n]->body.size();
+        all[open[n]] = std::move(answered[n]);
+      }
+    }
+    if (scope_.only_reads())
+      if (const auto room = scope_.reserve_answer(received); !room) return room.error();
     for (const auto& one : all)
       if (one && one->staleness_ms) scope_.saw_staleness(*one->staleness_ms);
     return bodies_of(all);

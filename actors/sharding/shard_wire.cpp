@@ -19,7 +19,7 @@ std::string encode_call(const shard_call& c, std::int64_t time_ms) {
   byte_writer w(out);
   for (const auto byte : {version, static_cast<std::uint8_t>(c.what), static_cast<std::uint8_t>(c.topic), std::uint8_t{c.copies.all}}) w.fixed(byte);
   for (const auto byte : c.owner.bytes) w.fixed(byte);
-  for (const auto n : {std::uint64_t{c.group.value}, c.shard.value, c.pin, c.copies.copies, c.fingerprint}) w.varint(n);
+  for (const auto n : {std::uint64_t{c.group.value}, c.shard.value, c.pin, c.copies.copies, c.reply_bytes_max != 0 ? c.reply_bytes_max : c.fingerprint}) w.varint(n);
   w.fixed(time_ms);
   write_age(w, c.age_ms);
   w.text(c.request_key);
@@ -37,6 +37,7 @@ result<shard_call> decode_call(std::string_view bytes, std::int64_t& time_ms) {
   for (auto& byte : c.owner.bytes) byte = r.fixed<std::uint8_t>();
   c.group = group_id(static_cast<std::uint32_t>(r.varint()));
   for (auto* n : {&c.shard.value, &c.pin, &c.copies.copies, &c.fingerprint}) *n = r.varint();
+  if (c.what == shard_call::kind::ask) c.reply_bytes_max = c.fingerprint;
   time_ms = r.fixed<std::int64_t>();
   c.age_ms = read_age(r);
   c.request_key = r.text();

@@ -32,6 +32,8 @@ struct shard_call {
   write_concern copies = {};
   std::string request_key = {};
   std::uint64_t fingerprint = 0;
+  /// For the rows of an `ask`; 0: the host's own limit. It travels in the place of `fingerprint`, where release 0.1.0 ignores it.
+  std::uint64_t reply_bytes_max = 0;
 };
 /// `time_ms`: that is left for it.
 std::string encode_call(const shard_call& call, std::int64_t time_ms);

@@ -23,6 +23,11 @@ class graphql_request {
   const std::string& document() const { return document_; }
   const std::string& operation() const { return operation_; }
   json_value variables() const { return variables_; }
+  /// Frees the parsed body.
+  void drop_variables() {
+    variables_ = {};
+    memory_.reset();
+  }
 
  private:
   result<void> take(json_value root);

@@ -6,12 +6,14 @@
 #include "net/graphql_front/served_schema.hpp"
 #include "net/http/error_body.hpp"
 #include "net/rest/front_metrics.hpp"
+#include "net/rest/shapes.hpp"
 
 namespace waggle::rest {
 namespace {
 
-graphql::request_limits limits_of(const graphql_settings& config) {
+graphql::request_limits limits_of(const graphql_settings& config, std::size_t batch_items_max) {
   graphql::request_limits limits;
+  limits.list_objects_max = batch_items_max;
   limits.depth_max = config.depth_max;
   limits.complexity_max = config.complexity_max;
   limits.introspection = config.introspection;
@@ -56,13 +58,15 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
 }
 
 /// False when the answer has no data any more.
-boost::asio::awaitable<bool> resolve(handler_context& c, const graphql::planned_field& field, graphql::answer_writer& out) {
+boost::asio::awaitable<bool> resolve(handler_context& c, const graphql::planned_field& field, bool changes, graphql::answer_writer& out) {
   const auto& resolver = resolver_of(field.definition->name);
   auto call = call_of(c.routes.table(), resolver, field.arguments);
   if (!call) co_return out.add(field, told(c, call.error()));
   auto asked = std::move(*call);
   const auto answer = co_await c.routes.call(c, std::move(asked));
   if (!answer) co_return out.add(field, told(c, answer.error()));
+  if (!changes)  // the route's answer is parsed and copied
+    if (const auto room = c.scope.reserve_answer(out.bytes() + 2 * answer->body.size()); !room) co_return out.add(field, room.error());
   json_parser parser;
   auto found = parser.parse(answer->body);
   if (!found) co_return out.add(field, failure(ec::internal_error));
@@ -76,16 +80,22 @@ answer graphql_route(handler_context& c) {
   c.http().protocol = "graphql";
   const auto type = answer_type(c.http());
   if (!type) co_return type.error();
-  auto reading = c.db.take_in(c.scope, [&c] { return graphql_request::read(c.http()); });
+  const auto& served = graphql_schema();
+  boost::system::result<graphql::plan, std::vector<graphql::fault>> plan;
+  auto reading = c.db.take_in(c.scope, [&]() -> result<graphql_request> {
+    auto read = graphql_request::read(c.http());
+    if (!read) return read;
+    plan = graphql::make_plan(served.types, {read->document(), read->operation(), read->variables()}, limits_of(config, c.config.limits.batch_items_max));
+    read->drop_variables();
+    return read;
+  });
   const auto asked = co_await std::move(reading);
   auto& counted = c.routes.counted();
   if (!asked) {
     counted.graphql_rejected("request");
     co_return asked.error();
   }
-  const auto& served = graphql_schema();
   const graphql::answer_context context{asked->document(), c.http().correlation_id};
-  const auto plan = graphql::make_plan(served.types, {asked->document(), asked->operation(), asked->variables()}, limits_of(config));
   if (!plan) {
     counted.graphql_rejected("document");
     co_return text_response(graphql::refusal(plan.error(), context), *type == json_media_type ? 200 : 400, *type);
@@ -97,13 +107,15 @@ answer graphql_route(handler_context& c) {
     co_return why;
   }
   graphql::answer_writer out(served.types, served.itself, context);
+  // A mutation has happened when its answer is written, so it is never told to retry.
+  out.set_budget([&c, changes](std::size_t bytes) { return changes ? answer_fits(bytes) : answer_fits(c.scope, bytes); });
   bool may = true;
   if (changes) may = co_await may_do_all(c, *plan, out);
   if (may) {
     const auto& root = *served.types.root(plan->kind);
     for (const auto& field : plan->fields) {
       if (out.add_known(field, root)) continue;
-      const bool goes_on = co_await resolve(c, field, out);
+      const bool goes_on = co_await resolve(c, field, changes, out);
       if (!goes_on) break;
     }
   }

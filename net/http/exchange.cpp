@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "auth/principal.hpp"
 #include "base/log.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/target.hpp"
@@ -67,7 +68,7 @@ auto exchange::check_address() -> outcome {
   if (admits(site.ip, client)) return outcome::ready;
   home_->ip_denied.add(1);
   log_event(log_level::debug, "http", "address denied",
-            {{"client", request_.client_address}, {"peer", request_.peer.to_string()}, {"path", request_.raw_path},
+            {{"client", request_.client_address}, {"peer", request_.peer.to_string()}, {"path", without_key(request_.raw_path)},
              {"correlation_id", request_.correlation_id}});
   return refuse(failure(ec::ip_denied));
 }
@@ -173,7 +174,7 @@ void exchange::leave_streams() {
 
 http_response exchange::fault(std::string_view what) {
   log_event(log_level::error, "http", "a request handler failed",
-            {{"what", what}, {"correlation_id", request_.correlation_id}, {"path", request_.raw_path}});
+            {{"what", what}, {"correlation_id", request_.correlation_id}, {"path", without_key(request_.raw_path)}});
   return error_response(failure(ec::internal_error), request_.correlation_id);
 }
 

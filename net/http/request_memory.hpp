@@ -23,7 +23,7 @@ class request_memory {
   virtual boost::asio::awaitable<result<void>> reserve_body(std::size_t bytes, std::size_t expected) = 0;
   virtual boost::asio::awaitable<result<void>> reserve_decoding(std::size_t bytes) = 0;
   virtual boost::asio::awaitable<result<void>> reserve_forwarding(std::size_t bytes) = 0;
-  /// For building a response of `bytes`. It never shrinks and never waits. 429, or 413 if it can never fit.
+  /// Twice `bytes`, for building a response. It never shrinks and never waits. 429, or 413 if it can never fit.
   virtual result<void> reserve_answer(std::size_t bytes) = 0;
 
   /// The handler is done: only the body and a response of this size stay reserved.

@@ -24,7 +24,7 @@ answer listed(handler_context& c, const open_collection& in, std::vector<std::st
   w.begin_array();
   const point_sink write = [&](const point_record& found) {
     write_record(w, row_of(found.data, found.seq), in, show);
-    return out.size() <= answer_bytes_max ? result<void>() : too_large();
+    return out.size() <= answer_bytes_max ? c.scope.reserve_answer(out.size()) : result<void>(too_large());
   };
   if (const auto read = co_await ops::retrieve(c, in, ids, write); !read) co_return read.error();
   w.end_array();
@@ -51,7 +51,7 @@ result<page> read_page(const json_value& body, const open_collection& in) {
 }
 
 /// Where the next page begins is told: a page by id ends early rather than be too large. One by a value of the payload has no next one.
-result<std::string> write_page(const scored_points& rows, const page& p, const open_collection& in) {
+result<std::string> write_page(call_context& scope, const scored_points& rows, const page& p, const open_collection& in) {
   std::string out;
   json_writer w(out);
   w.begin_object().key("points").begin_array();
@@ -59,6 +59,7 @@ result<std::string> write_page(const scored_points& rows, const page& p, const o
   while (shown < std::min(p.limit, rows.size()) && out.size() < answer_bytes_max) {
     const auto& one = rows[shown++];
     write_record(w, one.row, in, p.show, one.order_value);
+    if (const auto room = scope.reserve_answer(std::min(out.size(), answer_bytes_max)); !room) return room.error();
   }
   if (p.order && out.size() >= answer_bytes_max) return too_large();
   w.end_array().key("next_page_offset");
@@ -140,8 +141,13 @@ answer scroll(handler_context& c) {
   if (!in) co_return in.error();
   auto asked = read_page(body->root(), *in);
   if (!asked) co_return asked.error();
-  const encoder<scored_points> encode = [&](const scored_points& rows) { return write_page(rows, *asked, *in); };
-  const auto text = co_await ops::scroll(c, *in, *asked, encode);
+  const encoder<scored_points> encode = [&](const scored_points& rows) { return write_page(c.scope, rows, *asked, *in); };
+  auto text = co_await ops::scroll(c, *in, *asked, encode);
+  // Remote shards refuse to send too much. The page says where the next begins, so it may be shorter.
+  while (!text && text.error().code == ec::payload_too_large && !asked->order && asked->limit > 1) {
+    asked->limit = (asked->limit + 3) / 4;
+    text = co_await ops::scroll(c, *in, *asked, encode);
+  }
   if (!text) co_return text.error();
   co_return enveloped(c.http(), *text);
 }

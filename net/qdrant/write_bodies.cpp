@@ -65,9 +65,9 @@ result<target> read_target(const handler_context& c, const json_value& body, con
     return t;
   }
   if (!points.is_array()) return failure::validation("points", "must be an array of ids");
+  if (auto fine = fits(c, points.size()); !fine) return fine.error();
   auto ids = rest::read_ids(points, "points");
   if (!ids) return ids.error();
-  if (auto fine = fits(c, ids->size()); !fine) return fine.error();
   t.ids = std::move(*ids);
   return t;
 }

@@ -43,6 +43,9 @@ struct page_request {
   std::string cursor;
   std::optional<std::string_view> filter_json;
   bool with_vectors = true;
+  /// How the client gets its next page, as far as the request shows. That decides where a page may end (ADR 0067).
+  enum class paging : std::uint8_t { unknown, by_offset, by_cursor };
+  paging steps = paging::unknown;
 };
 answer scroll_points(handler_context& c, const std::string& name, page_request request);
 

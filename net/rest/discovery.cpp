@@ -13,8 +13,11 @@ struct si_meta {
   std::vector<std::string> ignored;
 };
 
-result<http_response> answer_si(const std::vector<ops::scored>& list, const si_meta& meta, std::int64_t us, bool query_used) {
+result<http_response> answer_si(call_context& scope, const std::vector<ops::scored>& list, const si_meta& meta, std::int64_t us, bool query_used) {
   std::string out;
+  answer_size size;
+  for (const auto& s : list) size.add_row(s.hit.row.payload.size(), 0);
+  if (auto room = size.reserve(scope, out); !room) return room.error();
   json_writer w(out);
   w.begin_object().key("results").begin_array();
   json_parser parser;
@@ -27,7 +30,7 @@ result<http_response> answer_si(const std::vector<ops::scored>& list, const si_m
     w.member_raw("metadata", payload).member("collection", s.collection);
     if (query_used) w.member("query_used", s.query_used);
     w.end_object();
-    if (auto fits = answer_fits(out.size()); !fits) return fits.error();
+    if (auto fits = answer_fits(scope, out.size()); !fits) return fits.error();
   }
   w.end_array().member("total_results", list.size()).member("duration_ms", static_cast<double>(us) / 1000);
   w.member_raw("metadata", meta.metadata).key("tool_metadata").begin_object().key("ignored_options").begin_array();
@@ -75,7 +78,7 @@ answer multi_collection_search(handler_context& c) {
   if (!all) co_return all.error();
   si_meta meta;
   meta.metadata = "{\"collections_searched\":" + std::to_string(names->size()) + "}";
-  co_return answer_si(*all, meta, watch.us(), false);
+  co_return answer_si(c.scope, *all, meta, watch.us(), false);
 }
 
 answer intelligent_search(handler_context& c) {
@@ -114,7 +117,7 @@ answer intelligent_search(handler_context& c) {
     w.end_array();
   }
   w.end_object();
-  co_return answer_si(found->hits, meta, watch.us(), true);
+  co_return answer_si(c.scope, found->hits, meta, watch.us(), true);
 }
 
 answer semantic_search(handler_context& c) {
@@ -134,7 +137,7 @@ answer semantic_search(handler_context& c) {
   const json_value no_context;
   const auto found = co_await ops::search_in_context(c, request, no_context, 0);
   if (!found) co_return found.error();
-  co_return answer_si(*found, meta, watch.us(), false);
+  co_return answer_si(c.scope, *found, meta, watch.us(), false);
 }
 
 answer contextual_search(handler_context& c) {
@@ -159,7 +162,7 @@ answer contextual_search(handler_context& c) {
   ops::ranked_search request{{*name}, query, std::move(options), max_results};
   const auto found = co_await ops::search_in_context(c, request, context, weight);
   if (!found) co_return found.error();
-  co_return answer_si(*found, meta, watch.us(), false);
+  co_return answer_si(c.scope, *found, meta, watch.us(), false);
 }
 
 }  // namespace waggle::rest

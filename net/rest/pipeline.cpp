@@ -6,6 +6,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/cluster/membership.hpp"
 #include "actors/protocol/write_concern.hpp"
+#include "actors/runtime/handler_ticket.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
@@ -13,6 +14,7 @@
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
 #include "net/peers/request_forwarder.hpp"
+#include "net/rest/response_compression.hpp"
 #include "net/rest/route_place.hpp"
 #include "net/rest/route_shapes.hpp"
 #include "storage/apply/annex.hpp"
@@ -127,6 +129,10 @@ boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
   }
   count(match, request, response.status, outcome);
   tell_hub(request, match, response.status, outcome);
+  if (const auto coding = large_response_coding(request, response); coding != body_coding::identity) {
+    const auto owner = outcome.who ? outcome.who->tenant.value_or(tenant_id()) : tenant_id();
+    co_await compress_response(db_.rt(), owner, coding, response);
+  }
   if (audited && !first) {
     if (request.stream && !thrown) request.stream->answer(response);  // nobody waits for this record
     audit_->record_later(*audited);
@@ -187,15 +193,16 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
   auto answer = co_await answer_as(std::move(as), request, match, outcome);
   if (!answer) co_return refuse(answer.error(), request, match, outcome);
   // Responses that nobody reads must not pile up. A write has happened by now, so its response is always sent.
+  // Building a response takes twice its size, and this one is built.
   if (match.found && match.found->permission == 'R')
-    if (const auto room = request.memory->reserve_answer(answer->body.size()); !room) co_return refuse(room.error(), request, match, outcome);
+    if (const auto room = request.memory->reserve_answer(answer->body.size() / 2); !room) co_return refuse(room.error(), request, match, outcome);
   if (!outcome.elsewhere) tell_tenant(outcome, *answer);
   co_return std::move(*answer);
 }
 
 /// `shown`: whose credential it is, also when it may not come in from its address.
 boost::asio::awaitable<result<principal_ptr>> pipeline::identify(http_request& request, principal_ptr& shown) const {
-  if (door_.mandatory()) shown = scrape_token_.owner_of(request);
+  if (door_.mandatory()) shown = scrape_token_.owner_of(request, door_);
   if (!shown) {
     auto who = co_await door_.identify(request);
     if (!who) co_return who;
@@ -264,6 +271,10 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   }
   if (audit_ && audit_->must_refuse(*match.found)) co_return failure(ec::audit_unavailable);
   const auto key = request.header("X-Waggle-Request-Id");
+  if (key)
+    for (const auto& header : request.headers)
+      if (equals_ignoring_case(header.name, "X-Waggle-Request-Id") && header.value != *key)
+        co_return failure::validation("X-Waggle-Request-Id", "is given twice, with different values");
   if (key && !is_header_id(*key, limits::correlation_id_bytes_max))
     co_return failure::validation("X-Waggle-Request-Id", "must be 1 to 128 visible ASCII characters");
   const auto access = admission_.access_of(*who, match.found->permission, match.found->function);
@@ -313,7 +324,11 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (const auto room = co_await request.memory->reserve_decoding(needed); !room) co_return room.error();
   }
   handler_context context{{scope, db_, config_, std::move(who), admission_}, scope, *this};
-  co_return co_await run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome);
+  auto running = run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome);
+  if (may_stream(*match.found)) co_return co_await std::move(running);
+  const handler_ticket ticket(db_.rt(), tenant, match.found->function, outcome.body_bytes);
+  auto scheduled = ticket.run(std::move(running));
+  co_return co_await std::move(scheduled);
 }
 
 result<write_concern> pipeline::copies_wanted(const route& to, const http_request& request, const tenant_id& about) const {

@@ -21,7 +21,8 @@ class request_budget::reservation final : public request_memory {
   reservation(request_budget& budget, const http_request& request)
       : budget_(budget),
         deadline_us_(request.deadline_steady_us),
-        wait_left_us_(std::min<std::int64_t>(memory_wait_ms_max * 1000, (deadline_us_ - request.arrived_steady_us) / 2)),
+        wait_left_us_(
+            std::min<std::int64_t>(memory_wait_ms_max * 1000, (deadline_us_ - request.arrived_steady_us) / 2)),
         input_(budget.node_, memory_use::requests),
         output_(budget.node_, memory_use::responses) {
     owner_.bytes.fill(0xff);
@@ -52,8 +53,9 @@ class request_budget::reservation final : public request_memory {
     if (bytes <= free_bytes || needed <= before) return {};
     constexpr std::uint64_t always_possible = 256U << 20;
     if (needed > std::max(budget_.node_.limit(), always_possible))
-      return failure(ec::payload_too_large,
-                     "The answer needs more than the node's memory budget (tenancy.memory_budget_mb); ask for fewer points");
+      return failure(
+          ec::payload_too_large,
+          "The answer needs more than the node's memory budget (tenancy.memory_budget_mb); ask for fewer points");
     if (!budget_.response_.pool.try_grow(response_, owner_, needed, needed)) return refuse(budget_.response_);
     if (output_.try_resize(needed)) return {};
     set(budget_.response_, response_, before);
@@ -102,7 +104,8 @@ class request_budget::reservation final : public request_memory {
     const auto began_us = system_clock().steady_us();
     const auto until_us = std::min(began_us + wait_left_us_, deadline_us_);
     while (!granted && system_clock().steady_us() < until_us) {
-      auto waiting = in.released.wait([&] { return try_reserve(in, held, bytes, expected); }, wait_time(memory_retry_us));
+      auto waiting =
+          in.released.wait([&] { return try_reserve(in, held, bytes, expected); }, wait_time(memory_retry_us));
       granted = co_await std::move(waiting);
     }
     wait_left_us_ -= system_clock().steady_us() - began_us;
@@ -123,8 +126,9 @@ class request_budget::reservation final : public request_memory {
 request_budget::stage::stage(std::string_view label, std::size_t capacity, metric_registry& metrics)
     : name(label),
       pool(std::max(capacity, stage_bytes_min)),
-      refused(metrics.family(metric_kind::counter, "waggle_http_memory_refusals_total",
-                             "Requests refused because their tenant's share of the bytes in flight was used", {"stage"})
+      refused(metrics
+                  .family(metric_kind::counter, "waggle_http_memory_refusals_total",
+                          "Requests refused because their tenant's share of the bytes in flight was used", {"stage"})
                   .counter({label})) {}
 
 request_budget::request_budget(memory_budget& node, metric_registry& metrics)

@@ -18,8 +18,8 @@ answer search_vector(handler_context& c, bool named) {
   decoder fields(body->root());
   ops::vector_search request{fields.floats({"vector", "query_vector", "embedding"}), read_search_options(fields, c.config.limits.search_limit_max)};
   if (fields.failed()) co_return fields.fault();
-  const ops::encoder<ops::search_result> encode = [&request, &watch](const ops::search_result& found) {
-    return write_search(found, {.query_type = "vector", .limit = request.options.limit}, request.options.show, watch.us());
+  const ops::encoder<ops::search_result> encode = [&c, &request, &watch](const ops::search_result& found) {
+    return write_search(c.scope, found, {.query_type = "vector", .limit = request.options.limit}, request.options.show, watch.us());
   };
   auto text = co_await ops::search(c, name, request, encode);
   if (!text) co_return text.error();
@@ -43,7 +43,7 @@ answer search_text(handler_context& c) {
   auto searching = ops::search_text(c, c.scope.path_value(0), query, options, model ? &*model : nullptr);
   const auto found = co_await std::move(searching);
   if (!found) co_return found.error();
-  auto text = write_search(*found, {.query_type = "text", .query = query, .limit = options.limit}, options.show, watch.us());
+  auto text = write_search(c.scope, *found, {.query_type = "text", .query = query, .limit = options.limit}, options.show, watch.us());
   if (!text) co_return text.error();
   co_return json_response(std::move(*text));
 }
@@ -57,7 +57,7 @@ answer search_by_arguments(handler_context& c, const std::string& name, json_val
   options = read_result_window(fields, c.config.limits.search_limit_max, {names.limit}, {names.threshold});
   options.show = {.vectors = fields.boolean({names.include_vectors}, names.vectors_by_default), .compact = true};
   if (fields.failed()) co_return fields.fault();
-  const ops::encoder<ops::search_result> encode = [&options](const ops::search_result& found) { return write_search(found, {}, options.show, 0); };
+  const ops::encoder<ops::search_result> encode = [&c, &options](const ops::search_result& found) { return write_search(c.scope, found, {}, options.show, 0); };
   result<std::string> text;
   if (by_vector) {
     text = co_await ops::search(c, name, request, encode);
@@ -80,7 +80,7 @@ answer search_by_file(handler_context& c) {
   const auto options = read_search_options(fields, c.config.limits.search_limit_max);
   if (fields.failed()) co_return fields.fault();
   const ops::encoder<ops::search_result> encode = [&](const ops::search_result& found) {
-    return write_search(found, {.query_type = "file", .query = path, .limit = options.limit}, options.show, watch.us());
+    return write_search(c.scope, found, {.query_type = "file", .query = path, .limit = options.limit}, options.show, watch.us());
   };
   auto text = co_await ops::search_by_file(c, c.scope.path_value(0), path, within_file, options, encode);
   if (!text) co_return text.error();
@@ -123,7 +123,7 @@ answer search_hybrid(handler_context& c) {
     extra.member_raw("query_sparse", body->root()["query_sparse"].to_text());
   }
   extra.member("alpha", q.alpha).member("algorithm", algorithm);
-  auto text = write_search(*found, answer, options.show, watch.us());
+  auto text = write_search(c.scope, *found, answer, options.show, watch.us());
   if (!text) co_return text.error();
   co_return json_response(std::move(*text));
 }
@@ -141,10 +141,11 @@ ops::batch_query read_batch_query(json_value element, std::size_t limit_max) {
   return q;
 }
 
-std::string write_explain(const ops::search_result& found, std::size_t limit) {
+result<std::string> write_explain(call_context& scope, const ops::search_result& found, std::size_t limit) {
   const auto ms = [](std::int64_t us) { return static_cast<double>(us) / 1000; };
   const auto& t = found.hits.explain;
   std::string out;
+  if (const auto room = size_of_hits(found.hits, {.vectors = false, .compact = true}).reserve(scope, out); !room) return room.error();
   json_writer w(out);
   w.begin_object().member("collection", found.config().name).member("k", limit).key("results").begin_array();
   for (const auto& hit : found.hits.hits) {
@@ -202,7 +203,7 @@ answer batch_search(handler_context& c) {
       else
         w.key("query").null();
       w.key("results");
-      if (auto fits = write_hits(rows, w, *hits, q.options.show, q.vector && config.measure == metric::euclidean); !fits) return fits;
+      if (auto fits = write_hits(c.scope, rows, w, *hits, q.options.show, q.vector && config.measure == metric::euclidean); !fits) return fits;
       w.member("total_results", hits->hits.size()).member("limit", q.options.limit).member("collection", *name);
       w.member("query_type", q.vector ? "vector" : "text");
     } else {
@@ -222,6 +223,7 @@ answer batch_search(handler_context& c) {
   o.member("successful_queries", ok).member("failed_queries", errors.size());
   o.member("duration_ms", static_cast<double>(watch.us()) / 1000).key("errors").begin_array();
   for (const auto& e : errors) o.value(e);
+  out.reserve(out.size() + rows.size() + 16);
   o.end_array().member_raw("results", rows).end_object();
   co_return json_response(std::move(out));
 }
@@ -233,7 +235,7 @@ answer explain_search(handler_context& c) {
   ops::vector_search request{fields.floats({"vector"}), read_search_options(fields, c.config.limits.search_limit_max), true};
   if (fields.failed()) co_return fields.fault();
   request.options.show.vectors = false;
-  const ops::encoder<ops::search_result> encode = [&](const ops::search_result& found) { return write_explain(found, request.options.limit); };
+  const ops::encoder<ops::search_result> encode = [&](const ops::search_result& found) { return write_explain(c.scope, found, request.options.limit); };
   auto text = co_await ops::search(c, c.scope.path_value(0), request, encode);
   if (!text) co_return text.error();
   co_return json_response(std::move(*text));

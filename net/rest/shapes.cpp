@@ -33,7 +33,7 @@ void write_time(json_writer& w, std::string_view name, std::int64_t unix_ms) {
 }
 
 namespace {
-constexpr std::size_t answer_bytes_max = 256u << 20;
+constexpr std::size_t answer_bytes_max = response_bytes_max;
 
 void write_indexing_status(json_writer& w, const collection_summary& c) {
   const auto documents = c.counters.documents;
@@ -147,7 +147,30 @@ result<void> answer_fits(std::size_t bytes) {
   return failure(ec::payload_too_large, "The answer would be larger than 256 MiB; ask for fewer points, or less of them");
 }
 
-result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances) {
+result<void> answer_fits(call_context& scope, std::size_t bytes) {
+  if (auto fits = answer_fits(bytes); !fits) return fits;
+  return scope.reserve_answer(bytes);
+}
+
+result<void> answer_size::reserve(call_context& scope, std::string& out) const {
+  if (auto fits = answer_fits(out.size() + least); !fits) return fits;
+  const auto bytes = out.size() + likely + 256;
+  if (auto room = scope.reserve_answer(std::min(bytes, answer_bytes_max)); !room) return room;
+  // The row that passes the limit must not make the string grow, which would copy it.
+  out.reserve(std::min(bytes, answer_bytes_max + answer_bytes_max / 16));
+  return {};
+}
+
+answer_size size_of_hits(const search_hits& hits, const ops::result_options& show) {
+  const std::size_t copies = show.compact ? 1 : 2;
+  answer_size size;
+  for (const auto& hit : hits.hits)
+    size.add_row(hit.row.id.size() + (show.metadata ? copies * hit.row.payload.size() : 0), show.vectors ? copies * hit.row.vector.size() : 0);
+  return size;
+}
+
+result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances) {
+  if (auto room = size_of_hits(hits, show).reserve(scope, written); !room) return room;
   w.begin_array();
   for (const auto& hit : hits.hits) {
     write_result(w, hit, show, distances);
@@ -157,15 +180,13 @@ result<void> write_hits(const std::string& written, json_writer& w, const search
   return {};
 }
 
-result<std::string> write_search(const ops::search_result& found, const search_answer& a, const ops::result_options& show, std::int64_t duration_us) {
+result<std::string> write_search(call_context& scope, const ops::search_result& found, const search_answer& a, const ops::result_options& show, std::int64_t duration_us) {
   const auto& hits = found.hits;
   std::string out;
-  const std::size_t vector_bytes = show.vectors && !hits.hits.empty() ? hits.hits.front().row.vector.size() * 26 : 0;
-  out.reserve(std::min(answer_bytes_max, 256 + hits.hits.size() * (96 + vector_bytes)));
   json_writer w(out);
   w.begin_object().key("results");
   const bool distances = found.config().measure == metric::euclidean && (a.query_type == "vector" || a.query_type == "file");
-  if (auto fits = write_hits(out, w, hits, show, distances); !fits) return fits.error();
+  if (auto fits = write_hits(scope, out, w, hits, show, distances); !fits) return fits.error();
   w.member("total", hits.hits.size()).member("total_results", hits.hits.size()).member("limit", a.limit);
   w.member("collection", found.config().name).member("query_type", a.query_type);
   if (!a.query.empty()) w.member("query", a.query);

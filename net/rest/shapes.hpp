@@ -34,12 +34,28 @@ struct search_answer {
   std::size_t limit = 0;
   std::string extra;       ///< further members, already JSON, without braces
 };
-/// PAYLOAD_TOO_LARGE once so many bytes of an answer are written: 256 MiB.
+inline constexpr std::size_t response_bytes_max = 256u << 20;
+/// PAYLOAD_TOO_LARGE beyond `response_bytes_max`.
 result<void> answer_fits(std::size_t bytes);
+/// The same, and reserves the memory.
+result<void> answer_fits(call_context& scope, std::size_t bytes);
+
+/// The size of rows as JSON, before they are written. A number's length is not known, so there are two figures.
+struct answer_size {
+  std::size_t least = 0, likely = 0;
+  void add_row(std::size_t text_bytes, std::size_t numbers) {
+    least += text_bytes + 2 * numbers;
+    likely += text_bytes + 13 * numbers + 160;
+  }
+  /// Makes room for the rows at the end of `out`. Errors: as `answer_fits`.
+  result<void> reserve(call_context& scope, std::string& out) const;
+};
+answer_size size_of_hits(const search_hits& hits, const ops::result_options& show);
+
 /// Errors: as `answer_fits`.
-result<std::string> write_search(const ops::search_result& found, const search_answer& answer, const ops::result_options& show, std::int64_t duration_us);
+result<std::string> write_search(call_context& scope, const ops::search_result& found, const search_answer& answer, const ops::result_options& show, std::int64_t duration_us);
 /// `distances`: also the distance, for hits of a Euclidean vector search. `written` is what `w` writes to. Errors: as `answer_fits`.
-result<void> write_hits(const std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances);
+result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances);
 
 /// BR. `done_member`: inserted, updated or deleted. `id_member` names each item's id.
 std::string write_batch(const ops::batch_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,

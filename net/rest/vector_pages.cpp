@@ -48,6 +48,40 @@ void write_without_vector(json_writer& w, const point_record& p) {
   w.member_raw("payload", p.data.payload.empty() ? std::string_view("{}") : p.data.payload).member("version", p.seq.value).end_object();
 }
 
+constexpr std::size_t cursor_page_bytes_max = 16u << 20;  ///< of stored points
+
+failure page_too_large() {
+  return failure(ec::payload_too_large, "The page would be larger than 256 MiB; lower `limit`, or page by `cursor` instead of `offset`");
+}
+
+answer_size size_of_page(const point_page& page, bool with_vectors) {
+  answer_size size;
+  for (const auto& p : page.points) {
+    const auto& data = p.data;
+    size.add_row(data.id.str().size() + (with_vectors ? 2 : 1) * data.payload.size(), with_vectors ? 2 * (data.vector.size() + data.sparse.values.size()) : 0);
+  }
+  return size;
+}
+
+/// A page's size is known only once it is read, so a large one is read again after more memory has been reserved.
+ops::reply<point_page> read_bounded_page(handler_context& c, const collection_reader& reader, const std::optional<filter>& accept,
+                                         const page_request& request, std::size_t limit, std::size_t skipped, const std::string& after) {
+  const bool by_cursor = request.steps == page_request::paging::by_cursor;
+  const auto bytes_max = by_cursor ? cursor_page_bytes_max : response_bytes_max / (request.with_vectors ? 2 : 1);
+  for (auto bytes = cursor_page_bytes_max;;) {
+    auto page = co_await ops::list_points(c, reader, accept, limit, skipped, after, bytes);
+    if (!page && page.error().code == ec::payload_too_large && by_cursor && limit > 1) {
+      limit = (limit + 3) / 4;  // remote shards refuse to send so much
+      continue;
+    }
+    if (!page || page->points.size() == limit || page->next_cursor.empty()) co_return page;
+    if (bytes == bytes_max && request.steps == page_request::paging::by_offset) co_return page_too_large();
+    if (bytes == bytes_max) co_return page;
+    bytes = std::min(4 * bytes, bytes_max);
+    if (const auto room = c.scope.reserve_answer(bytes / 2); !room) co_return room.error();
+  }
+}
+
 }  // namespace
 
 answer list_vectors(handler_context& c) {
@@ -57,6 +91,8 @@ answer list_vectors(handler_context& c) {
   if (!offset) co_return offset.error();
   const auto& http = c.http();
   page_request request{*asked, *offset, std::string(http.parameter("cursor").value_or("")), http.parameter("filter"), http.parameter("include_vectors") != "false"};
+  if (http.parameter("cursor")) request.steps = page_request::paging::by_cursor;
+  if (http.parameter("offset") && request.cursor.empty()) request.steps = page_request::paging::by_offset;
   co_return co_await scroll_points(c, c.scope.path_value(0), std::move(request));
 }
 
@@ -74,20 +110,30 @@ answer scroll_points(handler_context& c, const std::string& name, page_request r
   if (!record.notes.empty()) accept = filter_of(request.filter_json, record.notes).value();
   const auto after = id_of(record, request.cursor);
   if (!after) co_return after.error();
-  const auto page = co_await ops::list_points(c, **reader, *accept, limit, skipped, *after);
+  auto page = co_await read_bounded_page(c, **reader, *accept, request, limit, skipped, *after);
   if (!page) co_return page.error();
   std::string out;
+  auto size = size_of_page(*page, request.with_vectors);
+  size.least = 0;  // the loop decides between a shorter page and a refusal
+  if (const auto room = size.reserve(c.scope, out); !room) co_return room.error();
   json_writer w(out);
   w.begin_object().key("vectors").begin_array();
-  for (const auto& p : page->points) {
+  std::size_t shown = 0;
+  for (; shown < page->points.size() && out.size() < response_bytes_max; ++shown) {
+    const auto& p = page->points[shown];
     if (request.with_vectors)
       write_vector(w, p, record.config.name);
     else
       write_without_vector(w, p);
   }
+  if (shown < page->points.size()) {
+    // A client that adds `limit` to its offset would miss the rest.
+    if (request.steps == page_request::paging::by_offset) co_return page_too_large();
+    page->next_cursor = page->points[shown - 1].data.id.str();
+  }
   w.end_array().member("total", page->total).member("limit", limit).member("offset", request.offset);
   if (!page->next_cursor.empty()) w.member("next_cursor", cursor_of(record, page->next_cursor));
-  w.member("message", std::to_string(page->points.size()) + " of " + std::to_string(page->total) + " vectors");
+  w.member("message", std::to_string(shown) + " of " + std::to_string(page->total) + " vectors");
   w.end_object();
   co_return json_response(std::move(out));
 }

@@ -10,7 +10,7 @@ std::int64_t read_expiry(decoder& fields) {
   return static_cast<std::int64_t>(fields.optional_integer({"expires_at"}, 1, expires_ms_max).value_or(0));
 }
 
-result<point> read_point(const json_value& json, std::size_t payload_bytes_max) {
+result<point> read_point(const json_value& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max) {
   end_slice_if_over();
   decoder d(json);
   point p;
@@ -20,7 +20,10 @@ result<point> read_point(const json_value& json, std::size_t payload_bytes_max) 
     p.id = point_id::trusted(new_uuid_v4(), false);
   p.vector = d.floats({"embedding", "vector", "data"});
   p.payload = d.payload({"payload", "metadata"}, payload_bytes_max);
-  p.sparse = d.sparse({"sparse"});
+  if (const auto sparse = d.member({"sparse"}); sparse["indices"].size() > sparse_entries_max || sparse["values"].size() > sparse_entries_max)
+    d.refuse("sparse", "has more than " + std::to_string(sparse_entries_max) + " entries");
+  else if (sparse.present())
+    p.sparse = d.sparse({"sparse"});
   p.expires_ms = read_expiry(d);
   if (d.failed()) return d.fault();
   return p;

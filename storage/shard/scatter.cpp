@@ -229,7 +229,7 @@ file_figures files(const shard_line& line) {
   return all;
 }
 
-result<std::string> answer(shard_view::views shards, std::string_view text) {
+result<std::string> answer(shard_view::views shards, std::string_view text, std::size_t bytes_max) {
   byte_reader r(text);
   const auto q = read_question(r);
   if (!r.ok() || q.what > asked::files) return failure(ec::bad_request);
@@ -244,11 +244,13 @@ result<std::string> answer(shard_view::views shards, std::string_view text) {
     for (const auto n : {all.runs, all.rows_in_graphs, all.graphs, all.encodings}) w.varint(n);
   } else if (q.what == asked::matching) {
     auto rows = shard_view::matching(shards, &q.accept, q.limit, q.text);
+    if (const auto fit = rows_fit(rows, q.vectors, bytes_max); !fit) return fit.error();
     if (q.vectors) read_vectors(rows);
     for (const auto& one : rows) write_row(w, one.row, q.vectors);
   } else {
     const auto found = search_here(shards, q, r);
     if (!found) return found.error();
+    if (const auto fit = rows_fit(found->hits, q.vectors, bytes_max); !fit) return fit.error();
     write_hits(w, *found, q.vectors);
   }
   return r.done() ? result<std::string>(std::move(out)) : failure(ec::bad_request);

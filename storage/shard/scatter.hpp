@@ -14,8 +14,8 @@ std::size_t count(const shard_line& line, const filter* accept);
 std::vector<found_row> matching(const shard_line& line, const filter* accept, std::size_t limit, std::string_view after_id, bool vectors);
 file_figures files(const shard_line& line);
 
-/// The other end of the line, for `shard_topic::rows`. CPU work. BAD_REQUEST.
-result<std::string> answer(shard_view::views shards, std::string_view question);
+/// The other end of the line, for `shard_topic::rows`. CPU work. BAD_REQUEST; PAYLOAD_TOO_LARGE if the rows take more than `bytes_max`.
+result<std::string> answer(shard_view::views shards, std::string_view question, std::size_t bytes_max = SIZE_MAX);
 
 // For front ends that have questions of their own:
 /// Asks all shards, and calls `take(byte_reader&)` with each answer, all of which it has to read.
@@ -33,6 +33,15 @@ void write_filter(byte_writer& w, const filter* accept);
 filter read_filter(byte_reader& r);
 /// `vector`: with it, which is in memory.
 void write_row(byte_writer& w, const row_fields& row, bool vector);
+/// Weighs rows before `write_row` copies them.
+template <class Found>
+result<void> rows_fit(const std::vector<Found>& rows, bool vectors, std::size_t bytes_max) {
+  std::size_t bytes = 0;
+  for (const auto& one : rows)
+    bytes += one.row.id.size() + one.row.payload.size() + (vectors ? one.row.vector.size_bytes() : 0) + 8 * one.row.sparse.values.size();
+  if (bytes <= bytes_max) return {};
+  return failure(ec::payload_too_large, "A shard's part of the answer is larger than " + std::to_string(bytes_max >> 20) + " MiB; ask for fewer points");
+}
 found_row read_row(byte_reader& r);
 void write_optional(byte_writer& w, const std::optional<float>& value);
 std::optional<float> read_optional(byte_reader& r);

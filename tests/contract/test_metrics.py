@@ -30,6 +30,8 @@ REQUIRED = {
     "waggle_http_requests_total": ("counter", "endpoint method status"),
     "waggle_http_request_duration_seconds": ("histogram", "endpoint"),
     "waggle_http_in_flight": ("gauge", ""),
+    "waggle_http_memory_refusals_total": ("counter", "stage"),
+    "waggle_http_memory_waiting": ("gauge", ""),
     "waggle_connections_open": ("gauge", ""),
     "vectorizer_tenant_requests_total": ("counter", "tenant_id operation"),
     "vectorizer_tenant_storage_bytes": ("gauge", "tenant_id"),

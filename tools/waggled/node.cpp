@@ -10,6 +10,7 @@
 
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "cluster/control/added_groups.hpp"
 #include "net/admin/services.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/identity/hub_authenticator.hpp"
@@ -113,6 +114,7 @@ result<void> node::start() {
       {"node_identity", by(&node::find_company)},
       {"store", by(&node::open_store), by(&node::close_store)},
       {"actors", by(&node::start_actors), by(&node::stop_actors)},
+      {"memory_reclaimer", by(&node::start_reclaimer), [this] { reclaimer_.reset(); }},
       {"peer_listener", by(&node::hear_peers), by(&node::close_peers)},
       {"liveness_listener", by(&node::tell_orchestrator)},
       {"log_replay", by(&node::wait_until_ready)},
@@ -221,20 +223,25 @@ result<void> node::open_store() {
   kv_store::options options;
   options.directory = data_dir / "_node" / "kv";
   options.fsync = config_.durability.fsync;
+  options.block_cache_bytes = std::min<std::size_t>(options.block_cache_bytes, memory_->limit() / 16);
+  options.write_buffer_bytes = std::min<std::size_t>(options.write_buffer_bytes, memory_->limit() / 8);
   const bool apart = config_.tenancy.isolation == "storage";
   groups_ = std::make_unique<group_set>(card_ ? card_->groups : 1, !card_);
-  if (apart && groups_->size() > 1) {
-    failure f(ec::conflict, "hub.tenant_isolation: storage needs a cluster that was founded with cluster.groups: 1; this one has " +
-                                std::to_string(groups_->size()));
-    f.log_text = f.message;
-    return f;
-  }
   if (config_.cluster.enabled && config_.tenancy.isolation == "none")
     log_event(log_level::warn, "tenancy", "hub.tenant_isolation: none has no effect: tenants are kept apart as with collection");
   if (apart) options.tenants_root = data_dir;
   options.open_tenants_max = config_.tenancy.open_stores_max;
   auto kv = kv_store::open(options);
   if (!kv) return held_by_another(kv.error()) ? in_use(config_.data_dir) : kv.error();
+  const auto added = card_ ? read_added_groups(**kv) : result<added_groups>(added_groups());
+  if (!added) return added.error();
+  groups_->add(*added);
+  if (apart && groups_->size() > 1) {
+    failure f(ec::conflict, "hub.tenant_isolation: storage needs a cluster that was founded with cluster.groups: 1; this one has " +
+                                std::to_string(groups_->size()));
+    f.log_text = f.message;
+    return f;
+  }
   if (auto fits = adopt_layout(**kv, group_id{}, apart ? tenant_layout::apart : tenant_layout::together); !fits) return fits;
   kv_ = std::move(*kv);
   return kv_->drop_unused_keys();
@@ -268,6 +275,7 @@ result<void> node::start_actors() {
                                   {.5, .8, .9, .95, .98, .99, .999, 1})](double recall) { cell.observe(recall); },
       runtime_->stop_flag()});
   services_->recall = recall_.get();
+  services_->memory = memory_;
   if (config_.auth.enabled) known_.identities = std::make_unique<identity_book>(local_policy_of(config_));
   services_->idle_hibernate_seconds = config_.tenancy.idle_hibernate_seconds;
   if (card_) {
@@ -277,6 +285,7 @@ result<void> node::start_actors() {
     cluster_->rpc = std::make_unique<peer_lines>(*runtime_, known_.members, card_->member, mode_of(config_), std::move(*tls), metrics_);
     services_->peers = cluster_->rpc.get();
     services_->place = {card_->member, card_->member != 1, config_.cluster.election_timeout_ms, config_.cluster.heartbeat_ms};
+    services_->place.first_voters = [this](group_id id) { return groups_->first_voters(id); };
   }
   known_.moves = std::make_unique<move_book>(*groups_);
   data_->entries = std::make_unique<ledger>(*runtime_, *groups_, clock_);
@@ -288,7 +297,13 @@ result<void> node::start_actors() {
   metering::parts metered{*services_, *data_->entries, *data_->records, *data_->roll, known_.standings, config_, metrics_};
   if (card_) metered.move_epoch = [this](const tenant_id& tenant) { return known_.moves->epoch_of(tenant); };
   data_->usage = std::make_unique<metering>(metered);
-  services_->take_records = [this](const auto& changes) { known_.take(changes); };
+  services_->take_records = [this](const std::vector<record_change>& changes) {
+    if (const auto added = added_groups_in(changes))  // first: the other records may name them
+      groups_->add(*added);
+    else
+      log_event(log_level::error, "cluster", "a replication group cannot start", {{"why", added.error().log_text}});
+    known_.take(changes);
+  };
   services_->take_catalog = [this](const auto& changes) {
     data_->usage->take(changes);
     if (auto* spread = hears_catalog_.load()) spread->take(changes);
@@ -356,7 +371,7 @@ rest::route_table node::routes() {
   table.add(rest::cluster_backup_routes, {tenancy_->cluster_backups.get()});
   if (const auto& control = cluster_->controller)
     table.add(rest::cluster_routes, {state_, roll, &control->members, &control->places, &control->mover, cluster_->comparison.get(),
-                                     static_cast<cluster_roll*>(&roll), &known_.audit_ends});
+                                     static_cast<cluster_roll*>(&roll), &known_.audit_ends, &control->balancer});
   else
     table.add(rest::cluster_routes, {state_, roll});
   table.add(rest::replication_routes, {state_, door, metrics_});
@@ -428,6 +443,7 @@ void node::drain() {
 
 void node::stop_actors() {
   if (data_->usage) data_->usage->ledgers.stop();
+  groups_->stop_adding();
   builds_->stop();
   front_->liveness.reset();
   if (const auto report = runtime_->stop(); report.actors_left > 0)

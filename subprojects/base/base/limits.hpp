@@ -9,6 +9,7 @@ namespace waggle::limits {
 inline constexpr std::size_t collection_name_bytes_max = 255;
 inline constexpr std::size_t point_id_bytes_max = 256;
 inline constexpr std::size_t dimension_max = 65536;
+inline constexpr std::size_t sparse_entries_max = 262144;  ///< of a point
 inline constexpr std::size_t json_depth_max = 64;
 
 // HTTP

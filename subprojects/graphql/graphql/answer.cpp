@@ -81,9 +81,28 @@ void answer_writer::begin(const planned_field& field) {
 }
 
 bool answer_writer::add(const planned_field& field, const json_value& found) {
+  const auto data_before = data_.size(), errors_before = errors_.size();
   begin(field);
-  if (!write(field, field.definition->type, found)) without_data_ = true;
+  const bool written = write(field, field.definition->type, found);
+  if (over_budget_) {
+    const auto why = std::move(*over_budget_);
+    over_budget_.reset();
+    data_.resize(data_before);
+    data_.shrink_to_fit();
+    errors_.resize(errors_before);
+    checked_bytes_ = bytes();
+    return add(field, why);
+  }
+  if (!written) without_data_ = true;
   return !without_data_;
+}
+
+bool answer_writer::within_budget() {
+  constexpr std::size_t step_bytes = 64 * 1024;
+  if (!fits_ || bytes() < checked_bytes_ + step_bytes) return true;
+  checked_bytes_ = bytes();
+  if (const auto fits = fits_(checked_bytes_); !fits) over_budget_ = fits.error();
+  return !over_budget_;
 }
 
 bool answer_writer::add(const planned_field& field, const failure& why) {
@@ -115,11 +134,11 @@ std::string answer_writer::take() {
   std::string out = "{";
   if (!errors_.empty()) out.append(R"("errors":[)").append(errors_).append("],");
   out += R"("data":)";
-  if (without_data_)
-    out += "null";
-  else
-    out.append(data_.empty() ? "{" : data_).append("}");
-  return out + '}';
+  if (without_data_) return out + "null}";
+  if (data_.empty()) data_ += '{';
+  out.reserve(out.size() + data_.size() + 2);
+  out.append(data_).append("}}");
+  return out;
 }
 
 bool answer_writer::refuse(const planned_field& field, const failure& why) {
@@ -131,7 +150,8 @@ bool answer_writer::refuse(const planned_field& field, const failure& why) {
 /// False when there is nothing and nothing may not be here; then it is up to what is around it.
 bool answer_writer::write(const planned_field& field, const type_ref& type, const json_value& found) {
   const auto before = data_.size();
-  if (!found.missing() && write_present(field, type, found)) return true;
+  if (!found.missing() && write_present(field, type, found)) return within_budget();
+  if (over_budget_) return false;
   if (found.missing() && type.required) refuse(field, failure::internal("graphql: no value for " + field.definition->name));
   data_.resize(before);
   if (type.required) return false;

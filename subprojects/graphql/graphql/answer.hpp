@@ -1,6 +1,8 @@
 #pragma once
 // The answer to an operation: of what each field was found to be, the parts that were chosen, in the types that the schema
 // promises (specification §6.4, §7). One request; one thread.
+#include <functional>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -25,6 +27,10 @@ class answer_writer {
  public:
   answer_writer(const schema& types, const introspection& itself, answer_context of) : types_(types), itself_(itself), of_(of) {}
 
+  /// `fits` is asked as the answer grows, with its size. A root field that it refuses becomes that error as a whole.
+  void set_budget(std::function<result<void>(std::size_t)> fits) { fits_ = std::move(fits); }
+  std::size_t bytes() const { return data_.size() + errors_.size(); }
+
   /// The next field of the operation. False: its absence leaves the whole answer without data.
   bool add(const planned_field& field, const json_value& found);
   bool add(const planned_field& field, const failure& why);
@@ -39,12 +45,16 @@ class answer_writer {
   bool write_object(const planned_field& field, json_value found);
   bool write_leaf(const type_definition& type, const json_value& found);
   bool refuse(const planned_field& field, const failure& why);
+  bool within_budget();
   void begin(const planned_field& field);
 
   const schema& types_;
   const introspection& itself_;
   const answer_context of_;
   std::string data_, errors_;
+  std::function<result<void>(std::size_t)> fits_;
+  std::size_t checked_bytes_ = 0;
+  std::optional<failure> over_budget_;
   bool without_data_ = false;
   std::vector<std::variant<std::string_view, std::size_t>> path_;
 };

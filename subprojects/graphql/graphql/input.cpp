@@ -254,6 +254,7 @@ read_result input_reader::read(const json_value& json, const type_ref& type, con
     }
     const auto& item_type = type.item.front();
     if (!item_type.is_list() && types_.named(item_type).is_leaf()) return read_leaves(json, item_type, what);
+    if (json.size() > list_objects_max_) return refuse("holds more than " + std::to_string(list_objects_max_) + " items (limits.max_batch)");
     std::vector<input> items;
     for (const auto element : json.as_array()) {
       auto item = read(json_value(element), type.item.front(), what);
@@ -298,8 +299,9 @@ read_result input_reader::read_object(const json_value& json, const type_definit
   return object;
 }
 
-boost::system::result<variable_values, fault> read_variables(const schema& types, const operation& of, const json_value& sent) {
-  const input_reader reader(types);
+boost::system::result<variable_values, fault> read_variables(const schema& types, const operation& of, const json_value& sent, std::size_t list_objects_max) {
+  input_reader reader(types);
+  reader.limit_lists(list_objects_max);
   variable_values known;
   for (const auto& wanted : of.variables) {
     const auto json = sent[wanted.name];

@@ -37,6 +37,7 @@ struct variable_use {
 class input_reader {
  public:
   explicit input_reader(const schema& types) : types_(types) {}
+  void limit_lists(std::size_t objects_max) { list_objects_max_ = objects_max; }
   /// Takes every variable for good, and tells of it.
   input_reader(const schema& types, std::function<void(const variable_use&)> on_variable)
       : types_(types), on_variable_(std::move(on_variable)) {}
@@ -64,9 +65,10 @@ class input_reader {
   bool may_copy(const input& value) const;
   const variable_values* variables_ = nullptr;
   mutable std::size_t copies_left_ = 0;
+  std::size_t list_objects_max_ = SIZE_MAX;
 };
 
 /// The operation's variables, from what the client sent beside the document.
-boost::system::result<variable_values, fault> read_variables(const schema& types, const operation& of, const json_value& sent);
+boost::system::result<variable_values, fault> read_variables(const schema& types, const operation& of, const json_value& sent, std::size_t list_objects_max);
 
 }  // namespace waggle::graphql

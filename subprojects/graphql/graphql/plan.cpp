@@ -105,7 +105,7 @@ boost::system::result<plan, std::vector<fault>> make_plan(const schema& types, c
   const auto chosen = choose(*parsed, request.operation);
   if (!chosen) return refuse(chosen.error());
   const auto& operation = **chosen;
-  const auto variables = read_variables(types, operation, request.variables);
+  const auto variables = read_variables(types, operation, request.variables, limits.list_objects_max);
   if (!variables) return refuse(variables.error());
   if (auto fine = check_cost(types, *parsed, operation, &*variables, limits); !fine) return refuse(fine.error());
   auto fields = planner(types, *parsed, *variables).fields({&operation.selections}, *types.root(operation.kind));

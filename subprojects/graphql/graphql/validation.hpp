@@ -15,6 +15,7 @@ struct request_limits {
   std::size_t root_fields_max = 20;
   std::size_t directives_max = 50;
   std::size_t definitions_max = 100;
+  std::size_t list_objects_max = 10'000;  ///< in one list of a variable
   bool introspection = true;
 };
 

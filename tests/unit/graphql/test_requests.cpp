@@ -67,6 +67,25 @@ constexpr std::string_view maja =
 
 }  // namespace
 
+TEST_CASE("a root field beyond the budget is one error, and the others are answered") {
+  const introspection itself(types());
+  const std::string_view text = "{a: bee(id: 1) {x: name y: name z: name} b: bee(id: 1) {id}}";
+  const auto made = planned(text);
+  REQUIRE(made.has_value());
+  json_parser parser;
+  const auto found = parser.parse(R"({"id":"m","name":")" + std::string(100'000, 'n') + "\"}");
+  answer_writer writer(types(), itself, {text, "r1"});
+  writer.set_budget([](std::size_t bytes) -> result<void> {
+    if (bytes > 150'000) return failure(ec::payload_too_large);
+    return {};
+  });
+  for (const auto& field : made->fields) CHECK(writer.add(field, *found));
+  const auto out = writer.take();
+  CHECK(out.ends_with(R"("data":{"a":null,"b":{"id":"m"}}})"));
+  CHECK(out.find(R"("path":["a"],"extensions":{"code":"PAYLOAD_TOO_LARGE")") != out.npos);
+  CHECK((*parser.parse(out))["errors"].size() == 1);
+}
+
 TEST_CASE("arguments: literals, variables and defaults come to the same") {
   CHECK(arguments("{bee(id: 7) {id}}") == R"({"id":"7","age":3})");
   CHECK(arguments("query($i: ID!) {bee(id: $i, age: null) {id}}", R"({"i":7})") == R"({"id":"7","age":null})");

@@ -418,3 +418,21 @@ TEST_CASE("response head: any status, dates, no header injection") {
   CHECK(has(out, "\r\nContent-Length: 5\r\n"));
   CHECK(out.ends_with("\r\n\r\n"));
 }
+
+TEST_CASE("decompression pauses near the given size, and a large body's memory goes with it") {
+  const std::string text(8 << 20, 'a');
+  const auto bytes = post("/x", gzip(text), {"Content-Encoding: gzip"});
+  http_request request;
+  request_reader reader(read_limits{});
+  reader.start(request);
+  std::string_view rest = bytes;
+  rest.remove_prefix(reader.feed(rest));
+  for (std::size_t pause_at = 1 << 20; pause_at <= text.size(); pause_at += 1 << 20) {
+    rest.remove_prefix(reader.feed(rest, pause_at));
+    CHECK(request.body.size() <= pause_at + 128 * 1024);
+  }
+  CHECK(reader.state() == read_state::complete);
+  CHECK((request.body == text));
+  reader.start(request);
+  CHECK(request.body.capacity() < 1024);
+}

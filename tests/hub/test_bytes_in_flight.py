@@ -1,0 +1,81 @@
+"""A tenant's bodies wait for its share of memory and then get 429, while other tenants are served."""
+
+import concurrent.futures
+import gzip
+import http.client
+import re
+import time
+
+import pytest
+
+from mock_hub import bearer
+
+MIB = 1 << 20
+SEARCH = "/collections/c/search"
+IMPATIENT = {"X-Request-Timeout-Ms": "1000"}
+
+
+def search_body(mib):
+    return b'{"vector": [1, 2]}'.ljust(mib * MIB)
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 20
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def metric(world, series):
+    return float(re.search(rf"^{re.escape(series)} (\S+)$", world.service().get("/metrics").text, re.M)[1])
+
+
+@pytest.fixture
+def world(start_world):
+    """The pool for bodies has 64 MiB, of which one tenant may hold 42."""
+    world = start_world(**{"tenancy.memory_budget_mb": "256"})
+    for tenant in ("acme", "birch"):
+        world.client(tenant).ok("POST", "/collections", {"name": "c", "dimension": 2})
+    return world
+
+
+def begin_upload(world, mib, sent_bytes):
+    connection = http.client.HTTPConnection("127.0.0.1", world.node.port, timeout=40)
+    headers = {**bearer(world.keys["acme"]), "Content-Length": str(mib * MIB)}
+    connection.request("POST", SEARCH, search_body(mib)[:sent_bytes], headers)
+    return connection
+
+
+def test_a_tenant_beyond_its_share_waits_and_is_refused(world):
+    stalled = [begin_upload(world, 14, 14 * MIB - 1) for _ in range(3)]
+    wait_until(lambda: metric(world, 'waggle_memory_used_bytes{use="requests"}') >= 42 * MIB)
+    acme, body = world.client("acme"), search_body(2)
+    for sent, headers in ((body, {}), (gzip.compress(body), {"Content-Encoding": "gzip"})):
+        refusal = acme.post(SEARCH, sent, headers={**IMPATIENT, **headers})
+        assert (refusal.status, refusal.code, refusal.headers["Retry-After"]) == (429, "CONCURRENCY_LIMIT", "1")
+        assert "tenancy.memory_budget_mb" in refusal.text
+    assert metric(world, 'waggle_http_memory_refusals_total{stage="body"}') == 2
+    acme.ok("POST", SEARCH, {"vector": [1, 2]})
+    world.client("birch").ok("POST", SEARCH, body)
+
+    with concurrent.futures.ThreadPoolExecutor(1) as threads:
+        patient = threads.submit(acme.post, SEARCH, body)
+        wait_until(lambda: metric(world, "waggle_http_memory_waiting") == 1)
+        for connection in stalled:
+            connection.close()
+        assert patient.result().status == 200
+    wait_until(lambda: metric(world, 'waggle_memory_used_bytes{use="requests"}') == 0)
+
+
+def test_slow_senders_hold_only_what_they_have_sent(world):
+    stalled = [begin_upload(world, 14, 100_000) for _ in range(10)]
+    wait_until(lambda: metric(world, 'waggle_memory_used_bytes{use="requests"}') >= 10 * 128 * 1024)
+    for tenant in ("acme", "birch"):
+        world.client(tenant).ok("POST", SEARCH, search_body(2))
+    for connection in stalled:
+        connection.close()
+
+
+@pytest.mark.full
+def test_an_idle_node_accepts_a_body_that_is_larger_than_its_pool(world):
+    world.client("acme").ok("POST", SEARCH, search_body(100))

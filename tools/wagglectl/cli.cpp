@@ -46,6 +46,7 @@ struct command_line {
   std::string shell;
   std::string output = "table";
   CLI::App* status = nullptr;
+  CLI::App* compact = nullptr;
   CLI::App* collections = nullptr;
   CLI::App* list = nullptr;
   CLI::App* create_command = nullptr;
@@ -103,6 +104,7 @@ struct command_line {
     status->add_option("--watch", watch_seconds, "Repeat at this interval until interrupted: seconds, or a duration such as 1m")
         ->transform(as_seconds())->check(CLI::Range(1, 3600));
     add_collections();
+    compact = app.add_subcommand("compact", "Compact the node's store, to free the disk space of deleted and overwritten data");
     add_import();
     add_search();
     doctor_command = app.add_subcommand("doctor", "Check the node and this machine, and suggest fixes");
@@ -411,6 +413,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.backups->parsed()) return line.backups->run(*context);
   if (line.founding->parsed()) return line.founding->run(*context);
   if (line.status->parsed()) return line.watch_seconds > 0 ? watch_status(*context, line.watch_seconds) : run_status(*context);
+  if (line.compact->parsed()) return run_compact(*context);
   if (line.version->parsed()) return run_version(*context);
   if (line.mcp->parsed()) return run_mcp(*context);
   if (line.show->parsed()) return run_collections_show(*context, line.collection);

@@ -86,7 +86,8 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
 /// About what the points take in an answer.
 std::size_t weight_of(const std::vector<scored_point>& points, const open_collection& in, const selection& show) {
   std::size_t bytes = 0;
-  for (const auto& p : points) bytes += (show.payload.any() ? p.row.payload.size() : 0) + (show.vector ? 12 * in.config().dimension : 0);
+  for (const auto& p : points)
+    bytes += (show.payload.any() ? p.row.payload.size() : 0) + (show.vector ? 12 * in.config().dimension : 0);
   return bytes;
 }
 

@@ -16,14 +16,18 @@ void byte_pool::remove(const claim& held) {
   if (owned == 0) by_owner_.erase(held.owner);
 }
 
+bool byte_pool::has_room(const tenant_id& owner, std::size_t bytes) const {
+  const auto found = by_owner_.find(owner);
+  const std::size_t owned = found == by_owner_.end() ? 0 : found->second;
+  return (owned + bytes) * 3 / 2 + (used_ - owned) <= capacity_;
+}
+
 bool byte_pool::try_grow(claim& held, const tenant_id& owner, std::size_t bytes, std::size_t expected) {
   if (bytes <= held.bytes) return true;
   const std::lock_guard guard(lock_);
   remove(held);
-  const auto found = by_owner_.find(owner);
-  const std::size_t owned = found == by_owner_.end() ? 0 : found->second;
-  const bool fits = (owned + expected) * 3 / 2 + (used_ - owned) <= capacity_;
-  if (!fits && !outside_ && is_large(expected)) outside_ = &held;
+  const bool fits = has_room(owner, expected);
+  if (!fits && !outside_ && expected > capacity_ / 4) outside_ = &held;
   const bool granted = fits || outside_ == &held;
   if (granted) held = {owner, bytes};
   add(held);
@@ -34,7 +38,7 @@ void byte_pool::resize(claim& held, const tenant_id& owner, std::size_t bytes) {
   if (bytes == 0 && held.bytes == 0) return;
   const std::lock_guard guard(lock_);
   remove(held);
-  if (outside_ == &held && !is_large(bytes)) outside_ = nullptr;
+  if (outside_ == &held && (bytes == 0 || has_room(owner, bytes))) outside_ = nullptr;
   held = {owner, bytes};
   add(held);
 }

@@ -28,7 +28,7 @@ class byte_pool {
   std::size_t capacity() const { return capacity_; }
 
  private:
-  bool is_large(std::size_t bytes) const { return bytes > capacity_ / 4; }
+  bool has_room(const tenant_id& owner, std::size_t bytes) const;
   void add(const claim& held);
   void remove(const claim& held);
 

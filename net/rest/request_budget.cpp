@@ -44,7 +44,13 @@ class request_budget::reservation final : public request_memory {
     return reserve(budget_.forwarding_, forwarding_, bytes, bytes);
   }
   boost::asio::awaitable<result<void>> reserve_decoding(std::size_t bytes) override {
-    return reserve(budget_.decoding_, decoding_, bytes, bytes);
+    // The default budget leaves a third of the memory free, and a lone request may use most of that too.
+    constexpr std::uint64_t always_possible = 900U << 20;
+    if (bytes > std::max(budget_.node_.limit() / 3 * 4, always_possible))
+      co_return failure(
+          ec::payload_too_large,
+          "The body has too many values for the node's memory budget (tenancy.memory_budget_mb); send smaller batches");
+    co_return co_await reserve(budget_.decoding_, decoding_, bytes, bytes);
   }
 
   result<void> reserve_answer(std::size_t bytes) override {

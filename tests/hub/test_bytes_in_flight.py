@@ -79,3 +79,24 @@ def test_slow_senders_hold_only_what_they_have_sent(world):
 @pytest.mark.full
 def test_an_idle_node_accepts_a_body_that_is_larger_than_its_pool(world):
     world.client("acme").ok("POST", SEARCH, search_body(100))
+    dense = b'{"vector": [' + b"1," * (40 * MIB) + b"1]}"
+    assert world.client("acme").post(SEARCH, dense).code == "PAYLOAD_TOO_LARGE"
+
+
+@pytest.mark.full
+def test_unread_responses_do_not_pile_up(world):
+    for tenant, points in (("acme", 7), ("birch", 1)):
+        for n in range(points):
+            point = {"id": n, "vector": [1, 2], "payload": {"text": "a" * 1_000_000}}
+            world.client(tenant).ok("POST", "/collections/c/points", {"points": [point]})
+    connections = [http.client.HTTPConnection("127.0.0.1", world.node.port, timeout=40) for _ in range(6)]
+    unread = []
+    for connection in connections:
+        connection.request("POST", SEARCH, search_body(0), bearer(world.keys["acme"]))
+        unread.append(connection.getresponse())
+    assert (unread[0].status, unread[-1].status) == (200, 429)
+    world.client("birch").ok("POST", SEARCH, search_body(0))
+    for connection in connections:
+        connection.close()
+    wait_until(lambda: metric(world, 'waggle_memory_used_bytes{use="responses"}') == 0)
+    world.client("acme").ok("POST", SEARCH, search_body(0))

@@ -126,6 +126,7 @@ result<void> node::start() {
       {"routes", by(&node::open_front)},
       children::service("metering", data_->usage),
       children::service("point_expiry", tenancy_->expiry),
+      children::service("disk_reclaim", tenancy_->reclaimer),
       children::service("history_retention", tenancy_->history),
       {"job_runners", resume_migration, [this] { data_->jobs->stop(); }},
       children::service("tenant_lifecycle", tenancy_->keeper),
@@ -318,6 +319,7 @@ result<void> node::start_actors() {
   data_->grants = std::make_unique<tenant_grants>(*runtime_, directory_);
   data_->jobs = std::make_unique<job_supervisor>(*runtime_);
   data_->db = std::make_unique<database>(*services_, directory_, *data_->roll, *embeddings_, config_.backpressure.queue_high_water);
+  tenancy_->reclaimer = std::make_unique<disk_reclaimer>(*services_, *data_->entries);
   tenancy_->expiry = std::make_unique<ended_points>(*services_, *data_->entries, *data_->grants, [this] { return known_.restoring.on(); });
   tenancy_->keeper = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory_, *groups_, *data_->entries, *data_->records, known_.standings, *data_->roll,
                                                                  data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants});
@@ -374,6 +376,7 @@ rest::route_table node::routes() {
                                      static_cast<cluster_roll*>(&roll), &known_.audit_ends, &control->balancer});
   else
     table.add(rest::cluster_routes, {state_, roll});
+  table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_);
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});

@@ -20,23 +20,6 @@ constexpr std::size_t history_minutes_max = 60;
 constexpr std::chrono::milliseconds memory_recheck_interval(20);
 constexpr std::int64_t load_wait_us_max = 5'000'000, write_delay_us_max = 2'000'000, unload_wait_us_max = 250'000;
 
-/// Roughly what the command adds to mutable segments; 0 if it writes no row.
-std::uint64_t added_row_bytes(const write_command& command, std::uint64_t dimension) {
-  const auto vector_bytes = dimension * sizeof(float);
-  std::uint64_t bytes = 0;
-  const auto add_points = [&](const std::vector<point>& written) {
-    for (const auto& one : written) bytes += vector_bytes + one.payload.size() + 2 * sizeof(float) * one.sparse.indices.size();
-  };
-  for (const auto& op : command.ops) {
-    if (const auto* upsert = std::get_if<upsert_points_op>(&op)) add_points(upsert->points);
-    if (const auto* text = std::get_if<replace_text_op>(&op)) add_points(text->points);
-    if (const auto* patch = std::get_if<patch_payloads_op>(&op)) bytes += patch->ids.size() * (vector_bytes + patch->patch.size());
-    if (const auto* copy = std::get_if<copy_points_op>(&op)) bytes += copy->ids.size() * vector_bytes;
-    if (std::holds_alternative<update_point_op>(op)) bytes += vector_bytes;
-  }
-  return bytes;
-}
-
 class collection_state final : public collection_actor::base, public tenanted {
  public:
   collection_state(caf::actor_config& cfg, node_services& node, replication_group_actor group,
@@ -54,11 +37,12 @@ class collection_state final : public collection_actor::base, public tenanted {
         [this](const open_reader& m) { return open(m.who, m.views); },
         [this](const write_points& m) {
           auto promise = make_response_promise<write_reply>();
-          keep_awake(m.who);
+          if (!restoring_ && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op>)) keep_awake(m.who);
           write_within_budget(m.command, promise);
           return promise;
         },
         [this](const hold_points& m) -> result<bool> { return hold(m.ms); },
+        [](const go_on& m) { (*m.with)(); },
         [this](const hold_is_over& m) {
           if (m.number == holds_) hold(0);
         },
@@ -124,7 +108,7 @@ class collection_state final : public collection_actor::base, public tenanted {
 
   caf::typed_response_promise<reader_reply> open(const tenant_context& who, bool views) {
     auto promise = make_response_promise<reader_reply>();
-    if (auto reader = make_reader(); !views || (has_cells() && !reader->is_late() && residency_ != residency::unloading)) {
+    if (auto reader = make_reader(); !views || restoring_ || (has_cells() && !reader->is_late() && residency_ != residency::unloading)) {
       promise.deliver(reader_reply(std::move(reader)));
       return promise;
     }
@@ -208,7 +192,7 @@ class collection_state final : public collection_actor::base, public tenanted {
 
   void reclaim(reclaim_memory::action what) {
     if (what != reclaim_memory::action::unload) return tell_shards(what);
-    if (residency_ != residency::loaded) return;
+    if (residency_ != residency::loaded || restoring_) return;
     enter(residency::unloading, unload_wait_us_max);
     try_unload();
   }
@@ -253,7 +237,7 @@ class collection_state final : public collection_actor::base, public tenanted {
   }
 
   void write_within_budget(const std::shared_ptr<write_command>& command, const write_promise& promise) {
-    const auto bytes = added_row_bytes(*command, record_->config.dimension);
+    const auto bytes = added_row_bytes(command->ops, record_->config.dimension);
     if (admission_of(bytes) == write_admission::admit) return write(command, promise);
     ++node_.memory->delayed_writes;
     delayed_.push_back({command, promise, bytes, node_.time.steady_us() + write_delay_us_max});
@@ -295,7 +279,7 @@ class collection_state final : public collection_actor::base, public tenanted {
   }
 
   void write(const std::shared_ptr<write_command>& command, write_promise promise) {
-    if ((is_held_ || record_->spread) && std::ranges::any_of(command->ops, is_about_points)) {
+    if ((is_held_ || restoring_ || restores_proposed_ > 0 || record_->spread) && std::ranges::any_of(command->ops, is_about_points)) {
       if (!record_->spread) return held_.push_back({command, promise});
       write_outcome elsewhere;
       elsewhere.code = ec::not_ready;
@@ -311,6 +295,9 @@ class collection_state final : public collection_actor::base, public tenanted {
     entry.time_ms = node_.time.unix_ms();
     entry.limits = command->limits;
     const bool growing = grows(command->ops);
+    const bool restores = begins_restore(command->ops);
+    restores_proposed_ += restores;
+    const bool large = command->large && !restores;
     auto split = split_write(std::move(*command), record_->config.shard_count);
     if (split.parts.empty()) {
       promise.deliver(write_reply(write_outcome{}));
@@ -318,16 +305,41 @@ class collection_state final : public collection_actor::base, public tenanted {
     }
     entry.parts = std::move(split.parts);
     ++writing_;
-    auto settle = [this, promise](write_reply reply) mutable {
+    if (large) return encode_on_pool(std::move(entry), growing, std::move(split.places), std::move(promise));
+    propose_entry(std::make_shared<std::string>(encode_entry(entry)), growing, restores, std::move(split.places), std::move(promise));
+  }
+
+  void encode_on_pool(log_entry entry, bool growing, std::vector<std::size_t> order, write_promise promise) {
+    const auto bytes = std::make_shared<std::string>();
+    const auto then = std::make_shared<std::function<void()>>(
+        [this, bytes, growing, places = std::move(order), promise] { propose_entry(bytes, growing, false, places, promise); });
+    auto encode = [self = collection_actor(this), &rt = node_.rt, whole = std::move(entry), bytes, then] {
+      const auto began_ns = cpu_meter::thread_cpu_ns();
+      try {
+        *bytes = encode_entry(whole);
+      } catch (const std::exception&) {
+        bytes->clear();
+      }
+      rt.charge(whole.owner, (cpu_meter::thread_cpu_ns() - began_ns) / 1000);
+      caf::anon_send(self, go_on{then});
+    };
+    if (!node_.rt.submit_long(record_->owner, std::move(encode), long_kind::handler)) (*then)();
+  }
+
+  /// `bytes` is empty if the entry could not be encoded.
+  void propose_entry(std::shared_ptr<std::string> bytes, bool growing, bool restores, std::vector<std::size_t> order, write_promise promise) {
+    auto settle = [this, promise, restores](write_reply reply) mutable {
       --writing_;
+      if (restores && --restores_proposed_ == 0 && !is_held_) hold(0);
       note_count();
       promise.deliver(std::move(reply));
       if (dropped_ && writing_ == 0) quit();
     };
+    if (bytes->empty()) return settle(write_reply(failure(ec::not_ready, "The node is stopping or overloaded; nothing was written")));
     ask_actor<write_outcome>(
-        this, group_, propose{record_->owner, std::make_shared<std::string>(encode_entry(entry)), growing},
+        this, group_, propose{record_->owner, std::move(bytes), growing},
         inner_deadline_ms,
-        [settle, places = std::move(split.places)](write_outcome& outcome) mutable {
+        [settle, places = std::move(order)](write_outcome& outcome) mutable {
           if (outcome.code == ec::ok) restore_order(outcome, places);
           settle(write_reply(std::move(outcome)));
         },
@@ -384,6 +396,7 @@ class collection_state final : public collection_actor::base, public tenanted {
   void changed(const std::shared_ptr<const catalog_change>& news) {
     const auto& change = *news;
     record_ = std::make_shared<const collection_record>(change.record);
+    if (std::exchange(restoring_, !change.dropped && record_->restoring()) && !is_held_) hold(0);
     if (!change.dropped && !record_->spread) {
       for (auto& s : shards_)
         if (s) anon_send(*s, catalog_changed{news});
@@ -441,6 +454,8 @@ class collection_state final : public collection_actor::base, public tenanted {
   bool recheck_due_ = false;
   bool dropped_ = false;
   bool is_held_ = false;
+  bool restoring_ = record_->restoring();  ///< no shard can load, and writes of points are held
+  std::size_t restores_proposed_ = 0;      ///< apply would refuse a write that followed one
   std::uint64_t holds_ = 0;  ///< so far
   std::vector<std::pair<std::shared_ptr<write_command>, write_promise>> held_;  ///< as many as the tenant may have in flight
   std::size_t writing_ = 0;  ///< writes not answered yet

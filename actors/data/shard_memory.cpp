@@ -52,6 +52,24 @@ shard_memory::usage shard_memory::now() const {
   return {unsealed_.bytes(), unsealed_rows_, indexes_.bytes()};
 }
 
+std::uint64_t added_row_bytes(const std::vector<operation>& ops, std::uint64_t dimension) {
+  const auto vector_bytes = dimension * sizeof(float);
+  std::uint64_t bytes = 0;
+  const auto add_points = [&](const std::vector<point>& written) {
+    for (const auto& one : written)
+      bytes += vector_bytes + one.payload.size() + 2 * sizeof(float) * one.sparse.indices.size();
+  };
+  for (const auto& op : ops) {
+    if (const auto* upsert = std::get_if<upsert_points_op>(&op)) add_points(upsert->points);
+    if (const auto* text = std::get_if<replace_text_op>(&op)) add_points(text->points);
+    if (const auto* patch = std::get_if<patch_payloads_op>(&op))
+      bytes += patch->ids.size() * (vector_bytes + patch->patch.size());
+    if (const auto* copy = std::get_if<copy_points_op>(&op)) bytes += copy->ids.size() * vector_bytes;
+    if (std::holds_alternative<update_point_op>(op)) bytes += vector_bytes;
+  }
+  return bytes;
+}
+
 std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted) {
   // The bottom layer has 2m links a row, and the builder has scratch space beside them.
   const std::uint64_t graph = 3 * sizeof(std::uint32_t) * config.hnsw.m;

@@ -43,6 +43,8 @@ class shard_memory {
   std::uint64_t unsealed_rows_ = 0;
 };
 
+/// An estimate of what a write adds to mutable segments; 0 if it writes no row.
+std::uint64_t added_row_bytes(const std::vector<operation>& ops, std::uint64_t dimension);
 /// An estimate of the heap that a segment build takes for each row.
 std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted);
 /// An estimate of the heap that `points` of `bytes` logical bytes take when they are loaded.

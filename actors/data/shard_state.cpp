@@ -139,6 +139,8 @@ class shard_state final : public shard_actor::base, public tenanted {
       loading_failed(shard.status.error());
       return;
     }
+    for (const auto& one : coming_)
+      if (one.delta->reload && one.delta->counters.last_seq > shard.loaded_to) return load();
     node_.index.segments_rejected += shard.rejected;
     core_ = std::move(shard.core);
     take_index();
@@ -188,6 +190,10 @@ class shard_state final : public shard_actor::base, public tenanted {
   bool apply(coming_delta& coming, std::size_t& room) {
     constexpr std::size_t payload_weight = 8;  // its words are looked for
     auto& delta = *coming.delta;
+    if (delta.reload && delta.counters.last_seq > loaded_to_) {
+      cell_->good_until_ms = 0;  // a snapshot was restored: readers wait for the load
+      return false;
+    }
     for (; coming.rows_taken < delta.rows.size(); ++coming.rows_taken) {
       if (room == 0) return true;
       auto& r = delta.rows[coming.rows_taken];

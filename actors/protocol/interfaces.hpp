@@ -60,6 +60,8 @@ using collection_actor = caf::typed_actor<
     asks_as_tenant<flush_points, bool>,
     /// Writes of points wait from now on, for so long or until the collection is spread; true when none is under way.
     asks_as_tenant<hold_points, bool>, tells<hold_is_over>,
+    /// From a pool: a large log entry is encoded.
+    tells<go_on>,
     /// Has its shards sealed, or unloaded once no reader is left.
     tells<reclaim_memory>,
     /// From the background: what a load will take. From its timer: loads and writes that wait for memory try again.

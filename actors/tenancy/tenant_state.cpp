@@ -374,7 +374,7 @@ class tenant_state final : public tenant_actor::base,
     // The record may have changed while the collection answered.
     const auto &read = reader->record(), &now = *it->second.record;
     const bool same = read.updated_ms == now.updated_ms && read.id == now.id && read.uuid == now.uuid &&
-                      read.notes == now.notes && read.aliases == now.aliases && !now.spread;
+                      read.notes == now.notes && read.aliases == now.aliases && read.task == now.task && !now.spread;
     if (same) it->second.reader = reader;
   }
 

@@ -86,6 +86,7 @@ class sealed_run final : public row_run {
   const document_terms* terms(std::size_t) const override { return nullptr; }
   stretch stretch_at(std::size_t row) const override;
   const segment* file() const override { return file_.get(); }
+  const std::shared_ptr<const segment>& shared_file() const { return file_; }
   const memory_lists* lists() const override { return nullptr; }
   sketch_excerpts* excerpts() const override { return excerpts_.get(); }
   const sealed_run* as_sealed() const override { return this; }

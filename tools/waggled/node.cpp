@@ -134,6 +134,7 @@ result<void> node::start() {
       children::service("tenant_transfer", tenancy_->copies),
       children::service("backups", tenancy_->backups),
       children::service("cluster_backups", tenancy_->cluster_backups),
+      children::service("warm_replicas", cluster_->warm),
       children::service("cluster_controller", cluster_->controller),
       children::service("state_comparison", cluster_->comparison),
       children::service("audit_witness", access_->witness),

@@ -52,6 +52,9 @@ struct command_line {
   CLI::App* create_command = nullptr;
   CLI::App* show = nullptr;
   CLI::App* remove = nullptr;
+  CLI::App* snapshots = nullptr;
+  CLI::App* remove_snapshot = nullptr;
+  std::string snapshot_id;
   CLI::App* search_command = nullptr;
   CLI::App* import_command = nullptr;
   CLI::App* doctor_command = nullptr;
@@ -167,7 +170,11 @@ struct command_line {
     create_command->add_option("--description", create.description, "Description of the collection");
     create_command->add_option("--quantization", create.quantization, "How to compress the vectors held in memory")
         ->check(CLI::IsMember({"none", "sq8", "pq", "binary"}));
-    for (auto* command : {list, show, remove, create_command}) command->fallthrough();
+    snapshots = collections->add_subcommand("snapshots", "List a collection's snapshots");
+    remove_snapshot = collections->add_subcommand("delete-snapshot", "Delete a snapshot and free its storage");
+    for (auto* command : {snapshots, remove_snapshot}) command->add_option("name", collection, "Name of the collection")->required();
+    remove_snapshot->add_option("id", snapshot_id, "Id of the snapshot")->required();
+    for (auto* command : {list, show, remove, create_command, snapshots, remove_snapshot}) command->fallthrough();
   }
   void add_audit() {
     auto* audit = app.add_subcommand("audit", "Read and verify the audit log");
@@ -418,6 +425,8 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.mcp->parsed()) return run_mcp(*context);
   if (line.show->parsed()) return run_collections_show(*context, line.collection);
   if (line.create_command->parsed()) return run_collections_create(*context, line.create);
+  if (line.snapshots->parsed()) return run_snapshots_list(*context, line.collection);
+  if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.collection, line.snapshot_id);
   if (line.remove->parsed()) return run_collections_delete(*context, line.collection);
   if (line.collections->parsed()) return run_collections_list(*context, line.listed_tenant);
   if (line.search_command->parsed()) return run_search(*context, line.search);

@@ -1,4 +1,4 @@
-// `wagglectl collections list|show|create|delete`.
+// `wagglectl collections list|show|create|delete|snapshots|delete-snapshot`.
 #include <iostream>
 
 #include "base/names.hpp"
@@ -107,6 +107,45 @@ outcome<exit_code> run_collections_delete(command_context& context, const std::s
     context.io.out << root->to_text() << '\n';
   else
     context.io.out << "deleted " << stake << '\n';
+  return exit_code::ok;
+}
+
+outcome<exit_code> run_snapshots_list(command_context& context, const std::string& name) {
+  if (auto valid = check_name(name); !valid) return valid.error();
+  auto api = context.api();
+  auto root = api.get(target_of(name) + "/snapshots");
+  if (!root) return root.error();
+  if (context.json()) {
+    context.io.out << root->to_text() << '\n';
+    return exit_code::ok;
+  }
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [member, status] : {std::pair{"snapshots", "completed"}, std::pair{"incomplete", "incomplete"}}) {
+    const auto list = (*root)[member];
+    if (!list.is_array()) continue;
+    for (const auto item : list.as_array()) {
+      const json_value one(item);
+      std::uint64_t bytes = 0;
+      const auto size = one["size_bytes"].get_uint64(bytes) ? format_bytes(bytes) : "-";
+      rows.push_back({collection_cell(one["id"]), collection_cell(one["created_at"]), collection_cell(one["points"]), size, status});
+    }
+  }
+  print_table(context.io.out, {"ID", "CREATED", "POINTS", "SIZE", "STATUS"}, rows);
+  return exit_code::ok;
+}
+
+outcome<exit_code> run_snapshots_delete(command_context& context, const std::string& name, const std::string& id) {
+  if (auto valid = check_name(name); !valid) return valid.error();
+  const std::string stake = "snapshot " + printable(id) + " of '" + printable(name) + "'";
+  if (context.global.dry_run) {
+    context.io.out << "would delete " << stake << '\n';
+    return exit_code::ok;
+  }
+  if (auto agreed = confirm(context.io, "Delete " + stake, context.global.yes); !agreed) return agreed.error();
+  auto api = context.api();
+  auto root = api.del(target_of(name) + "/snapshots/" + encode_segment(id));
+  if (!root) return root.error();
+  context.io.out << (context.json() ? root->to_text() : "deleted " + stake) << '\n';
   return exit_code::ok;
 }
 

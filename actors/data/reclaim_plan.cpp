@@ -58,7 +58,7 @@ reclaim_plan plan_reclaim(const memory_budget& budget, memory_demand demand, std
   std::vector<reclaim_candidate> kept;
   for (const auto& one : loaded) {
     // A collection that exceeds the mark by itself would otherwise be loaded again for each request.
-    const bool spared = is_large_candidate(one) ? &one == latest && wanted == 0 : small <= limit / 8;
+    const bool spared = is_large_candidate(one) ? &one == latest && wanted == 0 && !one.follower : small <= limit / 8;
     const bool shrinks = (one.building && used < limit) || (one.sealable > 0 && expected > 0);
     if (freed + expected >= excess || spared || shrinks || one.pinned || one.idle_ms < reclaim_idle_ms) {
       kept.push_back(one);

@@ -15,7 +15,8 @@ struct reclaim_candidate {
   std::uint64_t sealable = 0;  ///< of `bytes`: unsealed, in shards with enough rows for a graph and no build
   std::uint64_t sealing = 0;   ///< of `bytes`: unsealed, in shards with a build
   bool building = false;
-  bool pinned = false;  ///< it was recently asked to unload, and has not
+  bool follower = false;  ///< it takes the leader's segment files, so it can neither seal nor slow its writers
+  bool pinned = false;    ///< it was recently asked to unload, and has not
   std::int64_t idle_ms = 0, loaded_for_ms = 0;
 };
 

@@ -44,6 +44,7 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const segment_built& m) { built(*m.build); },
         [this](const manifest_recorded& m) { recorded(*m.manifest); },
         [this](const look_for_builds&) { unloading_ ? unload() : look(); },
+        [this](const segments_fetched& m) { fetched(m.files); },
         [this](const take_more_rows&) { take_rows(); },
     };
   }
@@ -51,6 +52,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   /// Whoever still searches keeps the last view. Nobody else does, though this object lives on while a build refers to it.
   void on_exit() override {
     ended_.request_stop();
+    unregister();
     acknowledge_all();
     core_.reset();
     if (cell_) cell_->set_build_runs(false);
@@ -93,10 +95,14 @@ class shard_state final : public shard_actor::base, public tenanted {
     ask_actor<bool>(
         this, group_, attach_shard{key_, shard_actor(this)}, limits::ask_deadline_ms_max,
         [this](bool) {
-          auto fn = [&kv = node_.kv, config = config(), self = shard_actor(this)] {
-            caf::anon_send(self, shard_loaded{std::make_shared<loaded_shard>(load_shard(kv, config))});
+          auto done = [self = shard_actor(this)](loaded_shard shard) {
+            caf::anon_send(self, shard_loaded{std::make_shared<loaded_shard>(std::move(shard))});
           };
-          if (auto queued = node_.rt.submit_blocking(std::move(fn)); !queued) loading_failed(queued.error());
+          auto files = std::exchange(fetched_, {});
+          if (refreshing_) files.merge(core_->open_files());
+          refresh_due_ = false;
+          if (auto queued = start_load(node_, config(), std::move(files), ended_.get_token(), std::move(done)); !queued)
+            loading_failed(queued.error());
         },
         [this](const failure& why) { loading_failed(why); });
   }
@@ -119,7 +125,46 @@ class shard_state final : public shard_actor::base, public tenanted {
     return config;
   }
 
+  /// A follower has recorded the leader's files, or (null) has to build for itself again.
+  void fetched(const std::shared_ptr<const open_segments>& files) {
+    if (phase_ == phase::asleep) return;
+    if (files) fetched_ = *files;
+    refresh_due_ = refresh_due_ || files != nullptr;
+    resting_ = false;
+    look();
+  }
+
+  /// Followers fetch the files of a shard that is large enough for a graph.
+  void announce() {
+    if (core_->last_seq().value < limits::graph_rows_min) return;
+    auto notify = [self = shard_actor(this)](std::shared_ptr<const open_segments> files) { caf::anon_send(self, segments_fetched{std::move(files)}); };
+    handle_ = std::make_shared<const shard_handle>(shard_handle{key_, cell_, std::move(notify)});
+    node_.segments->note_change(key_, handle_);
+  }
+
+  void unregister() {
+    handle_.reset();
+    fetched_.clear();
+    early_bytes_ = 0;
+  }
+
+  /// Warming must not stall the group's apply. No view can miss the delta: the first one is published after it.
+  bool may_acknowledge_early(const shard_delta& delta) {
+    if (phase_ != phase::loading || cell_->view() || !node_.segments->follows(key_)) return false;
+    early_bytes_ += sizeof delta + delta.tombstones.size() * sizeof delta.tombstones[0];
+    for (const auto& r : delta.rows) early_bytes_ += sizeof r + logical_bytes(r.data);
+    return !delta.reload && early_bytes_ < limits::seal_bytes / 2;
+  }
+
   void loading_failed(const failure& why) {
+    if (std::exchange(refreshing_, false)) {  // the rows in memory are still right
+      phase_ = phase::awake;
+      refresh_due_ = false;
+      delayed_send(this, std::chrono::milliseconds(build_backoff_ms), segments_fetched{std::make_shared<const open_segments>()});
+      publish();
+      return take_rows();
+    }
+    unregister();
     log_event(log_level::error, "shard", "rows can't be loaded",
               {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"why", why.log_text}});
     phase_ = phase::asleep;
@@ -142,6 +187,8 @@ class shard_state final : public shard_actor::base, public tenanted {
     for (const auto& one : coming_)
       if (one.delta->reload && one.delta->counters.last_seq > shard.loaded_to) return load();
     node_.index.segments_rejected += shard.rejected;
+    if (shard.rejected > 0) node_.segments->set_follows(key_, false);
+    refreshing_ = false;
     core_ = std::move(shard.core);
     take_index();
     loaded_to_ = shard.loaded_to;
@@ -164,6 +211,11 @@ class shard_state final : public shard_actor::base, public tenanted {
     cell_->changed_ms = node_.time.unix_ms();
     if (phase_ == phase::asleep) {
       promise.deliver(result<bool>(true));  // the store has it; the next wake-up reads it
+      return promise;
+    }
+    if (may_acknowledge_early(*delta)) {
+      coming_.push_back({delta, {}});  // delivering an empty promise does nothing
+      promise.deliver(result<bool>(true));
       return promise;
     }
     coming_.push_back({delta, promise});
@@ -254,13 +306,17 @@ class shard_state final : public shard_actor::base, public tenanted {
     for (auto& p : std::exchange(flushing_, {})) p.deliver(result<bool>(false));
     core_.reset();
     cell_ = std::make_shared<view_cell>();
+    unregister();
     show_size(nullptr);
   }
 
   void look() {
     if (unloading_) return send(this, look_for_builds{});  // not here: the caller still uses the core
     if (phase_ != phase::awake || building_ || resting_) return;
-    auto job = core_->next_job();
+    if (!handle_) announce();
+    refreshing_ = refresh_due_;
+    if (refreshing_) return load();
+    auto job = core_->next_job(!handle_ || !node_.segments->follows(key_));
     note_build(job.has_value());
     if (!job) {
       for (auto& p : flushing_) p.deliver(result<bool>(true));
@@ -354,6 +410,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   void recorded(recorded_manifest& manifest) {
     if (core_) core_->forget_obsolete(manifest.deleted);
+    if (handle_) node_.segments->note_change(key_);
     if (!build_over()) look();
   }
 
@@ -404,6 +461,11 @@ class shard_state final : public shard_actor::base, public tenanted {
   index_figures::points figures_{};  ///< what `node_.index` counts of this shard
   std::int64_t bytes_ = 0;           ///< likewise
   seq_no loaded_to_;
+  segment_registry::handle handle_;
+  open_segments fetched_;     ///< for the next load
+  bool refresh_due_ = false;  ///< a segment transfer has replaced the manifest
+  bool refreshing_ = false;   ///< that is the only reason for the running load
+  std::uint64_t early_bytes_ = 0;
   std::stop_source ended_;  ///< for its build
   const bool encrypted_ = guard_of(node_.data_dir).has_value();
   bool unloading_ = false;  ///< its collection has dropped the cell

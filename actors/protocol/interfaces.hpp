@@ -48,6 +48,8 @@ using shard_actor = caf::typed_actor<
     tells<catalog_changed>,
     /// From the background: rows loaded, a segment built, a manifest on disk; time to see whether a build is due.
     tells<shard_loaded>, tells<segment_built>, tells<manifest_recorded>, tells<look_for_builds>,
+    /// On a follower: the leader's files have replaced its own, or it has to build again.
+    tells<segments_fetched>,
     /// From itself: others have had their turn, and a large delta goes on.
     tells<take_more_rows>>;
 

@@ -8,6 +8,7 @@
 #include "actors/protocol/build_pool.hpp"
 #include "actors/protocol/index_figures.hpp"
 #include "actors/protocol/loaded_shards.hpp"
+#include "actors/protocol/segment_registry.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "base/clock.hpp"
@@ -70,6 +71,7 @@ struct node_services : group_services {
   std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
   shard_pinner pin_shards = nullptr;  ///< none on a node that is alone
   std::shared_ptr<tenant_exits> exits = std::make_shared<tenant_exits>();
+  std::shared_ptr<segment_registry> segments = std::make_shared<segment_registry>();
   std::shared_ptr<loaded_shards> loaded = std::make_shared<loaded_shards>();
 };
 

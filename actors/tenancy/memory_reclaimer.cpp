@@ -7,6 +7,7 @@
 #include <caf/send.hpp>
 #include <condition_variable>
 #include <map>
+#include <set>
 
 #include "actors/data/collection_reader.hpp"
 #include "actors/runtime/spare_memory.hpp"
@@ -84,14 +85,19 @@ void memory_reclaimer::note_use(std::int64_t now_ms) {
 void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
   constexpr std::int64_t ask_again_ms = 2000;
   std::map<std::pair<tenant_id, collection_id>, std::vector<std::shared_ptr<const view_cell>>> collections;
-  for (const auto& [key, weak] : node_.loaded->list())
-    if (auto cell = weak.lock(); cell && cell->memory.loaded_ms != 0)
-      collections[std::make_pair(key.owner, key.collection)].push_back(std::move(cell));
+  std::set<std::pair<tenant_id, collection_id>> followers;
+  for (const auto& [key, weak] : node_.loaded->list()) {
+    auto cell = weak.lock();
+    if (!cell || cell->memory.loaded_ms == 0) continue;
+    collections[std::make_pair(key.owner, key.collection)].push_back(std::move(cell));
+    if (node_.segments->follows(key)) followers.emplace(key.owner, key.collection);
+  }
 
   std::vector<reclaim_candidate> loaded;
   loaded.reserve(collections.size());
   for (const auto& [name, cells] : collections) {
     reclaim_candidate one{name.first, name.second};
+    one.follower = followers.contains(name);
     one.idle_ms = one.loaded_for_ms = now_ms;
     for (const auto& cell : cells) {
       const auto usage = cell->memory.now();
@@ -99,7 +105,7 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
       if (cell->indexing) {
         one.building = true;
         one.sealing += usage.unsealed;
-      } else if (usage.unsealed_rows >= limits::graph_rows_min) {
+      } else if (!one.follower && usage.unsealed_rows >= limits::graph_rows_min) {
         one.sealable += usage.unsealed;
       }
       one.pinned = one.pinned || now_ms - cell->memory.unload_asked_ms < ask_again_ms;

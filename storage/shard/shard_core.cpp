@@ -10,6 +10,7 @@
 #include "storage/shard/build_plan.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/recall_sampler.hpp"
+#include "storage/shard/spill.hpp"
 
 namespace waggle {
 namespace {
@@ -60,7 +61,7 @@ bool shard_core::active_is_full() const {
   return active_->full() || active_->bytes().total() >= config_.bounds.seal_bytes;
 }
 
-shard_core::opened shard_core::open(shard_config config, std::vector<segment_ref> refs) {
+shard_core::opened shard_core::open(shard_config config, std::vector<segment_ref> refs, const file_opener& opener) {
   opened out{shard_core(std::move(config)), {}, {}};
   auto& core = out.core;
   std::sort(refs.begin(), refs.end(), [](const auto& a, const auto& b) { return a.range < b.range; });
@@ -68,7 +69,12 @@ shard_core::opened shard_core::open(shard_config config, std::vector<segment_ref
     core.files_made_ = std::max(core.files_made_, file_number(ref.file));
     core.last_seq_ = std::max(core.last_seq_, ref.range.last);
     const auto& c = core.config_;
-    auto file = open_segment(c.directory + "/" + ref.file, c.key, c.measure, c.dimension, c.vectors_as);
+    auto file = [&]() -> result<std::shared_ptr<const segment>> {
+      if (opener) return opener(ref);
+      auto read = open_segment(c.directory + "/" + ref.file, c.key, c.measure, c.dimension, c.vectors_as);
+      if (!read) return read.error();
+      return std::shared_ptr<const segment>(std::move(*read));
+    }();
     if (!file) {
       out.rejected.push_back({std::move(ref), file.error()});
     } else if ((*file)->header().range != ref.range) {
@@ -83,6 +89,13 @@ shard_core::opened shard_core::open(shard_config config, std::vector<segment_ref
   core.start_active();
   out.missing = core.missing_ranges();
   return out;
+}
+
+open_segments shard_core::open_files() const {
+  open_segments files;
+  for (const auto& u : units_)
+    if (!u.file.empty()) files[u.file] = static_cast<const sealed_run&>(*u.run).shared_file();
+  return files;
 }
 
 void shard_core::adopt(segment_ref ref, std::shared_ptr<const segment> file) {
@@ -271,7 +284,7 @@ std::int64_t shard_core::next_end_ms() const {
 
 bool shard_core::is_outdated(const unit& u) const {
   const auto* graph = u.file.empty() ? nullptr : u.run->file()->graph();
-  if (!graph) return false;
+  if (!graph) return is_spill(u.file);
   // Files of earlier versions don't say it in their names.
   return u.file.find("-m") == u.file.npos ? graph->m != config_.hnsw.m : !u.file.ends_with(segment_ending(config_.hnsw));
 }
@@ -291,12 +304,16 @@ std::shared_ptr<const shard_view> shard_core::publish() {
                                             std::move(parts), live_, memory(), std::move(lessons));
 }
 
-std::optional<build_job> shard_core::next_job() {
+std::optional<build_job> shard_core::next_job(bool new_files) {
   if (job_out_) return std::nullopt;
-  auto job = next_build();
+  std::optional<build_job> job;
+  if (new_files) job = next_build();
   if (!job) {
     const auto lacks_indexes = [this](const unit& u) { return !u.file.empty() && !u.run->file()->values().has_declared(config_.indexes); };
-    const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) { return is_opened_otherwise(one) || lacks_indexes(one); });
+    const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) {
+      // A file that lacks its codes has to be built again; reopening it would never end.
+      return (is_opened_otherwise(one) || lacks_indexes(one)) && one.run->file()->opens_as(config_.vectors_as);
+    });
     if (u != units_.end()) job = build_job(is_opened_otherwise(*u) ? job_kind::reopen : job_kind::index, config_, {u->file, u->range}, {{u->run, u->rows}});
   }
   job_out_ = job.has_value();
@@ -308,9 +325,11 @@ std::optional<build_job> shard_core::next_build() {
   for (const auto& u : units_) {
     const auto* file = u.run->file();
     const bool outdated = is_outdated(u);
-    runs.push_back({file != nullptr, u.rows, u.live(), outdated || (file && !file->opens_as(config_.vectors_as)), file && file->graph() && !outdated});
+    runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || (file && !file->opens_as(config_.vectors_as)), file && file->graph() && !outdated});
   }
-  const auto plan = plan_build(runs, config_.bounds);
+  auto bounds = config_.bounds;
+  if (carried_) bounds.step_rows = bounds.segment_rows_max;  // a carried graph is of use only as a whole
+  const auto plan = plan_build(runs, bounds);
   if (!plan) return std::nullopt;
   std::vector<build_job::source> sources;
   const auto kept = graph_to_keep(runs, *plan);

@@ -6,6 +6,7 @@
 //   insert ─► active ──full──► frozen ──next_job─► build_job::run (background) ─► install ─► sealed
 //   erase  ─► deleted_at of the row, wherever it is            │
 //   publish ─► shard_view of all of them                       └─ sealed neighbours that are small or mostly dead
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -26,9 +27,13 @@ class shard_core {
   explicit shard_core(shard_config config);
 
   struct opened;
+  /// Takes the place of `open_segment`, for a caller that has the files open already.
+  using file_opener = std::function<result<std::shared_ptr<const segment>>(const segment_ref&)>;
   /// Opens the recorded segments. Blocking (reads every file): for a background thread. Whatever does not open, or
   /// overlaps one that did, is rejected and its range is missing.
-  static opened open(shard_config config, std::vector<segment_ref> refs);
+  static opened open(shard_config config, std::vector<segment_ref> refs, const file_opener& opener = nullptr);
+  open_segments open_files() const;
+  std::uint64_t live_rows() const { return live_.rows; }
 
   /// The greatest seq that was applied. Rows after it are inserted, rows of missing ranges restored.
   seq_no last_seq() const { return last_seq_; }
@@ -73,7 +78,8 @@ class shard_core {
   /// The same, and that job begins with this graph (storage/segment/carried_graph.hpp).
   void carry_graph(std::vector<std::string> pieces);
   /// The next build that is due; none while one is out. Its result goes to `install`, its failure to `give_up`.
-  std::optional<build_job> next_job();
+  /// Without `new_files`, only jobs on the files that it has.
+  std::optional<build_job> next_job(bool new_files = true);
   /// Puts the built segment in the place of its sources; publish afterwards to let searches use it. One that was given
   /// up and superseded is not installed: its file becomes obsolete.
   void install(built_segment built);

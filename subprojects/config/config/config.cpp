@@ -280,6 +280,7 @@ settings config::settings() const {
   s.cluster.groups = static_cast<std::uint32_t>(size("cluster.groups"));
   s.cluster.replication_factor = size("cluster.replication_factor");
   s.cluster.replace_after_seconds = whole("cluster.replace_after_seconds");
+  s.cluster.handover_wait_seconds = whole("cluster.handover_wait_seconds");
   s.cluster.compare_after_seconds = whole("cluster.compare_after_seconds");
   s.cluster.copy_bytes_per_second = size("cluster.copy_mb_per_second") << 20;
   s.cluster.election_timeout_ms = whole("cluster.election_timeout_ms");

@@ -46,9 +46,11 @@ TEST_CASE("reclaim: sealing comes first, then the least recently used collection
 }
 
 TEST_CASE("reclaim: one oversized collection stays until something else needs the room") {
-  const std::vector loaded{loaded_collection(1, 120 * mib, 5), loaded_collection(2, 1000, 9)};
+  std::vector loaded{loaded_collection(1, 120 * mib, 5), loaded_collection(2, 1000, 9)};
   CHECK(planned(loaded).empty());
   CHECK(planned(loaded, memory_demand{10 * mib, 0}) == "unload 1;");
+  loaded[0].follower = true;
+  CHECK(planned(loaded) == "unload 1;");
 }
 
 TEST_CASE("reclaim: a collection in use yields only to a load, and only if its tenant holds more than most") {

@@ -66,11 +66,11 @@ class shorter_call final : public call_context {
 }  // namespace
 
 database::reply<tenant_actor> database::tenant(call_context& scope) {
-  auto& known = known_tenants();
-  if (const auto it = known.find(scope.who().tenant()); it != known.end()) co_return it->second;
+  if (const auto it = known_tenants().find(scope.who().tenant()); it != known_tenants().end()) co_return it->second;
   open_tenant message{scope.who()};
   auto found = co_await ask<tenant_actor>(rt_, directory_, std::move(message), scope.deadline_ms());
   if (found) {
+    auto& known = known_tenants();  // only now: the coroutine may have changed threads
     if (known.size() >= known_tenants_max) known.clear();
     known.insert_or_assign(scope.who().tenant(), *found);
   }
@@ -131,11 +131,17 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
   if (const auto to = known_tenants().find(scope.who().tenant()); to != known_tenants().end())
     reader = ask_now<opened>(rt_, to->second, message);
   if (!reader) reader = co_await ask_tenant<opened>(scope, std::move(message));
+  if (*reader && (**reader)->record().restoring()) reader = co_await open_restored(scope, name, views);
   if (!*reader) co_return reader->error();
   scope.saw_collection(name);
   if (!(**reader)->record().spread) co_return std::move(*reader);
   scope.will_read_elsewhere();
   co_return (**reader)->over(spread_->line_to(scope, (**reader)->record()));
+}
+
+database::reply<std::shared_ptr<const collection_reader>> database::open_as_is(call_context& scope, std::string name, bool views) {
+  open_collection message{scope.who(), std::move(name), views};
+  return ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
 }
 
 /// Loading a collection starts its builds. The load goes on when the wait for it has ended.
@@ -225,6 +231,7 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   if (const auto asked = scope.bare_name(name); asked != *admitted && deletes_collection(*command)) co_return is_an_alias(asked, *admitted);
   name = std::move(*admitted);
   command->limits = scope.limits();
+  command->large = scope.input_bytes() > large_input_bytes;
   const bool limited = command->limits.points || command->limits.bytes;
   const auto account = spread_ && limited ? node_.accounts.find(scope.who().tenant()) : std::nullopt;
   auto writing = account && account->annexes != 0 ? submit_past_leases(scope, name, command) : submit(scope, name, command);
@@ -247,6 +254,13 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
 }
 
 database::reply<write_outcome> database::submit(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
+  constexpr std::uint32_t snapshot_tasks_since = 12;  // peer_wire::speaks
+  if (std::ranges::any_of(command->ops, holds_one_of<create_snapshot_op, restore_snapshot_op>) && all_speak(snapshot_tasks_since))
+    return submit_snapshot(scope, std::move(name), std::move(command));
+  return send_write(scope, std::move(name), std::move(command));
+}
+
+database::reply<write_outcome> database::send_write(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   if (is_bulk(*command)) co_await wait_for_builds(scope, name);
   write_collection message{scope.who(), std::move(name), std::move(command)};
   co_return co_await ask_tenant<write_outcome>(scope, std::move(message));

@@ -35,6 +35,7 @@ class database {
   /// Before the first request, on a node that is one of a cluster.
   void reach_shards_by(spread_access& spread) { spread_ = &spread; }
 
+  runtime& rt() const { return rt_; }
   const embedder& providers() const { return embeddings_; }
   bool all_speak(std::uint32_t version) const { return node_.all_speak(version); }
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
@@ -84,7 +85,7 @@ class database {
         return failure(rt_.stopping() ? ec::shutting_down : ec::deadline_exceeded);
       }
     };
-    if (!rt_.has_long_jobs(scope.who().tenant())) {
+    if (scope.input_bytes() <= large_input_bytes && !rt_.has_long_jobs(scope.who().tenant())) {
       auto one_turn = [&run_for] { return run_for(limits::job_turn_us_max); };
       auto done = co_await run_job(rt_, scope.who().tenant(), std::move(one_turn));
       if (!stopped || scope.deadline_ms() <= 0) co_return done;
@@ -119,6 +120,16 @@ class database {
     if (!ran) co_return ran.error();
     co_return done;
   }
+  reply<write_outcome> send_write(call_context& scope, std::string name, std::shared_ptr<write_command> command);
+  /// By its bare name, without waiting for a restore.
+  reply<std::shared_ptr<const collection_reader>> open_as_is(call_context& scope, std::string name, bool views);
+  // snapshot_steps.cpp
+  /// For a command that creates or restores a snapshot.
+  reply<write_outcome> submit_snapshot(call_context& scope, std::string name, std::shared_ptr<write_command> command);
+  /// Proposes steps until the collection's task has ended, or only `spare_ms` of the call are left.
+  reply<void> finish_snapshot_task(call_context& scope, const std::string& name, int spare_ms);
+  /// Waits until the reader shows no partly restored points.
+  reply<std::shared_ptr<const collection_reader>> open_restored(call_context& scope, const std::string& name, bool views);
   /// When the room that it needs was promised to shards, they give it back.
   reply<write_outcome> submit_past_leases(call_context& scope, std::string name, std::shared_ptr<write_command> command);
   /// The bare name, when the key may use the collection. A key with a list of collections gets the name that the list knows, and so

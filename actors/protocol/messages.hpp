@@ -16,6 +16,7 @@
 #include "base/tenant_context.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/shard/shard_config.hpp"
 
 namespace waggle {
 
@@ -29,6 +30,7 @@ struct write_command {
   /// outcome lists its items with their ids, by shard.
   bool by_filter = false;
   quota_limits limits;  ///< the tenant's
+  bool large = false;   ///< its log entry is encoded off the workers
 };
 
 // → tenant_directory
@@ -146,6 +148,9 @@ struct segment_built {
 struct manifest_recorded {
   std::shared_ptr<struct recorded_manifest> manifest;
 };
+struct segments_fetched {
+  std::shared_ptr<const open_segments> files;
+};
 struct look_for_builds {};
 struct take_more_rows {};
 
@@ -222,6 +227,7 @@ WAGGLE_MESSAGE(waggle::drop_shard)
 WAGGLE_MESSAGE(waggle::shard_loaded)
 WAGGLE_MESSAGE(waggle::segment_built)
 WAGGLE_MESSAGE(waggle::manifest_recorded)
+WAGGLE_MESSAGE(waggle::segments_fetched)
 WAGGLE_MESSAGE(waggle::look_for_builds)
 WAGGLE_MESSAGE(waggle::take_more_rows)
 WAGGLE_MESSAGE(waggle::propose)

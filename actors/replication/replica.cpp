@@ -234,6 +234,7 @@ void replica::take(const propose& what, writer answer) {
   if (waiting >= node_.write_queue_max || pending_.size() >= limits::write_queue_entries_all_max)
     return answer(refused_for_queue(waiting, node_.write_queue_max, node_.queue_retry_seconds));
   pending_.push(what.owner, {what, std::move(answer)}, what.entry->size());
+  write_window_.arrived(what.owner, node_.time.steady_us());
   gathering_.arrived(pending_.size() + in_log_.size(), node_.time.steady_us());
   pump();
 }
@@ -311,7 +312,7 @@ void replica::pump() {
   if (core_->failed()) return fail(core_->why_failed());
   if (!core_->writing() && std::exchange(peer_waits_, false)) core_->beat();
   if (!core_->writing() && leaves_) std::exchange(leaves_, {})();
-  if (!core_->writing() && !pending_.empty() && enough_gathered()) append();
+  if (!core_->writing() && !pending_.empty() && has_open_window() && enough_gathered()) append();
   status_.waiting = pending_.size();
   if (core_) start_apply();
   if (!core_) return;
@@ -326,6 +327,11 @@ void replica::pump() {
   notify_waiters();
   if (status_.leader != 0) led_us_ = node_.time.steady_us();
   if (dozes_ && !is_quiet()) tick_later();
+}
+
+bool replica::has_open_window() {
+  write_window_.release([this](std::uint64_t index) { return index <= status_.applied || !in_log_.contains(index); });
+  return pending_.any_owner([this](const tenant_id& owner) { return write_window_.is_open(owner); });
 }
 
 bool replica::enough_gathered() {
@@ -343,7 +349,8 @@ void replica::append() {
   gathering_.began(pending_.size() + in_log_.size(), node_.time.steady_us());
   std::vector<std::string> batch;
   std::vector<writer> writers;
-  for (auto& w : pending_.take(limits::proposal_batch_entries_max, limits::proposal_batch_bytes_max)) {
+  const auto admit = [this](const tenant_id& owner, std::size_t bytes) { return write_window_.admit(owner, bytes); };
+  for (auto& w : pending_.take(limits::proposal_batch_entries_max, limits::proposal_batch_bytes_max, admit)) {
     peer_waits_ |= w.what.from_peer;
     logged_bytes_ += w.what.entry->size();
     batch.push_back(std::move(*w.what.entry));
@@ -352,6 +359,7 @@ void replica::append() {
   ++status_.batches;
   status_.entries += batch.size();
   const auto first = core_->propose(std::move(batch));
+  write_window_.logged(first ? *first : 0);
   for (std::size_t i = 0; i < writers.size(); ++i)
     if (first)
       in_log_.emplace(*first + i, std::move(writers[i]));
@@ -376,6 +384,7 @@ void replica::start_apply() {
   auto entries = std::make_shared<std::vector<committed_entry>>(std::exchange(to_apply_, {}));
   auto later = std::find_if(entries->begin(), entries->end(), [last = watch_.stop_at()](const auto& e) { return e.index.value > last; });
   later = std::min(later, entries->begin() + static_cast<std::ptrdiff_t>(machine_->one_batch(*entries)));
+  later = std::find_if(entries->begin(), later, [&](const auto& e) { return write_window_.separates(entries->front().bytes.size(), e.bytes.size()); });
   to_apply_.assign(std::make_move_iterator(later), std::make_move_iterator(entries->end()));
   entries->erase(later, entries->end());
   for (const auto& e : *entries) applied_indexes_.push_back(e.index);

@@ -23,6 +23,7 @@
 #include "actors/replication/passed_on.hpp"
 #include "actors/replication/state_watch.hpp"
 #include "actors/replication/write_queue.hpp"
+#include "actors/replication/write_window.hpp"
 #include "cluster/raft/raft_core.hpp"
 #include "cluster/raft/rocks_raft_storage.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -100,6 +101,7 @@ class replica {
   void drive(function_ref<void()> step);
   void pump();
   void notify_waiters();
+  bool has_open_window();
   bool enough_gathered();
   void append();
   void go_on_forgetting();
@@ -136,6 +138,7 @@ class replica {
   std::map<std::uint64_t, writer> in_log_;
   bool peer_waits_ = false;  ///< for one of them, which it answers when it has applied it
   group_commit gathering_;
+  write_window write_window_;
   struct forgetting {
     std::uint64_t upto;
     std::int64_t at_latest_us;

@@ -61,7 +61,7 @@ result<void> blocking_pool::submit(std::unique_ptr<task> what) {
 void blocking_pool::serve() {
   std::unique_lock guard(lock_);
   for (;;) {
-    while (!ready_.wait_for(guard, spare_memory_kept, [this] { return stopped_ || !queue_.empty(); })) {
+    while (!ready_.wait_for(guard, spare_memory_interval(), [this] { return stopped_ || !queue_.empty(); })) {
       guard.unlock();
       give_back_spare_memory();
       guard.lock();
@@ -78,6 +78,7 @@ void blocking_pool::serve() {
       threw = true;
     }
     what.reset();
+    give_back_if_scarce();
     guard.lock();
     --running_;
     thrown_ += threw;

@@ -6,6 +6,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/runtime/scheduler.hpp"
+#include "actors/runtime/tenant_strand.hpp"
 
 namespace waggle {
 
@@ -35,7 +36,7 @@ bool completion::begin_wait(asio::steady_timer& timer, const asio::any_io_execut
   if (ready()) return false;
   timer_ = &timer;
   executor_ = executor;
-  home_ = worker::current();
+  home_ = strand_tenant() ? nullptr : worker::current();  // a strand has no thread of its own
   return true;
 }
 

@@ -12,6 +12,8 @@ class job : public caf::resumable, public caf::ref_counted {
   subtype_t subtype() const final { return caf::resumable::function_object; }
   void intrusive_ptr_add_ref_impl() final { ref(); }
   void intrusive_ptr_release_impl() final { deref(); }
+
+  bool metered = true;  ///< false: on a worker its time counts for fairness, but is not billed
 };
 
 template <class F>

@@ -19,6 +19,14 @@ ready_queue::flow& ready_queue::list::pop() {
   return f;
 }
 
+void ready_queue::list::remove(flow& f) {
+  flow* before = nullptr;
+  for (flow* at = head; at != &f; at = at->next_) before = at;
+  (before ? before->next_ : head) = f.next_;
+  if (tail == &f) tail = before;
+  --count;
+}
+
 ready_queue::ready_queue(std::int64_t quantum_ns, std::size_t slice) : quantum_ns_(quantum_ns), slice_(slice) {
   system_.quantum_ns_ = system_.deficit_ns_ = quantum_ns * system_weight;
   system_.slice = slice;
@@ -104,23 +112,48 @@ ready_queue::picked ready_queue::pop(time_point now) {
       join_ring(f);
       continue;
     }
-    node* n = f.head_;
-    f.head_ = n->next;
-    if (!f.head_) {
-      f.tail_ = nullptr;
-      from.pop();
-      f.place_ = flow::place::idle;
-      f.left_round_ = round_;
-    }
-    --f.depth_;
-    --depth_;
-    ++f.running_;
-    // Pushed by another thread since the caller read its clock: it has not waited.
-    picked out{n->what, &f, std::max<std::int64_t>(0, std::chrono::nanoseconds(now - n->since).count())};
-    f.waited_ns_ += static_cast<std::uint64_t>(out.waited_ns);
-    drop_node(n);
-    return out;
+    return take_from(f, from, now);
   }
+}
+
+ready_queue::picked ready_queue::take_from(flow& f, list& from, time_point now) {
+  node* n = f.head_;
+  f.head_ = n->next;
+  if (!f.head_) {
+    f.tail_ = nullptr;
+    from.remove(f);
+    f.place_ = flow::place::idle;
+    f.left_round_ = round_;
+  }
+  --f.depth_;
+  --depth_;
+  ++f.running_;
+  // Pushed by another thread since the caller read its clock: it has not waited.
+  picked out{n->what, &f, std::max<std::int64_t>(0, std::chrono::nanoseconds(now - n->since).count())};
+  f.waited_ns_ += static_cast<std::uint64_t>(out.waited_ns);
+  drop_node(n);
+  return out;
+}
+
+// It passes no more flows than there are threads.
+ready_queue::flow* ready_queue::first_unserved() const {
+  for (const list* among : {&fresh_, &ring_})
+    for (flow* f = among->head; f; f = f->next_)
+      if (f->running_ == 0) return f;
+  return nullptr;
+}
+
+ready_queue::picked ready_queue::pop_unserved(time_point now) {
+  flow* f = first_unserved();
+  if (!f) return {};
+  list& from = f->place_ == flow::place::fresh ? fresh_ : ring_;
+  const auto out = take_from(*f, from, now);
+  if (f->head_) {
+    from.remove(*f);
+    f->place_ = flow::place::ring;
+    ring_.push(*f);
+  }
+  return out;
 }
 
 void ready_queue::begin(flow& owner) {

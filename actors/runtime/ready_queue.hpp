@@ -79,12 +79,17 @@ class ready_queue {
   void push(flow& owner, caf::resumable* what, time_point now = {});
   /// Empty when nothing is ready. Each picked item must be followed by one `charge` of its owner.
   picked pop(time_point now = {});
+  /// The same, whatever the deficits, from the first tenant that has nothing running. That tenant then goes last.
+  picked pop_unserved(time_point now = {});
+  bool has_unserved() const { return first_unserved() != nullptr; }
   /// An item that runs at once, while nothing is queued: what `push` and `pop` of it would do.
   void begin(flow& owner);
   /// The item ran for `ns`. A job may cost more than the quantum: then its tenant is in debt and waits longer.
   void charge(flow& owner, std::int64_t ns);
   /// Time spent for a tenant outside of the queue, e.g. parsing its request; and waited.
   void charge_extra(flow& owner, std::int64_t ns, std::int64_t waited_ns = 0);
+  /// Time that counts for its turn, but not for its total.
+  void charge_unmetered(flow& owner, std::int64_t ns) { owner.deficit_ns_ -= ns; }
   /// Drops the total of a tenant that is gone; false while it has something queued or running.
   bool forget(const tenant_id& tenant);
 
@@ -100,7 +105,10 @@ class ready_queue {
     std::size_t count = 0;
     void push(flow& f);
     flow& pop();
+    void remove(flow& f);
   };
+  flow* first_unserved() const;
+  picked take_from(flow& f, list& from, time_point now);
   void activate(flow& f);
   void join_ring(flow& f);
   node* make_node(caf::resumable* what, time_point now);

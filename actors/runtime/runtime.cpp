@@ -11,6 +11,8 @@
 #include <chrono>
 #include <thread>
 
+#include "actors/runtime/tenant_strand.hpp"
+
 namespace waggle {
 
 namespace {
@@ -81,9 +83,11 @@ runtime::runtime(const runtime_options& options)
                  [this](const tenant_id& tenant, std::int64_t ns, std::int64_t waited_ns) {
                    scheduler_.charge_job(tenant, ns, waited_ns);
                  },
-                 blocking_pool::rank::urgent),
+                 blocking_pool::rank::urgent, "long-job", options.spare_threads),
       intake_(options, scheduler_.size(), [this](const tenant_id& tenant, std::int64_t ns, std::int64_t) { scheduler_.charge(tenant, ns / 1000); },
-              blocking_pool::rank::bulk) {
+              blocking_pool::rank::bulk, "long-job", options.spare_threads),
+      handler_pool_(options, scheduler_.size(), nullptr, blocking_pool::rank::bulk, "handler", options.spare_threads),
+      read_pool_(options, std::max<std::size_t>(2, scheduler_.size()), nullptr, blocking_pool::rank::bulk, "read", options.spare_threads) {
   scheduler_.start(system_);
 }
 
@@ -101,6 +105,18 @@ runtime::~runtime() {
   static auto* left = new std::vector<std::unique_ptr<core>>;
   std::lock_guard guard(lock);
   left->push_back(std::move(core_));
+}
+
+result<void> runtime::submit_task(pool_kind where, std::unique_ptr<blocking_pool::task> task) {
+  // The shared pools are FIFO, and every write waits for the blocking pool twice. A busy tenant's handlers must not fill them.
+  if (const auto* tenant = strand_tenant(); tenant && (where == pool_kind::blocking || where == pool_kind::long_work))
+    return submit_long(*tenant, [queued = std::move(task)] { queued->run(); }, long_kind::read);
+  blocking_pool* const pools[] = {&pool_, &long_pool_, &backup_pool_, &cluster_backup_pool_};
+  return pools[static_cast<std::size_t>(where)]->submit(std::move(task));
+}
+
+bool runtime::forget(const tenant_id& tenant) {
+  return std::ranges::all_of(fair_pools_, [&tenant](long_jobs* pool) { return pool->forget(tenant); }) && scheduler_.forget(tenant);
 }
 
 void runtime::adopt_actor(caf::strong_actor_ptr root) {
@@ -134,8 +150,7 @@ stop_report runtime::stop() {
     cluster_backup_pool_.stop();
     pool_.stop();
     long_pool_.stop();
-    long_jobs_.stop();
-    intake_.stop();
+    for (auto* pool : fair_pools_) pool->stop();
     end_actors();
     scheduler_.close();
     clock_.shut();
@@ -145,10 +160,13 @@ stop_report runtime::stop() {
 
 runtime_stats runtime::stats() const {
   runtime_stats out;
-  out.long_depth = long_jobs_.depth() + intake_.depth();
   out.blocking_depth = pool_.depth();
   out.blocking_running = pool_.running();
-  out.jobs_thrown = pool_.thrown() + long_pool_.thrown() + long_jobs_.thrown() + intake_.thrown();
+  out.jobs_thrown = pool_.thrown() + long_pool_.thrown();
+  for (const auto* pool : fair_pools_) {
+    out.long_depth += pool->depth();
+    out.jobs_thrown += pool->thrown();
+  }
   out.actors = system_.registry().running();
   scheduler_.fill(out);
   return out;

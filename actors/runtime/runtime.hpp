@@ -2,6 +2,7 @@
 // The node's threads: workers that run sessions, actors and tenants' jobs; a pool for what blocks; the actor system; its clock.
 // One per node, owned by `main`. Everything here may be called from any thread; `stop` and the destructor not from its own.
 // Sockets, acceptors and timers made on `context(i)` must be gone before the runtime is.
+#include <array>
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <caf/actor_cast.hpp>
@@ -12,6 +13,7 @@
 
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking_pool.hpp"
+#include "actors/runtime/handler_history.hpp"
 #include "actors/runtime/job.hpp"
 #include "actors/runtime/long_jobs.hpp"
 #include "actors/runtime/scheduler.hpp"
@@ -25,8 +27,9 @@ namespace waggle {
 enum class pool_kind : std::uint8_t { blocking, long_work, backup, cluster_backup };
 inline constexpr std::size_t backup_pool_threads = 4, backup_pool_queue_max = 10'000;
 
-/// Long jobs of either kind have threads of their own: no search waits while the body of a large write is read.
-enum class long_kind : std::uint8_t { query, intake };
+/// Long jobs of each kind have threads of their own: no search waits while the body of a large write is read.
+/// `handler` and `read` take over work from sessions and from the blocking pool, which is not metered there or here.
+enum class long_kind : std::uint8_t { query, intake, handler, read };
 
 class runtime {
  public:
@@ -55,16 +58,16 @@ class runtime {
   /// The same beside the workers, where it may take its time. See `run_long_job`.
   template <class F>
   result<void> submit_long(const tenant_id& tenant, F fn, long_kind kind = long_kind::query) {
-    return (kind == long_kind::query ? long_jobs_ : intake_).submit(tenant, std::make_unique<job_of<F>>(std::move(fn)));
+    return fair_pools_[static_cast<std::size_t>(kind)]->submit(tenant, std::make_unique<job_of<F>>(std::move(fn)));
   }
   /// Whether the tenant's queries were long, lately: then the next one should not begin on a worker.
   bool has_long_jobs(const tenant_id& tenant) const { return scheduler_.has_long_jobs(tenant); }
+  handler_history& handlers() { return handler_history_; }
 
   /// Runs `fn()` on one of the pools beside the workers, under the same terms. See `run_on`.
   template <class F>
   result<void> submit_to(pool_kind where, F fn) {
-    blocking_pool* const pools[] = {&pool_, &long_pool_, &backup_pool_, &cluster_backup_pool_};
-    return pools[static_cast<std::size_t>(where)]->submit(std::make_unique<blocking_fn<F>>(std::move(fn)));
+    return submit_task(where, std::make_unique<blocking_fn<F>>(std::move(fn)));
   }
   template <class F>
   result<void> submit_blocking(F fn) {
@@ -85,7 +88,7 @@ class runtime {
   /// Adds time that a session spent on its tenant's behalf outside of actors and jobs, e.g. parsing a body.
   void charge(const tenant_id& tenant, std::int64_t us) { scheduler_.charge(tenant, us); }
   /// Drops the total of a deleted tenant; false while something of it is queued or running.
-  bool forget(const tenant_id& tenant) { return long_jobs_.forget(tenant) && intake_.forget(tenant) && scheduler_.forget(tenant); }
+  bool forget(const tenant_id& tenant);
 
   runtime_stats stats() const;
   /// A background task threw, or a supervised actor failed.
@@ -120,6 +123,7 @@ class runtime {
 
   void adopt_actor(caf::strong_actor_ptr root);
   void end_actors();
+  result<void> submit_task(pool_kind where, std::unique_ptr<blocking_pool::task> task);
 
   const runtime_options options_;
   std::unique_ptr<core> core_;  ///< what actors point to
@@ -132,6 +136,10 @@ class runtime {
   blocking_pool cluster_backup_pool_{"backups", backup_pool_threads, backup_pool_queue_max, blocking_pool::rank::background};
   long_jobs long_jobs_;
   long_jobs intake_;
+  long_jobs handler_pool_;
+  long_jobs read_pool_;
+  const std::array<long_jobs*, 4> fair_pools_{&long_jobs_, &intake_, &handler_pool_, &read_pool_};  ///< by long_kind
+  handler_history handler_history_;
   std::atomic<bool> stopping_{false};
   std::mutex stop_lock_;
   bool stopped_ = false;

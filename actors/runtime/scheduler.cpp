@@ -252,6 +252,7 @@ void scheduler::drain(worker& w, bool gathered) {
     worker* wake = queue_.depth() ? wake_for(wanted(pushed_by::other)) : nullptr;
     const std::size_t slice = item.owner->slice;
     const bool is_job = item.what->subtype() == caf::resumable::function_object;
+    const bool metered = !is_job || static_cast<const job*>(item.what)->metered;
     guard.unlock();
 
     if (wake) post_token(*wake);
@@ -262,8 +263,10 @@ void scheduler::drain(worker& w, bool gathered) {
 
     guard.lock();
     --running_;
-    queue_.charge(*item.owner, ns);
-    if (is_job)
+    queue_.charge(*item.owner, metered ? ns : 0);
+    if (!metered)
+      queue_.charge_unmetered(*item.owner, ns);
+    else if (is_job)
       note_job(*item.owner, ns);
     else
       adapt_slice(*item.owner, ns, more);

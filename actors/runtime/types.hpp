@@ -10,10 +10,14 @@
 
 namespace waggle {
 
+/// Neither the handler nor the jobs of a larger request begin on a worker.
+inline constexpr std::size_t large_input_bytes = 1u << 20;
+
 struct runtime_options {
   std::size_t workers = 0;  ///< 0 = one per core
   std::size_t blocking_threads = limits::blocking_threads_default;
   std::size_t blocking_queue_max = 1024;      ///< waiting functions, those that run not counted
+  std::size_t spare_threads = 2;              ///< of each pool of long jobs, for tenants that have none running
   std::size_t jobs_per_tenant_max = 16384;    ///< queued items of one tenant; more are refused with ec::queue_full
   std::int64_t quantum_us = 500;              ///< CPU time a tenant may use per round
   std::int64_t drain_budget_us = 200;         ///< then sockets get their turn

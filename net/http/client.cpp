@@ -1,6 +1,8 @@
 #include "net/http/client.hpp"
 
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/connect.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/ssl.hpp>
@@ -380,6 +382,12 @@ http_client::~http_client() = default;
 asio::awaitable<result<http_client_reply>> http_client::call(http_client_request request) {
   const auto deadline = steady::now() + std::chrono::milliseconds(request.timeout_ms);
   const auto executor = co_await asio::this_coro::executor;
+  // Kept connections belong to an io_context's thread, so a call from a strand is made there.
+  if (executor.target_type() != typeid(asio::io_context::executor_type)) {
+    auto& context = static_cast<asio::io_context&>(asio::query(executor, asio::execution::context));
+    auto calling = asio::co_spawn(context, call(std::move(request)), asio::use_awaitable);
+    co_return co_await std::move(calling);
+  }
   const auto& url = request.url;
   const auto& server_name = request.server_name.empty() ? url.host : request.server_name;
   const core::origin origin(&asio::query(executor, asio::execution::context), url.tls, url.host, url.port, server_name);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 
+#include "actors/runtime/handler_ticket.hpp"
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
 #include "net/http/error_body.hpp"
@@ -124,10 +125,19 @@ void note(endpoint_context& c, const message& told) {
   if (const auto id = told.params["requestId"]; id.is_string() || id.is_integer()) c.state.calls.stop(running_calls::name_of(*session, id.to_text()));
 }
 
+/// The endpoint stays on the connection's thread, so each message is scheduled by itself.
+handler_ticket ticket_for(const turn& t) {
+  const auto tool_name = t.asked.params["name"];
+  const std::string_view function = tool_name.is_string() ? tool_name.as_string() : t.asked.method;
+  return handler_ticket(t.c.db.rt(), t.c.scope.who().tenant(), function, t.c.http().body.size());
+}
+
 /// A tool call whose answer may become a stream of events.
 boost::asio::awaitable<reply> answer_live(const turn& t) {
   live_answer live(t, co_await boost::asio::this_coro::executor);
-  const auto answer = co_await call_tool(t);
+  const auto ticket = ticket_for(t);
+  auto calling = ticket.run(call_tool(t));
+  const auto answer = co_await std::move(calling);
   if (!answer && !live.is_stream()) co_return refused(t.asked.id, numbered_for(t.c.http(), answer.error()));
   auto result = answer ? *answer : std::string();
   if (answer && t.rev.stateless()) say_who_answers(t.c, result);
@@ -166,7 +176,9 @@ boost::asio::awaitable<reply> answer_message(endpoint_context& c, json_value jso
     co_return reply{std::move(*last), 200, 0, {}, true};
   }
   std::string session;
-  auto answer = co_await answer_method(t, session);
+  const auto ticket = ticket_for(t);
+  auto answering = ticket.run(answer_method(t, session));
+  auto answer = co_await std::move(answering);
   // Here that number is the older revisions' own, for a missing resource.
   if (!answer && answer.error().code == rpc_code::not_authenticated) co_return refused(id, answer.error());
   if (!answer) co_return refused(id, numbered_for(c.http(), answer.error()));

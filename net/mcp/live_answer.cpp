@@ -1,5 +1,8 @@
 #include "net/mcp/live_answer.hpp"
 
+#include <boost/asio/post.hpp>
+
+#include "actors/runtime/tenant_strand.hpp"
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
 #include "net/mcp/desk.hpp"
@@ -77,7 +80,15 @@ void live_answer::send(std::string_view message) {
 }
 
 void live_answer::reached(std::size_t part, std::size_t parts) {
-  if (progress_token_.empty() || refused_ || parts < 2 || (reached_ && part <= *reached_)) return;
+  if (progress_token_.empty() || parts < 2) return;
+  if (!strand_tenant()) return report(part, parts);
+  boost::asio::post(timer_.get_executor(), [self = self_, part, parts] {
+    if (*self) (*self)->report(part, parts);
+  });
+}
+
+void live_answer::report(std::size_t part, std::size_t parts) {
+  if (refused_ || (reached_ && part <= *reached_)) return;
   const auto now_us = system_clock().steady_us();
   if (reached_ && now_us - told_us_ < notification_every_us) return;
   if (!stream_) begin();

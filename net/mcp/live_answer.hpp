@@ -1,7 +1,7 @@
 #pragma once
 // The answer to a tool call while the tool works. When the tool says how far it is and the client wants to know, or when it takes
 // long, the answer becomes a stream of events; else it is one JSON object, as ever. Lives in the handler; the connection's thread,
-// but for `stop`.
+// but for `stop` and `reached`.
 #include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <optional>
@@ -26,6 +26,7 @@ class live_answer final : public work_watcher {
 
  private:
   void begin();
+  void report(std::size_t part, std::size_t parts);
   void send(std::string_view message);
   void look_later(std::chrono::milliseconds in);
 

@@ -21,6 +21,8 @@ open_stream::~open_stream() {
 
 result<std::unique_ptr<open_stream>> open_stream::begin(handler_context& c, http_response head, std::optional<std::uint64_t> bytes,
                                                         std::function<void(news)> told) {
+  if (const auto* to = c.routes.table().match(c.http().method, c.http().segments).found; to && !may_stream(*to))
+    return failure::internal("a route that streams must be listed in may_stream");
   std::unique_ptr<open_stream> made(new open_stream(c));
   if (made->among_own_.depth > c.config.limits.streams_per_tenant_max)
     return too_many(ec::concurrency_limit, "Too many streams are open (limits.max_streams_per_tenant)");

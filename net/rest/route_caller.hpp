@@ -25,7 +25,7 @@ struct route_call {
   std::function<answer(handler_context&)> operation = nullptr;
 };
 
-/// Implemented by the pipeline; on the connection's thread.
+/// Implemented by the pipeline; on the handler's executor.
 class route_caller {
  public:
   /// The route's own answer, or why there is none. `outer`: of the request that is being answered.

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "base/work_limit.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/document_terms.hpp"
 
@@ -47,7 +48,12 @@ void bm25_embedding(std::string_view text, std::span<float> out) {
   if (out.empty()) return;
   const auto& light = function_terms();
   std::vector<double> sums(out.size());
-  for (const auto& [term, count] : analyze_document(text).terms) {
+  std::size_t words = 0;
+  auto check_limit = [&words](std::string_view, std::uint64_t) {
+    if (++words % 256 == 0) work_limit::check();
+  };
+  work_limit::check();
+  for (const auto& [term, count] : analyze_document(text, check_limit).terms) {
     double weight = std::sqrt(static_cast<double>(count));
     if (std::binary_search(light.begin(), light.end(), term)) weight *= function_word_weight;
     std::uint64_t state = term;

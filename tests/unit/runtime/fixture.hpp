@@ -64,6 +64,7 @@ inline waggle::runtime_options small(std::size_t workers) {
   waggle::runtime_options o;
   o.workers = workers;
   o.blocking_threads = 2;
+  o.spare_threads = 0;  // so that one job can hold a pool
   return o;
 }
 

@@ -1,0 +1,47 @@
+"""The noisy-neighbour bench has a request that works for every route, and measures over every protocol."""
+
+import json
+import os
+import re
+import subprocess
+import sys
+
+import pytest
+
+from node import REPOSITORY, build_dir
+
+# These need local accounts, an MCP session, a running job, an incremental backup or point-in-time recovery.
+NEEDS_MORE = r" /auth/|(GET|DELETE) /mcp|/hub/jobs/|/consolidate|/restore-points|/backups/schedule| /replication/"
+
+
+def rows_of(directory, **variables):
+    environment = {**os.environ, "BENCH_BASE": "", "BENCH_OUT": str(directory), "BENCH_DIR": str(directory), "WAGGLE_BUILD": str(build_dir()), **variables}
+    subprocess.run([sys.executable, REPOSITORY / "tools/bench/neighbours.py"], env=environment, check=True, timeout=500)
+    return {row["flood"]: row for row in json.loads((directory / "neighbours.json").read_text())["rows"]}
+
+
+def names_in_the_source():
+    source = "".join(path.read_text() for path in (REPOSITORY / "net").rglob("*.cpp"))
+    for method, path, needs, function, handler in re.findall(r'\{"(\w+)", "(/.*?)", needs::(\w+), "(.*?)", (\w+)', source):
+        if needs != "node_operator" and function != "metrics" and handler != "not_implemented":
+            yield f"{method} {path}"
+    yield from (f"mcp {name}" for name in re.findall(r'\btool\{"(\w+)"', source))
+    for fields in re.findall(r"^type (?:Query|Mutation) \{(.*?)^\}", source, re.M | re.S):
+        yield from (f"graphql {name}" for name in re.findall(r'^  (?:".*?" )?(\w+)', fields, re.M))
+
+
+def test_no_route_is_missing(tmp_path):
+    rows = rows_of(tmp_path, BENCH_ROWS="20", BENCH_SECONDS="0", BENCH_ROUTES="")
+    del rows["none"]
+    assert set(rows) == set(names_in_the_source())
+    assert [row for name, row in rows.items() if not row["served"] and not re.search(NEEDS_MORE, name)] == []
+
+
+@pytest.mark.full
+def test_floods_of_each_protocol_are_measured(tmp_path):
+    names = ["POST /batch_search", "PUT /qdrant/collections/{name}/points", "mcp embed_text", "graphql vectors"]
+    selected = "|".join(re.escape(name) + "$" for name in names)
+    rows = rows_of(tmp_path, BENCH_ROWS="50", BENCH_SECONDS="1", BENCH_ROUTES=selected)
+    assert set(rows) == {"none", *names}
+    assert all(row["failed"] == 0 and row["recall_at_10"] >= 0.99 for row in rows.values()), rows
+    assert all(rows[name]["flood_per_s"] > 0 and rows[name]["refused"] == 0 for name in names), rows

@@ -165,7 +165,8 @@ class shard_state final : public shard_actor::base, public tenanted {
       return take_rows();
     }
     unregister();
-    log_event(log_level::error, "shard", "rows can't be loaded",
+    if (why.code == ec::not_ready) cell_->good_until_ms = 0;  // it will miss the end of a snapshot's restore
+    log_event(why.code == ec::not_ready ? log_level::info : log_level::error, "shard", "rows can't be loaded",
               {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"why", why.log_text}});
     phase_ = phase::asleep;
     cell_->degraded = true;
@@ -243,7 +244,9 @@ class shard_state final : public shard_actor::base, public tenanted {
     constexpr std::size_t payload_weight = 8;  // its words are looked for
     auto& delta = *coming.delta;
     if (delta.reload && delta.counters.last_seq > loaded_to_) {
-      cell_->good_until_ms = 0;  // a snapshot was restored: readers wait for the load
+      cell_->good_until_ms = 0;  // a snapshot was restored: readers wait for the load, so it must not wait for a build
+      std::exchange(ended_, std::stop_source()).request_stop();
+      if (building_ && !build_claimed_->exchange(true)) building_ = false;
       return false;
     }
     for (; coming.rows_taken < delta.rows.size(); ++coming.rows_taken) {
@@ -325,7 +328,9 @@ class shard_state final : public shard_actor::base, public tenanted {
     }
     building_ = true;
     const auto build_bytes = job->rows() * build_bytes_per_row(core_->config(), encrypted_);
-    auto build = [&node = node_, key = key_, build_bytes, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)](const std::atomic<bool>& cancel) {
+    build_claimed_ = std::make_shared<std::atomic<bool>>(false);
+    auto build = [&node = node_, claimed = build_claimed_, key = key_, build_bytes, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)](const std::atomic<bool>& cancel) {
+      if (claimed->exchange(true)) return;
       const auto say_runs = [&cell](bool runs) {
         if (const auto shown = cell.lock()) shown->set_build_runs(runs);
       };
@@ -470,6 +475,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   const bool encrypted_ = guard_of(node_.data_dir).has_value();
   bool unloading_ = false;  ///< its collection has dropped the cell
   bool building_ = false;
+  std::shared_ptr<std::atomic<bool>> build_claimed_;  ///< by the build when it starts, or by the shard to withdraw it
   bool resting_ = false;  ///< it may be ended any moment
   std::vector<caf::typed_response_promise<wake_reply>> waiting_;
   std::vector<caf::typed_response_promise<result<bool>>> flushing_;

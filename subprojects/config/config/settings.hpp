@@ -130,8 +130,7 @@ struct cluster_settings {
   std::uint32_t groups = 1;  ///< of a cluster that this node founds
   std::size_t replication_factor = 0;   ///< replicas of each group, if there are so many nodes
   std::int64_t replace_after_seconds = 0;  ///< a node that is silent for so long gets its replicas rebuilt elsewhere
-  std::int64_t compare_after_seconds = 0;  ///< replicas are compared so often; 0: never
-  std::int64_t handover_wait_seconds = 0;  ///< for a successor to become warm
+  std::int64_t compare_after_seconds = 0, handover_wait_seconds = 0;  ///< between replica comparisons (0: none); for a warm successor
   std::uint64_t copy_bytes_per_second = 0;  ///< of state that this node needs from others
   int election_timeout_ms = 0, heartbeat_ms = 0;
 };

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "actors/cluster/group_changes.hpp"
+#include "actors/cluster/warm_replicas.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/lanes.hpp"
@@ -196,6 +197,7 @@ membership::reply<void> membership::change_group(const group_set::group& group, 
 membership::reply<void> membership::change_replica(effect::change_replica change) {
   if (change.what == change_member::act::lead)
     if (const bool able = co_await can_serve(change.node); !able) co_return failure(ec::not_ready);
+  if (change.what == change_member::act::lead && !with_.warm.may_hand_over(change.group, change.node)) co_return failure(ec::not_ready);
   auto done = co_await change_group(*with_.groups.find(change.group), change.what, change.node);
   if (const auto known = with_.book.find(change.node); known && done && change.what == change_member::act::vote && change.group == group_id{})
     log_event(log_level::info, "cluster", "a node has caught up and votes", {{"member", change.node}, {"name", known->member.name}});
@@ -225,8 +227,16 @@ boost::asio::awaitable<void> membership::yield(bool anyway) {
   for (const auto& group : with_.groups) {
     if (!can_give(group)) continue;
     group_member to;  // 0: the group knows best
-    for (const auto& m : group.status->members())
-      if (m.votes && able.contains(m.id) && m.matched > to.matched) to = m;
+    std::pair<bool, std::uint64_t> best{false, 0};
+    for (const auto& m : group.status->members()) {
+      if (!m.votes || !able.contains(m.id) || m.matched == 0) continue;
+      const std::pair<bool, std::uint64_t> rank{with_.warm.is_warm(group.id, m.id), m.matched};
+      if (rank <= best) continue;
+      best = rank;
+      to = m;
+    }
+    const bool urgent = anyway || with_.groups.any(&group_status::disk_full);
+    if (!urgent && to.id != 0 && !with_.warm.may_hand_over(group.id, to.id)) continue;
     if (to.id != 0 || anyway) static_cast<void>(co_await hand_over(to.id, group));
   }
 }

@@ -15,6 +15,8 @@
 
 namespace waggle {
 
+class warm_replicas;
+
 class membership {
  public:
   struct parts {
@@ -32,6 +34,7 @@ class membership {
     std::size_t replication_factor;
     std::function<void()> leave;         ///< the node was removed
     std::function<void()> registered;    ///< its record in the log is up to date; said again and again
+    warm_replicas& warm;
   };
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
@@ -53,6 +56,7 @@ class membership {
   /// Called where `group` is led. 0: to whoever is furthest.
   reply<void> hand_over(std::uint64_t member, const group_set::group& group) { return change_group(group, change_member::act::lead, member); }
   /// Every group that this node leads, to whoever is furthest in it and can serve. `anyway`: to others, if nobody can.
+  /// Warm replicas come first. Without `anyway` or a full disk, a group stays while `warm_replicas` holds its handover back.
   boost::asio::awaitable<void> yield(bool anyway = true);
   /// The same, and waits until other nodes have taken over.
   boost::asio::awaitable<void> resign(wait_time limit);
@@ -77,6 +81,7 @@ class membership {
   const group_set& groups() const { return with_.groups; }
   /// Of group 0.
   const group_status& status() const { return *with_.groups.control().status; }
+  warm_replicas& warm() const { return with_.warm; }
   peer_rpc& lines() const { return with_.lines; }
 
  private:

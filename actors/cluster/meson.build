@@ -4,6 +4,7 @@ cluster_lib = static_library('waggle_cluster',
     'audit_witness.cpp', 'cluster_audit.cpp', 'cluster_roll.cpp', 'move_book.cpp', 'move_witness.cpp', 'placer.cpp',
     'tenant_balancer.cpp']),
   custom_target(kwargs: async_unit, output: 'membership.unity.cpp', input: [
-    'cluster_controller.cpp', 'membership.cpp', 'state_comparison.cpp', 'state_copy.cpp', 'tenant_mover.cpp']),
+    'cluster_controller.cpp', 'membership.cpp', 'state_comparison.cpp', 'state_copy.cpp', 'tenant_mover.cpp',
+    'warm_replicas.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: cluster_deps)
 cluster_dep = declare_dependency(link_with: cluster_lib, dependencies: cluster_deps)

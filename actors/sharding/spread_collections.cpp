@@ -22,7 +22,7 @@ spread_collections::spread_collections(parts with)
       calls_(with_.book.groups(), with_.lines, host_, tasks_, with_.metrics),
       lines_(with_.node.rt, calls_),
       writer_(with_.node, with_.book, calls_, with_.metrics),
-      spreader_(with_.node, with_.db, with_.book.groups(), calls_, writer_),
+      spreader_(with_.node, with_.db, with_.book.groups(), calls_, lines_, writer_),
       completed_(spread_that(with_.metrics, "completed")),
       failed_(spread_that(with_.metrics, "failed")) {}
 
@@ -52,7 +52,7 @@ spread_collections::reply<bool> spread_collections::flush(call_context& scope, c
 boost::asio::awaitable<void> spread_collections::made(call_context& scope, const collection_record& record) {
   if (record.config.shard_count == 1 || !may_spread() || with_.stays_at_home(record)) co_return;
   // Nobody's request waits for a group that nobody leads.
-  if (claim(record)) tasks_.spawn(spread(scope.who(), record));
+  if (claim(record)) tasks_.spawn(spread(scope.who(), record, record.config.shard_count));
   const wait_time timeout(std::min<std::int64_t>(catch_up_us_max, std::int64_t{500} * scope.deadline_ms()));
   auto waiting = claim_ended_.wait([&] { return !is_claimed(record.owner, record.id); }, timeout);
   co_await std::move(waiting);
@@ -94,6 +94,18 @@ bool spread_collections::is_claimed(const tenant_id& owner, collection_id collec
   return claimed_.contains({owner, collection});
 }
 
+std::uint32_t spread_collections::shards_for(const spread_state& state) const {
+  constexpr std::uint32_t reshards_since = 12;  // peer_wire::speaks
+  const auto shards = static_cast<std::uint32_t>(state.shards.size());
+  holding total;
+  for (const auto& shard : state.shards) {
+    if (shard.told.bytes != shard.told.counters.bytes) return shards;  // it has snapshots
+    total = total + shard.told.held();
+  }
+  const bool splits = with_.split.exceeded(total, shards) && may_spread() && with_.node.all_speak(reshards_since);
+  return splits ? with_.split.shards_for(total, shards, with_.book.groups().size() - 1) : shards;
+}
+
 result<spread_collections::chores> spread_collections::find_chores(const tenant_context& who) const {
   const auto& tenant = who.tenant();
   const write_overlay store(with_.node.kv);
@@ -107,6 +119,9 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
   chores found{who, std::move(*states), {}, {}};
   for (auto& record : *records) {
     if (record.spread) {
+      const auto state = std::ranges::find(found.states, record.spread->first, &spread_state::first);
+      if (state != found.states.end() && past->window_ms == 0 && !with_.stays_at_home(record))
+        if (const auto shards = shards_for(*state); shards > record.config.shard_count) found.to_spread.emplace_back(record, shards);
       found.spread.push_back(std::move(record));
       continue;
     }
@@ -114,10 +129,11 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
     const collection_reader reader(std::make_shared<const collection_record>(record), with_.node.kv, with_.node.time, {});
     const auto now = reader.summary();
     if (!now) return now.error();
-    if (record.config.shard_count == 1 && now->counters.points <= with_.split_points) continue;
+    if (record.config.shard_count == 1 && !with_.split.exceeded({now->counters.points, now->counters.bytes}, 1)) continue;
+    const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
     const auto snapshots = reader.snapshots();
     if (!snapshots) return snapshots.error();
-    if (snapshots->empty()) found.to_spread.push_back(std::move(record));
+    if (snapshots->empty()) found.to_spread.emplace_back(std::move(record), shards);
   }
   return found;
 }
@@ -167,15 +183,18 @@ boost::asio::awaitable<void> spread_collections::run() {
       tenants.swap(noted_);
     }
     with_.node.accounts.each([&](const tenant_id& tenant, const tenant_record& account) {
-      if (account.now.points > with_.split_points) tenants.insert(tenant);
+      if (with_.split.exceeded({account.now.points, account.now.bytes}, 1)) tenants.insert(tenant);
     });
     const auto began_us = steady_now_us();
     for (const auto& tenant : tenants) {
       if (calls_.stopping() || !with_.book.groups().leads(tenant)) continue;
       if (with_.is_left_alone(tenant) || co_await tend(tenant)) note(tenant);
     }
-    const wait_time rest(std::clamp(rest_per_round * (steady_now_us() - began_us), round_us, rest_us_max));
-    co_await tasks_.sleep(rest);
+    // A new leader may have a fence to lift, and writes wait for that.
+    const auto until_us = steady_now_us() + std::min(rest_per_round * (steady_now_us() - began_us), rest_us_max);
+    do {
+      co_await tasks_.sleep(wait_time(round_us));
+    } while (steady_now_us() < until_us && !calls_.stopping() && leadership() == scanned_for);
   }
 }
 
@@ -185,7 +204,15 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
   // What fails is found again in the next round.
   for (const auto& state : found->states) {
     if (state.now == phase::retired || (state.now == phase::filling && !is_claimed(tenant, state.collection))) {
-      static_cast<void>(co_await spreader_.drop(tenant, state));
+      // Requests that opened the collection before it was resharded still read the old shards.
+      const auto replaces_it = [&](const spread_state& next) {
+        return next.collection == state.collection && next.first > state.first && next.now == phase::serving && next.has_old_points;
+      };
+      if (state.now == phase::retired && state.shards_before != 0 && std::ranges::any_of(found->states, replaces_it)) continue;
+      const auto record = std::ranges::find(found->spread, state.collection, &collection_record::id);
+      const bool aborted = record != found->spread.end() && state.shards_before != 0 && state.first > record->spread->first;
+      const collection_record* fenced = aborted ? &*record : nullptr;
+      static_cast<void>(co_await spreader_.drop(tenant, state, fenced));
     } else if (state.has_old_points && std::abs(with_.node.time.unix_ms() - state.since_ms) > sweep_after_ms) {
       spread_step sweep{spread_step::kind::sweep, state.first};
       static_cast<void>(co_await writer_.take_step(tenant, std::move(sweep), steady_now_us() + catch_up_us_max));
@@ -194,16 +221,19 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
   for (const auto& record : found->spread) static_cast<void>(co_await writer_.catch_up(record, steady_now_us() + catch_up_us_max));
   std::erase_if(not_before_us_, [now_us = steady_now_us()](const auto& one) { return one.second <= now_us; });
   // One at a time: it is as much work as writing the collection was.
-  if (!found->to_spread.empty() && !is_claimed(last_claim_.first, last_claim_.second) && !not_before_us_.contains(tenant) && claim(found->to_spread.front())) {
-    last_claim_ = {tenant, found->to_spread.front().id};
-    tasks_.spawn(spread(found->who, found->to_spread.front()));
+  if (!found->to_spread.empty() && !is_claimed(last_claim_.first, last_claim_.second) && !not_before_us_.contains(tenant)) {
+    // In turns, so that one which keeps failing does not block the tenant's others.
+    const auto& next = found->to_spread[turn_++ % found->to_spread.size()];
+    if (claim(next.first)) {
+      last_claim_ = {tenant, next.first.id};
+      tasks_.spawn(spread(found->who, next.first, next.second));
+    }
   }
   co_return !found->states.empty() || !found->to_spread.empty();
 }
 
 /// Of one that is claimed; on the upkeep's worker.
-boost::asio::awaitable<void> spread_collections::spread(tenant_context who, collection_record record) {
-  const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
+boost::asio::awaitable<void> spread_collections::spread(tenant_context who, collection_record record, std::uint32_t shards) {
   result<void> done;
   try {
     done = co_await spreader_.spread(who, record, shards);

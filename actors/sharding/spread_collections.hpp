@@ -5,6 +5,7 @@
 
 #include "actors/client/tenant_grants.hpp"
 #include "actors/sharding/shard_lines.hpp"
+#include "actors/sharding/split_policy.hpp"
 #include "actors/sharding/spreader.hpp"
 
 namespace waggle {
@@ -19,7 +20,7 @@ class spread_collections final : public spread_access {
     peer_rpc& lines;
     metric_registry& metrics;
     shard_host::front_end qdrant;
-    std::uint64_t split_points;        ///< a collection with more is spread, whatever it was made with
+    split_policy split;                ///< a collection with more is spread, whatever it was made with
     std::function<bool()> may_spread;  ///< there are other nodes, and all understand it
     std::function<bool(const tenant_id&)> is_left_alone;  ///< it is being erased, or restored
     std::function<bool(const collection_record&)> stays_at_home;  ///< something fills or reads it past the front door
@@ -53,7 +54,8 @@ class spread_collections final : public spread_access {
   struct chores {
     tenant_context who;
     std::vector<spread_state> states;
-    std::vector<collection_record> spread, to_spread;
+    std::vector<collection_record> spread;
+    std::vector<std::pair<collection_record, std::uint32_t>> to_spread;  ///< over so many shards
   };
   result<chores> find_chores(const tenant_context& who) const;
   reply<chores> load_chores(tenant_id tenant) const;
@@ -63,7 +65,9 @@ class spread_collections final : public spread_access {
   boost::asio::awaitable<void> run();
   /// False: there is nothing.
   boost::asio::awaitable<bool> tend(tenant_id tenant);
-  boost::asio::awaitable<void> spread(tenant_context who, collection_record record);
+  boost::asio::awaitable<void> spread(tenant_context who, collection_record record, std::uint32_t shards);
+  /// How many shards a distributed collection should have.
+  std::uint32_t shards_for(const spread_state& state) const;
   /// False: it is being spread already.
   bool claim(const collection_record& record);
   bool is_claimed(const tenant_id& owner, collection_id collection);
@@ -84,6 +88,7 @@ class spread_collections final : public spread_access {
   async_event claim_ended_;
   // The upkeep's own:
   std::pair<tenant_id, collection_id> last_claim_;
+  std::size_t turn_ = 0;
   std::map<tenant_id, std::int64_t> not_before_us_;  ///< after it has failed
 };
 

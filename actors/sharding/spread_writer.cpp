@@ -73,12 +73,50 @@ struct contents {
     }
   }
 };
+
+/// An outcome is remembered in the order of the shards, and the collection may have others by now.
+void align_with_shards(write_outcome& outcome, const sharded_write& split) {
+  std::multimap<std::string, std::size_t> positions;
+  for (const auto& one : split.parts) {
+    const contents has(one.ops);
+    for (const auto& id : has.ids) positions.emplace(id, positions.size());
+  }
+  std::vector<std::size_t> places;
+  for (const auto& id : outcome.ids) {
+    const auto it = positions.lower_bound(id);
+    if (it == positions.end() || it->first != id) return;
+    places.push_back(it->second);
+    positions.erase(it);
+  }
+  if (positions.empty()) restore_order(outcome, places);
+}
+
+/// The points were selected before the cutover gave them new versions, so the write would skip them all.
+bool has_old_versions(const sharded_write& split, const spread_state& state) {
+  if (!state.has_old_points) return false;
+  const auto first = state.shards.front().told.counters.last_seq.value / shard_version_gap * shard_version_gap;
+  const auto is_old = [first](seq_no version) { return version.value != 0 && version.value < first; };
+  for (const auto& one : split.parts)
+    for (const auto& op : one.ops) {
+      const auto* deletes = std::get_if<delete_points_op>(&op);
+      const auto* patches = std::get_if<patch_payloads_op>(&op);
+      if ((deletes && std::ranges::any_of(deletes->only_versions, is_old)) || (patches && std::ranges::any_of(patches->only_versions, is_old))) return true;
+    }
+  return false;
+}
+
+failure resharding_in_progress() {
+  failure f(ec::not_ready, "The collection's points are moving to new shards; repeat the request");
+  f.retry_after_seconds = 1;
+  return f;
+}
 }  // namespace
 
 struct spread_writer::at_home {
   spread_state state;
   tenant_record account;
   std::optional<remembered_outcome> before;  ///< of the request
+  std::optional<collection_record> resharded;
 };
 
 struct spread_writer::part {
@@ -101,15 +139,26 @@ shard_call spread_writer::write_call(shard_call to, std::vector<operation> ops, 
   return to;
 }
 
-spread_writer::reply<spread_writer::at_home> spread_writer::look(const collection_record& of, std::string_view request_record) {
+spread_writer::reply<spread_writer::at_home> spread_writer::look(const collection_record& of, std::string_view request_record, std::string_view catalog_record) {
   auto read = [&]() -> result<at_home> {
     const write_overlay store(node_.kv);
     auto state = find_spread_state(store, of.owner, of.spread->first);
+    std::optional<collection_record> resharded;
+    if (state && !catalog_record.empty() && (!*state || (*state)->now == spread_state::phase::retired)) {
+      const auto stored = store.get(kv_family::meta, std::string(catalog_record));
+      if (!stored) return stored.error();
+      if (*stored) {
+        auto record = decode_collection(**stored);
+        if (!record) return record.error();
+        if (record->spread) state = find_spread_state(store, of.owner, record->spread->first);
+        resharded = std::move(*record);
+      }
+    }
     if (!state) return state.error();
     if (!*state || (*state)->now != spread_state::phase::serving) return failure(ec::collection_not_found, "Collection '" + of.config.name + "' not found");
     const auto account = load_account(store, of.owner);
     if (!account) return account.error();
-    at_home found{std::move(**state), account->value_or(tenant_record{}), {}};
+    at_home found{std::move(**state), account->value_or(tenant_record{}), {}, std::move(resharded)};
     if (request_record.empty()) return found;
     const auto bytes = store.get(kv_family::meta, std::string(request_record));
     if (!bytes || !*bytes) return bytes ? result<at_home>(std::move(found)) : bytes.error();
@@ -197,27 +246,40 @@ spread_writer::reply<void> spread_writer::send(call_context& scope, const collec
   }
 }
 
-spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, const collection_record& to, std::shared_ptr<write_command> command) {
+spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, const collection_record& opened, std::shared_ptr<write_command> command) {
   // It was made for a collection at home.
   if (std::ranges::any_of(command->ops, [](const auto& op) { return std::holds_alternative<copy_points_op>(op); })) co_return failure(ec::not_ready);
   const bool keyed = !command->request_key.empty();
+  auto entered = gate_.try_enter(opened);
+  if (!entered) {
+    auto waiting = gate_.released.wait([&] { return entered || (entered = gate_.try_enter(opened)) != nullptr; }, std::chrono::milliseconds(scope.deadline_ms()));
+    co_await std::move(waiting);
+    if (!entered) co_return resharding_in_progress();
+  }
   log_entry entry;
-  entry.owner = to.owner;
-  entry.request = request_id_of(to.owner, command->request_key);
+  entry.owner = opened.owner;
+  entry.request = request_id_of(opened.owner, command->request_key);
   entry.fingerprint = command->fingerprint;
   entry.limits = command->limits;
+  const auto request_record = entry.request.is_nil() ? std::string() : tenant_keyspace(scope.who()).request_record(entry.request);
+  const auto catalog_record = tenant_keyspace(scope.who()).collection_record(opened.id);
+  auto home = co_await look(opened, request_record, catalog_record);
+  if (!home) co_return home.error();
+  const auto resharded = std::move(home->resharded);
+  const auto& to = resharded ? *resharded : opened;
   auto split = split_write(write_command{std::move(command->ops), command->request_key, 0, 1, command->by_filter, {}}, to.config.shard_count);
   if (split.parts.empty()) co_return write_outcome{};
-  const auto request_record = entry.request.is_nil() ? std::string() : tenant_keyspace(scope.who()).request_record(entry.request);
-  auto home = co_await look(to, request_record);
-  if (!home) co_return home.error();
   // Outcomes are remembered in the order in which they were before it was spread: a request may be repeated across that.
   const bool in_clients_order = home->state.shards_before == 1;
   if (auto& before = home->before) {
     if (before->fingerprint != entry.fingerprint) co_return failure(ec::conflict, "This request id was used for another request");
-    if (before->outcome.code == ec::ok && !in_clients_order) restore_order(before->outcome, split.places);
+    if (before->outcome.code == ec::ok && !in_clients_order && !split.places.empty()) {
+      align_with_shards(before->outcome, split);
+      restore_order(before->outcome, split.places);
+    }
     co_return std::move(before->outcome);
   }
+  if (has_old_versions(split, home->state)) co_return resharding_in_progress();
   std::vector<part> parts;
   for (auto& one : split.parts) {
     contents has(one.ops);

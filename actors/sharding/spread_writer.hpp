@@ -6,6 +6,7 @@
 //                  └──────────────────────────────────────┘
 // Owned by the node; coroutines on any worker.
 #include "actors/sharding/shard_calls.hpp"
+#include "actors/sharding/write_gate.hpp"
 
 namespace waggle {
 
@@ -16,11 +17,12 @@ class spread_writer {
   spread_writer(node_services& node, ledger& book, shard_calls& calls, metric_registry& metrics);
 
   /// As `spread_access` says.
-  reply<write_outcome> write(call_context& scope, const collection_record& to, std::shared_ptr<write_command> command);
+  reply<write_outcome> write(call_context& scope, const collection_record& opened, std::shared_ptr<write_command> command);
   reply<void> recall(tenant_id owner, std::int64_t until_us);
   /// The shards have the collection's settings, and its home knows what they hold.
   reply<void> catch_up(const collection_record& of, std::int64_t until_us);
 
+  write_gate& gate() { return gate_; }
   /// A step at home. A refusal is a failure.
   reply<write_outcome> take_step(tenant_id owner, spread_step step, std::int64_t until_us);
   /// Under a request key of its own, unless it gets another.
@@ -30,7 +32,8 @@ class spread_writer {
   struct at_home;
   struct part;
   /// `request_record`: the key of a request's remembered outcome, if that is wanted.
-  reply<at_home> look(const collection_record& of, std::string_view request_record = {});
+  /// With `catalog_record`, the key of the collection's record, it follows a resharding to the new shards.
+  reply<at_home> look(const collection_record& of, std::string_view request_record = {}, std::string_view catalog_record = {});
   /// Until each has an answer that is not for want of room.
   reply<void> send(call_context& scope, const collection_record& to, const write_command& command, at_home home, std::vector<part>& parts);
   /// A refusal is the outcome.
@@ -42,6 +45,7 @@ class spread_writer {
   node_services& node_;
   ledger& book_;
   shard_calls& calls_;
+  write_gate gate_;
   counter_cell &granted_, &recalled_;
 };
 

@@ -56,6 +56,10 @@ answer tenant_set_quota(tenant_admin_context& c);
 answer tenant_cleanup(tenant_admin_context& c);
 answer hub_events_route(tenant_admin_context& c);
 
+// compaction.cpp
+answer start_compaction(store_context& c);
+answer compaction_status(store_context& c);
+
 // encryption.cpp
 answer encryption_status(tenant_admin_context& c);
 answer rotate_operator_key(tenant_admin_context& c);

@@ -7,6 +7,7 @@
 #include "actors/cluster/group_changes.hpp"
 #include "actors/cluster/placer.hpp"
 #include "actors/cluster/state_comparison.hpp"
+#include "actors/cluster/warm_replicas.hpp"
 #include "actors/protocol/groups.hpp"
 #include "base/text_out.hpp"
 #include "net/admin/handlers.hpp"
@@ -190,7 +191,7 @@ namespace {
 boost::asio::awaitable<result<void>> wait_for_leader(const group_status& status, std::uint64_t id) {
   auto waiting = status.role_changed.wait([&status, id] { return status.leader == id; }, wait_time(handover_us_max));
   const bool leads = co_await std::move(waiting);
-  if (!leads) co_return failure(ec::not_ready, "The node did not take over; the leader is who it was");
+  if (!leads) co_return failure(ec::not_ready, "The node has not taken over; it may still be catching up or fetching segment files");
   co_return result<void>();
 }
 
@@ -235,6 +236,8 @@ answer cluster_failover(cluster_context& c) {
   const auto committed = status.committed.load();
   if (const auto free = co_await c.places->forget_leader_of_control(); !free) co_return free.error();
   if (!to->leads) {
+    auto warming = members.warm().await_warm(group_id{}, *id, wait_time(handover_us_max));
+    co_await std::move(warming);
     if (const auto asked = co_await members.hand_over(*id, members.groups().control()); !asked) co_return asked.error();
     if (const auto leads = co_await wait_for_leader(status, *id); !leads) co_return leads.error();
   }

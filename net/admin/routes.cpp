@@ -133,6 +133,11 @@ constinit const route_group<cluster_context> cluster_routes = {
     {"POST", "/cluster/failover", needs::node_operator, "cluster.failover", cluster_failover, "Let another node lead", R"({"replica_id":"2"})"},
 };
 
+constinit const route_group<store_context> store_routes = {
+    {"POST", "/cluster/compaction", needs::node_operator, "store.compact", start_compaction, "Start a compaction of this node's store", ""},
+    {"GET", "/cluster/compaction", needs::node_operator, "store.compaction", compaction_status, "Status of this node's latest compaction", ""},
+};
+
 constinit const route_group<replication_context> replication_routes = {
     {"GET", "/replication/status", needs::identity, "replication.status", replication_status, "This node's part in replication", ""},
     {"GET", "/replication/stats", needs::identity, "replication.status", replication_stats, "How much was replicated, and what lags", ""},

@@ -10,6 +10,7 @@ class backup_service;
 class cluster_audit;
 class cluster_keeper;
 class cluster_roll;
+class disk_reclaimer;
 class hub_events;
 class limits_source;
 class local_identity;
@@ -107,6 +108,12 @@ struct cluster_route_services {
 };
 using cluster_context = context_with<cluster_route_services>;
 extern const route_group<cluster_context> cluster_routes;
+
+struct store_route_services {
+  disk_reclaimer& reclaimer;
+};
+using store_context = context_with<store_route_services>;
+extern const route_group<store_context> store_routes;
 
 struct replication_route_services {
   const node_state& node;

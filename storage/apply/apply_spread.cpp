@@ -26,6 +26,12 @@ std::uint64_t share_of(const std::optional<std::uint64_t>& limit, std::uint64_t 
   return limit && *limit > taken ? std::min<std::uint64_t>((*limit - taken) / (4 * shards), most) : 0;
 }
 
+result<shard_fence> stored_fence(const write_overlay& store, const std::string& key) {
+  const auto bytes = store.get(meta, key);
+  if (!bytes) return bytes.error();
+  return *bytes ? decode_shard_fence(**bytes) : result<shard_fence>(shard_fence{});
+}
+
 holding leased_by(const spread_state& state) {
   holding all;
   for (const auto& shard : state.shards) all = all + shard.leased();
@@ -35,16 +41,24 @@ holding leased_by(const spread_state& state) {
 
 result<void> state_machine::runner::operator()(const spread_op& op) {
   const auto step = decode_step(op);
-  const bool of_annex = step && (step->what == kind::found || step->what == kind::drop);
+  const bool fences = step && (step->what == kind::fence || step->what == kind::unfence);
+  const bool of_annex = fences || (step && (step->what == kind::found || step->what == kind::drop));
   if (!step || of_annex != is_annex(entry_.owner)) return refuse(ec::bad_request, "The step can't be taken here");
   if (step->what == kind::found) return found_shard(*step);
   if (step->what == kind::drop) return drop_shard(step->which);
-  if (step->what == kind::begin) return begin_spreading(*step);
+  if (fences) return fence_shard(*step);
+  if (step->what == kind::begin || step->what == kind::reshard) return begin_spreading(*step);
   auto found = find_spread_state(tx_.overlay, entry_.owner, step->which);
   if (!found) return found.error();
   if (!*found) return refuse(ec::collection_not_found);
   auto& state = **found;
   const auto needed = step->what == kind::finish || step->what == kind::retire ? phase::filling : step->what == kind::forget ? phase::retired : phase::serving;
+  if (state.now == phase::retired && step->what == kind::settle && !entry_.request.is_nil()) {
+    // A deposed leader's write, which the cutover has counted. A refusal must not become the request's remembered outcome.
+    const auto record = machine_.find_collection(tx_, entry_.owner, state.collection);
+    if (!record) return record.error();
+    if (*record && (*record)->spread && (*record)->spread->first > state.first) return refuse(ec::not_ready);
+  }
   if (state.now != needed) return refuse(state.now == phase::retired ? ec::collection_not_found : ec::conflict);
   if (std::ranges::any_of(step->lines, [&](const auto& line) { return line.shard.value >= state.shards.size(); })) return refuse(ec::bad_request);
   if (step->what == kind::forget) {
@@ -67,8 +81,19 @@ result<void> state_machine::runner::begin_spreading(const spread_step& step) {
   if (!record) return record.error();
   if (!*record || (*record)->aside()) return refuse(ec::collection_not_found);
   const bool fits = step.groups.size() >= (*record)->config.shard_count && std::ranges::all_of(step.groups, [](group_id g) { return g.value < 64; });
-  if ((*record)->spread || !fits) return refuse(ec::conflict);
+  const auto& source = (*record)->spread;
+  if (source.has_value() != (step.what == kind::reshard) || !fits || (source && source->first.value != step.seq)) return refuse(ec::conflict);
   spread_state state{step.which, collection_id(tenant_->last_collection.value + 1), phase::filling, entry_.time_ms, 0, {}};
+  if (source) {
+    const auto all = spread_states_of(tx_.overlay, entry_.owner);
+    if (!all) return all.error();
+    for (const auto& other : *all) {
+      // Lifting this attempt's fence would lift the other's, too.
+      if (other.collection == step.which && other.now == phase::filling) return refuse(ec::conflict);
+      if (other.first != source->first) continue;
+      state.shards_before = other.shards_before;
+    }
+  }
   for (const auto group : step.groups) {
     state.shards.push_back({group, {}, {}});
     tenant_->annexes |= std::uint64_t{1} << group.value;
@@ -84,7 +109,7 @@ result<void> state_machine::runner::finish_spreading(const spread_step& step, sp
   if (!found) return found.error();
   if (!*found) return refuse(ec::collection_not_found);
   auto record = **found;
-  if (record.spread || past_.window_ms != 0 || step.lines.size() != state.shards.size()) return refuse(ec::conflict);
+  if (record.spread.has_value() != (state.shards_before != 0) || past_.window_ms != 0 || step.lines.size() != state.shards.size()) return refuse(ec::conflict);
   bool has_snapshots = false;
   const auto [begin, end] = keys_.range(record.id, shard_id{}, 'z');
   if (auto scanned = tx_.overlay.scan(meta, begin, end, [&](auto, auto) { has_snapshots = true; }); !scanned) return scanned;
@@ -106,8 +131,12 @@ result<void> state_machine::runner::finish_spreading(const spread_step& step, sp
   state.now = phase::serving;
   state.since_ms = record.updated_ms = entry_.time_ms;
   state.has_old_points = true;
-  state.shards_before = std::exchange(record.config.shard_count, static_cast<std::uint32_t>(state.shards.size()));
-  record.spread = {state.first, {}, 0};
+  if (!record.spread)
+    state.shards_before = record.config.shard_count;
+  else if (auto retired = retire_shards(*record.spread); !retired)
+    return retired;
+  record.config.shard_count = static_cast<std::uint32_t>(state.shards.size());
+  record.spread = {state.first, {}, record.spread ? record.spread->revision : 0};
   for (const auto& shard : state.shards) record.spread->groups.push_back(shard.group);
   put_collection(std::move(record));
   return {};
@@ -120,6 +149,8 @@ void state_machine::runner::mirror(spread_state& state, shard_id shard, const sh
   tx_.overlay.put(kv_family::points, keys_.counters(state.collection, shard), encode_counters(told.counters));
   if (told.bytes > told.counters.bytes)
     tx_.overlay.put(meta, keys_.snapshot_record(state.collection, shard, ""), encode_snapshot({"", 0, 0, told.bytes - told.counters.bytes}));
+  else
+    tx_.overlay.erase(meta, keys_.snapshot_record(state.collection, shard, ""));
 }
 
 void state_machine::runner::settle_shards(const spread_step& step, spread_state& state) {
@@ -206,7 +237,23 @@ result<void> state_machine::runner::found_shard(const spread_step& step) {
   return {};
 }
 
+result<void> state_machine::runner::fence_shard(const spread_step& step) {
+  const shard_fence wanted{step.seq, step.what == kind::unfence};
+  const auto there = account_of_shard(step.which);
+  if (!there) return there.error();
+  if (!*there) return wanted.lifted ? result<void>() : refuse(ec::collection_not_found);
+  bool has_snapshots = false;
+  const auto [begin, end] = keys_.range(step.which, shard_id{}, 'z');
+  if (auto scanned = tx_.overlay.scan(meta, begin, end, [&](auto, auto) { has_snapshots = true; }); !scanned) return scanned;
+  if (has_snapshots && !wanted.lifted) return refuse(ec::conflict, "The collection has snapshots; delete them to let it be resharded");
+  const auto held = stored_fence(tx_.overlay, keys_.shard_fence(step.which));
+  if (!held) return held.error();
+  if (*held < wanted) tx_.overlay.put(meta, keys_.shard_fence(step.which), encode_shard_fence(wanted));
+  return {};
+}
+
 result<void> state_machine::runner::drop_shard(collection_id id) {
+  tx_.overlay.erase(meta, keys_.shard_fence(id));
   tenant_->last_collection = std::max(tenant_->last_collection, id);
   ++tenant_->now.position;  // so that this is written
   tx_.overlay.erase(meta, keys_.shard_account(id));
@@ -237,6 +284,11 @@ result<void> state_machine::runner::count_for_shard() {
   auto found = account_of_shard(collection_->id);
   if (!found) return found.error();
   if (!*found) return refuse(ec::collection_not_found);
+  const auto fence = stored_fence(tx_.overlay, keys_.shard_fence(collection_->id));
+  if (!fence) return fence.error();
+  // Terms alone change no point, and a lease must remain revocable.
+  const auto only_terms = [](const shard_ops& part) { return part.ops.size() == 1 && std::holds_alternative<shard_terms_op>(part.ops.front()); };
+  if (!fence->lifted && !std::ranges::all_of(entry_.parts, only_terms)) return refuse(ec::not_ready, "The collection is being resharded; retry");
   auto& account = **found;
   const auto before = account.held();
   const auto counters = tx_.counters(*collection_, shard_id{});

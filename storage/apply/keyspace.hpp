@@ -45,6 +45,7 @@ class tenant_keyspace {
   /// Of a collection that is spread over groups, by its first shard; of one such shard, in its annex.
   std::string spread_record(collection_id first) const { return key(collection_id{}, shard_id{}, 'W', be64(first.value)); }
   std::string shard_account(collection_id shard) const { return key(collection_id{}, shard_id{}, 'w', be64(shard.value)); }
+  std::string shard_fence(collection_id shard) const { return key(collection_id{}, shard_id{}, 'f', be64(shard.value)); }
   std::string request_record(const request_id& r) const;
   // In a tenant's own database only:
   /// Up to which log index it holds what the tenant's entries did.

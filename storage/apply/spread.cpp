@@ -11,23 +11,23 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t version = 1;
+constexpr std::uint8_t version = 1, resharding_step_version = 2;
 
 /// `write(w, out)` behind the version.
 template <class Write>
-std::string encoded(Write write) {
+std::string encoded(Write write, std::uint8_t written = version) {
   std::string out;
   byte_writer w(out);
-  w.fixed(version);
+  w.fixed(written);
   write(w, out);
   return out;
 }
 
 template <class T, class Read>
-result<T> decoded(std::string_view bytes, const char* what, Read read) {
+result<T> decoded(std::string_view bytes, const char* what, Read read, std::uint8_t expected = version) {
   byte_reader r(bytes);
   T value;
-  if (r.fixed<std::uint8_t>() != version) r.fail();
+  if (r.fixed<std::uint8_t>() != expected) r.fail();
   read(r, value);
   if (r.done()) return value;
   failure f(ec::corrupt_data);
@@ -92,6 +92,20 @@ std::string encode_shard_account(const shard_account& account) {
 
 result<shard_account> decode_shard_account(std::string_view bytes) {
   return decoded<shard_account>(bytes, "shard account", [](byte_reader& r, shard_account& a) { a = read_account(r); });
+}
+
+std::string encode_shard_fence(const shard_fence& fence) {
+  return encoded([&](byte_writer& w, std::string&) {
+    w.varint(fence.attempt);
+    w.varint(fence.lifted);
+  });
+}
+
+result<shard_fence> decode_shard_fence(std::string_view bytes) {
+  return decoded<shard_fence>(bytes, "shard fence", [](byte_reader& r, shard_fence& fence) {
+    fence.attempt = r.varint();
+    fence.lifted = r.varint() != 0;
+  });
 }
 
 std::string encode_spread_state(const spread_state& s) {
@@ -163,12 +177,13 @@ spread_op encode_step(const spread_step& s) {
     if (s.what != spread_step::kind::found) return;
     encode_config(out, s.config);
     w.fixed(s.founded_ms);
-  })};
+  }, s.what > spread_step::kind::drop ? resharding_step_version : version)};
 }
 
 result<spread_step> decode_step(const spread_op& op) {
-  return decoded<spread_step>(op.step, "step of a spread collection", [](byte_reader& r, spread_step& s) {
-    s.what = read_choice(r, spread_step::kind::drop);
+  const bool reshards = op.step.starts_with(static_cast<char>(resharding_step_version));
+  return decoded<spread_step>(op.step, "step of a spread collection", [reshards](byte_reader& r, spread_step& s) {
+    s.what = read_choice(r, reshards ? spread_step::kind::unfence : spread_step::kind::drop);
     s.which = read_id<collection_id>(r);
     for (auto n = r.varint(); n > 0 && r.ok(); --n) s.groups.push_back(read_id<group_id>(r));
     s.seq = r.varint();
@@ -177,7 +192,7 @@ result<spread_step> decode_step(const spread_op& op) {
     if (s.what != spread_step::kind::found) return;
     s.config = decode_config(r);
     s.founded_ms = r.fixed<std::int64_t>();
-  });
+  }, reshards ? resharding_step_version : version);
 }
 
 shard_terms_op encode_terms(const shard_terms& t) {

@@ -29,6 +29,15 @@ shard_account read_account(byte_reader& r);
 std::string encode_shard_account(const shard_account& account);
 result<shard_account> decode_shard_account(std::string_view bytes);
 
+/// Stops a shard's writes for the cutover of a resharding. It only ever increases, so a late message changes nothing.
+struct shard_fence {
+  std::uint64_t attempt = 0;  ///< `first` of the new shards
+  bool lifted = true;
+  auto operator<=>(const shard_fence&) const = default;
+};
+std::string encode_shard_fence(const shard_fence& fence);
+result<shard_fence> decode_shard_fence(std::string_view bytes);
+
 /// The part of its tenant's quota up to which a shard may grow without asking.
 struct shard_lease {
   std::uint64_t number = 0;
@@ -36,9 +45,12 @@ struct shard_lease {
   holding ceiling;
 };
 
+/// The versions of new shards begin at a multiple of this, above all that the collection has given out.
+inline constexpr std::uint64_t shard_version_gap = 1'000'000'000;
+
 struct spread_state {
   enum class phase : std::uint8_t {
-    filling,  ///< points are copied into the shards; the collection is still at home
+    filling,  ///< points are copied into the shards; the collection is still at home, or in its old shards
     serving,
     retired,  ///< the shards are to be dropped
   };
@@ -53,7 +65,7 @@ struct spread_state {
   collection_id first;  ///< what shard 0 is called in its annex; the others follow
   phase now = phase::filling;
   std::int64_t since_ms = 0;
-  std::uint32_t shards_before = 0;  ///< that it had at home
+  std::uint32_t shards_before = 0;  ///< that it had at home; 0 while it is still there
   bool has_old_points = false;      ///< theirs are still there, for those who read just then
   std::vector<shard> shards;
 };
@@ -76,6 +88,10 @@ struct spread_step {
     // In an annex. `which`: the shard.
     found,  ///< its versions begin behind `seq`
     drop,
+    // Version 2, for resharding (ADR 0073).
+    reshard,  ///< as `begin`, to replace the shards that start at `seq`; one attempt at a time
+    fence,    ///< the shard takes no writes, for the attempt whose `first` is `seq`. CONFLICT if it has snapshots, which is all that 0 asks
+    unfence,  ///< ends that for good
   };
   struct line {
     shard_id shard;

@@ -11,7 +11,7 @@ struct keeping {
   bucket_settings bucket;
   cluster_backup_settings cluster;
   history_policy past;  ///< nothing without `backup.enabled`: there would be no way back to it
-  std::uint64_t split_points = 0;
+  std::uint64_t split_points = 0, split_bytes = 0;
 };
 
 keeping keeping_of(const config& loaded);

@@ -88,9 +88,14 @@ result<void> node::find_company() {
 /// From now on the others' cores are heard. Clients' requests come later, when there is somebody to answer them.
 result<void> node::hear_peers() {
   if (!card_) return {};
+  cluster_->warm = std::make_unique<warm_replicas>(warm_replicas::parts{*services_, *groups_, *cluster_->rpc, *data_->grants, directory_, metrics_,
+                                                                        config_.cluster.copy_bytes_per_second,
+                                                                        1'000'000 * config_.cluster.handover_wait_seconds});
   auto exchange = [this](group_id group) {
     return tenancy_->keeper->exchange_state(group, [this, group] {
-      return adopt_copied_group(*kv_, config_.data_dir, group, groups_->hashed(), [this] { return state_.draining.load(); });
+      auto adopted = adopt_copied_group(*kv_, config_.data_dir, group, groups_->hashed(), [this] { return state_.draining.load(); });
+      cluster_->warm->rescan();
+      return adopted;
     });
   };
   cluster_->snapshots = std::make_unique<state_copy>(*runtime_, *cluster_->rpc, groups_->hashed(), std::filesystem::path(config_.data_dir) / "_node",
@@ -134,7 +139,7 @@ result<void> node::hear_peers() {
                                       cluster_->forwarder->close();
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster; it answers nobody any more");
                                     },
-                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }};
+                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm};
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {
@@ -156,6 +161,7 @@ result<void> node::hear_peers() {
   cluster_->listener->answer_about_moves([this](std::uint64_t, std::string question) { return cluster_->controller->witness.answer(std::move(question)); });
   cluster_->comparison.reset(new state_comparison({*runtime_, members, *data_->records, known_.comparisons, *cluster_->snapshots, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
+  cluster_->listener->answer_about_segments([this](std::uint64_t from, std::string question) { return cluster_->warm->answer(from, std::move(question)); });
   open_spread();
   data_->records->when_written([&members](std::uint64_t index) { return members.spread(index); });
   state_.members = &members;

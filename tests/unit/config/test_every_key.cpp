@@ -181,7 +181,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "quotas.defaults.vector_count quotas.defaults.storage_bytes quotas.defaults.requests_per_month "
       "quotas.count_backups "
       "quotas.retry_after_seconds limits.max_search_limit limits.max_batch limits.max_payload_kb "
-      "limits.max_inflight_per_tenant limits.shard_split_points backpressure.upsert_queue_high_water "
+      "limits.max_inflight_per_tenant limits.shard_split_points limits.shard_split_mb backpressure.upsert_queue_high_water "
       "backpressure.hard_limit "
       "backpressure.retry_after_seconds tenancy.idle_hibernate_seconds tenancy.delete_grace_seconds "
       "tenancy.memory_budget_mb "

@@ -1,12 +1,15 @@
 #include "actors/data/shard_loader.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <set>
 
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/segment/file_io.hpp"
+#include "storage/shard/spill.hpp"
 
 namespace waggle {
 namespace {
@@ -42,41 +45,6 @@ std::vector<segment_ref> decode_manifest(std::string_view bytes) {
   return refs;
 }
 
-/// Live rows whose seq lies in [first, last], ascending.
-result<std::vector<row>> read_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_no first,
-                                   seq_no last, const kv_snapshot* snapshot) {
-  std::vector<row> rows;
-  result<void> bad;
-  const auto begin = keys.change(key.collection, key.shard, first);
-  const auto end = tenant_keyspace::after_prefix(keys.change(key.collection, key.shard, last));
-  auto scanned = kv.scan(
-      points, begin, end,
-      [&](std::string_view change, std::string_view value) {
-        if (value.empty() || value.front() != '+') return true;
-        const auto id = value.substr(1);
-        std::string bytes;
-        auto found = kv.get(points, keys.point(key.collection, key.shard, id), bytes, snapshot);
-        if (!found) {
-          bad = found.error();
-          return false;
-        }
-        const seq_no seq(tenant_keyspace::read_be64(tenant_keyspace::rest(change)));
-        auto record = *found ? decode_point(id, bytes) : result<point_record>(failure(ec::corrupt_data));
-        if (!record || record->seq != seq) {
-          failure f(ec::corrupt_data);
-          f.log_text = "the change index names a point version that is not there";
-          bad = f;
-          return false;
-        }
-        rows.push_back({seq, std::move(record->data)});
-        return true;
-      },
-      snapshot);
-  if (!scanned) return scanned.error();
-  if (!bad) return bad.error();
-  return rows;
-}
-
 /// All live rows, ascending: of a shard without files one pass over its points instead of a look-up for each.
 result<std::vector<row>> read_all_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key,
                                        std::uint64_t count, const kv_snapshot* snapshot) {
@@ -107,14 +75,6 @@ result<std::vector<row>> read_all_rows(const kv_store& kv, const tenant_keyspace
   return rows;
 }
 
-void delete_unlisted(const std::string& directory, const shard_manifest& manifest) {
-  std::set<std::string> listed;
-  for (const auto& ref : manifest.segments) listed.insert(ref.file);
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored))
-    if (!listed.contains(entry.path().filename().string())) std::filesystem::remove(entry.path(), ignored);
-}
-
 /// Of the rows up to `last`, which came without: files don't say when a row ends.
 result<void> note_ends(const kv_store& kv, const tenant_keyspace& keys, shard_core& core, seq_no last, const kv_snapshot* snapshot) {
   const auto key = core.config().key;
@@ -130,34 +90,29 @@ result<void> note_ends(const kv_store& kv, const tenant_keyspace& keys, shard_co
       snapshot);
 }
 
-result<void> complete_from_store(kv_store& kv, const tenant_keyspace& keys, shard_core::opened& opened,
-                                 loaded_shard& out, std::uint64_t count, const kv_snapshot* snapshot) {
-  const auto key = opened.core.config().key;
-  for (const auto& range : opened.missing) {
-    auto rows = read_rows(kv, keys, key, range.first, range.last, snapshot);
-    if (!rows) return rows.error();
-    if (rows->empty()) continue;
-    if (auto done = opened.core.restore_rows(range, std::move(*rows)); !done) return done;
-  }
-  const auto held = opened.core.last_seq();
-  if (out.loaded_to > held) {
-    auto rows = held == seq_no() ? read_all_rows(kv, keys, key, count, snapshot)
-                                 : read_rows(kv, keys, key, seq_no(held.value + 1), out.loaded_to, snapshot);
-    if (!rows) return rows.error();
-    for (auto& r : *rows)
-      if (auto done = opened.core.insert(std::move(r)); !done) return done;
-  }
-  if (held == seq_no()) return {};  // no file holds a dead row
-  if (auto read = note_ends(kv, keys, opened.core, held, snapshot); !read) return read;
+/// Marks the rows of files, which end at `held`, that the store no longer has.
+result<void> mark_deleted_rows(const kv_store& kv, const tenant_keyspace& keys, shard_core& core, seq_no held,
+                               const shard_counters& counters, const kv_snapshot* snapshot) {
+  const auto key = core.config().key;
   const auto [begin, end] = keys.range(key.collection, key.shard, 'T');
-  return kv.scan(
+  auto scanned = kv.scan(
       points, begin, end,
       [&](std::string_view k, std::string_view v) {
-        opened.core.tombstone(seq_no(tenant_keyspace::read_be64(tenant_keyspace::rest(k))),
-                              seq_no(tenant_keyspace::read_be64(v)));
+        core.tombstone(seq_no(tenant_keyspace::read_be64(tenant_keyspace::rest(k))), seq_no(tenant_keyspace::read_be64(v)));
         return true;
       },
       snapshot);
+  // A fetched file may hold rows whose tombstones this node has dropped. The count shows that, unless files lack expired rows.
+  if (!scanned || counters.last_seq == seq_no() || (counters.expiring == 0 && core.live_rows() == counters.points)) return scanned;
+  const seq_range in_files{seq_no(1), held};
+  std::vector<seq_no> live;
+  const auto note = [&live](seq_no seq, std::string_view) {
+    live.push_back(seq);
+    return true;
+  };
+  scanned = scan_live_rows(kv, keys, key, in_files, snapshot, note);
+  if (scanned) core.retain(in_files, live, counters.last_seq);
+  return scanned;
 }
 
 /// What a restore has brought beside the points. They can do without it.
@@ -170,46 +125,253 @@ void take_carried_graph(const kv_store& kv, const tenant_keyspace& keys, shard_c
   };
   if (kv.scan(points, begin, end, keep, snapshot) && !pieces.empty()) core.carry_graph(std::move(pieces));
 }
+
+/// A load from one snapshot of the store. A step opens one file, or reads up to `seal_bytes` of the rows that are in none.
+class shard_load {
+ public:
+  shard_load(kv_store& kv, shard_config config, open_segments files)
+      : kv_(kv), config_(std::move(config)), keys_(tenant_keyspace::of_verified_owner(config_.key.owner)), files_(std::move(files)) {}
+
+  /// False when `out` is final.
+  bool step() {
+    if (!std::exchange(begun_, true))
+      out.status = begin();
+    else if (next_file_ < stored_.segments.size())
+      open_file(stored_.segments[next_file_++]);
+    else if (covered_ < out.loaded_to)
+      cover(seq_no(out.loaded_to.value + 1), out.loaded_to);
+    else if (!gaps_.empty())
+      out.status = read_gap();
+    else
+      out.status = finish();
+    return out.status && !out.core;
+  }
+
+  loaded_shard out;
+
+ private:
+  static constexpr std::uint64_t row_overhead = 256;  ///< heap bytes beside a row's logical ones
+  struct unsealed_rows {
+    seq_range range;
+    std::vector<row> rows;
+  };
+
+  result<void> begin() {
+    snapshot_ = kv_.snapshot(config_.key.owner);
+    if (auto whole = check_not_restoring(kv_, snapshot_.get(), keys_, config_.key.collection); !whole) return whole;
+    auto stored = read_stored_shard(kv_, keys_, config_.key, snapshot_.get());
+    if (!stored) return stored.error();
+    stored_ = std::move(*stored);
+    std::ranges::sort(stored_.segments, {}, &segment_ref::range);
+    const auto& counters = stored_.counters;
+    out.loaded_to = counters.last_seq;
+    const bool small = counters.bytes + counters.points * row_overhead < config_.bounds.seal_bytes;
+    if (!stored_.segments.empty() || !small || out.loaded_to == seq_no()) return {};
+    auto rows = read_all_rows(kv_, keys_, config_.key, counters.points, snapshot_.get());
+    if (!rows) return rows.error();
+    covered_ = out.loaded_to;
+    unsealed_.push_back({{seq_no(1), covered_}, std::move(*rows)});
+    return {};
+  }
+
+  result<std::shared_ptr<const segment>> open(const segment_ref& ref) {
+    if (const auto known = files_.find(ref.file); known != files_.end()) return known->second;
+    if (const auto known = unreadable_.find(ref.file); known != unreadable_.end()) return known->second;
+    auto file = open_segment(config_.directory + "/" + ref.file, config_.key, config_.measure, config_.dimension, config_.vectors_as);
+    if (!file) return unreadable_[ref.file] = file.error();
+    return files_[ref.file] = std::move(*file);
+  }
+
+  /// `shard_core::open` rejects the same files.
+  void open_file(const segment_ref& ref) {
+    const auto file = open(ref);
+    if (file && (*file)->header().range == ref.range && ref.range.first > covered_) cover(ref.range.first, ref.range.last);
+  }
+
+  void cover(seq_no first, seq_no last) {
+    if (first.value > covered_.value + 1) gaps_.push_back({seq_no(covered_.value + 1), seq_no(first.value - 1)});
+    covered_ = last;
+  }
+
+  result<void> read_gap() {
+    unsealed_rows read{gaps_.front(), {}};
+    std::uint64_t bytes = 0;
+    result<void> bad;
+    const auto take = [&](seq_no seq, std::string_view id) {
+      auto one = read_live_row(kv_, keys_, config_.key, seq, id, snapshot_.get());
+      if (!one) {
+        bad = one.error();
+        return false;
+      }
+      bytes += logical_bytes(one->data) + row_overhead;
+      read.rows.push_back(std::move(*one));
+      if (bytes >= config_.bounds.seal_bytes) read.range.last = seq;
+      return bytes < config_.bounds.seal_bytes;
+    };
+    if (auto scanned = scan_live_rows(kv_, keys_, config_.key, gaps_.front(), snapshot_.get(), take); !scanned) return scanned;
+    if (!bad) return bad;
+    gaps_.front().first = seq_no(read.range.last.value + 1);
+    if (gaps_.front().first > gaps_.front().last) gaps_.pop_front();
+    if (read.rows.empty() || (unsealed_bytes_ + bytes >= config_.bounds.seal_bytes && spill(read))) return {};
+    unsealed_bytes_ += bytes;
+    unsealed_.push_back(std::move(read));
+    return {};
+  }
+
+  /// False, as on a full disk: the rows stay in memory, because searches must go on.
+  bool spill(unsealed_rows& read) {
+    if (!make_shard_directory(kv_, config_.key, config_.directory)) return false;
+    auto ref = write_spill(config_, read.range, read.rows);
+    if (!ref) return false;
+    // It may replace a damaged file of the same name.
+    unreadable_.erase(ref->file);
+    std::erase(stored_.segments, *ref);
+    if (!open(*ref)) return false;
+    spills_.push_back(std::move(*ref));
+    return true;
+  }
+
+  result<void> finish() {
+    const auto key = config_.key;
+    const auto& counters = stored_.counters;
+    auto refs = stored_.segments;
+    refs.insert(refs.end(), spills_.begin(), spills_.end());
+    auto opened = shard_core::open(config_, std::move(refs), [this](const segment_ref& ref) { return open(ref); });
+    auto& core = opened.core;
+    out.rejected = opened.rejected.size();
+    for (const auto& r : opened.rejected)
+      log_event(log_level::warn, "shard", "segment file does not hold; its points are read again",
+                {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}, {"file", r.ref.file},
+                 {"why", r.why.log_text}});
+    const auto held = core.last_seq();
+    for (auto& part : unsealed_)
+      if (auto added = add_rows(core, held, std::move(part)); !added) return added;
+    if (held != seq_no()) {
+      if (auto read = note_ends(kv_, keys_, core, held, snapshot_.get()); !read) return read;
+      if (auto read = mark_deleted_rows(kv_, keys_, core, held, counters, snapshot_.get()); !read) return read;
+    }
+    if (stored_.segments.empty() && core.live_rows() != counters.points) return corrupt_segment("rows", "differ from the shard's count");
+    if (counters.points >= config_.bounds.graph_rows_min) take_carried_graph(kv_, keys_, core, snapshot_.get());
+    // After a failure the next load spills again.
+    if (!spills_.empty()) record_manifest(kv_, {key, config_.directory, core.manifest(), std::nullopt, nullptr, true});
+    delete_unlisted(config_.directory, core.manifest());
+    out.core = std::make_unique<shard_core>(std::move(core));
+    return {};
+  }
+
+  static result<void> add_rows(shard_core& core, seq_no held, unsealed_rows part) {
+    const auto newer = std::ranges::upper_bound(part.rows, held, {}, &row::seq);
+    if (newer != part.rows.begin()) {
+      std::vector<row> older(std::make_move_iterator(part.rows.begin()), std::make_move_iterator(newer));
+      if (auto done = core.restore_rows({part.range.first, std::min(part.range.last, held)}, std::move(older)); !done) return done;
+    }
+    for (auto it = newer; it != part.rows.end(); ++it) {
+      row one = std::move(*it);  // freed as soon as the core has its copy
+      if (auto done = core.insert(std::move(one)); !done) return done;
+    }
+    return {};
+  }
+
+  kv_store& kv_;
+  const shard_config config_;
+  const tenant_keyspace keys_;
+  open_segments files_;
+  std::map<std::string, failure> unreadable_;
+  bool begun_ = false;
+  std::shared_ptr<kv_snapshot> snapshot_;
+  stored_shard stored_;
+  std::size_t next_file_ = 0;
+  seq_no covered_;  ///< by files or by `gaps_`
+  std::deque<seq_range> gaps_;
+  std::vector<segment_ref> spills_;
+  std::vector<unsealed_rows> unsealed_;
+  std::uint64_t unsealed_bytes_ = 0;
+};
+
+struct running_load {
+  node_services& node;
+  shard_key key;
+  std::stop_token unwanted;
+  std::function<void(loaded_shard)> done;
+  std::unique_ptr<shard_load> load;
+  std::shared_ptr<void> files_lock = nullptr;
+};
+
+/// Goes to the end of the pool's queue after each turn, so that loads do not keep log writes waiting.
+void continue_load(const std::shared_ptr<running_load>& run) {
+  static constexpr std::chrono::milliseconds turn{20};
+  const auto until = std::chrono::steady_clock::now() + turn;
+  for (bool more = true; more;) {
+    if (run->unwanted.stop_requested() || run->node.rt.stopping()) return;
+    if (!run->files_lock) run->files_lock = run->node.segments->lock_files(run->key, turn);
+    more = !run->files_lock || run->load->step();
+    if (more && std::chrono::steady_clock::now() >= until && run->node.rt.submit_blocking([run] { continue_load(run); })) return;
+  }
+  auto loaded = std::move(run->load->out);
+  run->load.reset();
+  run->files_lock.reset();
+  run->done(std::move(loaded));
+}
 }  // namespace
 
 loaded_shard load_shard(kv_store& kv, shard_config config) {
-  loaded_shard out;
-  const auto keys = tenant_keyspace::of_verified_owner(config.key.owner);
+  shard_load load(kv, std::move(config), {});
+  while (load.step()) {
+  }
+  return std::move(load.out);
+}
+
+result<void> start_load(node_services& node, shard_config config, open_segments files, std::stop_token unwanted,
+                        std::function<void(loaded_shard)> done) {
   const auto key = config.key;
-  const auto snapshot = kv.snapshot(key.owner);
+  auto load = std::make_unique<shard_load>(node.kv, std::move(config), std::move(files));
+  auto run = std::make_shared<running_load>(running_load{node, key, std::move(unwanted), std::move(done), std::move(load)});
+  return node.rt.submit_blocking([run = std::move(run)] { continue_load(run); });
+}
+
+result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, const kv_snapshot* at) {
+  stored_shard out;
   std::string bytes;
-  std::vector<segment_ref> refs;
-  auto found = kv.get(points, keys.manifest(key.collection, key.shard), bytes, snapshot.get());
-  if (found && *found) refs = decode_manifest(bytes);
-  if (found) found = kv.get(points, keys.counters(key.collection, key.shard), bytes, snapshot.get());
-  if (!found) {
-    out.status = found.error();
-    return out;
-  }
-  std::uint64_t count = 0;
-  if (*found) {
-    auto counters = decode_counters(bytes);
-    if (!counters) {
-      out.status = counters.error();
-      return out;
-    }
-    out.loaded_to = counters->last_seq;
-    count = counters->points;
-  }
-  auto opened = shard_core::open(std::move(config), std::move(refs));
-  out.rejected = opened.rejected.size();
-  for (const auto& r : opened.rejected)
-    log_event(log_level::warn, "shard", "segment file does not hold; its points are read again",
-              {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}, {"file", r.ref.file},
-               {"why", r.why.log_text}});
-  if (auto done = complete_from_store(kv, keys, opened, out, count, snapshot.get()); !done) {
-    out.status = done.error();
-    return out;
-  }
-  if (count >= opened.core.config().bounds.graph_rows_min) take_carried_graph(kv, keys, opened.core, snapshot.get());
-  delete_unlisted(opened.core.config().directory, opened.core.manifest());
-  out.core = std::make_unique<shard_core>(std::move(opened.core));
+  const auto listed = kv.get(points, keys.manifest(key.collection, key.shard), bytes, at);
+  if (!listed) return listed.error();
+  if (*listed) out.segments = decode_manifest(bytes);
+  const auto counted = kv.get(points, keys.counters(key.collection, key.shard), bytes, at);
+  if (!counted) return counted.error();
+  if (!*counted) return out;
+  const auto counters = decode_counters(bytes);
+  if (!counters) return counters.error();
+  out.counters = *counters;
   return out;
+}
+
+result<void> scan_live_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_range range, const kv_snapshot* at,
+                            function_ref<bool(seq_no, std::string_view id)> visit) {
+  if (range.first > range.last) return {};
+  const auto end = tenant_keyspace::after_prefix(keys.change(key.collection, key.shard, range.last));
+  const auto if_live = [&visit](std::string_view change, std::string_view value) {
+    return !value.starts_with('+') || visit(seq_no(tenant_keyspace::read_be64(tenant_keyspace::rest(change))), value.substr(1));
+  };
+  return kv.scan(points, keys.change(key.collection, key.shard, range.first), end, if_live, at);
+}
+
+result<row> read_live_row(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_no seq, std::string_view id,
+                          const kv_snapshot* at) {
+  std::string bytes;
+  const auto found = kv.get(points, keys.point(key.collection, key.shard, id), bytes, at);
+  if (!found) return found.error();
+  auto record = *found ? decode_point(id, bytes) : result<point_record>(failure(ec::corrupt_data));
+  if (record && record->seq == seq) return row{seq, std::move(record->data)};
+  failure f(ec::corrupt_data);
+  f.log_text = "the change index names a point version that is not there";
+  return f;
+}
+
+void delete_unlisted(const std::string& directory, const shard_manifest& manifest) {
+  std::set<std::string> listed;
+  for (const auto& ref : manifest.segments) listed.insert(ref.file);
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored))
+    if (!listed.contains(entry.path().filename().string())) std::filesystem::remove(entry.path(), ignored);
 }
 
 result<std::uint64_t> rows_awaiting_build(const node_services& node, const collection_record& of, shard_id shard, const shard_counters& counters) {
@@ -268,7 +430,8 @@ recorded_manifest record_manifest(kv_store& kv, const manifest_update& update) {
   kv_batch batch;
   batch.put(points, keys.manifest(collection, shard), encode_manifest(update.manifest));
   const auto [graph_begin, graph_end] = keys.range(collection, shard, 'G');
-  out.status = kv.scan(points, graph_begin, graph_end, [&batch](std::string_view piece, std::string_view) {
+  out.status = kv.scan(points, graph_begin, graph_end, [&](std::string_view piece, std::string_view) {
+    if (update.keeps_graph) return false;
     batch.erase(points, piece);
     return true;
   });

@@ -20,9 +20,26 @@ struct loaded_shard {
 
 /// Opens the recorded segments and completes them from the store as of now:
 ///   manifest → files → rows of what is missing and of what is newer (by the change index) → tombstones.
-/// Where no file is recorded, all live points are read in one pass.
+/// Rows that are in no file stay in memory up to `seal_bytes`; more go to spill files.
 /// A file that does not hold is replaced by its points. Files on no list are deleted.
 loaded_shard load_shard(kv_store& kv, shard_config config);
+/// The same in turns on the blocking pool; from any thread. `files` are not opened again. `done` is called there, unless
+/// the load becomes unwanted or the node stops.
+result<void> start_load(node_services& node, shard_config config, open_segments files, std::stop_token unwanted,
+                        std::function<void(loaded_shard)> done);
+
+struct stored_shard {
+  shard_counters counters;
+  std::vector<segment_ref> segments;  ///< of its manifest
+};
+result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, const kv_snapshot* at);
+/// By the change index, ascending, until `visit` returns false.
+result<void> scan_live_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_range range, const kv_snapshot* at,
+                            function_ref<bool(seq_no, std::string_view id)> visit);
+/// One that such a scan has found. CORRUPT_DATA if the store lacks that version.
+result<row> read_live_row(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_no seq, std::string_view id,
+                          const kv_snapshot* at);
+void delete_unlisted(const std::string& directory, const shard_manifest& manifest);
 
 /// About how many rows the shard would begin to index if it were loaded now; at most its points. Opens no segment file.
 result<std::uint64_t> rows_awaiting_build(const node_services& node, const collection_record& of, shard_id shard, const shard_counters& counters);
@@ -38,6 +55,7 @@ struct manifest_update {
   shard_manifest manifest;
   std::optional<seq_range> rewritten;          ///< the range of the segment just built
   std::shared_ptr<const segment> built;        ///< its file; null when no row lived
+  bool keeps_graph = false;                    ///< no build has used the carried graph yet
 };
 struct recorded_manifest {
   result<void> status;

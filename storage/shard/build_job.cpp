@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/time_slice.hpp"
+#include "base/work_limit.hpp"
 #include "storage/segment/carried_graph.hpp"
 #include "storage/segment/segment_writer.hpp"
 
@@ -69,6 +70,13 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
     built.file = std::move(*opened);
   }
   const auto& file = built.file ? *built.file : *sources_.front().run->file();
+  try {
+    // Otherwise the first sparse search after each merge would wait for them.
+    const work_limit until_cancelled(work_limit::time_point::max(), cancel);
+    if (const auto* lists = file.sparse()) lists->complete();
+  } catch (const work_stopped&) {
+    return failure(ec::shutting_down);
+  }
   if (!file.values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   return built;
 }

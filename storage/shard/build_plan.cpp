@@ -8,8 +8,11 @@ namespace {
 std::optional<planned_build> frozen_stretch(std::span<const planned_run> runs, const build_bounds& bounds) {
   const auto begin = std::find_if(runs.begin(), runs.end(), [](const auto& r) { return !r.sealed; });
   if (begin == runs.end()) return std::nullopt;
+  // A backlog is built in steps, so that a restart repeats only one. Each is large enough to join the graph before it.
+  const std::size_t before = begin == runs.begin() ? 0 : (begin - 1)->live;
+  const auto most = std::min(bounds.segment_rows_max, std::max(bounds.step_rows, before / 4));
   auto end = begin + 1;
-  for (auto live = begin->live; end != runs.end() && !end->sealed && live + end->live <= bounds.segment_rows_max; ++end)
+  for (auto live = begin->live; end != runs.end() && !end->sealed && live + end->live <= most; ++end)
     live += end->live;
   return planned_build{static_cast<std::size_t>(begin - runs.begin()), static_cast<std::size_t>(end - runs.begin())};
 }

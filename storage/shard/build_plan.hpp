@@ -9,7 +9,7 @@
 namespace waggle {
 
 struct planned_run {
-  bool sealed = false;  ///< else frozen in memory
+  bool sealed = false;  ///< else frozen in memory, or spilled
   std::size_t rows = 0;
   std::size_t live = 0;
   bool outdated = false;  ///< its graph was built with other parameters, or its file lacks codes

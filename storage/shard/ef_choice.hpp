@@ -20,6 +20,11 @@ class ef_choice {
   explicit ef_choice(double target) : target_(target) {}
 
   std::size_t ef() const { return steps[chosen_.load(std::memory_order_relaxed)]; }
+  /// Takes over what the leader has learned.
+  void adopt(std::size_t ef) {
+    for (std::size_t i = 0; i < steps.size(); ++i)
+      if (steps[i] == ef) chosen_.store(i, std::memory_order_relaxed);
+  }
   /// One search had `wanted` nearest rows, of which a walk with steps[i] found found[i].
   void learn(std::size_t wanted, const counts& found);
 

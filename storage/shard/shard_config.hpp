@@ -1,5 +1,7 @@
 #pragma once
 // What a shard is told when it is opened, and what it tells its owner to remember. Pure values; any thread.
+#include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -13,6 +15,10 @@
 namespace waggle {
 
 class recall_sampler;
+class segment;
+
+/// By file name.
+using open_segments = std::map<std::string, std::shared_ptr<const segment>>;
 
 /// When rows are sealed and segments merged.
 struct build_bounds {
@@ -23,6 +29,7 @@ struct build_bounds {
   std::size_t dead_percent_max = 30;         ///< a segment with more dead rows is rewritten without them
   std::size_t segment_rows_max = 4'000'000;  ///< no build makes a larger one from several
   std::size_t join_ratio_max = 8;            ///< rows go into the graph of a segment up to so many times their number
+  std::size_t step_rows = 262'144;           ///< of a backlog in one build; or a quarter of the segment before it
 };
 
 struct shard_config {

@@ -76,6 +76,9 @@ class splitter {
   void operator()(create_snapshot_op& op) {
     for (std::uint32_t s = 0; s < shards_; ++s) at(s).ops.push_back(op);
   }
+  void operator()(delete_snapshot_op& op) {
+    for (std::uint32_t s = 0; s < shards_; ++s) at(s).ops.push_back(op);
+  }
   void operator()(restore_snapshot_op& op) {
     for (std::uint32_t s = 0; s < shards_; ++s) at(s).ops.push_back(op);
   }
@@ -131,10 +134,16 @@ void restore_order(write_outcome& outcome, const std::vector<std::size_t>& place
   reorder(outcome.ids);
 }
 
+bool begins_restore(const std::vector<operation>& ops) {
+  for (const auto& op : ops)
+    if (const auto* task = std::get_if<snapshot_task_op>(&op)) return task->what == snapshot_task_op::action::restore;
+  return false;
+}
+
 bool grows(const std::vector<operation>& ops) {
   for (const auto& op : ops) {
     if (const auto* text = std::get_if<replace_text_op>(&op); text && text->points.empty()) continue;
-    if (!holds_one_of<delete_points_op, delete_collection_op, shard_terms_op>(op)) return true;
+    if (!holds_one_of<delete_points_op, delete_collection_op, delete_snapshot_op, shard_terms_op>(op)) return true;
   }
   return false;
 }

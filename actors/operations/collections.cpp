@@ -143,8 +143,19 @@ std::string new_id(const context& c) {
   return key.empty() ? new_uuid_v7() : format_uuid(uuid_v5(c.scope.who().tenant().bytes, key));
 }
 
-reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_reader& reader) {
-  return c.db.read_disk(c.scope, [&reader] { return reader.snapshots(); });
+reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_reader& reader,
+                                                   std::vector<std::string>* incomplete) {
+  return c.db.read_disk(c.scope, [&reader, incomplete] { return reader.snapshots(incomplete); });
+}
+
+reply<void> delete_snapshot(context& c, const std::string& name, const std::string& id) {
+  constexpr std::uint32_t deletes_since = 12;  // peer_wire::speaks
+  if (auto known = all_know_newest_operations(c, deletes_since); !known) co_return known.error();
+  auto command = command_of(c, delete_snapshot_op{id});
+  const auto done = co_await c.db.write(c.scope, name, std::move(command));
+  if (!done) co_return done.error();
+  if (std::ranges::count(done->items, ec::ok, &item_outcome::code) == 0) co_return failure(ec::snapshot_not_found);
+  co_return result<void>();
 }
 
 reply<snapshot_record> create_snapshot(context& c, const std::string& name) {
@@ -152,7 +163,7 @@ reply<snapshot_record> create_snapshot(context& c, const std::string& name) {
   const auto id = new_id(c);
   const auto before = co_await snapshots_of(c, name);
   if (before && before->size() >= snapshots_max && std::ranges::count(*before, id, &snapshot_record::id) == 0)
-    co_return failure(ec::conflict, "The collection has 1000 snapshots");
+    co_return failure(ec::conflict, "The collection has 1000 snapshots; delete one");
   auto wanted = command_of(c, create_snapshot_op{.snapshot = id});
   constexpr std::uint32_t keeps_indexes_since = 11;  // peer_wire::speaks
   if (all_know_newest_operations(c, keeps_indexes_since)) {
@@ -163,12 +174,14 @@ reply<snapshot_record> create_snapshot(context& c, const std::string& name) {
     wanted->ops.emplace_back(snapshot_indexes_op{id, std::move(*schemas)});
   }
   auto done = co_await c.db.write(c.scope, name, std::move(wanted));
+  // Some shards may have it, and without a request id no retry can complete it.
+  if (!done && c.scope.reads_elsewhere() && c.scope.request_key().empty())
+    static_cast<void>(co_await delete_snapshot(c, name, id));
   if (!done) co_return done.error();
   const auto list = co_await snapshots_of(c, name);
   if (!list) co_return list.error();
   const auto made = std::ranges::find(*list, id, &snapshot_record::id);
-  // Snapshots go with their collection only: it was deleted since.
-  if (made == list->end()) co_return failure(ec::collection_not_found, "Collection '" + name + "' not found");
+  if (made == list->end()) co_return failure(ec::snapshot_not_found, "Snapshot '" + id + "' has been deleted since");
   co_return *made;
 }
 

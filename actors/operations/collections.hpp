@@ -72,7 +72,11 @@ reply<empty_list> empty_collections(context& c, bool remove);
 /// For a snapshot or a job. A repeated request gets the same one.
 std::string new_id(const context& c);
 reply<snapshot_record> create_snapshot(context& c, const std::string& name);
-reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_reader& reader);
+/// `incomplete` gets the ids of those that only some shards of a distributed collection have.
+reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_reader& reader,
+                                                   std::vector<std::string>* incomplete = nullptr);
+/// Also an incomplete one.
+reply<void> delete_snapshot(context& c, const std::string& name, const std::string& id);
 reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id);
 
 }  // namespace waggle::ops

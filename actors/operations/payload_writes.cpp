@@ -50,7 +50,8 @@ struct piece {
 /// A point may have changed since `accept` found it, so it is asked again.
 result<piece> change_next(const collection_reader& reader, std::span<const std::string> ids, bool listed, const std::set<std::string>& chunks,
                           const filter& accept, const payload_change& changed) {
-  constexpr std::size_t points_max = 500, bytes_max = 32u << 20;
+  constexpr std::size_t points_max = 500;
+  const std::size_t bytes_max = listed ? 32u << 20 : 2u << 20;
   piece next;
   std::size_t bytes = 0;
   const auto take = [&](const std::string& id, std::optional<point_record>& old) -> result<bool> {
@@ -87,28 +88,19 @@ reply<std::uint64_t> write_piece(context& c, const std::string& name, std::vecto
   co_return operation_id(c);
 }
 
-}  // namespace
-
-reply<std::uint64_t> change_payloads(context& c, const open_collection& in, const target& wanted, bool overwrites, const payload_change& changed) {
+reply<std::uint64_t> change_payloads_of(context& c, const open_collection& in, const target& wanted, std::vector<std::string> ids,
+                                        const std::set<std::string>& chunks, const payload_change& changed) {
   const bool listed = !wanted.by_filter;
-  auto found = co_await find_points(c, in, wanted);
-  if (!found) co_return found.error();
-  result<std::set<std::string>> chunks = std::set<std::string>();
-  if (listed) {
-    auto expanding = c.db.read_disk(c.scope, [&] { return expand_to_chunks(*in.reader, found->ids, overwrites, changed); });
-    chunks = co_await std::move(expanding);
-    if (!chunks) co_return chunks.error();
-  }
   // Repeated, a filter may find other points; to change them again changes nothing.
   const std::string request_key(listed ? c.scope.request_key() : std::string_view());
-  std::vector<std::string> ids = std::move(found->ids), again;
+  std::vector<std::string> again;
   std::uint64_t operation_id = 0;
   int number = 0;
   for (int tries = 0; !ids.empty(); ++tries, ids = std::exchange(again, {})) {
     if (tries == tries_max) co_return failure(ec::conflict, "The points keep changing");
     for (std::span<const std::string> rest(ids); !rest.empty();) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
-      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in.reader, rest, listed && tries == 0, *chunks, wanted.accept, changed); });
+      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in.reader, rest, listed && tries == 0, chunks, wanted.accept, changed); });
       auto next = co_await std::move(work);
       if (!next) co_return next.error();
       rest = rest.subspan(next->looked_at);
@@ -122,6 +114,32 @@ reply<std::uint64_t> change_payloads(context& c, const open_collection& in, cons
     }
   }
   co_return operation_id;
+}
+
+}  // namespace
+
+reply<std::uint64_t> change_payloads(context& c, const open_collection& in, const target& wanted, bool overwrites, const payload_change& changed) {
+  if (!wanted.by_filter) {
+    auto found = co_await find_points(c, in, wanted);
+    if (!found) co_return found.error();
+    auto expanding = c.db.read_disk(c.scope, [&] { return expand_to_chunks(*in.reader, found->ids, overwrites, changed); });
+    const auto chunks = co_await std::move(expanding);
+    if (!chunks) co_return chunks.error();
+    co_return co_await change_payloads_of(c, in, wanted, std::move(found->ids), *chunks, changed);
+  }
+  const std::set<std::string> no_chunks;
+  match_queue matches(in.reader->views(), wanted.accept);
+  std::uint64_t last_operation = 0;
+  while (true) {
+    if (const auto filled = co_await fill_matches(c, matches); !filled) co_return filled.error();
+    if (matches.empty()) break;
+    auto next = matches.peek(true);
+    matches.clear();
+    const auto done = co_await change_payloads_of(c, in, wanted, std::move(next.ids), no_chunks, changed);
+    if (!done) co_return done.error();
+    last_operation = std::max(last_operation, *done);
+  }
+  co_return last_operation;
 }
 
 }  // namespace waggle::ops

@@ -135,16 +135,21 @@ point_record record_of(const row_fields& row) {
 
 /// The points that match, as `collection_reader::list` gives all of them.
 point_page matching_page(const collection_reader& reader, const filter& accept, std::size_t limit, std::size_t offset,
-                         const std::string& after) {
+                         const std::string& after, std::size_t bytes_max) {
   const auto views = reader.views();
   point_page page;
   page.total = shard_view::count(views, &accept);
   const auto skipped = after.empty() ? offset : 0;
   if (skipped >= page.total) return page;
   auto found = shard_view::matching(views, &accept, skipped + limit + 1, after);
-  const bool more = found.size() > skipped + limit;
-  if (more) found.pop_back();
   found.erase(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(std::min(found.size(), skipped)));
+  std::size_t taken = 0, bytes = 0;
+  while (taken < std::min(limit, found.size()) && (taken == 0 || bytes < bytes_max)) {
+    const auto& one = found[taken++].row;
+    bytes += one.id.size() + one.payload.size() + one.vector.size_bytes() + 2 * one.sparse.values.size_bytes();
+  }
+  const bool more = taken < found.size();
+  found.resize(taken);
   read_vectors(found);
   for (const auto& shown : found) page.points.push_back(record_of(shown.row));
   if (more) page.next_cursor = page.points.back().data.id.str();
@@ -167,10 +172,13 @@ reply<stored_point> get_point(context& c, const std::string& name, const std::st
 }
 
 reply<point_page> list_points(context& c, const collection_reader& reader, const std::optional<filter>& accept,
-                              std::size_t limit, std::size_t offset, const std::string& after) {
-  if (!accept) return c.db.read_disk(c.scope, [&, limit, offset] { return reader.list(limit, offset, after); });
-  return c.db.compute(
-      c.scope, [&, limit, offset] { return result<point_page>(matching_page(reader, *accept, limit, offset, after)); });
+                              std::size_t limit, std::size_t offset, const std::string& after, std::size_t bytes_max) {
+  auto read = [&, limit, offset, bytes_max]() -> result<point_page> {
+    if (!accept) return reader.list(limit, offset, after, bytes_max);
+    return matching_page(reader, *accept, limit, offset, after, bytes_max);
+  };
+  if (!accept) return c.db.read_disk(c.scope, read);
+  return c.db.compute(c.scope, read);
 }
 
 reply<void> update_point(context& c, const std::string& name, point_update& update) {
@@ -256,47 +264,6 @@ reply<batch_result> delete_points(context& c, const std::string& name, const std
   batch.settle(*done);
   batch.done = done->deleted;
   co_return batch;
-}
-
-reply<filtered_result> write_by_filter(context& c, const std::string& name, filtered_write& request) {
-  if (!request.accept || request.accept->matches_all())
-    co_return failure::validation("filter", "must hold at least one condition");
-  auto reader = co_await c.db.open(c.scope, name, true);
-  if (!reader) co_return reader.error();
-  bind_vector_name(request.accept, request.filter_json, (*reader)->record().notes);
-  const auto patch = request.patch.present() ? request.patch.to_text() : "";
-  // The log merges them, and knows no limit. Each is patched only while it is what it was here.
-  const row_check fits = [&](const row_fields& row) -> result<void> {
-    const auto bytes_max = c.config.limits.payload_bytes_max;
-    if (patch.empty() || row.payload.size() + patch.size() <= bytes_max) return {};
-    const auto merged = merge_patch(row.payload, request.patch, bytes_max);
-    if (merged || merged.error().code != ec::payload_too_large) return {};
-    return failure(ec::payload_too_large,
-                   "The payload of '" + std::string(row.id) + "' would be larger than limits.max_payload_kb");
-  };
-  filtered_result done;
-  auto work = c.db.compute(c.scope, [&] {
-    const auto views = (*reader)->views();
-    done.scanned = shard_view::count(views, nullptr);
-    return matching_points(views, *request.accept, done.scanned, fits);
-  });
-  auto found = co_await std::move(work);
-  if (!found) co_return found.error();
-  done.ids = found->ids;
-  if (request.dry_run || (done.ids.empty() && c.scope.request_key().empty())) co_return done;
-  auto command = command_of(c);
-  command->by_filter = true;
-  if (patch.empty())
-    command->ops.emplace_back(delete_points_op{std::move(found->ids), std::move(found->versions)});
-  else
-    command->ops.emplace_back(
-        patch_payloads_op{.ids = std::move(found->ids), .only_versions = std::move(found->versions), .patch = patch});
-  auto written = co_await c.db.write(c.scope, name, std::move(command));
-  if (!written) co_return written.error();
-  if (auto failed = first_refusal(*written)) co_return *failed;
-  done.outcome = std::move(*written);
-  if (!c.scope.request_key().empty()) done.ids = std::move(done.outcome.ids);
-  co_return done;
 }
 
 }  // namespace waggle::ops

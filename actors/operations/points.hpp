@@ -27,9 +27,10 @@ struct stored_point {
   std::vector<std::string> chunk_ids;  ///< of a chunked text
 };
 reply<stored_point> get_point(context& c, const std::string& name, const std::string& id);
-/// By id bytes. `after`, an id, wins over `offset`. A filter needs a reader with views.
+/// By id bytes. `after`, an id, wins over `offset`. A filter needs a reader with views. The page ends with the point at
+/// which its bytes reach `bytes_max`.
 reply<point_page> list_points(context& c, const collection_reader& reader, const std::optional<filter>& accept,
-                              std::size_t limit, std::size_t offset, const std::string& after);
+                              std::size_t limit, std::size_t offset, const std::string& after, std::size_t bytes_max);
 
 /// Absent parts stay.
 struct point_update {
@@ -54,11 +55,12 @@ struct filtered_write {
   json_value filter_json;
   json_value patch;  ///< merged into each payload; absent: the points are deleted
   bool dry_run = false;
+  std::function<void(const std::string& id, bool changed)> report{};  ///< for each match that was written, or skipped
 };
 struct filtered_result {
   std::size_t scanned = 0;
-  std::vector<std::string> ids;
-  write_outcome outcome;  ///< one item per id, if anything was written
+  std::size_t matched = 0;
+  std::size_t changed = 0;
 };
 /// Skips points that change meanwhile. A retried request gets the result of its first attempt.
 reply<filtered_result> write_by_filter(context& c, const std::string& name, filtered_write& request);

@@ -31,30 +31,16 @@ result<std::vector<update_point_op>> updates_of_stored_points(const collection_r
 }  // namespace
 
 reply<target_points> find_points(context& c, const open_collection& in, const target& wanted) {
-  if (!wanted.by_filter) {
-    return c.db.read_disk(c.scope, [&]() -> result<target_points> {
-      const auto stored = stored_ids(*in.reader, wanted.ids);
-      if (!stored) return stored.error();
-      target_points found;
-      std::set<std::string_view> seen;
-      for (const auto& spellings : *stored)
-        for (const auto& id : spellings)
-          if (seen.insert(id).second) found.ids.push_back(id);
-      return found;
-    });
-  }
-  return c.db.compute(c.scope, [&] { return matching_points(in.reader->views(), wanted.accept, std::numeric_limits<std::size_t>::max()); });
-}
-
-result<target_points> matching_points(shard_view::views views, const filter& accept, std::size_t limit, const row_check& check) {
-  target_points found;
-  for (const auto& one : shard_view::matching(views, &accept, limit, {}, false)) {
-    if (check)
-      if (auto good = check(one.row); !good) return good.error();
-    found.ids.emplace_back(one.row.id);
-    found.versions.push_back(one.row.seq);
-  }
-  return found;
+  return c.db.read_disk(c.scope, [&]() -> result<target_points> {
+    const auto stored = stored_ids(*in.reader, wanted.ids);
+    if (!stored) return stored.error();
+    target_points found;
+    std::set<std::string_view> seen;
+    for (const auto& spellings : *stored)
+      for (const auto& id : spellings)
+        if (seen.insert(id).second) found.ids.push_back(id);
+    return found;
+  });
 }
 
 reply<std::uint64_t> upsert(context& c, const open_collection& in, std::vector<point> points) {
@@ -82,15 +68,14 @@ reply<std::uint64_t> delete_points(context& c, open_collection& in, const target
   }
   constexpr int tries_max = 16;
   for (int tries = 0; tries < tries_max; ++tries) {
-    auto found = co_await find_points(c, in, wanted);
-    if (!found) co_return found.error();
-    auto command = command_of(c, delete_points_op{std::move(found->ids), std::move(found->versions)}, step_of(tries));
-    command->by_filter = true;
-    auto done = co_await c.db.write(c.scope, in.name, std::move(command));
-    if (!done) co_return done.error();
-    if (auto failed = first_refusal(*done)) co_return *failed;
     // What somebody has changed meanwhile may still match.
-    const bool changed = std::ranges::any_of(done->items, [](const auto& item) { return item.code == ec::precondition_failed; });
+    bool changed = false;
+    match_write write;
+    write.shard_count = in.reader->record().config.shard_count;
+    write.round = tries;
+    write.report = [&changed](const std::string&, ec code) { changed = changed || code == ec::precondition_failed; };
+    match_queue matches(in.reader->views(), wanted.accept);
+    if (const auto done = co_await write_matches(c, in.name, matches, write); !done) co_return done.error();
     if (!changed) co_return operation_id(c);
     auto newer = co_await open(c, in.name, true);
     if (!newer) co_return newer.error();

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/operations/match_queue.hpp"
 #include "actors/operations/queries.hpp"
 #include "storage/payload/filter.hpp"
 
@@ -17,14 +18,20 @@ struct target {
 
 struct target_points {
   std::vector<std::string> ids;  ///< as stored, each once
-  std::vector<seq_no> versions;  ///< that the filter matched; none for a list
 };
+/// Of a list.
 reply<target_points> find_points(context& c, const open_collection& in, const target& wanted);
 
-/// Its first refusal is that of the whole request.
-using row_check = std::function<result<void>(const row_fields&)>;
-result<target_points> matching_points(shard_view::views views, const filter& accept, std::size_t limit,
-                                      const row_check& check = nullptr);
+struct match_write {
+  std::string patch;  ///< merged into each payload; "": the points are deleted
+  std::uint32_t shard_count = 1;
+  int round = 0;  ///< keeps the request ids of several such writes apart
+  match_queue::row_check check;
+  std::function<void(const std::string& id, ec outcome)> report;
+};
+reply<void> fill_matches(context& c, match_queue& matches, const match_queue::row_check* check = nullptr);
+/// Skips points that change meanwhile. A retried request reports what its first attempt did, and does the rest.
+reply<void> write_matches(context& c, const std::string& name, match_queue& matches, const match_write& write);
 
 /// These return the operation id. Vectors have passed `open_collection::check_dimension`; a filter needs views.
 reply<std::uint64_t> upsert(context& c, const open_collection& in, std::vector<point> points);

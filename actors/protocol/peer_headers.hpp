@@ -11,10 +11,11 @@ namespace waggle::peer_wire {
 /// are encoded otherwise. 7: graphs in backups; erasures that spare later collections. 8: tenants that move by themselves.
 /// 9: collections that are spread over groups. 10: their shards get their notes.
 /// 11: payload indexes in snapshots; filters in the Qdrant dialect.
-inline constexpr std::uint32_t speaks = 11;
+/// 12: snapshots in steps and their deletion, and the rest that docs/internals/formats/log-entry.md lists.
+inline constexpr std::uint32_t speaks = 12;
 
 // From a client they are nothing, and are not passed on.
-/// raft | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | yield | moved | removed; none: a client's request
+/// raft | raft-chunk | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | segments | yield | moved | removed; none: a client's request
 inline constexpr std::string_view call_header = "X-Waggle-Peer-Call";
 inline constexpr std::string_view client_header = "X-Waggle-Client";   ///< that client's address
 inline constexpr std::string_view group_header = "X-Waggle-Group";     ///< whose leader the client's request is for

@@ -7,6 +7,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
 namespace {
@@ -56,11 +57,15 @@ boost::asio::awaitable<void> ended_points::clean(tenant_id tenant) {
     const auto began_us = node_.time.steady_us();
     auto look = [this, &who] { return find_ended(*who); };
     auto ended = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
-    if (!ended || !*ended || is_spared(tenant)) co_return;  // a database that can't be used is told of elsewhere
-    log_entry deletes(std::move(**ended));
+    if (!ended || !*ended) co_return;  // a database that can't be used is told of elsewhere
+    log_entry entry(std::move(**ended));
+    const bool is_step = holds_one_of<snapshot_task_op>(entry.parts.front().ops.front());
+    if (!is_step && is_spared(tenant)) co_return;
     // What is refused now is found again in the next round.
-    const auto done = co_await book_.enter(std::move(deletes), false);
+    const auto done = co_await book_.enter(std::move(entry), is_step);
     if (!done) co_return;
+    // Its request is still driving the task.
+    if (is_step && (done->items.empty() || !done->items.front().created)) co_return;
     deleted_ += done->deleted;
     co_await tasks_.sleep(wait_time(node_.time.steady_us() - began_us));
   }
@@ -88,7 +93,7 @@ result<std::optional<tenant_id>> ended_points::find_next(const std::optional<ten
   const auto now_ms = node_.time.unix_ms();
   for (auto it = after ? looks_.upper_bound(*after) : looks_.begin(); it != looks_.end(); ++it) {
     auto& [tenant, last] = *it;
-    if (!book_.groups().leads(tenant) || node_.kv.quarantined(tenant) || is_spared(tenant)) continue;
+    if (!book_.groups().leads(tenant) || node_.kv.quarantined(tenant)) continue;
     const auto account = known_account(write_overlay(node_.kv), tenant);
     if (!account) return account.error();
     if (!*account) continue;
@@ -104,6 +109,17 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_context& 
   const tenant_keyspace keys(who);
   const auto collections = collections_of(write_overlay(node_.kv), keys);
   if (!collections) return collections.error();
+  for (const auto& collection : *collections) {
+    if (!collection.task) continue;
+    const auto progress = find_snapshot_progress(write_overlay(node_.kv), keys, collection.id);
+    if (!progress) return progress.error();
+    if (!*progress) continue;
+    log_entry entry;
+    entry.owner = who.tenant();
+    entry.collection = collection.id;
+    entry.parts.emplace_back().ops.emplace_back(snapshot_task_op{.step = (*progress)->step});
+    return std::optional(std::move(entry));
+  }
   const auto now_ms = node_.time.unix_ms();
   auto next_end_ms = std::numeric_limits<std::int64_t>::max();
   for (const auto& collection : *collections) {

@@ -1,6 +1,7 @@
 #pragma once
 // Deletes the points that have ended, one tenant after the other, through the log like anybody's deletes: so their quota is free again,
 // they are counted, and every replica does the same. Nobody sees such a point before that either. Works where a tenant is led.
+// It also finishes a snapshot task that has lost its request to a deadline, a crash or an election (ADR 0069).
 // Owned by the node; stopped before the runtime is.
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
@@ -49,7 +50,7 @@ class ended_points {
   result<void> find_tenants();
   /// The next one behind `after` of whom something may have ended.
   result<std::optional<tenant_id>> find_next(const std::optional<tenant_id>& after);
-  /// Deletes for some of what has ended.
+  /// The next step of a snapshot task, else deletes for some of what has ended.
   result<std::optional<log_entry>> find_ended(const tenant_context& who);
 
   node_services& node_;

@@ -74,6 +74,7 @@ answer update_batch(handler_context& c);
 // snapshots.cpp
 answer list_snapshots(handler_context& c);
 answer create_snapshot(handler_context& c);
+answer delete_snapshot(handler_context& c);
 answer recover_snapshot(handler_context& c);
 
 }  // namespace waggle::qdrant

@@ -80,7 +80,7 @@ constinit const route_group<handler_context> collection_routes = {
     {"POST", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Bring a snapshot back",
      R"({"location":"55555555-5555-4555-8555-555555555555"})"},
     {"GET", "/qdrant/collections/{name}/snapshots/{id}", needs::read, "list_snapshots", not_implemented, "A snapshot as a file", ""},
-    {"DELETE", "/qdrant/collections/{name}/snapshots/{id}", needs::manage, "create_snapshot", not_implemented, "Delete a snapshot", ""},
+    {"DELETE", "/qdrant/collections/{name}/snapshots/{id}", needs::manage, "delete_snapshot", delete_snapshot, "Delete a snapshot", ""},
     {"POST", "/qdrant/collections/{name}/points/discover", needs::read, "search", not_implemented, "Points by pairs of examples", ""},
     {"POST", "/qdrant/collections/{name}/points/discover/batch", needs::read, "batch_search", not_implemented, "Many of these", ""},
     {"POST", "/qdrant/collections/{name}/points/search/matrix/pairs", needs::read, "search", not_implemented, "Distances between points", ""},

@@ -55,6 +55,14 @@ answer create_snapshot(handler_context& c) {
   co_return enveloped(c.http(), out);
 }
 
+answer delete_snapshot(handler_context& c) {
+  if (auto taken = take_options(c, request_kind::write); !taken) co_return taken.error();
+  std::vector<std::string> below{"snapshots", c.scope.path_value(1)};
+  const auto native = co_await ask_native(c, "DELETE", std::move(below));
+  if (!native) co_return native.error();
+  co_return enveloped(c.http(), "true");
+}
+
 answer recover_snapshot(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();

@@ -228,14 +228,27 @@ answer create_snapshot(handler_context& c) {
 answer list_snapshots(handler_context& c) {
   auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) co_return reader.error();
-  auto list = co_await ops::list_snapshots(c, **reader);
+  std::vector<std::string> incomplete;
+  auto list = co_await ops::list_snapshots(c, **reader, &incomplete);
   if (!list) co_return list.error();
   const auto& name = (*reader)->record().config.name;
   std::string out;
   json_writer w(out);
   w.begin_object().member("collection", name).key("snapshots").begin_array();
   for (const auto& s : *list) write_snapshot(w, s, name);
+  if (!incomplete.empty()) w.end_array().key("incomplete").begin_array();
+  for (const auto& id : incomplete) w.begin_object().member("id", id).end_object();
   w.end_array().member("total", list->size()).end_object();
+  co_return json_response(std::move(out));
+}
+
+answer delete_snapshot(handler_context& c) {
+  const auto name = c.scope.path_value(0), id = c.scope.path_value(1);
+  const auto done = co_await ops::delete_snapshot(c, name, id);
+  if (!done) co_return done.error();
+  std::string out;
+  json_writer(out).begin_object().member("collection", name).member("snapshot_id", id).member("status", "deleted")
+      .end_object();
   co_return json_response(std::move(out));
 }
 

@@ -43,6 +43,7 @@ answer cleanup_empty_collections(handler_context& c);
 answer rename_collection(handler_context& c);
 answer create_snapshot(handler_context& c);
 answer list_snapshots(handler_context& c);
+answer delete_snapshot(handler_context& c);
 answer restore_snapshot(handler_context& c);
 answer reindex_collection(handler_context& c);
 answer reencode_collection(handler_context& c);

@@ -51,6 +51,7 @@ constinit const route_group<handler_context> data_routes = {
     {"POST", "/collections/{name}/snapshot", needs::manage, "create_snapshot", create_snapshot, "Keep the points under a snapshot id", ""},
     {"GET", "/collections/{name}/snapshots", needs::read, "list_snapshots", list_snapshots, "Snapshots of a collection", ""},
     {"POST", "/collections/{name}/snapshots/{id}/restore", needs::manage, "restore_snapshot", restore_snapshot, "Bring a snapshot back", ""},
+    {"DELETE", "/collections/{name}/snapshots/{id}", needs::manage, "delete_snapshot", delete_snapshot, "Delete a snapshot", ""},
     {"POST", "/collections/{name}/reindex", needs::manage, "reindex_collection", reindex_collection, "Build the graphs again with other parameters",
      R"({"m":24})"},
     {"POST", "/collections/{name}/reencode", needs::manage, "reencode_collection", reencode_collection, "Change what of the vectors is in memory",

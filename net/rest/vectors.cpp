@@ -166,27 +166,24 @@ answer write_matched(handler_context& c, bool patches) {
   decoder fields(body->root());
   const auto patch = patches ? fields.object({"patch"}) : json_value();
   if (patches && !patch.present()) fields.refuse("patch", "is required");
+  const bool with_results = fields.optional_boolean({"with_results"}).value_or(true);
   const bool dry_run = fields.optional_boolean({"dry_run"}).value_or(false);
   if (fields.failed()) co_return fields.fault();
   auto accept = read_filter(body->root());
   if (!accept) co_return accept.error();
   ops::filtered_write request{std::move(*accept), body->root()["filter"], patch, dry_run};
+  const std::string_view verb = patches ? "updated" : "deleted";
+  // Only the response grows with the number of matches, so it is written in place, with the totals last.
+  std::string out;
+  json_writer w(out);
+  w.begin_object().key("results").begin_array();
+  if (with_results)
+    request.report = [&w, verb](const std::string& id, bool changed) {
+      w.begin_object().member("id", id).member("status", changed ? verb : "changed_meanwhile").end_object();
+    };
   const auto done = co_await ops::write_by_filter(c, c.scope.path_value(0), request);
   if (!done) co_return done.error();
-  const std::string_view verb = patches ? "updated" : "deleted";
-  std::string rows;
-  json_writer w(rows);
-  std::size_t changed = 0;
-  w.begin_array();
-  for (std::size_t i = 0; i < done->ids.size() && i < done->outcome.items.size(); ++i) {
-    const bool ok = done->outcome.items[i].code == ec::ok;
-    changed += ok;
-    w.begin_object().member("id", done->ids[i]).member("status", ok ? verb : "changed_meanwhile").end_object();
-  }
-  w.end_array();
-  std::string out;
-  json_writer(out).begin_object().member("scanned", done->scanned).member("matched", done->ids.size())
-      .member(verb, changed).member_raw("results", rows).end_object();
+  w.end_array().member("scanned", done->scanned).member("matched", done->matched).member(verb, done->changed).end_object();
   co_return json_response(std::move(out));
 }
 

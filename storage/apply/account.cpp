@@ -154,7 +154,7 @@ result<recounted> recount(const write_overlay& store, const tenant_id& owner, Co
   out.bytes = *backups;
   for (const auto& c : *collections)
     for (std::uint32_t s = 0; s < c.config.shard_count; ++s) {
-      const result<shard_counters> there = c.spread ? stored_counters(store, keys, c.id, shard_id(s)) : count(keys, c.id, shard_id(s));
+      const result<shard_counters> there = c.spread || c.restoring() ? stored_counters(store, keys, c.id, shard_id(s)) : count(keys, c.id, shard_id(s));
       if (!there) return there.error();
       const auto kept = snapshot_bytes(store, keys, c.id, shard_id(s));
       if (!kept) return kept.error();

@@ -62,6 +62,7 @@ result<void> state_machine::runner::run_parts() {
     for (const auto& op : part.ops) {
       if (!collection_ && !of_no_collection(op)) return refuse(ec::collection_not_found);
       if (collection_ && collection_->spread && is_about_points(op)) return refuse(ec::not_ready, has_moved);
+      if (collection_ && collection_->restoring() && is_about_points(op)) return refuse(ec::not_ready, std::string(snapshot_task_running));
       if (auto done = std::visit(*this, op); !done) return done.error().code == ec::payload_too_large ? refuse(done.error().code, done.error().message) : done;
       if (out_.code != ec::ok) return {};
       if (out_.collection && (!collection_ || out_.collection->id == collection_->id))
@@ -107,6 +108,7 @@ result<void> state_machine::runner::operator()(const replace_text_op& op) {
 result<void> state_machine::runner::operator()(const delete_points_op& op) {
   auto writer = shard();
   if (!writer) return writer.error();
+  if (auto read = (*writer)->read_ahead(op.ids); !read) return read;
   for (std::size_t i = 0; i < op.ids.size(); ++i) {
     const auto only = i < op.only_versions.size() ? op.only_versions[i] : seq_no{};
     if (auto kept = keep((*writer)->erase(op.ids[i], only, out_), op.ids[i]); !kept) return kept;
@@ -131,6 +133,7 @@ result<void> state_machine::runner::operator()(const set_expiry_op& op) {
 result<void> state_machine::runner::operator()(const patch_payloads_op& op) {
   auto writer = shard();
   if (!writer) return writer.error();
+  if (auto read = (*writer)->read_ahead(op.ids); !read) return read;
   for (std::size_t i = 0; i < op.ids.size() && i < op.only_versions.size(); ++i)
     if (auto kept = keep((*writer)->patch(op.ids[i], op.only_versions[i], op.patch, out_), op.ids[i]); !kept)
       return kept;
@@ -153,6 +156,7 @@ result<void> state_machine::runner::operator()(const copy_points_op& op) {
   if (!source) return source.error();
   if (!*source || op.source_shard.value >= (*source)->config.shard_count) return refuse(ec::collection_not_found);
   if ((*source)->spread) return refuse(ec::not_ready, has_moved);
+  if ((*source)->restoring()) return refuse(ec::not_ready, std::string(snapshot_task_running));
   auto from = tx_.shard(*source, op.source_shard);
   if (!from) return from.error();
   auto to = shard();
@@ -189,6 +193,7 @@ result<void> state_machine::runner::operator()(const snapshot_indexes_op& op) {
 }
 
 result<void> state_machine::runner::operator()(const restore_snapshot_op& op) {
+  if (collection_->task) return refuse(ec::not_ready, std::string(snapshot_task_running));
   auto known = tx_.overlay.get(meta, keys_.snapshot_record(entry_.collection, shard_, op.snapshot));
   if (!known) return known.error();
   if (!*known) return refuse(ec::snapshot_not_found);

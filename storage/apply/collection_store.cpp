@@ -5,6 +5,7 @@
 
 #include "base/codec.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
 namespace {
@@ -67,7 +68,13 @@ result<std::vector<collection_store::value>> collection_store::get(std::span<con
 }
 
 result<void> collection_store::scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, std::size_t bytes) const {
-  if (!is_spread_) return kv_->scan(family, begin, end, visit, at_);
+  if (!is_spread_) {
+    if (auto scanned = kv_->scan(family, begin, end, visit, at_); !scanned || at_ || family != kv_family::points) return scanned;
+    // A restore may have begun since the collection was opened.
+    const auto keys = tenant_keyspace::of_verified_owner(tenant_keyspace::owner_of(begin));
+    const collection_id collection(tenant_keyspace::read_be64(std::string_view(begin).substr(keys.owner().bytes.size())));
+    return check_not_restoring(*kv_, nullptr, keys, collection);
+  }
   std::string key = begin;
   for (auto page_bytes = bytes != 0 ? bytes : first_page_bytes;; page_bytes = std::min(4 * page_bytes, page_bytes_max)) {
     shard_line::question question{shard_in(begin), {}};

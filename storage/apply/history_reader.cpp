@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <utility>
 
 #include "storage/apply/account.hpp"
 
@@ -59,6 +60,12 @@ result<std::vector<history_reader::collection>> history_reader::collections(std:
     if (!record) return record.error();
     auto& one = all.emplace_back();
     one.record = std::move(*record);
+    // A position inside the restore of a snapshot stands for the points before it.
+    if (const auto task = std::exchange(one.record.task, std::nullopt); task && task->restores) {
+      if (task->position < kept_.since) return failure::validation("lsn", "is inside a snapshot restore whose start is no longer kept; choose a later one");
+      one.last = task->last_seqs;
+      continue;
+    }
     for (std::uint32_t s = 0; s < one.record.config.shard_count; ++s) {
       const auto last = last_seq(one.record.id, shard_id(s), position);
       if (!last) return last.error();

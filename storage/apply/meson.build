@@ -7,10 +7,11 @@ records_dep = declare_dependency(link_with: records_lib, dependencies: [base_dep
 apply_lib = static_library('waggle_apply',
   custom_target(kwargs: core_unit, output: 'apply.unity.cpp', input: [
     'apply_apart.cpp', 'apply_aside.cpp', 'apply_catalog.cpp', 'apply_history.cpp', 'apply_points.cpp',
-    'apply_records.cpp', 'apply_residence.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'shard_writer.cpp',
-    'spread.cpp', 'state_machine.cpp', 'transaction.cpp', 'write_overlay.cpp']),
+    'apply_records.cpp', 'apply_residence.cpp', 'apply_snapshots.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'shard_writer.cpp',
+    'spread.cpp', 'state_machine.cpp', 'change_trim.cpp', 'transaction.cpp', 'write_overlay.cpp']),
   custom_target(kwargs: core_unit, output: 'stores.unity.cpp', input: [
     'account.cpp', 'collection_store.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
-    'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp']),
+    'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp',
+    'snapshot_task.cpp']),
   include_directories: root_inc, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])
 apply_dep = declare_dependency(link_with: apply_lib, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])

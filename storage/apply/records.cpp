@@ -11,6 +11,7 @@ constexpr std::uint8_t version = 1;
 constexpr std::uint8_t expiring_version = 2;  // of points that have an end, and of what counts them
 // 3 for one that is not spread, 2 if it has no aliases, notes and end of its points either, as earlier versions read them.
 constexpr std::uint8_t collection_version = 4;
+constexpr std::uint8_t collection_version_with_task = 5;
 constexpr std::uint8_t indexed_snapshot_version = 2;
 
 failure corrupt(const char* what) {
@@ -83,8 +84,8 @@ bool has_ended(std::string_view bytes, std::int64_t now_ms) {
 std::string encode_collection(const collection_record& record) {
   std::string out;
   byte_writer w(out);
-  const bool plain = record.aliases.empty() && record.notes.empty() && record.ttl_seconds == 0 && !record.spread;
-  w.fixed<std::uint8_t>(plain ? 2 : record.spread ? collection_version : 3);
+  const bool plain = record.aliases.empty() && record.notes.empty() && record.ttl_seconds == 0 && !record.spread && !record.task;
+  w.fixed<std::uint8_t>(plain ? 2 : record.task ? collection_version_with_task : record.spread ? collection_version : 3);
   w.raw({reinterpret_cast<const char*>(record.owner.bytes.data()), 16});
   w.fixed(record.id.value);
   encode_config(out, record.config);
@@ -96,6 +97,13 @@ std::string encode_collection(const collection_record& record) {
   for (const auto& alias : record.aliases) w.text(alias);
   w.text(record.notes);
   w.varint(record.ttl_seconds);
+  if (record.task) {
+    w.fixed(static_cast<std::uint8_t>(record.task->restores));
+    w.text(record.task->snapshot);
+    w.fixed(record.task->as_of_ms);
+    w.varint(record.task->position);
+    for (const auto seq : record.task->last_seqs) w.varint(seq.value);
+  }
   if (!record.spread) return out;
   w.varint(record.spread->first.value);
   w.varint(record.spread->revision);
@@ -106,7 +114,7 @@ std::string encode_collection(const collection_record& record) {
 result<collection_record> decode_collection(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found < 1 || found > collection_version) return corrupt("collection version");
+  if (found < 1 || found > collection_version_with_task) return corrupt("collection version");
   collection_record record;
   if (const auto owner = r.raw(16); owner.size() == 16) std::memcpy(record.owner.bytes.data(), owner.data(), 16);
   record.id = collection_id(r.fixed<std::uint64_t>());
@@ -119,7 +127,15 @@ result<collection_record> decode_collection(std::string_view bytes) {
     record.notes = r.text();
     record.ttl_seconds = r.varint();
   }
-  if (found >= 4) {
+  if (found == collection_version_with_task) {
+    auto& task = record.task.emplace();
+    task.restores = r.fixed<std::uint8_t>() != 0;
+    task.snapshot = r.text();
+    task.as_of_ms = r.fixed<std::int64_t>();
+    task.position = r.varint();
+    while (task.last_seqs.size() < record.config.shard_count && r.ok()) task.last_seqs.emplace_back(r.varint());
+  }
+  if (found == collection_version) {
     auto& place = record.spread.emplace();
     place.first = collection_id(r.varint());
     place.revision = r.varint();

@@ -33,8 +33,20 @@ struct spread_place {
   bool operator==(const spread_place&) const = default;
 };
 
+/// A snapshot or restore that is committed, and whose points are still being copied (ADR 0069).
+struct snapshot_task {
+  bool restores = false;
+  std::string snapshot;
+  std::int64_t as_of_ms = 0;      ///< a restore leaves out what has expired by then
+  std::uint64_t position = 0;     ///< of the tenant's ledger before the task
+  std::vector<seq_no> last_seqs;  ///< of each shard, likewise
+  bool operator==(const snapshot_task&) const = default;
+};
+
 /// A collection in its tenant's catalog.
 struct collection_record {
+  /// Its stored points are partly those of a snapshot.
+  bool restoring() const { return task && task->restores; }
   /// Being built: it has no name, and nobody sees it.
   bool aside() const { return config.name.empty(); }
 
@@ -48,6 +60,7 @@ struct collection_record {
   std::string notes{};                  ///< of front ends: JSON, or ""
   std::uint64_t ttl_seconds = 0;        ///< how long a point lives that is written now; 0 = for ever
   std::optional<spread_place> spread{};
+  std::optional<snapshot_task> task{};  ///< never with `spread`: the shards have their own
 };
 inline constexpr std::size_t collection_aliases_max = 1000;
 inline constexpr std::size_t collection_notes_bytes_max = 256 * 1024;

@@ -1,6 +1,7 @@
 #pragma once
 // Runs the operations of one log entry inside an apply batch, one overload per operation. A refused item or entry is part
 // of the outcome; only the store's failures are errors. Private to storage/apply.
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/spread.hpp"
 #include "storage/apply/transaction.hpp"
 
@@ -43,6 +44,11 @@ class state_machine::runner {
   result<void> operator()(const create_snapshot_op& op);
   result<void> operator()(const restore_snapshot_op& op);
   result<void> operator()(const snapshot_indexes_op& op);
+  // Snapshots in steps: apply_snapshots.cpp.
+  result<void> operator()(const snapshot_task_op& op);
+  result<void> operator()(const delete_snapshot_op& op);
+  // The change index: change_trim.cpp.
+  result<void> operator()(const trim_changes_op& op);
   // Records of the node: apply_records.cpp.
   result<void> operator()(const put_record_op& op);
   result<void> operator()(const erase_record_op& op);
@@ -76,9 +82,16 @@ class state_machine::runner {
   // In an annex:
   result<std::optional<shard_account>> account_of_shard(collection_id id);
   result<void> found_shard(const spread_step& step);
+  result<void> fence_shard(const spread_step& step);
   result<void> drop_shard(collection_id id);
   /// Refuses what grows beyond the entry's terms; enters the rest into the shard's account.
   result<void> count_for_shard();
+  // apply_snapshots.cpp
+  result<void> step_snapshot_task(std::uint64_t step);
+  result<void> end_snapshot_task();
+  /// These return the lower bound of the ids that are left; "": the shard is done.
+  result<std::string> copy_step(const snapshot_progress& at);
+  result<std::string> restore_step(const snapshot_progress& at);
   // The past: apply_history.cpp.
   result<void> begin_history();
   result<void> set_history(const history_policy& policy);

@@ -1,5 +1,6 @@
 #include "storage/apply/shard_writer.hpp"
 
+#include <algorithm>
 #include <unordered_set>
 
 #include "base/json.hpp"
@@ -48,8 +49,25 @@ result<void> shard_writer::load() {
   return {};
 }
 
-result<std::optional<point_record>> shard_writer::read(const std::string& id) const {
-  auto bytes = overlay_.get(points, keys_.point(collection_->id, shard_, id));
+result<void> shard_writer::read_ahead(const std::vector<std::string>& ids) {
+  constexpr std::size_t ids_min = 64, passed_per_id = 16, scanned_bytes_max = 32u << 20, kept_bytes_max = 4u << 20;
+  if (ids.size() < ids_min || !std::ranges::is_sorted(ids)) return {};
+  std::size_t passed = 0, scanned_bytes = 0, kept_bytes = 0;
+  const auto take = [&](std::string_view key, std::string_view value) {
+    if (const auto id = tenant_keyspace::rest(key); std::binary_search(ids.begin(), ids.end(), id)) {
+      ahead_.emplace_hint(ahead_.end(), id, value);
+      kept_bytes += value.size();
+    }
+    scanned_bytes += value.size();
+    return ++passed < ids_min + passed_per_id * ahead_.size() && scanned_bytes < scanned_bytes_max && kept_bytes < kept_bytes_max;
+  };
+  return overlay_.scan_while(points, keys_.point(collection_->id, shard_, ids.front()), keys_.point(collection_->id, shard_, ids.back() + '\0'), take);
+}
+
+result<std::optional<point_record>> shard_writer::read(const std::string& id) {
+  auto known = ahead_.extract(id);
+  auto bytes = known.empty() ? overlay_.get(points, keys_.point(collection_->id, shard_, id))
+                             : result<std::optional<std::string>>(std::optional<std::string>(std::move(known.mapped())));
   if (!bytes) return bytes.error();
   if (!*bytes) return std::optional<point_record>{};
   auto record = decode_point(id, **bytes);
@@ -80,6 +98,9 @@ seq_no shard_writer::next_seq() {
 
 result<void> shard_writer::retire(const point_record& old, seq_no at) {
   if (history_) history_->keep_point(collection_->id, shard_, old, at);
+  // Copy on write: the snapshot's steps may not have reached this point yet.
+  if (const auto& task = collection_->task; task && !task->restores && old.seq <= task->last_seqs[shard_.value])
+    overlay_.put(points, keys_.snapshot_point(collection_->id, shard_, task->snapshot, old.data.id.str()), encode_point(old.seq, old.data));
   overlay_.erase(points, keys_.change(collection_->id, shard_, old.seq));
   overlay_.put(points, keys_.tombstone(collection_->id, shard_, old.seq), tenant_keyspace::be64(at.value));
   if (old.data.expires_ms != 0) {
@@ -278,6 +299,34 @@ result<void> shard_writer::restore_snapshot(const std::string& id, write_outcome
     if (auto item = erase(old, seq_no{}, out); !item) return item.error();
   for (auto& p : kept)
     if (auto item = put(std::move(p), out); !item) return item.error();
+  return {};
+}
+
+void shard_writer::set_size(const restored_size& size) {
+  counters_.points = size.points;
+  counters_.bytes = size.bytes;
+  counters_.payload_bytes = size.payload_bytes;
+}
+
+result<void> shard_writer::restore_point(const std::string& id, std::string_view present, std::string_view saved) {
+  const auto old = present.empty() ? result<point_record>(point_record{}) : decode_point(id, present);
+  if (!old) return old.error();
+  const auto before = mark();
+  if (saved.empty()) {
+    write_outcome counted_at_the_start;
+    if (auto gone = remove(*old, counted_at_the_start); !gone) return gone.error();
+  } else {
+    auto wanted = decode_point(id, saved);
+    if (!wanted) return wanted.error();
+    if (present.size() == saved.size() && encode_point(old->seq, wanted->data) == present) return {};
+    const auto seq = next_seq();
+    if (!present.empty())
+      if (auto done = retire(*old, seq); !done) return done;
+    if (auto done = count_parent(wanted->data.payload, +1); !done) return done;
+    add_row(std::move(wanted->data));
+  }
+  set_size({before.counters.points, before.counters.bytes, before.counters.payload_bytes});
+  roll_back({counters_, before.rows, before.tombstones});  // only the delta
   return {};
 }
 

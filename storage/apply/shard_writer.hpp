@@ -18,7 +18,11 @@ class shard_writer {
     collection_ = std::move(collection);
     now_ms_ = now_ms;
     history_ = history;
+    ahead_.clear();
   }
+  /// Until the next `begin`. Many sorted ids that lie close together, as a filter finds them, are read in one pass that
+  /// bypasses the block cache. It changes no result.
+  result<void> read_ahead(const std::vector<std::string>& ids);
 
   /// A point without an end gets the collection's.
   result<item_outcome> upsert(point&& p, write_outcome& out);
@@ -33,6 +37,12 @@ class shard_writer {
   result<std::optional<point_record>> find(const std::string& id, write_outcome& out);
   result<snapshot_record> create_snapshot(const std::string& id, std::int64_t now_ms);
   result<void> restore_snapshot(const std::string& id, write_outcome& out);
+
+  // A restore in steps. The counters have its final size from the start, and the delta gets no rows.
+  void set_size(const restored_size& size);
+  /// Both are encoded points; "": there is none. A point that is already as saved keeps its version.
+  result<void> restore_point(const std::string& id, std::string_view present, std::string_view saved);
+  void request_reload() { delta_.reload = true; }
 
   /// Where it stands; `roll_back` takes what came after out of the counters and the delta.
   struct place {
@@ -49,7 +59,7 @@ class shard_writer {
   const shard_counters& counters() const { return counters_; }
 
  private:
-  result<std::optional<point_record>> read(const std::string& id) const;
+  result<std::optional<point_record>> read(const std::string& id);
   /// Writes the point as it is.
   result<item_outcome> put(point&& p, write_outcome& out);
   result<seq_no> remove(const point_record& old, write_outcome& out);
@@ -68,6 +78,7 @@ class shard_writer {
   history_writer* history_ = nullptr;
   shard_counters counters_;
   shard_delta delta_;
+  std::map<std::string, std::string> ahead_;  ///< encoded points by id; `read` takes each once
 };
 
 }  // namespace waggle

@@ -71,7 +71,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     return f;
   };
   for (const auto& committed : entries) {
-    if (tx.written > batch_bytes) break;
+    if (tx.has_task_step || tx.written > batch_bytes) break;
     owners.emplace_back();
     if (committed.index <= last) {
       done.outcomes.push_back(refused_entry(ec::conflict, "Entry was applied before"));

@@ -40,6 +40,7 @@ struct shard_delta {
   std::vector<row> rows;
   std::vector<tombstone> tombstones;
   shard_counters counters;
+  bool reload = false;  ///< a restore has changed points that no delta lists: read the store, unless loaded up to `counters.last_seq`
 };
 
 struct catalog_change {
@@ -91,7 +92,7 @@ class state_machine {
   /// How many of them make one batch. Where tenants have keys of their own, an erasure ends it: what the tenant writes later is under another one.
   std::size_t one_batch(const std::vector<committed_entry>& entries) const;
   /// Applies in order and writes one batch (unsynced: the log is the durable copy). On failure nothing was written and
-  /// the same entries may be applied again. It ends behind the entry with which it has written 64 MiB of points: the others have no outcome.
+  /// the same entries may be applied again. It ends behind the entry with which it has written 64 MiB of points, or done a step of a snapshot: the others have no outcome.
   result<applied_batch> apply(const std::vector<committed_entry>& entries);
   /// Makes durable what tenants' databases hold of the entries up to `upto`, which have been applied: say it before they
   /// leave the log, and at the end of an orderly stop. Nothing to do where all share one database.

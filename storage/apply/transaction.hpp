@@ -49,6 +49,7 @@ struct state_machine::transaction {
   group_totals totals;
   std::uint64_t written = 0;  ///< bytes of points, also by entries that were refused after all; they are in memory several times
   bool counted_reads = false;
+  bool has_task_step = false;  ///< it ends the batch, so that the steps of many collections are not in memory together
   std::optional<write_outcome> remember_instead;  ///< of the outcome of the entry that runs
   std::optional<residences> residences_before;  ///< where the batch changes them
 

@@ -87,22 +87,31 @@ write_overlay::parts write_overlay::by_database() const {
 
 result<void> write_overlay::scan(kv_family family, const std::string& begin, const std::string& end,
                                  const std::function<void(std::string_view, std::string_view)>& visit) const {
+  const auto all = [&visit](std::string_view key, std::string_view value) {
+    visit(key, value);
+    return true;
+  };
+  return merged_scan(family, begin, end, all, true);
+}
+
+result<void> write_overlay::merged_scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, bool cached) const {
+  bool more = true;
   const auto& changed = of(family);
   auto own = changed.lower_bound(begin);
   const auto own_end = changed.lower_bound(end);
   const auto visit_own_before = [&](std::string_view key) {
-    for (; own != own_end && own->first < key; ++own)
-      if (own->second) visit(own->first, *own->second);
+    for (; more && own != own_end && own->first < key; ++own)
+      if (own->second) more = visit(own->first, *own->second);
   };
   auto scanned = kv_.scan(family, begin, end, [&](std::string_view key, std::string_view value) {
     visit_own_before(key);
-    if (own != own_end && own->first == key) return true;  // the batch's own version comes with the next step
-    if (!range_erased(family, key)) visit(key, value);
-    return true;
-  }, at_);
+    if (own != own_end && own->first == key) return more;  // the batch's own version comes with the next step
+    if (more && !range_erased(family, key)) more = visit(key, value);
+    return more;
+  }, at_, cached);
   if (!scanned) return scanned.error();
-  for (; own != own_end; ++own)
-    if (own->second) visit(own->first, *own->second);
+  for (; more && own != own_end; ++own)
+    if (own->second) more = visit(own->first, *own->second);
   return {};
 }
 

@@ -28,6 +28,11 @@ class write_overlay {
   result<void> scan(kv_family family, const std::string& begin, const std::string& end,
                     const std::function<void(std::string_view key, std::string_view value)>& visit) const;
 
+  /// The same until `visit` returns false. For bulk work: it does not fill the block cache.
+  result<void> scan_while(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit) const {
+    return merged_scan(family, begin, end, visit, false);
+  }
+
   /// From here on `roll_back` leads back to here.
   void mark();
   void roll_back();
@@ -45,6 +50,7 @@ class write_overlay {
   using changes = std::map<std::string, std::optional<std::string>, std::less<>>;
   changes& of(kv_family family) { return family == kv_family::points ? points_ : meta_; }
   const changes& of(kv_family family) const { return family == kv_family::points ? points_ : meta_; }
+  result<void> merged_scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, bool cached) const;
   bool range_erased(kv_family family, std::string_view key) const;
 
   void change(kv_family family, std::string key, std::optional<std::string> value);

@@ -109,6 +109,11 @@ struct op_writer {
     w.text(op.snapshot);
     w.text(op.schemas);
   }
+  void operator()(const snapshot_task_op& op) { put_snapshot_task(w, op); }
+  void operator()(const delete_snapshot_op& op) { w.text(op.snapshot); }
+  void operator()(const trim_changes_op& op) {
+    for (const auto seq : {op.first, op.last}) w.varint(seq);
+  }
   void operator()(const put_record_op& op) {
     w.text(op.space);
     w.text(op.key);
@@ -275,12 +280,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 10: return create_snapshot_op{std::string(r.text())};
     case 11: return restore_snapshot_op{std::string(r.text())};
     case 12: return get_put_record(r);
-    case 13: {
-      erase_record_op op;
-      op.space = r.text();
-      op.key = r.text();
-      return op;
-    }
+    case 13: return erase_record_op{std::string(r.text()), std::string(r.text())};
     case 14: return get_count_reads(r, version);
     case 15: return get_begin_report(r, version);
     case 16: return end_report_op{r.varint()};
@@ -309,6 +309,9 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 30: return spread_op{std::string(r.text())};
     case 31: return shard_terms_op{std::string(r.text())};
     case 32: return snapshot_indexes_op{std::string(r.text()), std::string(r.text())};
+    case 33: return get_snapshot_task(r);
+    case 34: return delete_snapshot_op{std::string(r.text())};
+    case 35: return trim_changes_op{r.varint(), r.varint()};
     default: r.fail(); return delete_collection_op{};
   }
 }

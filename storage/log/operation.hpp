@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/ids.hpp"
+#include "storage/log/snapshot_operations.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -88,18 +89,6 @@ struct copy_points_op {
   shard_id source_shard;
   std::vector<std::string> ids;
   bool remove = false;
-};
-/// Keeps the whole shard's points under a name, or brings them back.
-struct create_snapshot_op {
-  std::string snapshot;
-};
-struct restore_snapshot_op {
-  std::string snapshot;
-};
-/// Follows create_snapshot_op, in shard 0: stores the collection's payload index schemas with the snapshot.
-struct snapshot_indexes_op {
-  std::string snapshot;
-  std::string schemas;  ///< a JSON object, or "" if there are none
 };
 /// Records of the node itself (who may come in, not data of a tenant): the entry's owner is nil and its collection 0, and
 /// it holds no other operations. With `if_version` the record is written only while it has that version; 0: while it
@@ -209,13 +198,19 @@ struct shard_terms_op {
   std::string terms;
 };
 
+/// Drops the shard's change records of deletes with `first <= seq <= last`.
+struct trim_changes_op {
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+};
+
 using operation = std::variant<create_collection_op, update_collection_op, delete_collection_op, rename_collection_op,
                                upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op,
                                copy_points_op, create_snapshot_op, restore_snapshot_op, put_record_op, erase_record_op,
                                count_reads_op, begin_report_op, end_report_op, erase_tenant_op, adopt_collection_uuid_op,
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
-                               spread_op, shard_terms_op, snapshot_indexes_op>;
+                               spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op>;
 
 template <class... Kinds>
 bool holds_one_of(const operation& op) {
@@ -224,7 +219,7 @@ bool holds_one_of(const operation& op) {
 /// It is done where the points are.
 inline bool is_about_points(const operation& op) {
   return holds_one_of<upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op, copy_points_op, set_expiry_op,
-                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op>(op);
+                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op, delete_snapshot_op, trim_changes_op>(op);
 }
 
 struct shard_ops {

@@ -1,8 +1,9 @@
 #pragma once
-// Points inside of log entries (docs/internals/formats/log-entry.md). Private to storage/log.
+// Points and snapshot tasks inside of log entries (docs/internals/formats/log-entry.md). Private to storage/log.
 #include <vector>
 
 #include "base/codec.hpp"
+#include "storage/log/snapshot_operations.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -47,5 +48,27 @@ inline std::vector<point> get_points(byte_reader& r) {
   points.reserve(n);
   for (std::size_t i = 0; i < n && r.ok(); ++i) points.push_back(get_point(r));
   return points;
+}
+
+inline void put_snapshot_task(byte_writer& w, const snapshot_task_op& op) {
+  w.fixed(static_cast<std::uint8_t>(op.what));
+  w.varint(op.step);
+  w.text(op.snapshot);
+  w.fixed(op.created_ms);
+  w.fixed(op.as_of_ms);
+  w.varint(op.sizes.size());
+  for (const auto& size : op.sizes)
+    for (const auto n : {size.points, size.bytes, size.payload_bytes}) w.varint(n);
+}
+inline snapshot_task_op get_snapshot_task(byte_reader& r) {
+  snapshot_task_op op;
+  op.what = static_cast<snapshot_task_op::action>(r.fixed<std::uint8_t>());
+  if (op.what > snapshot_task_op::action::step) r.fail();
+  op.step = r.varint();
+  op.snapshot = r.text();
+  op.created_ms = r.fixed<std::int64_t>();
+  op.as_of_ms = r.fixed<std::int64_t>();
+  for (auto n = get_count(r); n > 0 && r.ok(); --n) op.sizes.push_back({r.varint(), r.varint(), r.varint()});
+  return op;
 }
 }  // namespace waggle

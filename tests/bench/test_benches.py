@@ -67,6 +67,12 @@ def test_memory(tmp_path):
     assert all(row["data_per_raw"] > 1 for row in found["rows"] if row["engine"] in ("hnswlib", "faiss", "waggle, none"))
 
 
+def test_bulk(tmp_path):
+    found, plot = run(tmp_path, "bulk", ROWS=5000, REST=0)
+    check(found, plot, "seconds")
+    assert len(found["rows"]) == 6
+
+
 def test_batch(tmp_path):
     found, plot = run(tmp_path, "batch", SIZES=(4,), FLAT_ROWS=1000)
     check(found, plot, "queries_per_s")

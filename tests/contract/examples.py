@@ -79,7 +79,7 @@ class Alone:
         client.delete("/collections/papers")
         if example.function == "create_collection":
             client.ok("DELETE", "/collections/docs")
-        if example.function == "restore_snapshot":
+        if example.function in ("restore_snapshot", "delete_snapshot"):
             real[SNAPSHOT] = client.ok("POST", "/collections/docs/snapshot")["id"]
         if example.is_("DELETE", "/mcp"):
             begin = {"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {

@@ -102,6 +102,8 @@ class Sender:
     def send(self, body, query=""):
         """The response, and its outcome: what a read of points returns, or else the points that are left."""
         text = None if body is None else json.dumps(body).replace("SNAPSHOT", self.snapshot)
+        if self.operation.method == "DELETE" and self.path.startswith(snapshots := "/collections/docs/snapshots"):
+            self.path = f"{snapshots}/{self.qdrant.ok('POST', snapshots)['name']}"
         response = self.qdrant.request(self.operation.method, self.path + query, text)
         if response.status == 200 and "consistency" in self.operation.parameters:
             return response, response.json()["result"]

@@ -169,6 +169,8 @@ const steps = {
         completed(await client.delete(name, {wait: true, points: [1, 2, 3]}));
         assert.deepEqual((await client.listSnapshots(name)).map((s) => s.name), [made.name]);
         assert.equal(await client.recoverSnapshot(name, {location: made.name}), true);
+        assert.equal(await client.deleteSnapshot(name, made.name), true);
+        assert.deepEqual(await client.listSnapshots(name), []);
         assert.deepEqual(await client.count(name), {count: 7});
     },
 

@@ -1,0 +1,89 @@
+// Proposes the snapshot or restore of a large collection as a task, and drives its steps (ADR 0069). It runs where the
+// points are: in the tenant's group, or in that of a distributed collection's shard.
+#include "actors/client/database.hpp"
+#include "actors/client/refusal.hpp"
+#include "storage/apply/snapshot_task.hpp"
+
+namespace waggle {
+
+database::reply<void> database::finish_snapshot_task(call_context& scope, const std::string& name, int spare_ms) {
+  constexpr std::uint64_t steps_per_flush = 16;
+  for (std::uint64_t step = 1; scope.deadline_ms() > spare_ms;) {
+    auto command = std::make_shared<write_command>();
+    command->ops.emplace_back(snapshot_task_op{.step = step});
+    const auto done = co_await send_write(scope, name, std::move(command));
+    if (!done) co_return done.error();
+    if (done->code != ec::ok) co_return refusal_of(*done);
+    // A lower number means no task, or a later one.
+    if (done->items.empty() || done->items.front().seq.value < step) co_return result<void>();
+    if (done->items.front().created && step % steps_per_flush == 0 && !node_.kv.has_tenant_databases()) {
+      // Steps write faster than the store flushes, and would fill all its memtables. A failed store refuses the next
+      // step.
+      auto flushing = [&kv = node_.kv] { return kv.flush_memtables(); };
+      static_cast<void>(co_await run_blocking(rt_, flushing));
+    }
+    step = done->items.front().seq.value;
+  }
+  co_return failure(
+      ec::deadline_exceeded,
+      "A snapshot of the collection is still being created or restored; that continues in the background");
+}
+
+database::reply<write_outcome> database::submit_snapshot(call_context& scope, std::string name,
+                                                         std::shared_ptr<write_command> command) {
+  using action = snapshot_task_op::action;
+  const auto asked = std::ranges::find_if(command->ops, holds_one_of<create_snapshot_op, restore_snapshot_op>);
+  const auto* restore = std::get_if<restore_snapshot_op>(&*asked);
+  snapshot_task_op wanted;
+  wanted.what = restore ? action::restore : action::create;
+  wanted.snapshot = restore ? restore->snapshot : std::get<create_snapshot_op>(*asked).snapshot;
+  for (bool busy = false;; busy = true) {
+    if (busy) {
+      const auto finished = co_await finish_snapshot_task(scope, name, 0);
+      if (!finished) co_return finished.error();
+    }
+    const auto reader = co_await open_as_is(scope, name, false);
+    if (!reader && reader.error().code != ec::collection_not_found) co_return reader.error();
+    if (!reader || (*reader)->record().spread) co_return co_await send_write(scope, name, std::move(command));
+    // It may be this request's own task, from an earlier attempt.
+    if ((*reader)->record().task) continue;
+    wanted.as_of_ms = node_.time.unix_ms();
+    snapshot_planner plan(node_.kv, tenant_keyspace(scope.who()), (*reader)->record(), wanted);
+    result<void> planned;
+    while (planned && !plan.done()) {
+      if (scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
+      auto advance = [&plan] { return plan.advance(); };
+      planned = co_await run_blocking(rt_, advance);
+    }
+    if (!planned && planned.error().message == snapshot_task_running) continue;
+    if (!planned) co_return planned.error();
+    auto attempt = std::make_shared<write_command>(*command);
+    if (plan.task()) attempt->ops[static_cast<std::size_t>(asked - command->ops.begin())] = *plan.task();
+    auto done = co_await send_write(scope, name, std::move(attempt));
+    if (done && done->message == snapshot_task_running) continue;
+    if (!done || done->code != ec::ok || !done->collection || !done->collection->task) co_return done;
+    // A snapshot is durable from its first entry on, so its request need not see the copying end.
+    const int spare_ms = restore ? 0 : scope.deadline_ms() / 2;
+    const auto finished = co_await finish_snapshot_task(scope, name, spare_ms);
+    if (!finished && restore) co_return finished.error();
+    co_return done;
+  }
+}
+
+database::reply<std::shared_ptr<const collection_reader>> database::open_restored(call_context& scope,
+                                                                                  const std::string& name, bool views) {
+  constexpr std::chrono::milliseconds pause(20);
+  while (true) {
+    auto reader = co_await open_as_is(scope, name, views);
+    if (!reader || !(*reader)->record().restoring()) co_return reader;
+    // Loaded shards show the collection as it was before the restore.
+    if (views && (*reader)->has_views() && !(*reader)->is_late()) co_return reader;
+    if (scope.deadline_ms() <= 2 * pause.count() || rt_.stopping()) break;
+    co_await sleep_for(pause);
+  }
+  failure why(ec::not_ready, std::string(snapshot_task_running));
+  why.retry_after_seconds = 1;
+  co_return why;
+}
+
+}  // namespace waggle

@@ -1,0 +1,168 @@
+// Snapshots and restores in bounded steps, and the deletion of snapshots (ADR 0069). The entry that begins a task
+// decides the quota and does all the accounting, so no step can be refused.
+#include <map>
+
+#include "storage/apply/runner.hpp"
+#include "storage/apply/snapshot_task.hpp"
+
+namespace waggle {
+namespace {
+// All replicas must cut the same steps: these numbers never change.
+constexpr std::size_t snapshot_step_points = 2048, snapshot_step_bytes = 1u << 20;
+
+struct step_page {
+  std::map<std::string, std::string> by_id;  ///< encoded points
+  std::string until;                         ///< it has all ids below this one; "": all that are left
+};
+
+/// The first points under `prefix` with ids in [from, until).
+result<step_page> read_step_page(const write_overlay& store, const std::string& prefix, const std::string& from,
+                                 const std::string& until) {
+  step_page page{{}, until};
+  std::size_t bytes = 0;
+  const auto add = [&](std::string_view key, std::string_view value) {
+    const auto added = page.by_id.emplace_hint(page.by_id.end(), key.substr(prefix.size()), value);
+    bytes += key.size() + value.size();
+    if (page.by_id.size() < snapshot_step_points && bytes < snapshot_step_bytes) return true;
+    page.until = added->first + '\0';
+    return false;
+  };
+  const auto end = until.empty() ? tenant_keyspace::after_prefix(prefix) : prefix + until;
+  if (auto scanned = store.scan_while(kv_family::points, prefix + from, end, add); !scanned) return scanned.error();
+  return page;
+}
+}  // namespace
+
+result<void> state_machine::runner::operator()(const snapshot_task_op& op) {
+  if (op.what == snapshot_task_op::action::step) return step_snapshot_task(op.step);
+  // The proposer of a collection that has been distributed meanwhile looks again, too.
+  if (collection_->task || collection_->spread) return refuse(ec::not_ready, std::string(snapshot_task_running));
+  const bool restores = op.what == snapshot_task_op::action::restore;
+  const auto shards = collection_->config.shard_count;
+  if (collection_->aside() || (restores && op.sizes.size() != shards)) return refuse(ec::conflict);
+  snapshot_task task{restores, op.snapshot, op.as_of_ms, tenant_->now.position, {}};
+  for (std::uint32_t s = 0; s < shards; ++s) {
+    const auto key = keys_.snapshot_record(collection_->id, shard_id(s), op.snapshot);
+    const auto known = tx_.overlay.get(kv_family::meta, key);
+    if (!known) return known.error();
+    const auto writer = tx_.shard(collection_, shard_id(s));
+    if (!writer) return writer.error();
+    const auto& held = (*writer)->counters();
+    task.last_seqs.push_back(held.last_seq);
+    if (!restores) {
+      if (*known) return refuse(ec::conflict, "A snapshot of that name exists");
+      tx_.overlay.put(kv_family::meta, key, encode_snapshot({op.snapshot, entry_.time_ms, held.points, held.bytes}));
+      out_.bytes_added += held.bytes;
+      continue;
+    }
+    if (!*known) return refuse(ec::snapshot_not_found);
+    const auto saved = decode_snapshot(op.snapshot, **known);
+    if (!saved) return saved.error();
+    if (saved->created_ms != op.created_ms) return refuse(ec::snapshot_not_found);
+    out_.deleted += held.points;
+    out_.bytes_freed += held.bytes;
+    out_.inserted += op.sizes[s].points;
+    out_.bytes_added += op.sizes[s].bytes;
+    (*writer)->set_size(op.sizes[s]);
+  }
+  // The expiry service visits such tenants, and finishes a task that has lost its request.
+  tenant_->expires = true;
+  tx_.overlay.put(kv_family::points, snapshot_progress_key(keys_, collection_->id),
+                  encode_snapshot_progress({.restores = restores}));
+  collection_record record = *collection_;
+  record.task = std::move(task);
+  put_collection(std::move(record));
+  return {};
+}
+
+result<void> state_machine::runner::step_snapshot_task(std::uint64_t step) {
+  auto found = find_snapshot_progress(tx_.overlay, keys_, collection_->id);
+  if (!found) return found.error();
+  out_.items.emplace_back();
+  if (!*found || !collection_->task) return end_snapshot_task();
+  auto& progress = **found;
+  out_.items.back().seq = seq_no(progress.step);
+  if (step != progress.step) return {};
+  auto until = progress.restores ? restore_step(progress) : copy_step(progress);
+  if (!until) return until.error();
+  progress.from = std::move(*until);
+  if (progress.from.empty()) ++progress.shard.value;
+  const bool finished = progress.shard.value >= collection_->config.shard_count;
+  out_.items.back() = {ec::ok, seq_no(finished ? 0 : ++progress.step), true};
+  if (finished) return end_snapshot_task();
+  tx_.overlay.put(kv_family::points, snapshot_progress_key(keys_, collection_->id), encode_snapshot_progress(progress));
+  return {};
+}
+
+/// The shards get a delta even if another caller's step has ended the task, so this caller also waits for their reload.
+result<void> state_machine::runner::end_snapshot_task() {
+  for (std::uint32_t s = 0; s < collection_->config.shard_count && !collection_->spread; ++s) {
+    const auto writer = tx_.shard(collection_, shard_id(s));
+    if (!writer) return writer.error();
+    if (collection_->restoring() && (*writer)->counters().last_seq != collection_->task->last_seqs[s])
+      (*writer)->request_reload();
+  }
+  if (!collection_->task) return {};
+  tx_.overlay.erase(kv_family::points, snapshot_progress_key(keys_, collection_->id));
+  collection_record record = *collection_;
+  record.task.reset();
+  put_collection(std::move(record));
+  return {};
+}
+
+/// A point that has changed since the task began was copied by the write that changed it.
+result<std::string> state_machine::runner::copy_step(const snapshot_progress& at) {
+  const auto& task = *collection_->task;
+  auto page = read_step_page(tx_.overlay, keys_.point(collection_->id, at.shard, ""), at.from, "");
+  if (!page) return page.error();
+  for (auto& [id, bytes] : page->by_id) {
+    const auto record = decode_point(id, bytes);
+    if (!record) return record.error();
+    if (record->seq > task.last_seqs[at.shard.value]) continue;
+    tx_.overlay.put(kv_family::points, keys_.snapshot_point(collection_->id, at.shard, task.snapshot, id),
+                    std::move(bytes));
+  }
+  tx_.has_task_step = true;
+  return std::move(page->until);
+}
+
+result<std::string> state_machine::runner::restore_step(const snapshot_progress& at) {
+  const auto& task = *collection_->task;
+  const auto saved =
+      read_step_page(tx_.overlay, keys_.snapshot_point(collection_->id, at.shard, task.snapshot, ""), at.from, "");
+  if (!saved) return saved.error();
+  // Without this upper bound, each step would pass over the deletion markers of an emptied shard again.
+  auto present = read_step_page(tx_.overlay, keys_.point(collection_->id, at.shard, ""), at.from, saved->until);
+  if (!present) return present.error();
+  const auto writer = tx_.shard(collection_, at.shard);
+  if (!writer) return writer.error();
+  for (const auto& [id, bytes] : saved->by_id) {
+    if (!present->until.empty() && id >= present->until) break;
+    if (has_ended(bytes, task.as_of_ms)) continue;
+    const auto old = present->by_id.extract(id);
+    const auto old_bytes = old.empty() ? std::string_view() : std::string_view(old.mapped());
+    if (auto done = (*writer)->restore_point(id, old_bytes, bytes); !done) return done.error();
+  }
+  for (const auto& [id, bytes] : present->by_id)
+    if (auto done = (*writer)->restore_point(id, bytes, {}); !done) return done.error();
+  tx_.has_task_step = true;
+  return std::move(present->until);
+}
+
+result<void> state_machine::runner::operator()(const delete_snapshot_op& op) {
+  const auto key = keys_.snapshot_record(collection_->id, shard_, op.snapshot);
+  const auto known = tx_.overlay.get(kv_family::meta, key);
+  if (!known) return known.error();
+  out_.items.push_back({*known ? ec::ok : ec::snapshot_not_found, {}, false});
+  if (!*known) return {};
+  const auto record = decode_snapshot(op.snapshot, **known);
+  if (!record) return record.error();
+  out_.bytes_freed += record->bytes;
+  tx_.overlay.erase(kv_family::meta, key);
+  const auto [begin, end] = keys_.range(collection_->id, shard_, 'Z', op.snapshot + '\0');
+  tx_.overlay.erase_range(kv_family::points, begin, end);
+  if (collection_->task && collection_->task->snapshot == op.snapshot) return end_snapshot_task();
+  return {};
+}
+
+}  // namespace waggle

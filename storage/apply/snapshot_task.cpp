@@ -1,0 +1,121 @@
+#include "storage/apply/snapshot_task.hpp"
+
+#include "base/codec.hpp"
+
+namespace waggle {
+namespace {
+constexpr std::uint8_t snapshot_progress_version = 1;
+constexpr holding single_entry_snapshot_max{4096, 4u << 20};
+constexpr std::size_t measured_bytes_per_call = 4u << 20;
+}  // namespace
+
+std::string encode_snapshot_progress(const snapshot_progress& progress) {
+  std::string out;
+  byte_writer w(out);
+  w.fixed(snapshot_progress_version);
+  w.fixed(static_cast<std::uint8_t>(progress.restores));
+  w.varint(progress.step);
+  w.varint(progress.shard.value);
+  w.text(progress.from);
+  return out;
+}
+
+result<snapshot_progress> decode_snapshot_progress(std::string_view bytes) {
+  byte_reader r(bytes);
+  const bool known = r.fixed<std::uint8_t>() == snapshot_progress_version;
+  snapshot_progress progress;
+  progress.restores = r.fixed<std::uint8_t>() != 0;
+  progress.step = r.varint();
+  progress.shard = shard_id(static_cast<std::uint32_t>(r.varint()));
+  progress.from = r.text();
+  if (!known || !r.done()) return failure(ec::corrupt_data);
+  return progress;
+}
+
+std::string snapshot_progress_key(const tenant_keyspace& keys, collection_id collection) {
+  return keys.range(collection, shard_id{}, 'B').first;
+}
+
+result<std::optional<snapshot_progress>> find_snapshot_progress(const write_overlay& store, const tenant_keyspace& keys,
+                                                                collection_id collection) {
+  const auto bytes = store.get(kv_family::points, snapshot_progress_key(keys, collection));
+  if (!bytes) return bytes.error();
+  if (!*bytes) return std::optional<snapshot_progress>();
+  auto progress = decode_snapshot_progress(**bytes);
+  if (!progress) return progress.error();
+  return std::optional<snapshot_progress>(std::move(*progress));
+}
+
+result<void> check_not_restoring(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys,
+                                 collection_id collection) {
+  const auto progress = find_snapshot_progress(write_overlay(kv, at), keys, collection);
+  if (!progress) return progress.error();
+  if (!*progress || !(*progress)->restores) return {};
+  failure why(ec::not_ready, std::string(snapshot_task_running));
+  why.retry_after_seconds = 1;
+  return why;
+}
+
+result<void> snapshot_planner::advance() { return large_ ? measure() : read_totals(); }
+
+result<void> snapshot_planner::read_totals() {
+  const bool restores = op_.what == snapshot_task_op::action::restore;
+  holding present, saved;
+  done_ = true;
+  for (std::uint32_t s = 0; s < of_.config.shard_count; ++s) {
+    const auto stored = store_.get(kv_family::points, keys_.counters(of_.id, shard_id(s)));
+    if (!stored) return stored.error();
+    const auto counters = *stored ? decode_counters(**stored) : result<shard_counters>(shard_counters{});
+    if (!counters) return counters.error();
+    present = present + holding{counters->points, counters->bytes};
+    if (!restores) continue;
+    const auto known = store_.get(kv_family::meta, keys_.snapshot_record(of_.id, shard_id(s), op_.snapshot));
+    if (!known) return known.error();
+    if (!*known) return {};
+    const auto record = decode_snapshot(op_.snapshot, **known);
+    if (!record) return record.error();
+    saved = saved + holding{record->points, record->bytes};
+    op_.created_ms = record->created_ms;
+    op_.sizes.emplace_back();
+  }
+  large_ = present.beyond(single_entry_snapshot_max) + saved.beyond(single_entry_snapshot_max) != holding{};
+  done_ = !large_ || !restores;
+  if (done_) return {};
+  // A snapshot that is still being copied would measure too small.
+  const auto running = find_snapshot_progress(store_, keys_, of_.id);
+  if (!running) return running.error();
+  if (*running) return failure(ec::not_ready, std::string(snapshot_task_running));
+  return {};
+}
+
+result<void> snapshot_planner::measure() {
+  const auto range = keys_.range(of_.id, shard_, 'Z', op_.snapshot + '\0');
+  auto& size = op_.sizes[shard_.value];
+  std::size_t bytes = 0;
+  result<void> decoded;
+  const auto add = [&](std::string_view key, std::string_view value) {
+    from_ = key.substr(range.first.size());
+    const auto record = decode_point(from_, value);
+    if (!record) {
+      decoded = record.error();
+      return false;
+    }
+    if (!record->data.expired(op_.as_of_ms)) {
+      ++size.points;
+      size.bytes += logical_bytes(record->data);
+      size.payload_bytes += record->data.payload.size();
+    }
+    bytes += key.size() + value.size();
+    return bytes < measured_bytes_per_call;
+  };
+  if (auto scanned = store_.scan_while(kv_family::points, range.first + from_, range.second, add); !scanned)
+    return scanned;
+  from_ += '\0';
+  if (bytes < measured_bytes_per_call) {
+    from_.clear();
+    done_ = ++shard_.value == of_.config.shard_count;
+  }
+  return decoded;
+}
+
+}  // namespace waggle

@@ -58,6 +58,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                           "recover",
                                                           "remove",
                                                           "tenancy encrypt",
+                                                          "compact",
                                                           "tenancy rotate-key",
                                                           "tenant cleanup",
                                                           "tenant clone",

@@ -40,11 +40,13 @@ result<void> add_shard_changes(const collection_store& store, const tenant_keysp
   page.counted.last_seq.value += counters->last_seq.value;
   for (const auto n : {&shard_counters::points, &shard_counters::bytes, &shard_counters::expiring})
     page.counted.*n += (*counters).*n;
-  // A shard keeps at least this many delete records. Deletes from before the copy began do not matter.
-  const auto kept = changes_retained(counters->points);
+  // Deletes from before the first point was read do not matter.
   auto& began = cursor.shards[shard.value].began;
   if (copied == seq_no{}) began = counters->last_seq;
-  if (counters->last_seq.value > std::max(copied, began).value + kept) cursor.fell_behind = true;
+  const auto trimmed = trimmed_through(store, keys, of.id, shard);
+  if (!trimmed) return trimmed.error();
+  if (*trimmed > std::max(copied, began))
+    return failure(ec::precondition_failed, "Delete records were trimmed before the copy had read them");
   for (std::size_t next = 0; next < changes.size() && page.bytes < change_page::bytes_max;) {
     std::vector<std::string> wanted(std::min(cursor.keys_at_once, changes.size() - next));
     for (std::size_t i = 0; i < wanted.size(); ++i) wanted[i] = keys.point(of.id, shard, changes[next + i].second);

@@ -19,7 +19,6 @@ struct change_cursor {
     seq_no began;   ///< the shard's last change when the first one was read
   };
   std::vector<position> shards;
-  bool fell_behind = false;      ///< so far that delete records may have been trimmed unread
   std::size_t keys_at_once = 1;  ///< follows the size of the points
 };
 

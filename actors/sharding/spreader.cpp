@@ -8,7 +8,7 @@
 namespace waggle {
 namespace {
 using kind = shard_call::kind;
-constexpr std::int64_t step_us_max = 20'000'000;
+constexpr std::int64_t step_us_max = 20'000'000, busy_us_max = 300'000'000;
 constexpr std::size_t page_changes = change_page::changes_max;
 constexpr std::size_t held_changes_max = 8 * page_changes;  ///< that are copied while writes wait
 constexpr int hold_ms = 2000;
@@ -153,7 +153,14 @@ spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t m
     auto split = split_write(std::move(next->command), static_cast<std::uint32_t>(work.state.shards.size()));
     for (auto& [shard, ops] : split.parts)
       calls.push_back(spread_writer::write_call(call_to(kind::write, work.record.owner, work.state, shard.value), std::move(ops), unlimited));
-    const auto replies = co_await calls_.call_all(std::move(calls), in_time());
+    auto replies = co_await calls_.call_all(calls, in_time());
+    // Backpressure is no reason to start over, unless writes are waiting for this. The calls have request keys.
+    const auto is_busy = [](const result<shard_reply>& one) { return (one ? one->outcome.code : one.error().code) == ec::queue_full; };
+    const auto give_up_us = where == pool_kind::long_work ? steady_now_us() + busy_us_max : 0;
+    while (std::ranges::any_of(replies, is_busy) && steady_now_us() < give_up_us) {
+      co_await sleep_for(std::chrono::seconds(1));
+      replies = co_await calls_.call_all(calls, in_time());
+    }
     for (const auto& one : replies)
       if (!one || one->outcome.code != ec::ok) co_return one ? refusal_of(one->outcome) : one.error();
     changes += next->changes;
@@ -221,9 +228,9 @@ spreader::reply<void> spreader::switch_over(copying& work) {
     step.lines.push_back({shard_id(s), replies[s]->account});
     there = there + replies[s]->account.held();
   }
-  // Points expire in the new shards, too: then equal counts cannot show that no delete was missed.
+  // Points expire in the new shards, too.
   const holding expected{source.points, source.bytes};
-  if (source.expiring == 0 ? there != expected : work.cursor.fell_behind) co_return failure(ec::precondition_failed, "The copy fell too far behind the writes");
+  if (source.expiring == 0 && there != expected) co_return failure(ec::precondition_failed, "The shards have other points");
   const auto done = co_await writer_.take_step(work.record.owner, std::move(step), in_time());
   co_return done ? result<void>() : done.error();
 }

@@ -22,6 +22,7 @@ class tenant_keyspace {
   // family `points`
   std::string point(collection_id c, shard_id s, std::string_view id) const { return key(c, s, 'P', id); }
   std::string change(collection_id c, shard_id s, seq_no seq) const { return key(c, s, 'S', be64(seq.value)); }
+  std::string change_floor(collection_id c, shard_id s) const { return key(c, s, 'F', {}); }
   std::string tombstone(collection_id c, shard_id s, seq_no seq) const { return key(c, s, 'T', be64(seq.value)); }
   std::string counters(collection_id c, shard_id s) const { return key(c, s, 'N', {}); }
   std::string parent_count(collection_id c, shard_id s, std::string_view parent) const { return key(c, s, 'R', parent); }

@@ -53,7 +53,7 @@ class Cluster:
         return [m for m in self.members() if m["status"] == "active"]
 
     def rebalance(self):
-        """Returns when the replicas of all groups vote. `voters` speaks of group 0 alone, which takes in a new node first."""
+        """Returns when tenants and replicas have moved, and all replicas vote."""
         operator = self.any()
         operator.ok("POST", "/cluster/rebalance")
         self.wait_until(lambda: operator.ok("GET", "/cluster/rebalance/status")["status"] == "completed")

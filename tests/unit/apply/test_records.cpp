@@ -118,6 +118,9 @@ TEST_CASE("what is spread over groups reads and writes the golden bytes") {
   check("spread_state_v1.bin", state, encode_spread_state, decode_spread_state);
   const spread_step step{spread_step::kind::found, collection_id(300), {group_id(3)}, 70000, {{shard_id(1), account, {2, 3}}}, "outcome", record.config, 17};
   check("spread_step_v1.bin", step, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
+  const spread_step reshard{spread_step::kind::reshard, collection_id(5), {group_id(1), group_id(3)}, 300};
+  check("spread_step_v2.bin", reshard, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
+  check("shard_fence_v1.bin", shard_fence{300, true}, encode_shard_fence, decode_shard_fence);
   const shard_terms terms{1, {24, 300, 0}, "sq8", 86400, 4, 70000, std::nullopt, 3};
   check("shard_terms_v1.bin", terms, [](const shard_terms& t) { return encode_terms(t).terms; }, [](const std::string& b) { return decode_terms({b}); });
   CHECK(!decode_terms(encode_terms(terms))->notes);

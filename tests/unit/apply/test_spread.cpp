@@ -192,3 +192,57 @@ TEST_CASE("a question about keys reaches no further than its shard") {
   CHECK(ask(1).empty());
   CHECK(!collection_store::answer(w.kv(), nullptr, w.annex(0), w.shard(0), "\1"));
 }
+
+TEST_CASE("an annex names a group that was added") {
+  for (const std::uint32_t founded : {1u, 8u})
+    for (auto g = founded; g < replication_groups_max; ++g) {
+      const auto id = annex_of(who, group_id(g), founded);
+      CHECK((is_annex(id) && home_group(id, founded) == group_id(g) && id != annex_of(owner(2), group_id(g), founded)));
+    }
+  CHECK(to_string(annex_of(who, group_id(3), 1)) == "f17e1f65-733c-faff-ea03-9b9de7bfa91b");
+}
+
+TEST_CASE("a fence stops a shard's writes, and late messages neither set nor lift it") {
+  spread_world w;
+  w.begin();
+  const auto write_after = [&](kind what, std::uint64_t attempt) {
+    REQUIRE(w.step(w.annex(0), {what, w.shard(0), {}, attempt}).code == ec::ok);
+    return w.one(w.in_shard(0, {}, upsert({make_point("a", 1)}))).code;
+  };
+  CHECK(write_after(kind::fence, 0) == ec::ok);
+  CHECK(write_after(kind::fence, 10) == ec::not_ready);
+  CHECK(w.one(entry(w.annex(0), w.shard(0), encode_terms({}))).code == ec::ok);
+  CHECK(write_after(kind::unfence, 10) == ec::ok);
+  CHECK(write_after(kind::fence, 10) == ec::ok);
+  CHECK(write_after(kind::fence, 20) == ec::not_ready);
+  CHECK(write_after(kind::unfence, 10) == ec::not_ready);
+  CHECK(w.counters(w.annex(0), w.shard(0)).last_seq.value == 3);
+  w.one(w.in_shard(1, {}, create_snapshot_op{"kept"}));
+  CHECK(w.step(w.annex(1), {kind::fence, w.shard(1), {}, 20}).code == ec::conflict);
+}
+
+TEST_CASE("resharding replaces the shards, returns their leases and bills nothing") {
+  spread_world w;
+  w.limits.points = 100;
+  w.begin();
+  REQUIRE(w.tell_all(kind::finish).code == ec::ok);
+  w.one(w.in_shard(0, {}, upsert({make_point("a", 1)})));
+  w.step(who, {kind::settle, w.first, {}, 0, {{shard_id(0), w.account_of(0), {5, 0}}}});
+  const auto before = account(w, who);
+  REQUIRE(before.leased.points >= 5);
+  const auto old_shards = w.first;
+  const spread_step reshard{kind::reshard, w.docs, {group_id(1), group_id(2), group_id(3)}, old_shards.value};
+  w.first = collection_id(w.step(who, reshard).items.at(0).seq.value);
+  CHECK(w.step(who, reshard).code == ec::conflict);  // one attempt at a time
+  for (std::uint32_t s = 0; s < shards; ++s) REQUIRE(w.found(s).code == ec::ok);
+  w.one(w.in_shard(2, {}, upsert({make_point("a", 1)})));
+  CHECK(w.tell_all(kind::finish, 0).code == ec::conflict);
+  const auto done = w.tell_all(kind::finish, 1);
+  REQUIRE(done.code == ec::ok);
+  CHECK((done.collection->spread->first == w.first));
+  const auto after = account(w, who);
+  CHECK((after.now.total == before.now.total && after.now.points == 1 && after.leased == holding{}));
+  CHECK(recount_points(write_overlay(w.kv()), who)->points == 1);
+  CHECK(w.step(who, reshard).code == ec::conflict);  // its source is gone
+  CHECK(w.step(who, {kind::forget, old_shards}).code == ec::ok);
+}

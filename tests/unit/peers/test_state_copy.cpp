@@ -90,6 +90,27 @@ TEST_CASE("state copy: what was acknowledged while it was copied stays") {
   CHECK_FALSE(state.snapshot.has_value());
 }
 
+TEST_CASE("state copy: of the only original group, it leaves added groups alone") {
+  const test::temp_dir data;
+  const auto node = data.path() / "_node";
+  std::filesystem::create_directories(node);
+  const group_id control, added(1);
+  kv_batch own, copy;
+  own.put(kv_family::raft_log, vote_key(added), codec::encode(vote_key(added), raft_hard_state{1, 1}));
+  own.put(kv_family::meta, group_keys::totals(added), "kept");
+  const auto log = codec::key(control, codec::kind::snapshot);
+  copy.put(kv_family::raft_log, log, codec::encode(log, raft_snapshot_descriptor{5, 1, 6, 5, 1, {{1, "a"}}}));
+  copy.put(kv_family::raft_log, vote_key(control), codec::encode(vote_key(control), raft_hard_state{1, 1}));
+  copy.put(kv_family::meta, group_keys::totals(control), "copied");
+  REQUIRE(open(node / "kv")->write(own, kv_sync::yes).has_value());
+  REQUIRE(open(node / "kv.incoming")->write(copy, kv_sync::yes).has_value());
+  std::ofstream(node / "kv.incoming.whole") << "whole\n";
+  REQUIRE(adopt_copied_state(data.path()).has_value());
+  const auto kv = open(node / "kv");
+  std::string value;
+  for (const auto group : {control, added}) CHECK(kv->get(kv_family::meta, group_keys::totals(group), value).value());
+}
+
 TEST_CASE("state copy: of one group of several, it leaves the others alone") {
   constexpr std::uint32_t groups = 4;
   const group_id copied(2);

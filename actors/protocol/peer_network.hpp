@@ -24,6 +24,9 @@ class peer_network {
   virtual ~peer_network() = default;
   /// Best effort and bounded: what can't be sent is dropped, raft says it again. In order as long as nothing is dropped.
   virtual void send(std::uint64_t peer, group_id group, std::string raft_message) = 0;
+  /// As in `raft_transport`.
+  virtual void send_ahead(std::uint64_t peer, group_id group, std::string raft_message) { send(peer, group, std::move(raft_message)); }
+  virtual bool backlogged(std::uint64_t, group_id) const { return false; }
   /// Has the leader propose an entry. `done` comes once, on any thread; a failure says nothing about whether it happened.
   virtual void propose_at(std::uint64_t leader, group_id group, const propose& what, proposed done) = 0;
   /// The log no longer holds what this peer needs: it has to get the state itself, unless it has applied the entry at which the

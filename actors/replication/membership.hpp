@@ -12,6 +12,10 @@ namespace waggle {
 class group_transport final : public raft_transport {
  public:
   group_transport(peer_network* peers, group_id group) : peers_(peers), group_(group) {}
+  bool backlogged(std::uint64_t peer) const override { return peers_ && peers_->backlogged(peer, group_); }
+  void send_ahead(std::uint64_t peer, std::string message) override {
+    if (peers_) peers_->send_ahead(peer, group_, std::move(message));
+  }
   void send(std::uint64_t peer, std::string message) override {
     if (peers_) peers_->send(peer, group_, std::move(message));
   }

@@ -281,7 +281,7 @@ void raft_core::tick() {
   self.enter([&] { self.run_timers(); });
   // C-raft looks whether to take a snapshot only when something commits. A log that is too big while nothing does (or
   // that refuses proposals) gets a barrier to commit.
-  if (!self.leads() || !self.to_be_trimmed() || self.snapshot || !self.appends.empty()) return;
+  if (!self.leads() || !self.to_be_trimmed() || self.snapshot || writing()) return;
   if (!self.worth_it(self.plan_trim(self.held_by_state_machine(self.raft.last_applied + 1)))) return;
   self.append_barrier();
 }

@@ -28,6 +28,7 @@
 #include "base/error.hpp"
 #include "base/ids.hpp"
 #include "base/limits.hpp"
+#include "base/memory_budget.hpp"
 #include "cluster/raft/raft_storage.hpp"
 #include "cluster/raft/raft_transport.hpp"
 
@@ -49,6 +50,7 @@ struct raft_options {
   int heartbeat_ms = 100;          ///< call tick() this often
   /// Above this the log is trimmed to half of it, as far as set_applied allows; at twice this, proposals are refused.
   std::size_t log_memory_bytes_max = limits::raft_log_memory_bytes_max;
+  const memory_budget* memory = nullptr;  ///< if set, the log is trimmed earlier while the node's logs exceed their share
   std::uint64_t seed = 1;  ///< of election timeouts
   raft_safeguard without = raft_safeguard::none;
 };

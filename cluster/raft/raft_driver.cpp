@@ -223,6 +223,11 @@ int raft_core::impl::send(raft_io_send* request, const raft_message& message) {
     request->data = nullptr;  // C-raft takes it for unsent, and tries again when the successor has stored more
     return accepted();
   }
+  if (message.type == RAFT_IO_APPEND_ENTRIES && transport.backlogged(message.server_id)) {
+    send_keepalive(message);
+    // A probe repeats its entries with every heartbeat.
+    if (!pipelines_to(message.server_id)) return accepted();
+  }
   std::string bytes;
   auto said = message;
   // Only the first campaign has the leader's leave to disturb it.
@@ -238,7 +243,10 @@ int raft_core::impl::send(raft_io_send* request, const raft_message& message) {
   const auto follower_us = said.type == RAFT_IO_APPEND_ENTRIES && cut_to_part(said) ? 0 : follower_clock_for(said);
   const auto promised = static_cast<std::uint16_t>(said.type == RAFT_IO_APPEND_ENTRIES_RESULT ? promise_ms() : 0);
   if (!encode_raft_message(said, opts.address, stamp_for(said), bytes, follower_us, promised)) return RAFT_NOCONNECTION;
-  transport.send(message.server_id, std::move(bytes));
+  if (said.type == RAFT_IO_APPEND_ENTRIES)
+    transport.send(message.server_id, std::move(bytes));
+  else
+    transport.send_ahead(message.server_id, std::move(bytes));
   return accepted();
 }
 

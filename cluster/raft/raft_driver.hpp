@@ -165,6 +165,8 @@ struct raft_core::impl {
   bool can_store(const raft_append_entries& sent_entries) const;
   void give_up_silent_leader();
   void take_turn_to_campaign();
+  void send_keepalive(raft_message heartbeat);
+  bool pipelines_to(std::uint64_t peer) const;
   bool cut_to_part(raft_message& entries);
   void continue_behind_copy(std::uint64_t peer, std::uint64_t last);
   /// `hears`: a member that will have taken this core for the leader, if what is about to be said counts.
@@ -204,15 +206,18 @@ struct raft_core::impl {
   /// Entry `held` itself stays: a follower that continues behind it is asked for its term.
   log_window::trim plan_trim(std::uint64_t held) const {
     if (held < 2) return {0, 0};
-    const auto plan = window.plan_trim(opts.log_memory_bytes_max / 2, held - 1);
+    const auto plan = window.plan_trim(retained_bytes_max() / 2, held - 1);
     return forgets() && forget_to > plan.index ? window.plan_trim(0, std::min(forget_to, held - 1)) : plan;
   }
   /// A trim frees at least 1/8 of the limit: no snapshot per commit.
   bool worth_it(const log_window::trim& plan) const {
-    return plan.freed_bytes > 0 && (forgets() || plan.freed_bytes >= opts.log_memory_bytes_max / 8);
+    return plan.freed_bytes > 0 && (forgets() || plan.freed_bytes >= retained_bytes_max() / 8);
   }
   bool forgets() const { return window.first_index() <= forget_to && window.bytes() > 0; }
-  bool to_be_trimmed() const { return window.bytes() > opts.log_memory_bytes_max || forgets(); }
+  bool to_be_trimmed() const { return window.bytes() > retained_bytes_max() || forgets(); }
+  std::size_t retained_bytes_max() const {
+    return std::min<std::size_t>(opts.log_memory_bytes_max, opts.memory ? opts.memory->raft_log_allowance() : memory_budget::unlimited);
+  }
 };
 
 }  // namespace waggle

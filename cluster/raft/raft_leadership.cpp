@@ -102,6 +102,25 @@ void raft_core::impl::take_turn_to_campaign() {
   raft.follower_state.randomized_election_timeout = raft.election_timeout + 1 + turn * raft.election_timeout / std::max(turns_max, followers);
 }
 
+/// C-raft's heartbeat names the last entry sent, so a follower would reject one that overtakes it. This one names the start of the log, which
+/// always matches, and commits nothing. It restarts the election timer, and its answer renews the lease.
+void raft_core::impl::send_keepalive(raft_message heartbeat) {
+  auto& m = heartbeat.append_entries;
+  m.prev_log_index = 0;
+  m.prev_log_term = 0;
+  m.leader_commit = 0;
+  m.n_entries = 0;
+  const std::uint64_t undated = 0;
+  if (std::string bytes; encode_raft_message(heartbeat, opts.address, stamp_for(heartbeat), bytes, undated))
+    transport.send_ahead(heartbeat.server_id, std::move(bytes));
+}
+
+bool raft_core::impl::pipelines_to(std::uint64_t peer) const {
+  for (unsigned i = 0; leads() && i < raft.configuration.n; ++i)
+    if (raft.configuration.servers[i].id == peer) return raft.leader_state.progress[i].state == pipeline_state;
+  return false;
+}
+
 /// C-raft sends all that a follower lacks in one message, and again with each heartbeat until that is answered. Here it gets a part, and the next
 /// when it has answered. A part ends in a committed entry: a follower counts no other of an earlier term, and would never ask for more.
 bool raft_core::impl::cut_to_part(raft_message& entries) {

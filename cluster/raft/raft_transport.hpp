@@ -3,6 +3,7 @@
 // matters). Owned beside the core; called on the core's thread only. A group of one voter never sends.
 #include <cstdint>
 #include <string>
+#include <utility>
 
 namespace waggle {
 
@@ -11,6 +12,10 @@ class raft_transport {
   virtual ~raft_transport() = default;
   /// `message` is opaque and versioned: the peer hands it to raft_core::on_message.
   virtual void send(std::uint64_t peer, std::string message) = 0;
+  /// A small message that need not wait behind entries.
+  virtual void send_ahead(std::uint64_t peer, std::string message) { send(peer, std::move(message)); }
+  /// Entries are still on their way to that peer, and what `send` gets now waits behind them.
+  virtual bool backlogged(std::uint64_t) const { return false; }
 };
 
 /// For groups that have no peers.

@@ -10,6 +10,7 @@
 #include "actors/cluster/state_copy.hpp"
 #include "actors/protocol/peer_wire.hpp"
 #include "actors/runtime/ask.hpp"
+#include "base/clock.hpp"
 #include "base/codec.hpp"
 #include "net/http/error_body.hpp"
 
@@ -92,7 +93,8 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
   }
   if (request.unread)
     if (auto came = co_await request.unread->read(sender::known); !came) co_return plain(400);
-  if (call == "raft") co_return co_await take_messages(from, request.body);
+  const bool is_chunk = call == "raft-chunk";
+  if (call == "raft" || is_chunk) co_return co_await take_messages(from, request.body, is_chunk);
   if (call == "propose") co_return co_await propose_for(request.body);
   if (call == "fetch") {
     byte_reader r(request.body);
@@ -121,6 +123,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     auto told = co_await answer(from, std::move(request.body));
     co_return told ? plain(200, std::move(*told)) : plain(400);
   }
+  if (call == "segments" && members_.load()) co_return body_or(503, co_await segments_(from, std::move(request.body)));
   if (call == "ready")
     co_return plain(clients_.load() && !groups_.any(&group_status::failed) && !groups_.any(&group_status::disk_full) ? 200 : 503);
   if (call == "shown") co_return co_await wait_until_shown(request.body);
@@ -141,8 +144,10 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
 }
 
 /// Answered when the core has them: a node that can't keep up gets no more than one request at a time.
-boost::asio::awaitable<http_response> peer_door::take_messages(std::uint64_t from, std::string_view body) {
-  auto messages = peer_wire::read_messages(body);
+boost::asio::awaitable<http_response> peer_door::take_messages(std::uint64_t from, std::string_view body, bool is_chunk) {
+  const auto arrived_us = system_clock().steady_us();
+  chunks_.expire(arrived_us);
+  auto messages = is_chunk ? chunks_.add(from, body, arrived_us) : peer_wire::read_messages(body);
   if (!messages) co_return plain(400);
   received_bytes_.add(body.size());
   std::map<group_id, std::vector<std::string>> by_group;
@@ -150,7 +155,7 @@ boost::asio::awaitable<http_response> peer_door::take_messages(std::uint64_t fro
   bool taken = true;
   for (auto& [id, texts] : by_group) {
     const auto* group = groups_.find(id);
-    if (!group) co_return plain(400);
+    if (!group) continue;  // added to the cluster a moment ago
     peer_said said{from, std::make_shared<const std::vector<std::string>>(std::move(texts))};
     const auto heard = co_await ask<bool>(rt_, group->actor, std::move(said), limits::ask_deadline_ms_max);
     taken = taken && heard;
@@ -163,7 +168,8 @@ boost::asio::awaitable<http_response> peer_door::take_news(std::uint64_t from, s
   if (!list) co_return plain(400);
   for (auto& [id, news] : *list) {
     const auto* group = groups_.find(id);
-    if (!group || news.leader != from) co_return plain(400);
+    if (news.leader != from) co_return plain(400);
+    if (!group) continue;  // it was added, and this node has not applied that yet
     group_is_elsewhere told{std::make_shared<const group_news>(std::move(news))};
     static_cast<void>(co_await ask<bool>(rt_, group->actor, std::move(told), limits::ask_deadline_ms_max));
   }

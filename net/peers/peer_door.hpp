@@ -10,6 +10,7 @@
 #include "actors/runtime/runtime.hpp"
 #include "metrics/metrics.hpp"
 #include "net/http/types.hpp"
+#include "net/peers/message_chunks.hpp"
 #include "net/peers/peer_trust.hpp"
 
 namespace waggle {
@@ -39,11 +40,13 @@ class peer_door final : public http_handler {
   void answer_about_moves(questions answer) { moves_ = std::move(answer); }
   /// The same about a shard of a collection that is spread.
   void answer_about_shards(questions answer) { shards_ = std::move(answer); }
+  /// The same about segment files.
+  void answer_about_segments(questions answer) { segments_ = std::move(answer); }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
 
  private:
   boost::asio::awaitable<http_response> join(http_request& request);
-  boost::asio::awaitable<http_response> take_messages(std::uint64_t from, std::string_view body);
+  boost::asio::awaitable<http_response> take_messages(std::uint64_t from, std::string_view body, bool is_chunk);
   boost::asio::awaitable<http_response> propose_for(std::string_view body);
   /// Answered when this node shows what group 0 has committed up to an index.
   boost::asio::awaitable<http_response> wait_until_shown(std::string_view body);
@@ -56,8 +59,9 @@ class peer_door final : public http_handler {
   const peer_trust& trust_;
   state_copy& copies_;
   counter_cell& received_bytes_;
+  chunk_assembler chunks_;
   who_is_awake awake_;
-  questions backups_, cluster_backups_, moves_, shards_;
+  questions backups_, cluster_backups_, moves_, shards_, segments_;
   cluster_roll* roll_ = nullptr;
   cluster_audit* audit_ = nullptr;
   state_comparison* states_ = nullptr;

@@ -7,8 +7,6 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t waiting_bytes_max = 64u << 20;  ///< per peer; a batch of entries must fit
-constexpr std::size_t batch_bytes_max = 8u << 20;
 constexpr int raft_call_ms_max = 5000;
 constexpr std::chrono::milliseconds first_pause{20}, last_pause{500};
 constexpr std::size_t answer_bytes_max = std::size_t{256} << 20;
@@ -19,7 +17,8 @@ std::int64_t steady_now_us() { return system_clock().steady_us(); }
 peer_lines::peer_lines(runtime& rt, const member_book& book, std::uint64_t self, std::string mode,
                        std::shared_ptr<boost::asio::ssl::context> tls,
                        metric_registry& metrics)
-    : book_(book),
+    : next_transfer_(static_cast<std::uint64_t>(system_clock().unix_ms()) << 20),
+      book_(book),
       self_(self),
       mode_(std::move(mode)),
       client_(std::move(tls)),
@@ -78,34 +77,28 @@ bool peer_lines::reaches(std::uint64_t peer) const {
 
 // ---- raft's messages ----------------------------------------------------------------------------------------------------
 
-void peer_lines::send(std::uint64_t peer, group_id group, std::string raft_message) {
-  {
-    const std::lock_guard guard(lock_);
-    auto& to = lines_[peer];
-    if (!to.waiting.empty() && to.bytes + raft_message.size() > waiting_bytes_max) {
-      dropped_.add();
-      return;
-    }
-    to.bytes += raft_message.size();
-    to.waiting.push_back({group, std::move(raft_message)});
-    if (std::exchange(to.busy, true)) return;
-  }
-  // Groups speak in the same moment: the task starts later, so the first one waits for the others.
-  tasks(peer).supervise([this, peer] { return deliver(peer); });
+void peer_lines::send(std::uint64_t peer, group_id group, std::string raft_message) { enqueue(peer, {group, std::move(raft_message)}, false); }
+
+void peer_lines::send_ahead(std::uint64_t peer, group_id group, std::string raft_message) { enqueue(peer, {group, std::move(raft_message)}, true); }
+
+bool peer_lines::backlogged(std::uint64_t peer, group_id group) const {
+  const std::lock_guard guard(lock_);
+  const auto it = lines_.find(peer);
+  return it != lines_.end() && it->second.outbox.backlogged(group);
 }
 
-std::vector<peer_wire::raft_message> peer_lines::take(std::uint64_t peer) {
+void peer_lines::enqueue(std::uint64_t peer, peer_wire::raft_message message, bool ahead) {
+  std::unique_lock guard(lock_);
+  const auto placed = lines_[peer].outbox.push(std::move(message), ahead);
+  guard.unlock();
+  if (placed.dropped) dropped_.add();
+  // Groups speak in the same moment: the task starts later, so the first one waits for the others.
+  if (placed.opened) tasks(peer).supervise([this, peer, lane = placed.lane] { return deliver(peer, lane); });
+}
+
+std::vector<peer_wire::raft_message> peer_lines::take(std::uint64_t peer, raft_outbox::lane_id lane) {
   const std::lock_guard guard(lock_);
-  auto& from = lines_[peer];
-  std::vector<peer_wire::raft_message> batch;
-  for (std::size_t bytes = 0; !from.waiting.empty() && bytes < batch_bytes_max;) {
-    bytes += from.waiting.front().text.size();
-    from.bytes -= from.waiting.front().text.size();
-    batch.push_back(std::move(from.waiting.front()));
-    from.waiting.pop_front();
-  }
-  if (batch.empty()) from.busy = false;
-  return batch;
+  return lines_[peer].outbox.take(lane);
 }
 
 bool peer_lines::turns(std::uint64_t peer, bool reached) {
@@ -113,25 +106,36 @@ bool peer_lines::turns(std::uint64_t peer, bool reached) {
   return std::exchange(lines_[peer].reached, reached) != reached;
 }
 
-void peer_lines::drop(std::uint64_t peer) {
+void peer_lines::drop(std::uint64_t peer, raft_outbox::lane_id lane) {
   const std::lock_guard guard(lock_);
-  auto& from = lines_[peer];
-  dropped_.add(from.waiting.size());
-  from.waiting.clear();
-  from.bytes = 0;
+  dropped_.add(lines_[peer].outbox.clear(lane));
+}
+
+boost::asio::awaitable<result<peer_reply>> peer_lines::transmit(std::uint64_t peer, const std::vector<peer_wire::raft_message>& batch) {
+  constexpr std::size_t bytes_per_ms_min = 4096;
+  const auto size = batch.front().text.size();
+  bool chunked = size > raft_chunk_bytes && speaks(peer) >= raft_chunks_protocol;
+  const auto transfer = next_transfer_++;
+  for (std::size_t offset = 0;; offset += raft_chunk_bytes) {
+    auto body = chunked ? encode_raft_chunk(batch.front(), transfer, offset) : peer_wire::write_messages(batch);
+    const auto bytes = body.size();
+    const std::string_view method = chunked ? "raft-chunk" : "raft";
+    const int timeout_ms = raft_call_ms_max + static_cast<int>(bytes / bytes_per_ms_min);
+    auto reply = co_await exchange(peer, method, std::move(body), timeout_ms);
+    // The peer was rolled back. Its record can't say so until the log reaches it.
+    if (reply && reply->status == 404 && std::exchange(chunked, false)) continue;
+    if (!reply || reply->status != 200) co_return reply;
+    sent_bytes_.add(bytes);
+    if (!chunked || offset + raft_chunk_bytes >= size) co_return reply;
+  }
 }
 
 /// One request at a time: what comes meanwhile goes together in the next.
-boost::asio::awaitable<void> peer_lines::deliver(std::uint64_t peer) {
+boost::asio::awaitable<void> peer_lines::deliver(std::uint64_t peer, raft_outbox::lane_id lane) {
   auto pause = first_pause;
-  for (auto batch = take(peer); !batch.empty(); batch = take(peer)) {
-    http_client_request request;
-    request.body = peer_wire::write_messages(batch);
-    request.timeout_ms = raft_call_ms_max;
-    const auto bytes = request.body.size();
-    const auto reply = co_await send_http(peer, "raft", std::move(request));
+  for (auto batch = take(peer, lane); !batch.empty(); batch = take(peer, lane)) {
+    const auto reply = co_await transmit(peer, batch);
     if (reply && reply->status == 200) {
-      sent_bytes_.add(bytes);
       if (turns(peer, true)) log_event(log_level::info, "cluster", "a node can be reached again", {{"member", peer}});
       pause = first_pause;
       continue;
@@ -142,7 +146,7 @@ boost::asio::awaitable<void> peer_lines::deliver(std::uint64_t peer) {
     dropped_.add(batch.size());
     co_await tasks(peer).sleep(pause);
     pause = std::min(2 * pause, last_pause);
-    drop(peer);  // old by now
+    drop(peer, lane);  // old by now
   }
 }
 

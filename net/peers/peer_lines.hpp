@@ -1,10 +1,9 @@
 #pragma once
-// The node's calls to the other nodes: raft's messages, gathered into one request at a time per peer, and requests that another
+// The node's calls to the other nodes: raft's messages, gathered into one request at a time per lane, and requests that another
 // node has to answer. Over the node's own HTTP client: nothing blocks, one peer that can't be reached holds up no other
 // (ADR 0019). Owned by the node; any thread. Destroy it after the runtime's contexts have run for the last time.
 #include <boost/asio/awaitable.hpp>
 #include <atomic>
-#include <deque>
 #include <map>
 #include <mutex>
 
@@ -16,6 +15,7 @@
 #include "cluster/control/member_book.hpp"
 #include "metrics/metrics.hpp"
 #include "net/http/client.hpp"
+#include "net/peers/raft_outbox.hpp"
 
 namespace waggle {
 
@@ -28,6 +28,8 @@ class peer_lines final : public peer_network, public peer_rpc {
              metric_registry& metrics);
 
   void send(std::uint64_t peer, group_id group, std::string raft_message) override;
+  void send_ahead(std::uint64_t peer, group_id group, std::string raft_message) override;
+  bool backlogged(std::uint64_t peer, group_id group) const override;
   void propose_at(std::uint64_t leader, group_id group, const propose& what, proposed done) override;
   void offer_state(std::uint64_t peer, group_id group, std::uint64_t log_begins) override;
   bool wants_state(group_id group) const override;
@@ -48,25 +50,27 @@ class peer_lines final : public peer_network, public peer_rpc {
 
  private:
   struct line {
-    std::deque<peer_wire::raft_message> waiting;
-    std::size_t bytes = 0;
-    bool busy = false;  ///< `deliver` runs
+    raft_outbox outbox;
     std::int64_t heard_us = 0;
     std::map<group_id, std::int64_t> offered_us;
     bool reached = true;
   };
-  boost::asio::awaitable<void> deliver(std::uint64_t peer);
+  void enqueue(std::uint64_t peer, peer_wire::raft_message message, bool ahead);
+  boost::asio::awaitable<void> deliver(std::uint64_t peer, raft_outbox::lane_id lane);
+  /// In one request, or in chunks; the last reply.
+  boost::asio::awaitable<result<peer_reply>> transmit(std::uint64_t peer, const std::vector<peer_wire::raft_message>& batch);
   boost::asio::awaitable<void> carry(std::uint64_t leader, std::string body, proposed done);
   boost::asio::awaitable<void> ask_to_fetch(std::uint64_t peer, std::string body);
   const task_group& tasks(std::size_t n) const { return tasks_[n % tasks_.size()]; }
   /// None: the line is quiet from now on.
-  std::vector<peer_wire::raft_message> take(std::uint64_t peer);
-  void drop(std::uint64_t peer);
+  std::vector<peer_wire::raft_message> take(std::uint64_t peer, raft_outbox::lane_id lane);
+  void drop(std::uint64_t peer, raft_outbox::lane_id lane);
   /// Whether that is news.
   bool turns(std::uint64_t peer, bool reached);
 
   std::vector<task_group> tasks_;  ///< one per worker; never cancelled, because raft needs them until the runtime stops
   std::atomic<std::size_t> next_worker_{0};
+  std::atomic<std::uint64_t> next_transfer_;
   const member_book& book_;
   const std::uint64_t self_;
   const std::string mode_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/apply/change_trim.hpp"
 #include "storage/apply/keyspace.hpp"
 
 namespace waggle {
@@ -36,6 +37,9 @@ result<std::optional<std::vector<changed_point>>> changes_since(const tenant_vie
     if (now.shards[s] == base.shards[s]) continue;
     const auto begin = keys.change(of.record.id, shard_id(s), seq_no(base.shards[s] + 1));
     const auto end = keys.range(of.record.id, shard_id(s), 'S').second;
+    const auto trimmed = trimmed_through(view.store_of(of.record), keys, of.record.id, shard_id(s));
+    if (!trimmed) return trimmed.error();
+    if (trimmed->value > base.shards[s]) return unknown;
     std::uint64_t last = 0;
     bool too_many = false;
     const auto scanned = view.store_of(of.record).scan(

@@ -224,8 +224,9 @@ result<tenant_databases::presence> kv_store::impl::presence_of(const tenant_id& 
 result<void> kv_store::impl::forget_drop(const tenant_id& owner) const {
   const auto base = use();
   if (!base) return store_is_closed();
-  return parts.watch->note(
-      base->db->Delete(rocksdb::WriteOptions(), base->of(kv_family::meta), to_slice(tenant_route::dropped_key(owner))), "write");
+  const auto key = tenant_route::dropped_key(owner);
+  const auto s = base->gate.write([&] { return base->db->Delete(rocksdb::WriteOptions(), base->of(kv_family::meta), to_slice(key)); });
+  return parts.watch->note(s, "write");
 }
 
 result<void> kv_store::impl::finish_drops() {
@@ -275,7 +276,7 @@ result<void> kv_store::shred(const tenant_id& owner) {
   const std::lock_guard alone(values->writing());
   const std::string begin(owner.bytes.begin(), owner.bytes.end()), end = begin + std::string(begin.size(), '\xff');
   auto* points = base->of(kv_family::points);
-  const auto s = base->db->DeleteRange(rocksdb::WriteOptions(), points, to_slice(begin), to_slice(end));
+  const auto s = base->gate.write([&] { return base->db->DeleteRange(rocksdb::WriteOptions(), points, to_slice(begin), to_slice(end)); });
   if (auto written = impl_->parts.watch->note(s, "write"); !written) return written;
   // Nobody may need the key again after a crash.
   if (auto synced = impl_->sync(*base); !synced) return synced;

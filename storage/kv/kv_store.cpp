@@ -22,7 +22,7 @@ std::string_view view(const rocksdb::Slice& s) { return {s.data(), s.size()}; }
 std::string owner_prefix(const tenant_id& owner) { return {owner.bytes.begin(), owner.bytes.end()}; }
 
 /// Hidden from ThreadSanitizer, which sees RocksDB's copies into the write group and the memtable, but not the atomics that order them.
-rocksdb::Status write_batch(rocksdb::DB& db, rocksdb::WriteBatch& batch) {
+rocksdb::Status write_unobserved(rocksdb::DB& db, rocksdb::WriteBatch& batch) {
 #ifdef __SANITIZE_THREAD__
   struct unobserved {
     unobserved() { __tsan_ignore_thread_begin(); }
@@ -30,6 +30,10 @@ rocksdb::Status write_batch(rocksdb::DB& db, rocksdb::WriteBatch& batch) {
   } scope;
 #endif
   return db.Write(rocksdb::WriteOptions(), &batch);
+}
+
+rocksdb::Status write_batch(rocks_database& to, rocksdb::WriteBatch& batch) {
+  return to.gate.write([&] { return write_unobserved(*to.db, batch); });
 }
 
 }  // namespace
@@ -75,6 +79,7 @@ result<std::unique_ptr<kv_store>> kv_store::open(const options& opts) {
   state->parts.statistics->set_stats_level(rocksdb::kExceptDetailedTimers);
   state->parts.watch = std::make_shared<error_watch>();
   if (auto opened = state->open(rocks_database::mode::read_write); !opened) return opened.error();
+  state->recall_erased();
   if (!opts.tenants_root.empty()) {
     state->open_tenants();
     if (auto done = state->finish_drops(); !done) return done.error();
@@ -121,9 +126,10 @@ result<void> kv_store::write(const kv_batch& batch, kv_sync sync, std::uint64_t 
   });
   if (!sealed) return sealed;
   if (sealing && failed()) return impl_->parts.watch->why();  // while it waited for a key's end
-  if (s.ok()) s = write_batch(*base->db, out);
+  if (s.ok()) s = write_batch(*base, out);
   if (sealing) sealing.unlock();
   if (auto written = impl_->parts.watch->note(s, "write"); !written) return written;
+  impl_->note_erased(batch, [&](std::string_view) { return base->db->GetLatestSequenceNumber(); });
   if (sync == kv_sync::no || !impl_->opts.fsync) return {};
   return impl_->sync(*base);
 }
@@ -157,15 +163,20 @@ result<void> kv_store::write_parts(const kv_batch& batch, kv_sync sync) {
   const bool synced = sync == kv_sync::yes && impl_->opts.fsync;
   for (auto& [owner, to] : own) {
     impl_->tenants->mark_unsynced(owner);
-    const auto s = write_batch(*to.base->db, to.out);
+    const auto s = write_batch(*to.base, to.out);
     impl_->tenants->mark_unsynced(owner);
     if (auto done = impl_->tenants->judge(owner, s, "write"); !done) return done;
     if (synced)
       if (auto done = impl_->tenants->sync(owner, *to.base); !done) return done;
   }
-  if (shared.out.Count() == 0) return {};
-  const auto s = write_batch(*shared.base->db, shared.out);
-  if (auto written = impl_->parts.watch->note(s, "write"); !written || !synced) return written;
+  const bool shares = shared.out.Count() != 0;
+  if (shares)
+    if (auto written = impl_->parts.watch->note(write_batch(*shared.base, shared.out), "write"); !written) return written;
+  impl_->note_erased(batch, [&](std::string_view key) {
+    const auto owner = tenant_route::owner_of(kv_family::points, key);
+    return (owner ? own[*owner] : shared).base->db->GetLatestSequenceNumber();
+  });
+  if (!shares || !synced) return {};
   return impl_->sync(*shared.base);
 }
 
@@ -180,8 +191,7 @@ result<void> kv_store::flush_memtables() {
   const auto base = impl_->use();
   if (!base) return store_is_closed();
   if (failed()) return impl_->parts.watch->why();
-  const std::vector<rocksdb::ColumnFamilyHandle*> all(base->families.begin(), base->families.end());
-  if (auto done = impl_->parts.watch->note(base->db->Flush(rocksdb::FlushOptions(), all), "flush_memtables"); !done) return done;
+  if (auto done = impl_->parts.watch->note(base->flush(), "flush_memtables"); !done) return done;
   return impl_->tenants ? impl_->tenants->flush_all() : result<void>();
 }
 
@@ -190,19 +200,15 @@ result<void> kv_store::purge(std::string_view begin, std::string_view end) {
   if (auto flushed = flush_memtables(); !flushed) return flushed;
   const auto base = impl_->use();
   if (!base) return store_is_closed();
-  rocksdb::CompactRangeOptions how;
-  how.exclusive_manual_compaction = false;
-  how.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
-  const auto from = to_slice(begin), to = to_slice(end);
   const auto data = impl_->find(kv_family::points, begin, nullptr);
   if (!data) return data.error();
   for (const auto family : {kv_family::points, kv_family::meta}) {
     if (!data->base) break;
-    const auto s = data->base->db->CompactRange(how, data->base->of(family), &from, &to);
+    const auto s = data->base->compact(family, begin, end);
     auto done = data->owner ? impl_->tenants->judge(*data->owner, s, "purge") : impl_->parts.watch->note(s, "purge");
     if (!done) return done;
   }
-  return impl_->parts.watch->note(base->db->CompactRange(how, base->of(kv_family::raft_log), nullptr, nullptr), "purge");
+  return impl_->parts.watch->note(base->compact(kv_family::raft_log, "", ""), "purge");
 }
 
 std::uint64_t kv_store::position() const {
@@ -274,7 +280,7 @@ bool is_large(rocks_database& base, kv_family family, std::string_view begin, st
 }  // namespace
 
 result<void> kv_store::scan(kv_family family, std::string_view begin, std::string_view end, visitor visit,
-                            const kv_snapshot* snapshot) const {
+                            const kv_snapshot* snapshot, bool fill_cache) const {
   const auto from = impl_->find(family, begin, snapshot);
   if (!from) return from.error();
   if (!from->base) return {};
@@ -287,9 +293,10 @@ result<void> kv_store::scan(kv_family family, std::string_view begin, std::strin
     it->Seek(to_slice(begin));
     return it;
   };
+  read.fill_cache = fill_cache;
   auto it = first();
   // One pass over a large collection would push all other tenants' blocks out of the cache.
-  if (family != kv_family::meta && it->Valid() && is_large(*from->base, family, begin, end)) {
+  if (fill_cache && family != kv_family::meta && it->Valid() && is_large(*from->base, family, begin, end)) {
     read.fill_cache = false;
     it = first();
   }

@@ -14,6 +14,7 @@
 // holes. After a crash a prefix of them is there that contains at least all that a `kv_sync::yes` write (or sync_wal)
 // returned ok for or that was written before it. What is damaged rather than unfinished makes `open` fail:
 // corrupt_data.
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -64,6 +65,13 @@ struct kv_stats {
   std::uint64_t disk_total_bytes = 0;
 };
 
+/// A range of the family `points` of which much was erased.
+struct kv_garbage {
+  std::string begin, end;
+  std::uint64_t percent = 0;  ///< of its keys
+  std::uint64_t bytes = 0;    ///< an estimate of what they occupy
+};
+
 class kv_store {
  public:
   using visitor = function_ref<bool(std::string_view key, std::string_view value)>;  ///< false stops the scan
@@ -102,7 +110,7 @@ class kv_store {
                          std::vector<std::optional<std::string>>& out) const;
   /// Keys in [begin, end) in bytewise order; an empty `end` is no bound. The views live until the visitor returns.
   result<void> scan(kv_family family, std::string_view begin, std::string_view end, visitor visit,
-                    const kv_snapshot* snapshot = nullptr) const;
+                    const kv_snapshot* snapshot = nullptr, bool fill_cache = true) const;
   /// From the first key that is not before `begin`: one that visits few of many keys, and costs by those. What is under a tenant's key comes as it
   /// lies, so that also those are found whose key is damaged.
   result<void> walk(kv_family family, std::string_view begin, walker visit) const;
@@ -122,6 +130,15 @@ class kv_store {
   /// What was erased or overwritten in [begin, end) leaves the disk: memtables, write-ahead logs, sorted files. The same for the
   /// whole of `raft_log`. Snapshots that are older keep theirs. It may take seconds; other calls go on.
   result<void> purge(std::string_view begin, std::string_view end);
+  /// Whether `find_garbage` has anything to look at. Does not block.
+  bool may_have_garbage() const;
+  /// Each range once, when erasing there has paused and no snapshot sees the erased keys. `now_us`: of the system's steady clock.
+  std::vector<kv_garbage> find_garbage(std::int64_t now_us, const std::atomic<bool>& stop);
+  /// Flushes, then compacts those ranges and `raft_log` where that frees enough for its cost. storage_full if a part was left out for lack of
+  /// room. It may take minutes; other calls go on.
+  result<void> compact(std::span<const kv_garbage> ranges, std::atomic<bool>& stop);
+  /// The same for all of every database, at any cost.
+  result<void> compact_all(std::atomic<bool>& stop);
   /// Grows with every write to the node's database.
   std::uint64_t position() const;
   /// Whether a snapshot from before that position is open: `purge` leaves what it sees.

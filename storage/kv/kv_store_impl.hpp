@@ -1,9 +1,10 @@
 #pragma once
-// What a kv_store holds. Inside of storage/kv only, for kv_store.cpp (calls) and kv_resume.cpp (failure and figures).
+// What a kv_store holds. Inside of storage/kv only, for kv_store.cpp (calls), kv_compaction.cpp and kv_resume.cpp (failure and figures).
 #include <atomic>
 #include <condition_variable>
 #include <mutex>
 
+#include "storage/kv/erased_ranges.hpp"
 #include "storage/kv/rocks_database.hpp"
 #include "storage/kv/tenant_databases.hpp"
 #include "storage/kv/tenant_route.hpp"
@@ -47,6 +48,12 @@ struct kv_store::impl {
   /// What a read of it met.
   failure blame(const source& from, const rocksdb::Status& s, std::string_view doing) const;
   result<void> sync(rocks_database& in) const;
+
+  erased_ranges erased;
+  /// Of a batch that was written. `position_at`: of the database that holds a key.
+  void note_erased(const kv_batch& batch, function_ref<std::uint64_t(std::string_view)> position_at);
+  /// Guesses from the shared database's files what was erased before it was opened.
+  void recall_erased();
 
   void open_tenants();
   /// What a crash left of databases that were dropped.

@@ -225,6 +225,7 @@ rocksdb::DBOptions tune_database(const kv_store::options& opts, const rocks_data
   // A manifest names the first and last key of every sorted file it ever knew. A new one with each change of the files knows
   // only those that are left, so that erased keys leave the disk.
   db.max_manifest_file_size = 1;
+  db.manifest_preallocation_size = 0;
   db.max_total_wal_size = 256u << 20;                 // bounds replay time; a quiet family can't pin old logs for ever
   db.db_write_buffer_size = opts.write_buffer_bytes;  // all families together
   db.avoid_flush_during_shutdown = true;              // the log has it; stopping stays quick
@@ -259,6 +260,7 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   opened->env = opened->gate.watching(*rocksdb::NewCompositeEnv(files));
   auto db_options = tune_database(opts, parts);
   db_options.env = opened->env.get();
+  db_options.listeners.push_back(opened->gate.listener());
   gap_check gaps;  // asked only while DB::Open replays
   db_options.wal_filter = &gaps;
   // `meta` is RocksDB's default family: that one always exists and would otherwise lie idle. Names are on disk.
@@ -276,6 +278,24 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   opened->families[slot(kv_family::raft_log)] = handles[1];
   opened->families[slot(kv_family::points)] = handles[2];
   return opened;
+}
+
+rocksdb::Status rocks_database::flush() {
+  rocksdb::FlushOptions how;
+  how.allow_write_stall = true;  // or it would wait before its switch, and outlast the gate's hold on writes
+  for (auto* family : families)
+    if (auto s = gate.switching([&] { return db->Flush(how, family); }); !s.ok()) return s;
+  return {};
+}
+
+rocksdb::Status rocks_database::compact(kv_family family, std::string_view begin, std::string_view end, std::atomic<bool>* stop) {
+  rocksdb::CompactRangeOptions how;
+  how.exclusive_manual_compaction = false;
+  how.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+  how.allow_write_stall = true;
+  how.canceled = stop;
+  const rocksdb::Slice from(begin.data(), begin.size()), to(end.data(), end.size());
+  return gate.switching([&] { return db->CompactRange(how, of(family), end.empty() ? nullptr : &from, end.empty() ? nullptr : &to); });
 }
 
 rocks_database::~rocks_database() {

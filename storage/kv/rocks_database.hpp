@@ -16,6 +16,8 @@
 
 namespace waggle {
 
+inline constexpr std::array kv_families{kv_family::raft_log, kv_family::points, kv_family::meta};
+
 failure to_failure(const rocksdb::Status& s, std::string_view doing);
 failure to_failure(int error, std::string_view doing);
 
@@ -66,6 +68,10 @@ struct rocks_database {
   rocksdb::ColumnFamilyHandle* of(kv_family family) const { return families[slot(family)]; }
   /// In place of `db->SyncWAL()`, which may end the process beside a write that fails.
   rocksdb::Status sync_wal() { return gate.sync(*db); }
+  /// Likewise in place of `Flush`, for all families: a log file goes only when none of them needs it.
+  rocksdb::Status flush();
+  /// Likewise in place of `CompactRange`, down to the last level. An empty `end`: the whole family.
+  rocksdb::Status compact(kv_family family, std::string_view begin, std::string_view end, std::atomic<bool>* stop = nullptr);
 
   wal_gate gate;
   std::unique_ptr<rocksdb::Env> env;

@@ -248,8 +248,7 @@ result<void> tenant_databases::sync_all() {
 result<void> tenant_databases::flush_all() {
   auto open = open_now();
   for (auto& [owner, base] : open) {
-    const std::vector<rocksdb::ColumnFamilyHandle*> all(base->families.begin(), base->families.end());
-    const auto done = judge(owner, base->db->Flush(rocksdb::FlushOptions(), all), "flush");
+    const auto done = judge(owner, base->flush(), "flush");
     base.reset();  // nobody has to wait for the others
     if (!done && done.error().code != ec::tenant_unavailable) return done;
   }

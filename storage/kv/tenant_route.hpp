@@ -12,6 +12,9 @@
 
 namespace waggle::tenant_route {
 
+/// The keys of one collection share so many bytes, and those of one kind of record in one shard.
+inline constexpr std::size_t collection_prefix_bytes = 16 + 8, kind_prefix_bytes = collection_prefix_bytes + 4 + 1;
+
 /// Whose database holds the key; none: the shared one.
 std::optional<tenant_id> owner_of(kv_family family, std::string_view key);
 

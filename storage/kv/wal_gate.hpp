@@ -1,33 +1,53 @@
 #pragma once
-// Keeps the syncs of a database away from a write-ahead log that could not be appended to: RocksDB answers that with an assertion, which the
-// packaged library has compiled in (ADR 0012). Writes and syncs go on side by side; only an append that has failed waits, for the syncs under
-// way to end, before RocksDB hears of it. Inside of storage/kv only.
+// Keeps RocksDB from using a write-ahead log or a memtable switch that has failed. It answers that with assertions, which the packaged library
+// has compiled in (ADR 0012). Writes and syncs go on side by side. Inside of storage/kv only.
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
+#include <rocksdb/listener.h>
 
+#include <chrono>
 #include <condition_variable>
 #include <memory>
 #include <mutex>
+
+#include "storage/kv/function_ref.hpp"
 
 namespace waggle {
 
 /// One for each opening of a database, which it outlives. Any thread.
 class wal_gate {
  public:
-  /// What to open the database with: the files of `beneath`, with the logs among them watched.
+  /// What to open the database with: the files of `beneath`, with the logs among them watched, and the listener.
   std::unique_ptr<rocksdb::Env> watching(const rocksdb::Env& beneath);
-  /// `DB::SyncWAL`, or the error of an append that has failed.
+  std::shared_ptr<rocksdb::EventListener> listener();
+  /// `DB::SyncWAL`, or the error of an append or sync that has failed.
   rocksdb::Status sync(rocksdb::DB& db);
+  /// Around every write.
+  rocksdb::Status write(function_ref<rocksdb::Status()> call);
+  /// Around a manual flush or compaction of one family. Unlike a write, these switch the memtable even after a failure. So the call begins
+  /// when no write is running and none has failed, and new writes wait briefly for its switch.
+  rocksdb::Status switching(function_ref<rocksdb::Status()> call);
 
  private:
   class watched_log;
+  class watched_directory;
   class watched_files;
+  class events;
   rocksdb::IOStatus close_if_failed(rocksdb::IOStatus appended);
+  rocksdb::IOStatus note_sync(const rocksdb::IOStatus& synced);
+  rocksdb::IOStatus sync_error();
+  void end_switch();
 
   std::mutex mutex_;
-  std::condition_variable no_syncs_;
-  int syncs_ = 0;
-  rocksdb::Status closed_by_;
+  std::condition_variable no_syncs_, changed_;
+  int syncs_ = 0, writes_ = 0;
+  rocksdb::Status closed_by_;    ///< no sync may follow
+  rocksdb::Status stopped_by_;   ///< no manual switch may follow
+  rocksdb::IOStatus sync_error_;
+  std::uint64_t switches_ = 0;
+  std::uint64_t switcher_ = 0;  ///< the number of the call whose switch is due
+  bool draining_ = false;       ///< it still waits for writes
+  std::chrono::steady_clock::time_point writes_from_;
 };
 
 }  // namespace waggle

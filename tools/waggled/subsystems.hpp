@@ -10,10 +10,12 @@
 #include "actors/cluster/cluster_controller.hpp"
 #include "actors/cluster/cluster_roll.hpp"
 #include "actors/cluster/state_comparison.hpp"
+#include "actors/cluster/warm_replicas.hpp"
 #include "actors/cluster_backup/cluster_keeper.hpp"
 #include "actors/identity/local_identity.hpp"
 #include "actors/metering/metering.hpp"
 #include "actors/sharding/spread_collections.hpp"
+#include "actors/tenancy/disk_reclaimer.hpp"
 #include "actors/tenancy/ended_points.hpp"
 #include "actors/tenancy/history_upkeep.hpp"
 #include "actors/tenancy/hub_events.hpp"
@@ -77,6 +79,7 @@ struct data_subsystem {
 struct cluster_subsystem {
   std::unique_ptr<peer_trust> trust;
   std::unique_ptr<peer_lines> rpc;
+  std::unique_ptr<warm_replicas> warm;
   std::unique_ptr<state_copy> snapshots;
   std::unique_ptr<peer_door> listener;
   std::unique_ptr<http_server> server;
@@ -101,6 +104,7 @@ struct access_subsystem {
 struct tenancy_subsystem {
   std::unique_ptr<tenant_keeper> keeper;
   std::unique_ptr<ended_points> expiry;
+  std::unique_ptr<disk_reclaimer> reclaimer;
   std::unique_ptr<history_upkeep> history;
   std::unique_ptr<rest::tenant_census> census;
   std::unique_ptr<hub_events> events;  ///< null without hub.enabled

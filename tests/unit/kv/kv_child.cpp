@@ -207,6 +207,50 @@ TEST_CASE("encrypted write error among syncs") {
   CHECK_FALSE(key_ring::is_clear(dir / "_node" / "kv"));
 }
 
+TEST_CASE("sync error at a memtable switch") {
+  const auto dir = std::filesystem::canonical(directory_of_case());
+  auto kv = open_at(dir);
+  for (const int i : {0, 1}) {
+    kv_batch batch;
+    batch.put(kv_family::points, padded(i), "v");
+    REQUIRE(kv->write(batch, i == 0 ? kv_sync::yes : kv_sync::no).has_value());
+  }
+  // The flush syncs the log that its switch has closed, and a second sync of that log waits behind it.
+  failing_sync sync{dir / "0"};
+  next_sync = &sync;
+  auto flushed = std::async(std::launch::async, [&] { return kv->flush_memtables(); });
+  sync.began.wait();
+  auto synced = std::async(std::launch::async, [&] { return kv->sync_wal(); });
+  synced.wait_for(std::chrono::milliseconds(200));
+  sync.may_end.count_down();
+  CHECK(flushed.get().has_error());
+  CHECK(synced.get().has_error());
+  REQUIRE(kv->failed());
+  REQUIRE(kv->resume().has_value());
+  CHECK(prefix_and_count(*kv).first >= 1);
+}
+
+TEST_CASE("write error among flushes") {
+  auto kv = open_at(directory_of_case());
+  for (int round = 0; round < 10; ++round) {
+    {
+      const file_size_limit limit(100000);
+      const std::jthread flushing([&] {
+        while (kv->flush_memtables().has_value()) {
+        }
+      });
+      kv_batch batch;
+      batch.put(kv_family::points, padded(round), "v");
+      CHECK(kv->write(batch, kv_sync::yes).has_value());
+      CHECK(kv->write(batch, kv_sync::no).has_value());
+      batch.put(kv_family::meta, "too large", std::string(200000, 'v'));
+      CHECK(kv->write(batch, kv_sync::no).has_error());
+    }
+    REQUIRE(kv->resume().has_value());
+    CHECK(prefix_and_count(*kv).first == round + 1);
+  }
+}
+
 TEST_CASE("asks while another syncs") {
   ask_during_a_sync(256, [](kv_store& kv) { CHECK(kv.sync_tenants().has_error()); });
 }

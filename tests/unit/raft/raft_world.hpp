@@ -28,6 +28,14 @@ struct node_clock final : clock {
 struct peer final : raft_transport {
   peer(world& w, std::uint64_t id);
   void send(std::uint64_t to, std::string message) override;
+  void send_ahead(std::uint64_t to, std::string message) override;
+  bool backlogged(std::uint64_t to) const override { return backlog.contains(to); }
+  void end_backlog() {
+    for (auto& [to, messages] : backlog)
+      for (auto& message : messages) send_ahead(to, std::move(message));
+    backlog.clear();
+  }
+  std::map<std::uint64_t, std::vector<std::string>> backlog;  ///< entries for these peers wait
   void start();
   bool has_lease() const;
   result<std::uint64_t> propose(const std::vector<std::string>& entries) {
@@ -133,6 +141,13 @@ inline std::string in_first_form(const std::string& message) {
 }
 
 inline void peer::send(std::uint64_t to, std::string message) {
+  if (backlogged(to))
+    backlog[to].push_back(std::move(message));
+  else
+    send_ahead(to, std::move(message));
+}
+
+inline void peer::send_ahead(std::uint64_t to, std::string message) {
   if (in.older.contains(id) || in.older.contains(to)) message = in_first_form(message);
   if (in.promise_nothing.contains(id)) message = without_promise(message);
   in.mail.push_back({id, to, std::move(message), in.steps_max == 0 ? 0 : in.random() % (in.steps_max + 1)});

@@ -27,6 +27,58 @@ TEST_CASE("raft: three voters elect one leader and agree") {
   CHECK(w.acked.size() == 2);
 }
 
+TEST_CASE("raft: an entry that travels for many election timeouts costs neither the term nor the lease") {
+  world w(1);
+  for (int i = 0; i < 500; ++i) w.step(false);
+  auto* leader = w.leader();
+  REQUIRE(leader);
+  const auto term = leader->core->term();
+  for (auto& p : w.peers)
+    if (p.get() != leader) leader->backlog.try_emplace(p->id);
+  const auto index = leader->propose({std::string(10000, 'e')});
+  REQUIRE(index.has_value());
+  for (int i = 0; i < 500; ++i) {
+    w.step(false);
+    REQUIRE(leader->has_lease());
+  }
+  CHECK(w.acked.empty());
+  int copies = 0;
+  for (const auto& lane : leader->backlog)
+    for (const auto& message : lane.second) copies += message.size() > 10000;
+  CHECK(copies == 2);
+  leader->end_backlog();
+  for (int i = 0; i < 500; ++i) w.step(false);
+  for (auto& p : w.peers) {
+    CHECK(p->applied == *index);
+    CHECK(p->core->term() == term);
+  }
+}
+
+TEST_CASE("raft: a keepalive neither commits nor acknowledges a deposed leader's entries") {
+  world w(2);
+  for (int i = 0; i < 500; ++i) w.step(false);
+  auto* old = w.leader();
+  REQUIRE(old);
+  w.isolated = old->id;
+  const auto stale = old->propose({"never", "never", "never"});
+  REQUIRE(stale.has_value());
+  for (int i = 0; i < 500; ++i) w.step(false);
+  auto* next = w.leader();
+  REQUIRE(next);
+  const auto index = next->propose({"instead"});
+  REQUIRE(index.has_value());
+  next->backlog.try_emplace(old->id);
+  w.step(false);
+  w.isolated = 0;
+  for (int i = 0; i < 200; ++i) w.step(false);
+  CHECK(old->core->leader_id() == next->id);
+  CHECK(old->core->commit_index() < *stale);
+  CHECK(next->core->matched(old->id) < *stale);
+  next->end_backlog();
+  for (int i = 0; i < 500; ++i) w.step(false);
+  CHECK(old->applied == *index);
+}
+
 TEST_CASE("raft: without a majority nothing is acked, and the isolated leader steps down and says so") {
   world w(2);
   for (int i = 0; i < 500 && !w.leader(); ++i) w.step(false);

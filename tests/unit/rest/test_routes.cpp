@@ -34,7 +34,7 @@ const route_table& whole_table() {
     qdrant::add_routes(table, node);
     add_graphql_routes(table);
     add_unbound(table, identity_routes, audit_routes, usage_routes, tenant_admin_routes, transfer_routes, backup_routes,
-                cluster_backup_routes, cluster_routes, replication_routes, server_routes, mcp::endpoint_routes);
+                cluster_backup_routes, cluster_routes, replication_routes, store_routes, server_routes, mcp::endpoint_routes);
     table.add(data_routes);
     return table;
   }();

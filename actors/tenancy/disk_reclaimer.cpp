@@ -1,0 +1,169 @@
+#include "actors/tenancy/disk_reclaimer.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/runtime/ask.hpp"
+#include "actors/runtime/jobs.hpp"
+#include "base/log.hpp"
+#include "storage/apply/change_trim.hpp"
+
+namespace waggle {
+namespace {
+/// A compaction keeps its caller waiting for long, and no tenant's request needs this pool.
+constexpr auto reclaim_pool = pool_kind::cluster_backup;
+
+std::uint64_t bytes_of_store(const kv_store& kv) {
+  const auto stats = kv.stats();
+  auto bytes = stats.memtable_bytes;  // stands for the write-ahead log
+  for (const auto family : stats.family_bytes) bytes += family;
+  return bytes;
+}
+
+/// A follower whose next entry is truncated needs a snapshot transfer, which only a full disk justifies.
+std::uint64_t dispensable_log_index(const group_status& status) {
+  std::uint64_t index = status.applied;
+  if (!status.leads || status.disk_full) return index;
+  for (const auto& member : status.members())
+    if (member.id != status.leader) index = std::min(index, member.matched);
+  return index == status.applied || index == 0 ? index : index - 1;
+}
+}  // namespace
+
+void disk_reclaimer::start() {
+  tasks_.supervise([this] { return run(); });
+}
+
+void disk_reclaimer::stop() {
+  stopping_ = true;
+  tasks_.cancel();
+}
+
+disk_reclaimer::report disk_reclaimer::compact_all() {
+  const std::lock_guard guard(mutex_);
+  report_.running = true;
+  return report_;
+}
+
+disk_reclaimer::report disk_reclaimer::status() const {
+  const std::lock_guard guard(mutex_);
+  return report_;
+}
+
+boost::asio::awaitable<void> disk_reclaimer::run() {
+  constexpr std::uint64_t round_bytes_min = 1U << 20;
+  while (co_await tasks_.sleep(std::chrono::seconds(1))) {
+    if (!node_.kv.failed() && node_.kv.may_have_garbage()) co_await collect();
+    std::uint64_t bytes = 0;
+    for (const auto& range : garbage_) bytes += range.bytes;
+    const bool asked = status().running;
+    if (asked || (bytes >= round_bytes_min && node_.time.steady_us() >= next_round_us_ && !node_.kv.failed()))
+      co_await compact(asked);
+  }
+}
+
+boost::asio::awaitable<void> disk_reclaimer::collect() {
+  constexpr std::uint64_t range_bytes_min = 16U << 10;
+  constexpr std::size_t ranges_max = 4096;
+  auto find = [this] { return node_.kv.find_garbage(system_clock().steady_us(), stopping_); };
+  auto found = co_await run_on(node_.rt, reclaim_pool, find);
+  if (!found) co_return;
+  for (auto& range : *found) {
+    const auto shard = shard_with_points_at(range.begin);
+    if (range.bytes >= range_bytes_min) garbage_.push_back(std::move(range));
+    if (shard && entries_.groups().leads(shard->owner) && node_.all_speak(change_trim_protocol))
+      co_await trim_changes(*shard);
+  }
+  std::ranges::sort(garbage_, std::greater<>(), &kv_garbage::bytes);
+  if (garbage_.size() > ranges_max) garbage_.resize(ranges_max);
+}
+
+boost::asio::awaitable<void> disk_reclaimer::trim_changes(shard_key shard) {
+  auto plan = [this, shard] { return plan_change_trim(node_.kv, shard); };
+  const auto steps = co_await run_on(node_.rt, reclaim_pool, plan);
+  if (!steps || steps->empty()) co_return;
+  for (const auto& step : *steps) {
+    if (stopping_) co_return;
+    log_entry entry;
+    entry.owner = shard.owner;
+    entry.collection = shard.collection;
+    entry.parts.emplace_back().shard = shard.shard;
+    entry.parts.back().ops.emplace_back(step);
+    // What is refused now is planned again after the shard's next deletes.
+    const auto done = co_await entries_.enter(std::move(entry), false);
+    if (!done) co_return;
+  }
+  log_event(log_level::info, "store", "the change index was trimmed",
+            {{"tenant", to_string(shard.owner)}, {"collection", to_string(shard.collection)}});
+}
+
+std::vector<group_id> disk_reclaimer::logs_to_truncate(bool everything) const {
+  constexpr std::uint64_t log_bytes_min = 256U << 10, log_per_garbage_max = 16;
+  std::map<group_id, std::uint64_t> garbage;
+  for (const auto& range : garbage_)
+    garbage[entries_.groups().home_of(tenant_keyspace::owner_of(range.begin)).id] += range.bytes;
+  std::vector<group_id> ids;
+  for (const auto& group : entries_.groups()) {
+    const std::uint64_t log_bytes = group.status->log_bytes;
+    if (group.status->elsewhere || log_bytes < log_bytes_min) continue;
+    if (everything || log_bytes <= garbage[group.id] * log_per_garbage_max) ids.push_back(group.id);
+  }
+  return ids;
+}
+
+boost::asio::awaitable<void> disk_reclaimer::commit_nothing(group_id id) {
+  count_reads_op nothing;
+  const request_id once;
+  static_cast<void>(co_await entries_.enter_reads(id, std::move(nothing), once));
+}
+
+/// A log is truncated when something commits. A leader sees to that itself, but a follower has to ask.
+boost::asio::awaitable<void> disk_reclaimer::truncate_log(group_id id) {
+  constexpr int attempts = 10, attempt_ms = 500;
+  const auto* group = entries_.groups().find(id);
+  const log_index upto(dispensable_log_index(*group->status));
+  for (int attempt = 0; attempt < attempts && !stopping_; ++attempt) {
+    if (!group->status->leads) tasks_.spawn(commit_nothing(id));
+    const forget_log message{upto};
+    const auto done = co_await ask<bool>(node_.rt, group->actor, message, attempt_ms);
+    if (done || done.error().code != ec::deadline_exceeded) co_return;
+  }
+}
+
+boost::asio::awaitable<void> disk_reclaimer::compact(bool everything) {
+  constexpr std::int64_t pause_us_min = 10'000'000, pause_us_max = 30'000'000;
+  const auto logs = logs_to_truncate(everything);
+  for (const auto id : logs) co_await truncate_log(id);
+
+  const auto began_us = node_.time.steady_us();
+  std::uint64_t before = 0, after = 0;
+  auto work = [this, everything, &before, &after] {
+    before = bytes_of_store(node_.kv);
+    auto outcome = everything ? node_.kv.compact_all(stopping_) : node_.kv.compact(garbage_, stopping_);
+    after = bytes_of_store(node_.kv);
+    return outcome;
+  };
+  const auto done = co_await run_on(node_.rt, reclaim_pool, work);
+  const auto ended_us = node_.time.steady_us();
+  next_round_us_ = ended_us + std::clamp(3 * (ended_us - began_us), pause_us_min, pause_us_max);
+
+  std::string error;
+  if (done) {
+    garbage_.clear();
+    log_event(log_level::info, "store", "the store was compacted", {{"bytes_before", before}, {"bytes_after", after}});
+  } else {
+    error = done.error().message.empty() ? std::string(info(done.error().code).text) : done.error().message;
+    if (!stopping_)
+      log_event(log_level::warn, "store", "the store could not be compacted",
+                {{"error", error}, {"why", done.error().log_text}});
+  }
+  if (!everything) co_return;
+  const std::lock_guard guard(mutex_);
+  report_.running = false;
+  ++report_.finished;
+  report_.bytes_before = before;
+  report_.bytes_after = after;
+  report_.error = std::move(error);
+}
+
+}  // namespace waggle

@@ -86,6 +86,7 @@ warm_replicas::reply<std::string> warm_replicas::answer(std::uint64_t from, std:
   const auto key = read_shard_key(r);
   if (call != file_call || !r.ok()) co_return failure(ec::bad_request);
   const auto who = co_await with_.grants.grant(key.owner);
+  if (!who && who.error().code == ec::tenant_not_found) co_return std::string();  // erased
   if (!who) co_return who.error();
   auto serve = [shard = replica_of(*who, key), asked = std::string(r.raw(r.left())),
                 now_ms = with_.node.time.unix_ms()] { return serve_segments(shard, asked, now_ms); };
@@ -342,6 +343,7 @@ warm_replicas::reply<void> warm_replicas::fetch(shard_key key) {
   if (status->elsewhere) registry_.forget(key);
   if (status->elsewhere || leader == with_.rpc.self()) co_return result<void>();
   const auto who = co_await with_.grants.grant(key.owner);
+  if (!who && who.error().code == ec::tenant_not_found) co_return result<void>();
   if (!who || !status->ready || leader == 0 || !with_.rpc.reaches(leader)) co_return failure(ec::not_ready);
   registry_.set_follows(key, true);
   const auto transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory);

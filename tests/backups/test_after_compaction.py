@@ -1,6 +1,7 @@
 """Backups, point-in-time recovery and shard loading after old delete records have left the change index."""
 
 import pytest
+
 from disk_usage import delete_points, fill_with_noise, nearest
 from saved import create, held, restore, wait_until
 from test_point_in_time import PITR, back, latest, until_kept

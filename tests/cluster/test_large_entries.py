@@ -3,6 +3,7 @@
 import os
 
 import pytest
+
 from disk_usage import fill_with_noise, noise_points, stored_bytes
 
 SETTINGS = {"cluster.groups": 1, "cluster.election_timeout_ms": 6000 if "TSAN_OPTIONS" in os.environ else 2000}

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 import pytest
+
 from bad_disks import TmpfsDisk
 from cluster_nodes import Cluster
 from disk_usage import delete_points, fill_with_noise, nearest, noise_points, stored_bytes

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/data/collection_reader.hpp"
+#include "actors/data/shard_loader.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
@@ -28,10 +30,57 @@ std::uint64_t dispensable_log_index(const group_status& status) {
     if (member.id != status.leader) index = std::min(index, member.matched);
   return index == status.applied || index == 0 ? index : index - 1;
 }
+
+/// Whether the shard would rewrite a file for its deleted rows, each of which has a tombstone. Opens no file.
+result<bool> has_wasteful_segment(const kv_store& kv, const tenant_keyspace& keys, const shard_key& shard) {
+  const auto stored = read_stored_shard(kv, keys, shard, nullptr);
+  if (!stored) return stored.error();
+  const auto dead_percent_max = build_bounds().dead_percent_max;
+  for (const auto& file : stored->segments) {
+    std::uint64_t dead = 0, live = 0;
+    const auto wasteful = [&] { return dead * 100 > (dead + live) * dead_percent_max; };
+    const auto count_dead = [&dead](std::string_view, std::string_view) {
+      ++dead;
+      return true;
+    };
+    const auto count_live = [&](seq_no, std::string_view) {
+      ++live;
+      return wasteful();
+    };
+    const auto begin = keys.tombstone(shard.collection, shard.shard, file.range.first);
+    const auto end = tenant_keyspace::after_prefix(keys.tombstone(shard.collection, shard.shard, file.range.last));
+    auto scanned = kv.scan(kv_family::points, begin, end, count_dead);
+    if (scanned) scanned = scan_live_rows(kv, keys, shard, file.range, nullptr, count_live);
+    if (!scanned) return scanned.error();
+    if (wasteful()) return true;
+  }
+  return false;
+}
+
+/// The collection's name if this node has to rewrite one of its files, else "".
+result<std::string> name_if_wasteful(const node_services& node, const tenant_context& who, collection_id id) {
+  const tenant_keyspace keys(who);
+  std::string bytes;
+  const auto found = node.kv.get(kv_family::meta, keys.collection_record(id), bytes);
+  if (!found) return found.error();
+  if (!*found) return std::string();
+  const auto record = decode_collection(bytes);
+  if (!record) return record.error();
+  if (record->restoring()) return failure(ec::not_ready);
+  for (std::uint32_t s = 0; !record->spread && s < record->config.shard_count; ++s) {
+    const shard_key shard{who.tenant(), id, shard_id(s)};
+    if (node.segments->follows(shard)) continue;
+    const auto wasteful = has_wasteful_segment(node.kv, keys, shard);
+    if (!wasteful) return wasteful.error();
+    if (*wasteful) return record->config.name;
+  }
+  return std::string();
+}
 }  // namespace
 
 void disk_reclaimer::start() {
   tasks_.supervise([this] { return run(); });
+  tasks_.every(std::chrono::seconds(1), [this] { return check_segments(); });
 }
 
 void disk_reclaimer::stop() {
@@ -54,6 +103,11 @@ boost::asio::awaitable<void> disk_reclaimer::run() {
   constexpr std::uint64_t round_bytes_min = 1U << 20;
   while (co_await tasks_.sleep(std::chrono::seconds(1))) {
     if (!node_.kv.failed() && node_.kv.may_have_garbage()) co_await collect();
+    if (node_.time.steady_us() >= next_trim_us_) {
+      std::set<shard_key> shards;
+      shards.swap(untrimmed_);
+      for (const auto& shard : shards) co_await trim_changes(shard);
+    }
     std::uint64_t bytes = 0;
     for (const auto& range : garbage_) bytes += range.bytes;
     const bool asked = status().running;
@@ -70,15 +124,17 @@ boost::asio::awaitable<void> disk_reclaimer::collect() {
   if (!found) co_return;
   for (auto& range : *found) {
     const auto shard = shard_with_points_at(range.begin);
+    if (const auto collection = collection_of_key(range.begin)) segment_checks_[*collection].attempts = 0;
     if (range.bytes >= range_bytes_min) garbage_.push_back(std::move(range));
-    if (shard && entries_.groups().leads(shard->owner) && node_.all_speak(change_trim_protocol))
-      co_await trim_changes(*shard);
+    if (shard) untrimmed_.insert(*shard);
   }
   std::ranges::sort(garbage_, std::greater<>(), &kv_garbage::bytes);
   if (garbage_.size() > ranges_max) garbage_.resize(ranges_max);
 }
 
 boost::asio::awaitable<void> disk_reclaimer::trim_changes(shard_key shard) {
+  constexpr std::int64_t retry_us = 10'000'000;
+  if (stopping_ || !entries_.groups().leads(shard.owner) || !node_.all_speak(change_trim_protocol)) co_return;
   auto plan = [this, shard] { return plan_change_trim(node_.kv, shard); };
   const auto steps = co_await run_on(node_.rt, reclaim_pool, plan);
   if (!steps || steps->empty()) co_return;
@@ -89,12 +145,51 @@ boost::asio::awaitable<void> disk_reclaimer::trim_changes(shard_key shard) {
     entry.collection = shard.collection;
     entry.parts.emplace_back().shard = shard.shard;
     entry.parts.back().ops.emplace_back(step);
-    // What is refused now is planned again after the shard's next deletes.
     const auto done = co_await entries_.enter(std::move(entry), false);
-    if (!done) co_return;
+    if (done) continue;
+    // A bulk operation or a cutover holds the collection. Other refusals wait for the shard's next deletes.
+    if (done.error().code == ec::not_ready) {
+      untrimmed_.insert(shard);
+      next_trim_us_ = node_.time.steady_us() + retry_us;
+    }
+    co_return;
   }
   log_event(log_level::info, "store", "the change index was trimmed",
             {{"tenant", to_string(shard.owner)}, {"collection", to_string(shard.collection)}});
+}
+
+/// A load may be refused, or the collection unloaded again before its last rewrite.
+boost::asio::awaitable<void> disk_reclaimer::check_segments() {
+  constexpr int retries_max = 5;
+  constexpr std::int64_t first_pause_us = 10'000'000;
+  // Only this task erases, so the iterators survive the waits.
+  for (auto next = segment_checks_.begin(); next != segment_checks_.end() && !stopping_;) {
+    const auto at = next++;
+    auto& check = at->second;
+    if (check.attempts > 0 && check.due_us > node_.time.steady_us()) continue;
+    check.due_us = node_.time.steady_us() + (first_pause_us << check.attempts);
+    ++check.attempts;
+    const bool again = co_await load_for_rewrite(at->first);
+    // No attempts: more garbage was found meanwhile.
+    if (check.attempts > (again ? retries_max : 0)) segment_checks_.erase(at);
+  }
+}
+
+boost::asio::awaitable<bool> disk_reclaimer::load_for_rewrite(shard_key collection) {
+  if (entries_.groups().home_of(collection.owner).status->elsewhere) co_return false;
+  const auto who = co_await grants_.grant(collection.owner);
+  if (!who) co_return who.error().code != ec::tenant_not_found;
+  auto inspect = [this, &who, id = collection.collection] { return name_if_wasteful(node_, *who, id); };
+  const auto name = co_await run_on(node_.rt, reclaim_pool, inspect);
+  if (!name || stopping_) co_return true;
+  if (name->empty()) co_return false;
+  const open_tenant find{*who};
+  const auto tenant = co_await ask<tenant_actor>(node_.rt, directory_, find, limits::ask_deadline_ms_max);
+  if (!tenant) co_return true;
+  open_collection load{*who, *name, true};
+  const auto reader = co_await ask<std::shared_ptr<const collection_reader>>(node_.rt, *tenant, std::move(load),
+                                                                             limits::ask_deadline_ms_max);
+  co_return reader.has_value() || reader.error().code != ec::collection_not_found;
 }
 
 std::vector<group_id> disk_reclaimer::logs_to_truncate(bool everything) const {

@@ -1,13 +1,17 @@
 #pragma once
-// Returns the disk space of deleted data: trims change indexes, truncates the Raft logs that still hold the data, and
-// compacts the store (ADR 0070). Every node runs one, for its own disk. Owned by the node; any thread.
+// Returns the disk space of deleted data: trims change indexes, has segment files rewritten, truncates the Raft logs
+// that still hold the data, and compacts the store (ADR 0070). Every node runs one, for its own disk. Owned by the
+// node; any thread.
 #include <atomic>
 #include <boost/asio/awaitable.hpp>
+#include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "actors/client/ledger.hpp"
+#include "actors/client/tenant_grants.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/task_group.hpp"
 
@@ -23,7 +27,8 @@ class disk_reclaimer {
     std::string error;
   };
 
-  disk_reclaimer(node_services& node, ledger& entries) : node_(node), entries_(entries) {}
+  disk_reclaimer(node_services& node, ledger& entries, const tenant_grants& grants, tenant_directory_actor directory)
+      : node_(node), entries_(entries), grants_(grants), directory_(std::move(directory)) {}
 
   void start();
   void stop();
@@ -32,9 +37,17 @@ class disk_reclaimer {
   report status() const;
 
  private:
+  struct segment_check {
+    std::int64_t due_us = 0;
+    int attempts = 0;
+  };
+
   boost::asio::awaitable<void> run();
   boost::asio::awaitable<void> collect();
   boost::asio::awaitable<void> trim_changes(shard_key shard);
+  boost::asio::awaitable<void> check_segments();
+  /// A loaded shard rewrites its files itself. False if the collection needs no further check.
+  boost::asio::awaitable<bool> load_for_rewrite(shard_key collection);
   boost::asio::awaitable<void> truncate_log(group_id id);
   boost::asio::awaitable<void> commit_nothing(group_id id);
   boost::asio::awaitable<void> compact(bool everything);
@@ -43,8 +56,12 @@ class disk_reclaimer {
 
   node_services& node_;
   ledger& entries_;
-  std::vector<kv_garbage> garbage_;  ///< only `run` uses it, and the next
-  std::int64_t next_round_us_ = 0;
+  const tenant_grants& grants_;
+  const tenant_directory_actor directory_;
+  std::map<shard_key, segment_check> segment_checks_;  ///< by a collection's shard 0; only the tasks use it
+  std::vector<kv_garbage> garbage_;                    ///< only `run` uses it, and the next three
+  std::set<shard_key> untrimmed_;
+  std::int64_t next_round_us_ = 0, next_trim_us_ = 0;
   std::atomic<bool> stopping_{false};
   mutable std::mutex mutex_;
   report report_;

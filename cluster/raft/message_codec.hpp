@@ -22,6 +22,9 @@
 
 namespace waggle {
 
+/// The previous index of a keepalive, and so the rejected index of its result (ADR 0071). No log reaches it.
+inline constexpr raft_index keepalive_index = raft_index{1} << 62;
+
 /// False for a message that has no form here.
 bool encode_raft_message(const raft_message& message, std::string_view sender_address, std::int64_t stamp_us,
                          std::string& out, std::optional<std::uint64_t> follower_us = {}, std::uint16_t promise_ms = 0);

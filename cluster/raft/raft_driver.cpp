@@ -232,6 +232,9 @@ int raft_core::impl::send(raft_io_send* request, const raft_message& message) {
   auto said = message;
   // Only the first campaign has the leader's leave to disturb it.
   if (said.type == RAFT_IO_REQUEST_VOTE && said.request_vote.term != invited_to) said.request_vote.disrupt_leader = false;
+  // C-raft rejects a message of an earlier term by its previous index. If that is 0, it reads as an acknowledgement of entries not stored yet.
+  if (auto& r = said.append_entries_result; said.type == RAFT_IO_APPEND_ENTRIES_RESULT && r.rejected == 0)
+    r.last_log_index = std::min(r.last_log_index, raft.last_stored);
   // C-raft tells how long its log is, also when the leader has compared less of it. Which of it is surely the leader's: what ends in
   // an entry of this term, and what is committed.
   if (auto& r = said.append_entries_result; said.type == RAFT_IO_APPEND_ENTRIES_RESULT && r.rejected == 0 &&

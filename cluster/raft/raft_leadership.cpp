@@ -25,6 +25,11 @@ result<void> raft_core::impl::hear(std::uint64_t peer, std::string_view text) {
   decoded_raft_message decoded;
   if (peer == 0 || peer == opts.self_id || !decoded.decode(peer, text)) return failure(ec::bad_request);
   if (may_hear(peer, decoded)) {
+    // From the result of a keepalive, C-raft learns only the follower's term and that it is there.
+    if (auto& m = decoded.message(); m.type == RAFT_IO_APPEND_ENTRIES_RESULT && m.append_entries_result.rejected == keepalive_index) {
+      m.append_entries_result.rejected = 0;
+      m.append_entries_result.last_log_index = 0;
+    }
     enter([&] {
       decoded.release_entries();
       receive(decoded.message());
@@ -46,15 +51,16 @@ bool raft_core::impl::may_hear(std::uint64_t peer, const decoded_raft_message& r
     if (!can_store(m)) return false;
     const auto stamp_us = std::abs(received.stamp_us());
     const bool newer = heard_leader.leader != peer || heard_leader.term != m.term || heard_leader.stamp_us < stamp_us;
-    if (newer && m.term >= raft.current_term) {
-      heard_leader = {peer, m.term, stamp_us};
-      date_commit(received);
+    if (m.term >= raft.current_term) {
+      if (newer) heard_leader = {peer, m.term, stamp_us};
+      // A date by this node's own clock stays true when keepalives have overtaken its message.
+      if (newer || received.follower_us()) date_commit(received);
     }
   } else if (message.type == RAFT_IO_APPEND_ENTRIES_RESULT && leads()) {
     const auto& m = message.append_entries_result;
     if (auto& last = lead.heard[peer]; m.term == lead.term && last.stamp_us < received.stamp_us())
       last = {received.stamp_us(), time.steady_us(), received.follower_us().value_or(0), received.promise_ms().value_or(promise_ms_min)};
-    if (m.rejected > 0) continue_behind_copy(peer, m.last_log_index);
+    if (m.rejected > 0 && m.rejected != keepalive_index) continue_behind_copy(peer, m.last_log_index);
     return m.rejected > 0 || has_stored_own_entry();
   } else if (message.type == RAFT_IO_REQUEST_VOTE) {
     give_up_silent_leader();
@@ -102,12 +108,12 @@ void raft_core::impl::take_turn_to_campaign() {
   raft.follower_state.randomized_election_timeout = raft.election_timeout + 1 + turn * raft.election_timeout / std::max(turns_max, followers);
 }
 
-/// C-raft's heartbeat names the last entry sent, so a follower would reject one that overtakes it. This one names the start of the log, which
-/// always matches, and commits nothing. It restarts the election timer, and its answer renews the lease.
+/// C-raft's heartbeat names the last entry sent, so one that overtakes it has that entry sent again. A keepalive names an entry that no log has.
+/// A follower of any release restarts its election timer and rejects it, and `hear` knows that rejection by its index.
 void raft_core::impl::send_keepalive(raft_message heartbeat) {
   auto& m = heartbeat.append_entries;
-  m.prev_log_index = 0;
-  m.prev_log_term = 0;
+  m.prev_log_index = keepalive_index;
+  m.prev_log_term = m.term;
   m.leader_commit = 0;
   m.n_entries = 0;
   const std::uint64_t undated = 0;

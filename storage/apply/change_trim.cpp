@@ -28,6 +28,12 @@ result<seq_no> trimmed_through(const collection_store& store, const tenant_keysp
 
 static_assert(tenant_route::kind_prefix_bytes == tenant_keyspace::prefix_bytes);
 
+std::optional<shard_key> collection_of_key(std::string_view key) {
+  if (key.size() < tenant_route::collection_prefix_bytes) return std::nullopt;
+  return shard_key{tenant_keyspace::owner_of(key), collection_id(tenant_keyspace::read_be64(key.substr(16, 8))),
+                   shard_id{}};
+}
+
 std::optional<shard_key> shard_with_points_at(std::string_view key) {
   if (key.size() != tenant_keyspace::prefix_bytes || key.back() != 'P') return std::nullopt;
   const auto collection = tenant_keyspace::read_be64(key.substr(16, 8));

@@ -18,6 +18,8 @@ inline constexpr std::uint32_t change_trim_protocol = 12;
 result<seq_no> trimmed_through(const collection_store& store, const tenant_keyspace& keys, collection_id collection,
                                shard_id shard);
 
+/// Shard 0 of the collection, if `key` is a key of the family `points` or a prefix that names one.
+std::optional<shard_key> collection_of_key(std::string_view key);
 /// The shard, if `key` is where the keys of its points begin.
 std::optional<shard_key> shard_with_points_at(std::string_view key);
 

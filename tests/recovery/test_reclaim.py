@@ -2,8 +2,10 @@
 
 import contextlib
 import json
+import math
 import shutil
 import subprocess
+import time
 
 import pytest
 
@@ -31,6 +33,32 @@ def test_deleting_frees_nine_tenths(node, kept):
     assert nearest(client, "other", 7) == "p7"
     if kept:
         assert nearest(client, "docs", 500) == f"p{kept - 1}"
+
+
+def test_segment_files_of_an_unloaded_collection_shrink(make_node):
+    clock = {"LD_PRELOAD": str(built("tests/support/skewed_clock.so")), "CLOCK_SKEW_SECONDS": "0"}
+    node = make_node(environment=clock).start()
+    client = node.client()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 512, "metric": "Euclidean"})
+    points = [{"id": f"p{i}", "vector": [i] * 512} for i in range(1000)]
+    for point in points[20:]:
+        point["expires_at"] = int(time.time() + 3600) * 1000
+    client.ok("POST", "/collections/docs/points", {"points": points})
+    client.seal("docs")
+    node.stop()
+
+    def segment_bytes():
+        with contextlib.suppress(FileNotFoundError):
+            return sum(path.stat().st_size for path in node.segment_files())
+        return math.inf
+
+    full = segment_bytes()
+    # Unlike a client's delete, expiry does not load the collection.
+    node.environment["CLOCK_SKEW_SECONDS"] = "7200"
+    node.start()
+    Cluster.wait_until(lambda: segment_bytes() < full / 10, 120)
+    found = node.client().ok("POST", "/collections/docs/search", {"vector": [0] * 512, "limit": 50})["results"]
+    assert {hit["id"] for hit in found} == {point["id"] for point in points[:20]}
 
 
 @pytest.mark.full

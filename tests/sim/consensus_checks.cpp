@@ -16,6 +16,8 @@ void consensus_checks::check_message(group_id group, std::uint64_t from, std::ui
   } else if (message.type == RAFT_IO_REQUEST_VOTE_RESULT) {
     const auto& vote = message.request_vote_result;
     if (vote.vote_granted && vote.pre_vote == raft_tribool_false) check_vote(group, vote.term, from, to);
+  } else if (message.type == RAFT_IO_APPEND_ENTRIES_RESULT) {
+    if (message.append_entries_result.rejected == keepalive_index) ++keepalives_;
   } else if (message.type == RAFT_IO_APPEND_ENTRIES) {
     const auto term = message.append_entries.term;
     if (leaders_.try_emplace({group, term}, from).first->second != from)

@@ -20,6 +20,7 @@ class consensus_checks {
   void check_message(group_id group, std::uint64_t from, std::uint64_t to, std::string_view raft_message);
   /// All leaders agree on the members that a committed entry made.
   void check_members(group_id group, const group_news& news);
+  std::int64_t keepalives() const { return keepalives_; }
 
  private:
   void check_vote(group_id group, std::uint64_t term, std::uint64_t voter, std::uint64_t candidate);
@@ -27,6 +28,7 @@ class consensus_checks {
   std::map<std::tuple<group_id, std::uint64_t, std::uint64_t>, std::uint64_t> votes_;  ///< by term and voter
   std::map<std::pair<group_id, std::uint64_t>, std::uint64_t> leaders_;                ///< by term
   std::map<std::pair<group_id, std::uint64_t>, std::string> members_;                  ///< by log index
+  std::int64_t keepalives_ = 0;
 };
 
 }  // namespace waggle::sim

@@ -67,12 +67,13 @@ int main(int argc, char** argv) {
     all.unanswered += one.unanswered;
     all.faults += one.faults;
     all.moves += one.moves;
+    all.keepalives += one.keepalives;
     all.virtual_ms += one.virtual_ms;
     ++runs;
     ++options.seed;
   } while (seconds_since(began) < seconds);
-  std::printf("%d runs, %lld operations (%lld unanswered), %lld faults, %lld tenants moved, %.0f simulated seconds in %.1f s: no violation\n", runs,
+  std::printf("%d runs, %lld operations (%lld unanswered), %lld faults, %lld tenants moved, %lld keepalives, %.0f simulated seconds in %.1f s: no violation\n", runs,
               static_cast<long long>(all.operations), static_cast<long long>(all.unanswered), static_cast<long long>(all.faults),
-              static_cast<long long>(all.moves), static_cast<double>(all.virtual_ms) / 1000, seconds_since(began));
+              static_cast<long long>(all.moves), static_cast<long long>(all.keepalives), static_cast<double>(all.virtual_ms) / 1000, seconds_since(began));
   return options.with == mutant::none ? 0 : 1;
 }

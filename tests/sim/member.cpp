@@ -199,9 +199,29 @@ std::string member::digest() const {
 // ---- the other members --------------------------------------------------------------------------------------------------
 
 void member::send(std::uint64_t peer, group_id group, std::string raft_message) {
-  net_.checks().check_message(group, id_, peer, raft_message);
-  if (!promises_) raft_message = test::without_promise(raft_message);
-  auto messages = std::make_shared<const std::vector<std::string>>(1, std::move(raft_message));
+  if (!backlogged(peer, group)) return send_ahead(peer, group, std::move(raft_message));
+  groups_.at(group).backlogs[peer].push_back(std::move(raft_message));
+}
+
+void member::send_ahead(std::uint64_t peer, group_id group, std::string raft_message) {
+  transmit(peer, group, std::vector<std::string>(1, raft_message));
+}
+
+void member::backlog(std::uint64_t peer, group_id group, std::int64_t us) {
+  if (!groups_.at(group).backlogs.try_emplace(peer).second) return;
+  later(us, [this, peer, group] {
+    auto& backlogs = groups_.at(group).backlogs;
+    transmit(peer, group, std::move(backlogs.at(peer)));
+    backlogs.erase(peer);
+  });
+}
+
+void member::transmit(std::uint64_t peer, group_id group, std::vector<std::string> batch) {
+  for (auto& message : batch) {
+    net_.checks().check_message(group, id_, peer, message);
+    if (!promises_) message = test::without_promise(message);
+  }
+  auto messages = std::make_shared<const std::vector<std::string>>(std::move(batch));
   net_.send(id_, peer, [group, said = peer_said{id_, std::move(messages)}](member& to) { (void)to.part(group).hear(said); });
 }
 

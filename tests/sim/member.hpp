@@ -53,6 +53,8 @@ class member final : private replica_world, private peer_network {
   /// For so long, each job of the disk takes hundreds of milliseconds.
   void slow_disk(std::int64_t us) { slow_until_us_ = time_.now_us() + us; }
   bool disk_is_slow() const { return time_.now_us() < slow_until_us_; }
+  /// For so long, the group's entries for that peer wait as behind a large one, and other messages overtake them.
+  void backlog(std::uint64_t peer, group_id group, std::int64_t us);
   disk& its_disk() { return disk_; }
 
   /// Does it now, or when the node goes on; never if it dies before.
@@ -82,6 +84,9 @@ class member final : private replica_world, private peer_network {
   raft_safeguard disabled_safeguard() const override { return options_.without; }
 
   void send(std::uint64_t peer, group_id group, std::string raft_message) override;
+  void send_ahead(std::uint64_t peer, group_id group, std::string raft_message) override;
+  bool backlogged(std::uint64_t peer, group_id group) const override { return groups_.at(group).backlogs.contains(peer); }
+  void transmit(std::uint64_t peer, group_id group, std::vector<std::string> batch);
   void propose_at(std::uint64_t leader, group_id group, const propose& what, proposed done) override;
   void offer_state(std::uint64_t peer, group_id group, std::uint64_t log_begins) override;
   bool wants_state(group_id group) const override { return !groups_.at(group).askers.empty(); }
@@ -101,6 +106,7 @@ class member final : private replica_world, private peer_network {
     std::set<std::uint64_t> askers;      ///< who need a copy of the state
     std::int64_t fetches_until_us = 0;   ///< a copy, or gives it up then
     std::unique_ptr<kv_store> incoming;  ///< the copy as it grows
+    std::map<std::uint64_t, std::vector<std::string>> backlogs;  ///< by peer
     std::unique_ptr<replica> part;
   };
 

@@ -43,6 +43,7 @@ class world {
     const bool elections = options_.seed % 3 == 0;
     time_.after(0, [this, elections] { elections ? spoil_elections() : spoil(); });
     if (layout_.used.size() > 1) time_.after(0, [this] { move_tenants(); });
+    if (options_.seed % 4 == 1) time_.after(0, [this] { delay_entries(); });
     clients_.work(8, options_.operations, elections ? 300'000 : 3'000);
     while (!clients_.idle() && time_.step()) {
       check_quotas();
@@ -50,7 +51,8 @@ class world {
     }
     recover();
     compare();
-    return {clients_.operations(), clients_.unanswered(), faults_, control_.completed_moves(), time_.now_us() / 1000, clients_.history()};
+    return {clients_.operations(), clients_.unanswered(), faults_, control_.completed_moves(), time_.now_us() / 1000, clients_.history(),
+            net_.checks().keepalives()};
   }
 
  private:
@@ -250,6 +252,17 @@ class world {
     }
     time_.after(5 * second_us / 2, [this] { net_.heal(); });
     time_.after(time_.between(3 * second_us, 4 * second_us), [this] { spoil_elections(); });
+  }
+
+  /// Beside the other faults, so that terms and members change while only keepalives get through.
+  void delay_entries() {
+    if (well_) return;
+    ++faults_;
+    const auto group = one_of(layout_.used);
+    if (auto* first = leader(group))
+      for (const auto& other : members_)
+        if (other.get() != first && time_.chance(70)) first->backlog(other->id(), group, time_.between(1'000, time_.chance(50) ? 200'000 : 4 * second_us));
+    time_.after(time_.between(100'000, 4 * second_us), [this] { delay_entries(); });
   }
 
   void isolate_leader(group_id group) {

@@ -35,6 +35,7 @@ struct run_result {
   std::int64_t moves = 0;  ///< of tenants, completed
   std::int64_t virtual_ms = 0;
   std::uint64_t history = 0;    ///< hash of all answers and their times
+  std::int64_t keepalives = 0;  ///< that followers have answered
 };
 
 /// Throws a violation.

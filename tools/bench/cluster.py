@@ -11,7 +11,7 @@ import threading
 import time
 
 from many_tenants import ENVIRONMENT, OPERATOR, SERVICE_KEY, SETTINGS, acting, tenant
-from support.harness import Node, data_directory, mock_hub
+from support.harness import Node, data_directory, free_port, mock_hub
 from support.turns import Client, get, in_turns, post
 
 KILLS, HANDOVERS = int(os.environ.get("BENCH_KILLS", "30")), 20
@@ -25,14 +25,14 @@ class Member(Node):
     """One of a cluster; number 1 founds it, the others join it."""
 
     def __init__(self, root, number, founder=None, settings=QUICK, **more):
-        self.number, peer_port = number, 15900 + number
-        settings = [f"cluster.listen=127.0.0.1:{peer_port}", f"cluster.node_id=n{number}", *settings]
+        self.number, self.peer_port = number, free_port()
+        settings = [f"cluster.listen=127.0.0.1:{self.peer_port}", f"cluster.node_id=n{number}", *settings]
         if founder:
             token = f"{root}/{number}.token"
             with open(token, "w", encoding="ascii", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
                 file.write(founder.call("POST", "/cluster/tokens")["token"])
-            settings += ["cluster.peers=127.0.0.1:15901", f"cluster.join_token_file={token}"]
-        super().__init__(f"{root}/n{number}", *settings, cores="0,1", port=15880 + number, **more)
+            settings += [f"cluster.peers=127.0.0.1:{founder.peer_port}", f"cluster.join_token_file={token}"]
+        super().__init__(f"{root}/n{number}", *settings, cores="0,1", port=free_port(), **more)
 
     def leads(self):
         return self.call("GET", "/cluster/role")["role"] == "leader"

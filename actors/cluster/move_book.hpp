@@ -5,6 +5,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 
 #include "actors/protocol/groups.hpp"
 #include "cluster/control/tenant_move.hpp"

@@ -18,7 +18,9 @@ class shard_lines {
 
   /// As `spread_access` says.
   std::shared_ptr<const shard_line> line_to(call_context& scope, const collection_record& of);
-  reply<void> run_waiting(call_context& scope, const std::function<void()>& work);
+  reply<void> run_waiting(call_context& scope, const std::function<void()>& work) { return run_as(scope.who().tenant(), scope, work); }
+  /// The same, with the CPU time and among the fibers of `charged`.
+  reply<void> run_as(tenant_id charged, call_context& scope, const std::function<void()>& work);
   /// As `shard_pinner` says.
   result<std::shared_ptr<const shard_line>> pin(const collection_record& of);
   /// Once a second: pins of lines that live are renewed, the others let go.

@@ -116,7 +116,12 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
   if (!records) return records.error();
   const auto past = load_history(store, tenant);
   if (!past) return past.error();
-  chores found{who, std::move(*states), {}, {}};
+  const auto account = load_account(store, tenant);
+  if (!account) return account.error();
+  const std::uint64_t position = *account ? (*account)->now.position : 0;
+  chores found{who, {}, {}, {}};
+  for (const auto& state : *states)
+    if (!state.is_dropped || !state.answers_retries(*states, position)) found.states.push_back(state);
   for (auto& record : *records) {
     if (record.spread) {
       const auto state = std::ranges::find(found.states, record.spread->first, &spread_state::first);
@@ -205,10 +210,8 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
   for (const auto& state : found->states) {
     if (state.now == phase::retired || (state.now == phase::filling && !is_claimed(tenant, state.collection))) {
       // Requests that opened the collection before it was resharded still read the old shards.
-      const auto replaces_it = [&](const spread_state& next) {
-        return next.collection == state.collection && next.first > state.first && next.now == phase::serving && next.has_old_points;
-      };
-      if (state.now == phase::retired && state.shards_before != 0 && std::ranges::any_of(found->states, replaces_it)) continue;
+      const auto replaces_it = [&](const spread_state& next) { return next.collection == state.collection && next.now == phase::serving && next.has_old_points; };
+      if (state.kept_until != 0 && std::ranges::any_of(found->states, replaces_it)) continue;
       const auto record = std::ranges::find(found->spread, state.collection, &collection_record::id);
       const bool aborted = record != found->spread.end() && state.shards_before != 0 && state.first > record->spread->first;
       const collection_record* fenced = aborted ? &*record : nullptr;

@@ -1,6 +1,9 @@
 #include "actors/sharding/spread_writer.hpp"
 
+#include <set>
+
 #include "actors/client/refusal.hpp"
+#include "actors/data/collection_reader.hpp"
 #include "actors/data/collection_state.hpp"
 #include "actors/data/write_split.hpp"
 #include "base/uuid.hpp"
@@ -74,13 +77,61 @@ struct contents {
   }
 };
 
-/// An outcome is remembered in the order of the shards, and the collection may have others by now.
-void align_with_shards(write_outcome& outcome, const sharded_write& split) {
-  std::multimap<std::string, std::size_t> positions;
+/// Removes the items whose routing id `applies`, and keeps the order of the others. True if that has emptied the operation.
+struct item_remover {
+  std::function<bool(const std::string&)> applies;
+
+  template <class Op>
+  bool operator()(Op& op) const {
+    if constexpr (std::is_same_v<Op, replace_text_op>) {
+      return applies(op.parent);
+    } else if constexpr (std::is_same_v<Op, update_point_op> || std::is_same_v<Op, set_expiry_op>) {
+      return applies(op.id);
+    } else if constexpr (std::is_same_v<Op, upsert_points_op>) {
+      return std::erase_if(op.points, [this](const point& p) { return applies(p.id.str()); }) > 0 && op.points.empty();
+    } else if constexpr (std::is_same_v<Op, delete_points_op> || std::is_same_v<Op, patch_payloads_op>) {
+      std::vector<seq_no> versions;
+      for (std::size_t i = 0; i < op.ids.size() && i < op.only_versions.size(); ++i)
+        if (!applies(op.ids[i])) versions.push_back(op.only_versions[i]);
+      op.only_versions = std::move(versions);
+      return std::erase_if(op.ids, applies) > 0 && op.ids.empty();
+    } else {
+      return false;
+    }
+  }
+};
+
+void remove_items(sharded_write& split, std::function<bool(const std::string&)> applies) {
+  const item_remover remover{std::move(applies)};
+  for (auto& one : split.parts) {
+    std::vector<operation> kept;
+    for (auto& op : one.ops)
+      if (!std::visit(remover, op)) kept.push_back(std::move(op));
+    one.ops = std::move(kept);
+  }
+  std::erase_if(split.parts, [](const shard_ops& one) { return one.ops.empty(); });
+}
+
+std::vector<std::string> item_ids(const sharded_write& split) {
+  std::vector<std::string> ids;
   for (const auto& one : split.parts) {
     const contents has(one.ops);
-    for (const auto& id : has.ids) positions.emplace(id, positions.size());
+    ids.insert(ids.end(), has.ids.begin(), has.ids.end());
   }
+  return ids;
+}
+
+void add_outcome(write_outcome& all, const write_outcome& done, bool with_ids) {
+  for (const auto n : {&write_outcome::inserted, &write_outcome::updated, &write_outcome::deleted, &write_outcome::bytes_added, &write_outcome::bytes_freed})
+    all.*n += done.*n;
+  all.items.insert(all.items.end(), done.items.begin(), done.items.end());
+  if (with_ids) all.ids.insert(all.ids.end(), done.ids.begin(), done.ids.end());
+}
+
+/// An outcome is remembered in the order of the shards, and the collection may have others by now. `ids`: in their order.
+void align_with_shards(write_outcome& outcome, const std::vector<std::string>& ids) {
+  std::multimap<std::string, std::size_t> positions;
+  for (const auto& id : ids) positions.emplace(id, positions.size());
   std::vector<std::size_t> places;
   for (const auto& id : outcome.ids) {
     const auto it = positions.lower_bound(id);
@@ -117,6 +168,7 @@ struct spread_writer::at_home {
   tenant_record account;
   std::optional<remembered_outcome> before;  ///< of the request
   std::optional<collection_record> resharded;
+  std::vector<spread_state> replaced = {};  ///< earlier shards that may have applied a part of the request; the oldest first
 };
 
 struct spread_writer::part {
@@ -160,6 +212,12 @@ spread_writer::reply<spread_writer::at_home> spread_writer::look(const collectio
     if (!account) return account.error();
     at_home found{std::move(**state), account->value_or(tenant_record{}), {}, std::move(resharded)};
     if (request_record.empty()) return found;
+    for (auto first = found.state.replaces; first.value != 0; first = found.replaced.front().replaces) {
+      auto old = find_spread_state(store, of.owner, first);
+      if (!old) return old.error();
+      if (!*old) break;
+      found.replaced.insert(found.replaced.begin(), std::move(**old));
+    }
     const auto bytes = store.get(kv_family::meta, std::string(request_record));
     if (!bytes || !*bytes) return bytes ? result<at_home>(std::move(found)) : bytes.error();
     auto before = decode_outcome(**bytes);
@@ -192,6 +250,38 @@ spread_writer::reply<write_outcome> spread_writer::take_step(tenant_id owner, sp
 }
 
 // ---- a client's write ---------------------------------------------------------------------------------------------------
+
+spread_writer::reply<void> spread_writer::skip_applied(call_context& scope, const spread_state& old, const write_command& command, sharded_write& split,
+                                                       std::vector<write_outcome>& applied) {
+  const auto count = static_cast<std::uint32_t>(old.shards.size());
+  std::set<std::uint32_t> touched, done;
+  remove_items(split, [&](const std::string& id) {
+    touched.insert(shard_of(id, count).value);
+    return false;
+  });
+  if (touched.empty()) co_return result<void>();
+  std::vector<shard_call> calls;
+  for (const auto s : touched) {
+    auto& call = calls.emplace_back(call_to(kind::outcome, scope.who().tenant(), old, s));
+    call.request_key = part_request_key(command.request_key, call.shard);
+  }
+  // They are fenced for good, so their answers are final.
+  const auto replies = co_await calls_.call_all(std::move(calls), scope.deadline_us());
+  if (const auto asked = unless_failed(replies); !asked) co_return asked;
+  std::size_t next = 0;
+  for (const auto s : touched) {
+    const auto& bytes = replies[next++]->body;
+    if (bytes.empty()) continue;
+    auto before = decode_outcome(bytes);
+    if (!before) co_return before.error();
+    if (before->fingerprint != command.fingerprint) co_return failure(ec::conflict, "This request id was used for another request");
+    if (before->outcome.code != ec::ok) continue;
+    done.insert(s);
+    applied.push_back(std::move(before->outcome));
+  }
+  if (!done.empty()) remove_items(split, [&](const std::string& id) { return done.contains(shard_of(id, count).value); });
+  co_return result<void>();
+}
 
 spread_writer::reply<void> spread_writer::send(call_context& scope, const collection_record& to, const write_command& command, at_home home,
                                                std::vector<part>& parts) {
@@ -237,7 +327,7 @@ spread_writer::reply<void> spread_writer::send(call_context& scope, const collec
       const auto s = one.what.shard.value;
       asked.push_back(&one);
       auto& call = calls.emplace_back(write_call(call_to(kind::write, to, s), one.what.ops, terms_of(node_, to, home.state.shards[s], limits)));
-      call.request_key = key + "\n" + to_string(call.shard);
+      call.request_key = part_request_key(key, call.shard);
       call.fingerprint = command.fingerprint;
       call.copies = *copies;
     }
@@ -274,12 +364,19 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   if (auto& before = home->before) {
     if (before->fingerprint != entry.fingerprint) co_return failure(ec::conflict, "This request id was used for another request");
     if (before->outcome.code == ec::ok && !in_clients_order && !split.places.empty()) {
-      align_with_shards(before->outcome, split);
+      align_with_shards(before->outcome, item_ids(split));
       restore_order(before->outcome, split.places);
     }
     co_return std::move(before->outcome);
   }
-  if (has_old_versions(split, home->state)) co_return resharding_in_progress();
+  if (has_old_versions(split, home->state)) co_return stale_selection();
+  std::vector<std::string> ids;
+  if (!home->replaced.empty()) ids = item_ids(split);
+  std::vector<write_outcome> applied;
+  for (const auto& old : home->replaced) {
+    const auto skipped = co_await skip_applied(scope, old, *command, split, applied);
+    if (!skipped) co_return skipped.error();
+  }
   std::vector<part> parts;
   for (auto& one : split.parts) {
     contents has(one.ops);
@@ -288,6 +385,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   const auto sent = co_await send(scope, to, *command, std::move(*home), parts);
 
   write_outcome all;
+  for (const auto& earlier : applied) add_outcome(all, earlier, true);
   spread_step told{spread_step::kind::settle, to.spread->first};
   std::optional<result<write_outcome>> refusal;
   bool in_doubt = false, has_items = true;
@@ -295,12 +393,8 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
     if (one.is_due()) one.answer = sent.error();
     const auto& [what, has, answer] = one;
     if (*answer && (*answer)->outcome.code == ec::ok) {
-      const auto& done = (*answer)->outcome;
       told.lines.push_back({what.shard, (*answer)->account});
-      for (const auto n : {&write_outcome::inserted, &write_outcome::updated, &write_outcome::deleted, &write_outcome::bytes_added, &write_outcome::bytes_freed})
-        all.*n += done.*n;
-      all.items.insert(all.items.end(), done.items.begin(), done.items.end());
-      if (keyed) all.ids.insert(all.ids.end(), done.ids.begin(), done.ids.end());
+      add_outcome(all, (*answer)->outcome, keyed);
       continue;
     }
     const auto code = *answer ? (*answer)->outcome.code : answer->error().code;
@@ -310,7 +404,8 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
     all.items.insert(all.items.end(), has.ids.size(), item_outcome{code, {}, false});
     if (keyed) all.ids.insert(all.ids.end(), has.ids.begin(), has.ids.end());
   }
-  if (told.lines.empty()) co_return in_doubt ? unconfirmed() : *refusal;
+  if (told.lines.empty() && applied.empty()) co_return in_doubt ? unconfirmed() : *refusal;
+  if (!applied.empty()) align_with_shards(all, ids);
   if (in_clients_order) restore_order(all, split.places);
   // Only what is whole is remembered: a repeated request goes on with the shards that have not done their part.
   if (refusal) entry.request = {};

@@ -5,6 +5,7 @@
 //                  ▲ others give theirs back if need be   │ one needs more room
 //                  └──────────────────────────────────────┘
 // Owned by the node; coroutines on any worker.
+#include "actors/data/write_split.hpp"
 #include "actors/sharding/shard_calls.hpp"
 #include "actors/sharding/write_gate.hpp"
 
@@ -34,6 +35,8 @@ class spread_writer {
   /// `request_record`: the key of a request's remembered outcome, if that is wanted.
   /// With `catalog_record`, the key of the collection's record, it follows a resharding to the new shards.
   reply<at_home> look(const collection_record& of, std::string_view request_record = {}, std::string_view catalog_record = {});
+  /// Takes out of `split` what an earlier attempt of the request applied in the shards of `old`, and adds its outcomes to `applied`.
+  reply<void> skip_applied(call_context& scope, const spread_state& old, const write_command& command, sharded_write& split, std::vector<write_outcome>& applied);
   /// Until each has an answer that is not for want of room.
   reply<void> send(call_context& scope, const collection_record& to, const write_command& command, at_home home, std::vector<part>& parts);
   /// A refusal is the outcome.

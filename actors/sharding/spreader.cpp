@@ -3,6 +3,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/data/write_split.hpp"
 #include "actors/sharding/change_page.hpp"
+#include "storage/apply/annex.hpp"
 #include "storage/apply/write_overlay.hpp"
 
 namespace waggle {
@@ -135,6 +136,8 @@ spreader::reply<void> spreader::found_shards(copying& work) {
 }
 
 spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t most, pool_kind where) {
+  // The tenant has not asked for the copy. An annex is scheduled like a tenant, but not billed.
+  const auto annex = annex_of(work.record.owner, work.state.shards.front().group, groups_.hashed());
   for (std::size_t changes = 0;;) {
     if (!groups_.leads(work.record.owner) || calls_.stopping()) co_return failure(ec::not_ready, "Another node leads the tenant now");
     result<change_page> next = failure(ec::internal_error);
@@ -145,7 +148,7 @@ spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t m
       else
         next = read_changes(node_.kv, work.who, work.record, work.cursor);
     };
-    auto reading = work.record.spread ? lines_.run_waiting(scope, read) : run_on(node_.rt, where, read);
+    auto reading = work.record.spread ? lines_.run_as(annex, scope, read) : run_on(node_.rt, where, read);
     if (const auto ran = co_await std::move(reading); !ran) co_return ran.error();
     if (!next) co_return next.error();
     std::vector<shard_call> calls;

@@ -62,8 +62,13 @@ result<void> state_machine::runner::operator()(const spread_op& op) {
   if (state.now != needed) return refuse(state.now == phase::retired ? ec::collection_not_found : ec::conflict);
   if (std::ranges::any_of(step->lines, [&](const auto& line) { return line.shard.value >= state.shards.size(); })) return refuse(ec::bad_request);
   if (step->what == kind::forget) {
-    tx_.overlay.erase(meta, keys_.spread_record(state.first));
-    return {};
+    const auto all = spread_states_of(tx_.overlay, entry_.owner);
+    if (!all) return all.error();
+    if (!state.answers_retries(*all, tenant_->now.position)) {
+      tx_.overlay.erase(meta, keys_.spread_record(state.first));
+      return {};
+    }
+    state.is_dropped = true;
   }
   if (step->what == kind::retire) state.now = phase::retired;
   if (step->what == kind::sweep) sweep_home(state);
@@ -92,6 +97,7 @@ result<void> state_machine::runner::begin_spreading(const spread_step& step) {
       if (other.collection == step.which && other.now == phase::filling) return refuse(ec::conflict);
       if (other.first != source->first) continue;
       state.shards_before = other.shards_before;
+      state.replaces = other.first;
     }
   }
   for (const auto group : step.groups) {
@@ -131,10 +137,17 @@ result<void> state_machine::runner::finish_spreading(const spread_step& step, sp
   state.now = phase::serving;
   state.since_ms = record.updated_ms = entry_.time_ms;
   state.has_old_points = true;
-  if (!record.spread)
+  if (record.spread) {
+    if (auto retired = retire_shards(*record.spread); !retired) return retired;
+    auto old = find_spread_state(tx_.overlay, entry_.owner, record.spread->first);
+    if (!old) return old.error();
+    if (!*old) return refuse(ec::conflict);
+    // The position advances no faster than the log.
+    (*old)->kept_until = tenant_->now.position + limits::dedup_window_entries;
+    tx_.overlay.put(meta, keys_.spread_record((*old)->first), encode_spread_state(**old));
+  } else {
     state.shards_before = record.config.shard_count;
-  else if (auto retired = retire_shards(*record.spread); !retired)
-    return retired;
+  }
   record.config.shard_count = static_cast<std::uint32_t>(state.shards.size());
   record.spread = {state.first, {}, record.spread ? record.spread->revision : 0};
   for (const auto& shard : state.shards) record.spread->groups.push_back(shard.group);

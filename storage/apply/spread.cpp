@@ -11,7 +11,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t version = 1, resharding_step_version = 2;
+constexpr std::uint8_t version = 1, resharding_step_version = 2, resharded_state_version = 2;
 
 /// `write(w, out)` behind the version.
 template <class Write>
@@ -108,7 +108,13 @@ result<shard_fence> decode_shard_fence(std::string_view bytes) {
   });
 }
 
+bool spread_state::answers_retries(const std::vector<spread_state>& all, std::uint64_t position) const {
+  const auto serves_it = [this](const spread_state& other) { return other.collection == collection && other.now == phase::serving; };
+  return position < kept_until && std::ranges::any_of(all, serves_it);
+}
+
 std::string encode_spread_state(const spread_state& s) {
+  const bool resharded = s.replaces.value != 0 || s.kept_until != 0;
   return encoded([&](byte_writer& w, std::string&) {
     w.varint(s.collection.value);
     w.varint(s.first.value);
@@ -122,11 +128,16 @@ std::string encode_spread_state(const spread_state& s) {
       write_account(w, told);
       for (const auto n : {lease.number, std::uint64_t{lease.open}, lease.ceiling.points, lease.ceiling.bytes}) w.varint(n);
     }
-  });
+    if (!resharded) return;
+    w.varint(s.replaces.value);
+    w.varint(s.kept_until);
+    w.varint(s.is_dropped);
+  }, resharded ? resharded_state_version : version);
 }
 
 result<spread_state> decode_spread_state(std::string_view bytes) {
-  return decoded<spread_state>(bytes, "spread collection", [](byte_reader& r, spread_state& s) {
+  const bool resharded = bytes.starts_with(static_cast<char>(resharded_state_version));
+  return decoded<spread_state>(bytes, "spread collection", [resharded](byte_reader& r, spread_state& s) {
     s.collection = read_id<collection_id>(r);
     s.first = read_id<collection_id>(r);
     s.now = read_choice(r, spread_state::phase::retired);
@@ -135,7 +146,11 @@ result<spread_state> decode_spread_state(std::string_view bytes) {
     s.has_old_points = r.varint() != 0;
     for (auto n = r.varint(); n > 0 && r.ok(); --n)
       s.shards.push_back({read_id<group_id>(r), read_account(r), {r.varint(), r.varint() != 0, {r.varint(), r.varint()}}});
-  });
+    if (!resharded) return;
+    s.replaces = read_id<collection_id>(r);
+    s.kept_until = r.varint();
+    s.is_dropped = r.varint() != 0;
+  }, resharded ? resharded_state_version : version);
 }
 
 result<std::optional<spread_state>> find_spread_state(const write_overlay& store, const tenant_id& owner, collection_id first) {

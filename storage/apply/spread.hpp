@@ -68,6 +68,13 @@ struct spread_state {
   std::uint32_t shards_before = 0;  ///< that it had at home; 0 while it is still there
   bool has_old_points = false;      ///< theirs are still there, for those who read just then
   std::vector<shard> shards;
+  // Version 2, for resharding (ADR 0073).
+  collection_id replaces = {};   ///< `first` of the shards before these; 0: none
+  std::uint64_t kept_until = 0;  ///< once they are replaced: the position of the tenant's account at which their request ids have expired
+  bool is_dropped = false;       ///< only the outcomes of their writes are left, in their annexes
+
+  /// A retried write must still ask these shards what they applied. `all`: the tenant's states.
+  bool answers_retries(const std::vector<spread_state>& all, std::uint64_t position) const;
 };
 std::string encode_spread_state(const spread_state& state);
 result<spread_state> decode_spread_state(std::string_view bytes);
@@ -84,7 +91,7 @@ struct spread_step {
     settle,  ///< takes what shards have told, then grants what they want; all or nothing
     sweep,   ///< the points of before go
     retire,  ///< one that is filling
-    forget,  ///< one that is retired
+    forget,  ///< one that is retired; it is only marked as dropped while it `answers_retries`
     // In an annex. `which`: the shard.
     found,  ///< its versions begin behind `seq`
     drop,

@@ -1,11 +1,14 @@
 """A cluster grows: replication groups are added online, and a rebalance moves tenants into them."""
 
+import shutil
+
 import pytest
 
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET, World
 from mock_hub import MockHub
 from spread_collections import groups_of, make_spread, points_of
+from test_disaster_recovery import LOCAL, LocalCluster, new_tenant
 from test_placement import Writers, ctl, replicas
 from test_recovery import recover
 from test_spread import COMPARED, ROOMY, some
@@ -65,6 +68,46 @@ def test_a_rebalance_moves_tenants_into_added_groups(company):
     assert cluster.any().ok("POST", "/cluster/rebalance", {"dry_run": True})["tenants_to_move"] == 0
     # An id of the form that names a group, and there is no such group.
     assert world.service("00000000-0000-faff-eaf0-000000000000").get("/collections").code == "INVALID_USER_ID"
+
+
+@pytest.mark.full
+def test_moved_tenants_survive_a_recovery_and_a_restore_onto_other_groups(make_node):
+    settings = {**LOCAL, "cluster.groups": "1"}
+    old = LocalCluster(make_node, 2, settings)
+    tenants = [new_tenant(old, seed, 50) for seed in (1, 2)]
+    old.any().ok("POST", "/cluster/groups", {"total": 4})
+    old.rebalance()
+    groups = [home(old, tenant["id"])[0] for tenant in tenants]
+    assert sorted(groups) == ["1", "2"]
+    client = old.client(tenants[0]["key"])
+    assert sorted(make_spread(old, client, "large", 3)) == list("123")
+    client.ok("POST", "/collections/large/points?write_concern=2", some(0, 50))
+    large = points_of(client, "large")
+
+    def check(cluster):
+        assert points_of(cluster.client(tenants[0]["key"]), "large") == large
+        for tenant, count in zip(tenants, (100, 50), strict=True):
+            own = cluster.client(tenant["key"])
+            assert points_of(own) == tenant["truth"]
+            own.ok("DELETE", "/collections/docs/vectors/p0")
+            assert own.ok("GET", "/cluster/usage")["vectors"] == count - 1
+
+    backup = old.back_up()
+    saved = old.folder(old.keeper_of(backup)) / backup
+    for node in old.nodes:
+        node.kill9()
+    new = LocalCluster(make_node, 1, settings)
+    new.any().ok("POST", "/cluster/groups", {"total": 2})
+    shutil.copytree(saved, new.folder(new.nodes[0]) / backup)
+    assert new.restore(backup)["state"] == "completed"
+    assert set(new.shards()) == {"0", "1"}
+    check(new)
+
+    assert recover(old.nodes[1], "--yes")[0] == 0
+    old.nodes[1].start()
+    old.wait_until(lambda: len(old.shards()) == 4)
+    assert [home(old, tenant["id"])[0] for tenant in tenants] == groups
+    check(old)
 
 
 @pytest.mark.full

@@ -6,7 +6,7 @@ import time
 import pytest
 
 from mock_hub import bearer
-from spread_collections import make_spread
+from spread_collections import groups_of, make_spread, metric, points_of
 from test_placement import SHARDS, Writers
 from test_shards import spread
 
@@ -62,6 +62,32 @@ def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(com
         cluster.wait_until(lambda: world.client("acme").post("/collections/docs/snapshot").status == 200)
         replace(node)
     cluster.wait_until(lambda: all(count(one) == 50 for one in cluster.nodes))
+
+
+def test_added_groups_and_resharding_wait_for_the_last_old_node(company):
+    world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": 3, "limits.shard_split_points": 1000, "quotas.defaults.vector_count": 10000,
+                                                     **{f"rate_limiting.default_requests_per_{t}": "1000000" for t in ("minute", "hour", "day")}})
+    cluster = world.cluster
+    cluster.rebalance()  # an old node is `active` before it votes in every group
+    make_spread(cluster, world.client("acme"), shards=2)
+    for first in range(0, 2100, 700):
+        world.client("acme").ok("POST", "/collections/docs/points", {"points": [{"id": n, "vector": [n, 1]} for n in range(first, first + 700)]})
+    for node in cluster.nodes[:2]:
+        replace(node)
+    # New nodes lead every group, so only the protocol version holds them back.
+    operator, client = cluster.any(), world.client("acme")
+    cluster.wait_until(lambda: operator.post("/cluster/nodes/3/drain").json().get("status") == "removable")
+    cluster.wait_until(lambda: "Node 3 has an older version" in operator.post("/cluster/groups", {"total": 4}).text)
+    time.sleep(3)  # a split would begin within a second
+    assert len(groups_of(client)) == 2 and "3" not in cluster.shards()
+    assert metric(cluster, 'waggle_collections_spread_total{result="failed"}') == 0
+
+    replace(cluster.nodes[2])
+    cluster.wait_until(lambda: operator.post("/cluster/nodes/3/undrain").status == 200)
+    cluster.wait_until(lambda: len(groups_of(client)) == 4, 120)
+    operator.ok("POST", "/cluster/groups", {"total": 4})
+    cluster.wait_until(lambda: "3" in cluster.shards())
+    assert len(points_of(client)) == 2100
 
 
 def test_a_cluster_is_upgraded_and_nobody_notices(company):

@@ -116,6 +116,11 @@ TEST_CASE("what is spread over groups reads and writes the golden bytes") {
   check("shard_account_v1.bin", account, encode_shard_account, decode_shard_account);
   const spread_state state{collection_id(5), collection_id(300), spread_state::phase::serving, 1700000000001, 1, true, {{group_id(3), account, {13, true, {14, 70000}}}}};
   check("spread_state_v1.bin", state, encode_spread_state, decode_spread_state);
+  auto replaced = state;
+  replaced.replaces = collection_id(6);
+  replaced.kept_until = 70000;
+  replaced.is_dropped = true;
+  check("spread_state_v2.bin", replaced, encode_spread_state, decode_spread_state);
   const spread_step step{spread_step::kind::found, collection_id(300), {group_id(3)}, 70000, {{shard_id(1), account, {2, 3}}}, "outcome", record.config, 17};
   check("spread_step_v1.bin", step, [](const spread_step& s) { return encode_step(s).step; }, [](const std::string& b) { return decode_step({b}); });
   const spread_step reshard{spread_step::kind::reshard, collection_id(5), {group_id(1), group_id(3)}, 300};

@@ -244,5 +244,27 @@ TEST_CASE("resharding replaces the shards, returns their leases and bills nothin
   CHECK((after.now.total == before.now.total && after.now.points == 1 && after.leased == holding{}));
   CHECK(recount_points(write_overlay(w.kv()), who)->points == 1);
   CHECK(w.step(who, reshard).code == ec::conflict);  // its source is gone
+  CHECK((w.state().replaces == old_shards));
+
+  // Retries find the old shards for a whole deduplication window, unless the collection is deleted.
   CHECK(w.step(who, {kind::forget, old_shards}).code == ec::ok);
+  const auto states = *spread_states_of(write_overlay(w.kv()), who);
+  REQUIRE(states.size() == 2);
+  CHECK(states.front().is_dropped);
+  CHECK(states.front().answers_retries(states, before.now.position + 65'535));
+  CHECK(!states.front().answers_retries(states, after.now.position + 65'536));
+  REQUIRE(w.one(entry(who, w.docs, delete_collection_op{})).code == ec::ok);
+  CHECK(w.step(who, {kind::forget, old_shards}).code == ec::ok);
+  CHECK(!find_spread_state(write_overlay(w.kv()), who, old_shards)->has_value());
+}
+
+TEST_CASE("the outcome of a write outlasts its shard") {
+  spread_world w;
+  w.begin();
+  auto keyed = w.in_shard(0, {}, upsert({make_point("a", 1)}));
+  keyed.request.bytes[0] = 1;
+  const auto key = tenant_keyspace::of_verified_owner(w.annex(0)).request_record(keyed.request);
+  REQUIRE(w.one(keyed).code == ec::ok);
+  REQUIRE(w.step(w.annex(0), {kind::drop, w.shard(0)}).code == ec::ok);
+  CHECK(write_overlay(w.kv()).get(kv_family::meta, key)->has_value());
 }

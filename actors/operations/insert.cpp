@@ -14,6 +14,14 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
                                  text_ids& ids) {
   auto config = co_await config_or_defaults(c, name);
   if (!config) co_return config.error();
+  std::size_t vector_bytes = 0, other_bytes = 0;
+  for (const auto* item : items) {
+    vector_bytes += item->points.size() * config->dimension * sizeof(float);
+    for (const auto& p : item->points) other_bytes += logical_bytes(p);
+  }
+  if (vector_bytes > limits::log_entry_bytes_max)
+    co_return failure(ec::payload_too_large, "The vectors of these texts are more than one write may have");
+  if (const auto room = co_await c.scope.reserve_points(vector_bytes + other_bytes); !room) co_return room.error();
   std::vector<std::string> texts;
   for (auto* item : items) {
     if (!item->chunked) {
@@ -22,8 +30,6 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
     }
     for (const auto chunk : chunk_text(item->text, item->chunk_size, item->chunk_overlap)) texts.emplace_back(chunk);
   }
-  if (texts.size() * config->dimension * sizeof(float) > limits::log_entry_bytes_max)
-    co_return failure(ec::payload_too_large, "The vectors of these texts are more than one write may have");
   auto vectors = co_await c.db.embed(c.scope, config->embedding_provider, std::move(texts), config->dimension);
   if (!vectors) co_return vectors.error();
   std::vector<const point*> coming;

@@ -147,6 +147,13 @@ std::string with_chunk_members(std::string_view stored, std::string_view payload
   return text;
 }
 
+std::size_t estimated_chunk_bytes(const text_item& item) {
+  const auto repeated = sizeof(point) + item.metadata.size() + item.file_path.size() + 2 * item.id.size();
+  if (!item.auto_chunk || item.text.size() <= item.chunk_size) return repeated + item.text.size();
+  const auto stride = item.chunk_size - std::min(item.chunk_overlap, item.chunk_size / 2);
+  return (item.text.size() / stride + 1) * (repeated + item.chunk_size);
+}
+
 result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_t& room) {
   const auto keep = [&](std::string id, std::string payload) -> result<void> {
     if (payload.size() > payload_bytes_max)

@@ -37,6 +37,9 @@ struct text_item : text_options {
 /// made.
 result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_t& room);
 
+/// About how many bytes of points `cut_text` would make, without reading the text.
+std::size_t estimated_chunk_bytes(const text_item& item);
+
 /// The `overlap_bytes` that each chunk needs, if any. `chunks` are views into one text.
 std::vector<std::optional<std::size_t>> overlap_bounds(std::span<const std::string_view> chunks);
 

@@ -6,6 +6,8 @@
 
 namespace waggle {
 
+boost::asio::awaitable<result<void>> call_context::reserve_input(std::size_t /*bytes*/) { co_return result<void>(); }
+
 int call_context::deadline_ms() const {
   if (watcher_ && watcher_->stopped()) return 0;
   const auto left = (deadline_us() - system_clock().steady_us()) / 1000;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <boost/asio/awaitable.hpp>
 #include <optional>
 #include <string>
 
@@ -74,6 +75,14 @@ class call_context {
   virtual std::size_t input_bytes() const { return 0; }
   /// Call it before building an answer of so many bytes in all. 429 or 413 if the node has no room (ADR 0067).
   virtual result<void> reserve_answer(std::size_t /*bytes*/) { return {}; }
+  /// Call it before the input grows into so many bytes of points in all, as a text does into chunks and vectors. It
+  /// waits for room, and then fails likewise.
+  boost::asio::awaitable<result<void>> reserve_points(std::size_t bytes) {
+    constexpr std::size_t copies = 10;  // on their way through the log into the store and the shard
+    return reserve_input(copies * bytes);
+  }
+  /// The same, in bytes of memory.
+  virtual boost::asio::awaitable<result<void>> reserve_input(std::size_t bytes);
   /// W3C Trace Context, for calls to other services; "" when absent.
   virtual std::string_view traceparent() const { return {}; }
   /// How stale a read may be; none: it must be linearizable. VALIDATION_ERROR for a malformed option, as in the next

@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "actors/data/collection_state.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/annex.hpp"
@@ -99,6 +100,12 @@ shard_host::reply<shard_reply> shard_host::carry_out(shard_call& call, tenant_id
     out = std::move(*written);
   }
   auto read = [&]() -> result<shard_reply> {
+    if (call.what == kind::outcome) {
+      const auto key = tenant_keyspace(request.who()).request_record(request_id_of(annex, call.request_key));
+      const auto found = with_.node.kv.get(kv_family::meta, key, out.body);
+      if (!found) return found.error();
+      return std::move(out);
+    }
     const auto at = call.what == kind::pin ? with_.node.kv.snapshot(annex) : nullptr;
     const auto account = account_of(request.who(), call.shard, at.get());
     if (!account) return account.error();
@@ -124,11 +131,12 @@ shard_host::reply<shard_reply> shard_host::carry_out(shard_call& call, tenant_id
 
 shard_host::reply<shard_reply> shard_host::write(shard_call& call, call_context& scope) {
   auto read = [&call] { return decode_entry(call.body); };
+  const tenant_id charged = is_client_write(call) ? call.owner : scope.who().tenant();  // an annex is not billed
   result<log_entry> entry = failure(ec::bad_request);
   if (call.body.size() <= limits::body_bytes_on_worker_max)
     entry = read();
   else
-    entry = co_await run_long_job(with_.node.rt, call.owner, std::move(read), long_kind::intake);
+    entry = co_await run_long_job(with_.node.rt, charged, std::move(read), long_kind::intake);
   if (!entry) co_return entry.error();
   if (entry->parts.size() != 1) co_return failure(ec::bad_request);
   auto command = std::make_shared<write_command>();

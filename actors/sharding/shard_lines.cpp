@@ -123,8 +123,8 @@ std::shared_ptr<const shard_line> shard_lines::line_to(call_context& scope, cons
   return std::make_shared<const request_line>(*this, scope, of);
 }
 
-shard_lines::reply<void> shard_lines::run_waiting(call_context& scope, const std::function<void()>& work) {
-  return fibers_.run(scope.who().tenant(), std::chrono::milliseconds(scope.deadline_ms()), [&work]() -> result<void> {
+shard_lines::reply<void> shard_lines::run_as(tenant_id charged, call_context& scope, const std::function<void()>& work) {
+  return fibers_.run(charged, std::chrono::milliseconds(scope.deadline_ms()), [&work]() -> result<void> {
     try {
       work();
       return {};

@@ -20,6 +20,7 @@ struct shard_call {
     pin,    ///< it stays as it is now, for questions about keys that name the pin
     renew,
     unpin,
+    outcome,  ///< the reply's `body`: what is remembered under `request_key`, or "". Also of a dropped shard. From protocol 12
   };
   kind what = kind::look;
   tenant_id owner;
@@ -35,6 +36,10 @@ struct shard_call {
   /// For the rows of an `ask`; 0: the host's own limit. It travels in the place of `fingerprint`, where release 0.1.0 ignores it.
   std::uint64_t reply_bytes_max = 0;
 };
+/// The request key of one shard's part of a client's write. The node's own writes have a plain UUID.
+inline std::string part_request_key(const std::string& request_key, collection_id shard) { return request_key + "\n" + to_string(shard); }
+inline bool is_client_write(const shard_call& call) { return call.request_key.find('\n') != std::string::npos; }
+
 /// `time_ms`: that is left for it.
 std::string encode_call(const shard_call& call, std::int64_t time_ms);
 result<shard_call> decode_call(std::string_view bytes, std::int64_t& time_ms);

@@ -127,7 +127,7 @@ answer run_scroll(handler_context& c, const std::string& collection, const input
   page_request request;
   if (const auto* limit = given(in, "limit")) request.limit = std::stoull(limit->json);
   if (const auto* cursor = given(in, "cursor")) request.cursor = text_of(*cursor);
-  if (in.member("cursor")) request.steps = page_request::paging::by_cursor;
+  request.may_end_early = in.member("cursor") && c.http().parameter("cursor");  // the parameter: `nextCursor` is selected
   if (const auto* filter = given(in, "filter")) request.filter_json = filter->json;
   if (const auto* vectors = given(in, "includeVectors")) request.with_vectors = vectors->json == "true";
   return scroll_points(c, collection, std::move(request));

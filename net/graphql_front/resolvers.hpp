@@ -1,6 +1,6 @@
 #pragma once
 // What the root fields of operations do: each counts as one native route. So rights, tenancy, quotas, the audit log and
-// metrics are those of REST. On the connection's thread.
+// metrics are those of REST. On the handler's executor.
 #include <string>
 
 #include "graphql/plan.hpp"

@@ -57,12 +57,16 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
   co_return may;
 }
 
+bool is_next_cursor(const graphql::planned_field& field) { return field.definition->name == "nextCursor"; }
+
 /// False when the answer has no data any more.
 boost::asio::awaitable<bool> resolve(handler_context& c, const graphql::planned_field& field, bool changes, graphql::answer_writer& out) {
   const auto& resolver = resolver_of(field.definition->name);
   auto call = call_of(c.routes.table(), resolver, field.arguments);
   if (!call) co_return out.add(field, told(c, call.error()));
   auto asked = std::move(*call);
+  // Only a client that reads the cursor can tell that a page has ended early.
+  if (std::ranges::any_of(field.selections, is_next_cursor)) asked.parameters.push_back({"cursor", ""});
   const auto answer = co_await c.routes.call(c, std::move(asked));
   if (!answer) co_return out.add(field, told(c, answer.error()));
   if (!changes)  // the route's answer is parsed and copied

@@ -22,16 +22,25 @@ bool byte_pool::has_room(const tenant_id& owner, std::size_t bytes) const {
   return (owned + bytes) * 3 / 2 + (used_ - owned) <= capacity_;
 }
 
-bool byte_pool::try_grow(claim& held, const tenant_id& owner, std::size_t bytes, std::size_t expected) {
+bool byte_pool::try_grow(claim& held, const tenant_id& owner, std::size_t bytes, std::size_t expected,
+                         bool unforeseen) {
   if (bytes <= held.bytes) return true;
   const std::lock_guard guard(lock_);
   remove(held);
   const bool fits = has_room(owner, expected);
-  if (!fits && !outside_ && expected > capacity_ / 4) outside_ = &held;
+  if (!fits && outside_ != &held && (unforeseen || expected > capacity_ / 4)) {
+    outside_wanted_ = outside_ != nullptr;
+    if (!outside_) outside_ = &held;
+  }
   const bool granted = fits || outside_ == &held;
   if (granted) held = {owner, bytes};
   add(held);
   return granted;
+}
+
+bool byte_pool::blocks_others(const claim& held) {
+  const std::lock_guard guard(lock_);
+  return outside_ == &held && outside_wanted_;
 }
 
 void byte_pool::resize(claim& held, const tenant_id& owner, std::size_t bytes) {

@@ -22,7 +22,11 @@ class byte_pool {
 
   /// Grows `held` to `bytes`, but only if `expected`, its final size, would fit now. So the claim that grew last can
   /// always finish, and claims that grow in steps cannot deadlock.
-  [[nodiscard]] bool try_grow(claim& held, const tenant_id& owner, std::size_t bytes, std::size_t expected);
+  /// Growth that was `unforeseen` has no such guarantee, so it may stand outside the pool whatever its size.
+  [[nodiscard]] bool try_grow(claim& held, const tenant_id& owner, std::size_t bytes, std::size_t expected,
+                              bool unforeseen = false);
+  /// Whether `held` stands outside the pool, and another claim has been refused for that reason.
+  bool blocks_others(const claim& held);
   /// Sets owner and size, whether or not that fits.
   void resize(claim& held, const tenant_id& owner, std::size_t bytes);
   std::size_t capacity() const { return capacity_; }
@@ -37,6 +41,7 @@ class byte_pool {
   std::size_t used_ = 0;
   std::unordered_map<tenant_id, std::size_t> by_owner_;
   const claim* outside_ = nullptr;
+  bool outside_wanted_ = false;
 };
 
 }  // namespace waggle

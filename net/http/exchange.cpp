@@ -109,11 +109,24 @@ auto exchange::refuse(failure why) -> outcome {
   return outcome::refused;
 }
 
+auto exchange::refuse_late() -> outcome {
+  if (!delays_others(steady_now_us())) return refuse(failure(ec::request_timeout));
+  return refuse(failure(ec::request_timeout, "The body arrives at less than 1 MiB/s, and another request needs its memory; retry, or send smaller batches"));
+}
+
+void exchange::begin_body() {
+  body_began_us_ = steady_now_us();
+  pace_.start(body_began_us_);
+  body_received_ = 0;
+  body_reserved_ = request_.memory ? request_memory::free_bytes : std::string_view::npos;
+}
+
 /// Enters what the body holds by now into the server's accounts. False when one is full.
 bool exchange::count_body(sender from) {
   const std::size_t held = request_.body.size();
   if (held == body_counted_) return true;
   const std::size_t more = held - body_counted_;
+  if (held > request_memory::free_bytes) pace_.moved(more, steady_now_us());
   auto& gate = *home_->gate;
   const auto before = gate.buffered_body_bytes.fetch_add(more, std::memory_order_relaxed);
   body_counted_ = held;
@@ -132,7 +145,9 @@ boost::asio::awaitable<result<void>> exchange::reserve_body() {
   body_reserved_ = std::min(expected, held + std::min(held, step_bytes_max));
   const auto began_us = steady_now_us();
   auto reserved = co_await request_.memory->reserve_body(body_reserved_, expected);
-  body_began_us_ += steady_now_us() - began_us;
+  const auto waited_us = steady_now_us() - began_us;
+  body_began_us_ += waited_us;
+  pace_.excuse(waited_us);
   co_return reserved;
 }
 

@@ -8,6 +8,7 @@
 
 #include "net/http/request_reader.hpp"
 #include "net/http/shard.hpp"
+#include "net/http/transfer_pace.hpp"
 
 namespace waggle {
 
@@ -26,6 +27,9 @@ class exchange {
   void begin_request();
   outcome check_head();
   outcome refuse(failure why);
+  void begin_body();
+  outcome refuse_late();
+  bool delays_others(std::int64_t now_us) const { return pace_.is_behind(now_us) && request_.memory && request_.memory->blocks_others(); }
   bool count_body(sender from);
   /// Raises `body_reserved_` to what has been decoded and a step more. The wait does not count against the sender.
   boost::asio::awaitable<result<void>> reserve_body();
@@ -67,6 +71,7 @@ class exchange {
     bool must_flush;  ///< before anything else is done
   };
   std::optional<answered> answered_;  ///< from when the answer is in `out_` until the handler has ended
+  transfer_pace pace_;
   std::int64_t body_began_us_ = 0;
   std::size_t body_received_ = 0, body_reserved_ = 0;
   failure refusal_;

@@ -1,6 +1,6 @@
 #pragma once
 // The memory that one request has reserved (ADR 0067). The handler attaches it to the request, and the connection
-// destroys it once the response is written. The connection's thread, or a job that it awaits.
+// destroys it once the response is written. One thread at a time: the connection's, the handler's or a job's.
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
 
@@ -28,6 +28,8 @@ class request_memory {
 
   /// The handler is done: only the body and a response of this size stay reserved.
   virtual void handled(std::size_t response_bytes) = 0;
+  /// Whether its body or response is a pool's one oversized claim, and another request has asked for that place.
+  virtual bool blocks_others() const = 0;
 };
 
 }  // namespace waggle

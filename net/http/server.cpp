@@ -31,7 +31,7 @@ void expire_overdue(shard& s) {
   const auto now = steady_now_us();
   std::vector<connection*> overdue;
   for (auto* c : s.connections)
-    if (now >= c->deadline_us) overdue.push_back(c);
+    if (now >= c->deadline_us || (c->deadline_us != no_deadline && c->must_yield(now))) overdue.push_back(c);
   for (auto* c : overdue) c->expire();
 }
 

@@ -48,6 +48,7 @@ class session final : public connection,
   void expire() override;
   void begin_drain() override;
   void abort() override;
+  bool must_yield(std::int64_t now_us) override { return (phase_ == phase::body || phase_ == phase::writing) && delays_others(now_us); }
 
  private:
   enum class phase : std::uint8_t { handshake, idle, head, body, handling, writing, closing };
@@ -139,7 +140,7 @@ awaitable<std::size_t> session<Stream>::read_more() {
 template <class Stream>
 auto session<Stream>::read_ended() -> outcome {
   if (broken_) return outcome::gone;
-  if (expired_ && (phase_ == phase::head || phase_ == phase::body)) return refuse(failure(ec::request_timeout));
+  if (expired_ && (phase_ == phase::head || phase_ == phase::body)) return refuse_late();
   if (in_.unread().size() >= body_buffer_bytes) return refuse(failure(ec::headers_too_large));
   return outcome::gone;
 }
@@ -203,9 +204,7 @@ awaitable<bool> session<Stream>::skip_body() {
 template <class Stream>
 auto session<Stream>::read_body(sender from) -> awaitable<outcome> {
   enter(phase::body, options_.body_stall_timeout_ms);
-  body_began_us_ = steady_now_us();
-  body_received_ = 0;
-  body_reserved_ = request_.memory ? request_memory::free_bytes : std::string_view::npos;
+  begin_body();
   if (reader_.expects_continue() && in_.empty()) {
     out_ += "HTTP/1.1 100 Continue\r\n\r\n";
     if (!flush_at_once() && !co_await flush()) co_return outcome::gone;
@@ -268,11 +267,13 @@ bool session<Stream>::flush_at_once() {
 template <class Stream>
 awaitable<bool> session<Stream>::flush() {
   enter(phase::writing, write_ms(out_.size() + large_body_.size() + early_out_.size()));
+  pace_.start(steady_now_us());
   error_code code;
   while (early_active_) co_await early_done_.async_wait(asio::redirect_error(asio::use_awaitable, code));
   if (broken_) co_return false;
   code = {};
-  auto each_step = [this, until_us = deadline_us](const error_code& failed, std::size_t sent) {
+  auto each_step = [this, until_us = deadline_us, counted = std::size_t{0}](const error_code& failed, std::size_t sent) mutable {
+    pace_.moved(sent - std::exchange(counted, sent), steady_now_us());
     deadline_us = std::min(until_us, stalled_write_deadline_us());
     return asio::transfer_all()(failed, sent);
   };

@@ -52,6 +52,8 @@ class connection {
   virtual void expire() = 0;       ///< its deadline has passed
   virtual void begin_drain() = 0;  ///< close if idle
   virtual void abort() = 0;        ///< close now
+  /// Its client is slow and holds memory that another request needs: it expires before its deadline.
+  virtual bool must_yield(std::int64_t now_us) = 0;
   std::int64_t deadline_us = no_deadline;
   std::size_t slot = 0;  ///< where it stands in its shard's list
 };

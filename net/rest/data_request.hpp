@@ -1,5 +1,5 @@
 #pragma once
-// What the data handlers share with each other, and with MCP and GraphQL. The connection's thread, or a job that it
+// What the data handlers share with each other, and with MCP and GraphQL. The handler's executor, or a job that it
 // awaits.
 #include <chrono>
 
@@ -43,9 +43,8 @@ struct page_request {
   std::string cursor;
   std::optional<std::string_view> filter_json;
   bool with_vectors = true;
-  /// How the client gets its next page, as far as the request shows. That decides where a page may end (ADR 0067).
-  enum class paging : std::uint8_t { unknown, by_offset, by_cursor };
-  paging steps = paging::unknown;
+  /// The request shows that its client follows `next_cursor`. Any other would miss the rest of a short page (ADR 0067).
+  bool may_end_early = false;
 };
 answer scroll_points(handler_context& c, const std::string& name, page_request request);
 

@@ -7,15 +7,36 @@
 #include "storage/json/point_request.hpp"
 
 namespace waggle::rest {
+namespace {
+
+/// Each chunk repeats its text's metadata, so memory is reserved before they are cut.
+ops::reply<void> prepare_texts(handler_context& c, std::vector<result<ops::text_item>>& items) {
+  auto room = limits::log_entry_bytes_max;
+  std::size_t bytes = 0;
+  for (const auto& item : items)
+    if (item) bytes += ops::estimated_chunk_bytes(*item);
+  const auto needed = 3 * std::min(bytes, room);  // short chunks and spare capacity add to the estimate
+  if (const auto reserved = co_await c.scope.reserve_input(needed); !reserved) co_return reserved.error();
+  auto cutting = c.db.take_in(c.scope, [&]() -> result<void> {
+    for (std::size_t n = 0; n < items.size(); ++n) items[n] = ops::prepare_text(c, std::move(items[n]), n, room);
+    return {};
+  });
+  co_return co_await std::move(cutting);
+}
+
+}  // namespace
 
 answer insert_text(handler_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
-  auto room = limits::log_entry_bytes_max;
-  auto reading = c.db.take_in(c.scope, [&] { return ops::prepare_text(c, read_text(body->root(), {}, c.config.limits.payload_bytes_max), 0, room); });
-  auto item = co_await std::move(reading);
+  auto reading = c.db.take_in(c.scope, [&] { return read_text(body->root(), {}, c.config.limits.payload_bytes_max); });
+  auto uncut = co_await std::move(reading);
+  std::vector<result<ops::text_item>> items;
+  items.push_back(std::move(uncut));
+  if (const auto prepared = co_await prepare_texts(c, items); !prepared) co_return prepared.error();
+  auto& item = items.front();
   if (!item) co_return item.error();
   const auto ids = co_await ops::insert_text(c, *name, *item);
   if (!ids) co_return ids.error();
@@ -39,13 +60,13 @@ answer batch_insert_texts(handler_context& c) {
   if (auto fits = batch_fits(c, texts, "texts"); !fits) co_return fits.error();
   std::vector<result<ops::text_item>> items;
   auto reading = c.db.take_in(c.scope, [&] {
-    auto room = limits::log_entry_bytes_max;
     for (const auto element : texts.as_array())
-      items.push_back(ops::prepare_text(c, read_text(json_value(element), defaults, c.config.limits.payload_bytes_max), items.size(), room));
+      items.push_back(read_text(json_value(element), defaults, c.config.limits.payload_bytes_max));
     return read_atomic(body->root());
   });
   const auto atomic = co_await std::move(reading);
   if (!atomic) co_return atomic.error();
+  if (const auto prepared = co_await prepare_texts(c, items); !prepared) co_return prepared.error();
   const auto done = co_await ops::insert_texts(c, *name, items, *atomic);
   if (!done) co_return done.error();
   co_return json_response(write_batch(*done, *name, "insert", "inserted", watch.ms(), "client_id"));

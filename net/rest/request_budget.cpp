@@ -12,6 +12,9 @@ constexpr int memory_wait_ms_max = 10'000;
 /// The node's budget sends no event when it has freed memory.
 constexpr std::int64_t memory_retry_us = 100'000;
 constexpr std::size_t stage_bytes_min = 8U << 20;
+/// The store and the process itself take so much of a smaller budget that an ordinary batch would never find room in
+/// it. There the pools alone bound input.
+constexpr std::uint64_t awaited_budget_bytes_min = 128U << 20;
 /// Below `http_options::buffered_body_bytes_max`, which refuses every caller alike.
 constexpr std::size_t body_stage_bytes_max = 640U << 20;
 }  // namespace
@@ -47,9 +50,9 @@ class request_budget::reservation final : public request_memory {
     // The default budget leaves a third of the memory free, and a lone request may use most of that too.
     constexpr std::uint64_t always_possible = 900U << 20;
     if (bytes > std::max(budget_.node_.limit() / 3 * 4, always_possible))
-      co_return failure(
-          ec::payload_too_large,
-          "The body has too many values for the node's memory budget (tenancy.memory_budget_mb); send smaller batches");
+      co_return failure(ec::payload_too_large,
+                        "The request needs more than the node's memory budget (tenancy.memory_budget_mb); send smaller "
+                        "batches or shorter texts");
     co_return co_await reserve(budget_.decoding_, decoding_, bytes, bytes);
   }
 
@@ -76,6 +79,10 @@ class request_budget::reservation final : public request_memory {
     set(budget_.response_, response_, output_.bytes());
   }
 
+  bool blocks_others() const override {
+    return budget_.body_.pool.blocks_others(body_) || budget_.response_.pool.blocks_others(response_);
+  }
+
  private:
   void set(stage& in, byte_pool::claim& held, std::size_t bytes) {
     const bool had_some = held.bytes != 0;
@@ -93,10 +100,11 @@ class request_budget::reservation final : public request_memory {
   }
 
   bool try_reserve(stage& in, byte_pool::claim& held, std::size_t bytes, std::size_t expected) {
-    if (!in.pool.try_grow(held, owner_, bytes, expected)) return false;
+    const bool unforeseen = &held == &decoding_ && held.bytes != 0;
+    if (!in.pool.try_grow(held, owner_, bytes, expected, unforeseen)) return false;
     const auto total = body_.bytes + forwarding_.bytes + decoding_.bytes;
     // The claim stays while the node frees memory, so the request keeps its turn.
-    if (&held != &body_) return input_.try_resize(total);
+    if (&held != &body_ && budget_.node_.limit() >= awaited_budget_bytes_min) return input_.try_resize(total);
     // Only their pool bounds bodies: half-read ones that waited for the node's budget would wait for each other.
     input_.resize(total);
     return true;

@@ -1,6 +1,6 @@
 #pragma once
 // The call context of an HTTP request: its options come from headers and query parameters. Lives in the session's
-// coroutine; the connection's thread.
+// coroutine; the handler's executor.
 #include "actors/protocol/call_context.hpp"
 #include "net/http/types.hpp"
 
@@ -26,6 +26,11 @@ class request_scope : public call_context {
   static std::uint64_t fingerprint_of(const http_request& request);
   std::size_t input_bytes() const override { return http_.body.size(); }
   result<void> reserve_answer(std::size_t bytes) override { return http_.memory ? http_.memory->reserve_answer(bytes) : result<void>(); }
+  boost::asio::awaitable<result<void>> reserve_input(std::size_t bytes) override {
+    // Decoding a body that needs no reservation may take as much.
+    if (!http_.memory || bytes <= 16 * request_memory::free_bytes) return call_context::reserve_input(bytes);
+    return http_.memory->reserve_decoding(bytes);
+  }
   std::string_view traceparent() const override;
   result<std::optional<std::int64_t>> max_staleness_ms() const override;
   result<write_concern> requested_write_concern() const override;

@@ -51,7 +51,8 @@ void write_without_vector(json_writer& w, const point_record& p) {
 constexpr std::size_t cursor_page_bytes_max = 16u << 20;  ///< of stored points
 
 failure page_too_large() {
-  return failure(ec::payload_too_large, "The page would be larger than 256 MiB; lower `limit`, or page by `cursor` instead of `offset`");
+  return failure(ec::payload_too_large, "The page would be larger than 256 MiB; lower `limit`, or page by cursor: send an empty `cursor` and no `offset`, "
+                                        "then each `next_cursor` (in GraphQL, select `nextCursor`)");
 }
 
 answer_size size_of_page(const point_page& page, bool with_vectors) {
@@ -66,17 +67,16 @@ answer_size size_of_page(const point_page& page, bool with_vectors) {
 /// A page's size is known only once it is read, so a large one is read again after more memory has been reserved.
 ops::reply<point_page> read_bounded_page(handler_context& c, const collection_reader& reader, const std::optional<filter>& accept,
                                          const page_request& request, std::size_t limit, std::size_t skipped, const std::string& after) {
-  const bool by_cursor = request.steps == page_request::paging::by_cursor;
-  const auto bytes_max = by_cursor ? cursor_page_bytes_max : response_bytes_max / (request.with_vectors ? 2 : 1);
+  const bool by_cursor = request.may_end_early;
+  const auto bytes_max = response_bytes_max / (request.with_vectors ? 2 : 1);
   for (auto bytes = cursor_page_bytes_max;;) {
     auto page = co_await ops::list_points(c, reader, accept, limit, skipped, after, bytes);
     if (!page && page.error().code == ec::payload_too_large && by_cursor && limit > 1) {
       limit = (limit + 3) / 4;  // remote shards refuse to send so much
       continue;
     }
-    if (!page || page->points.size() == limit || page->next_cursor.empty()) co_return page;
-    if (bytes == bytes_max && request.steps == page_request::paging::by_offset) co_return page_too_large();
-    if (bytes == bytes_max) co_return page;
+    if (!page || by_cursor || page->points.size() == limit || page->next_cursor.empty()) co_return page;
+    if (bytes == bytes_max) co_return page_too_large();
     bytes = std::min(4 * bytes, bytes_max);
     if (const auto room = c.scope.reserve_answer(bytes / 2); !room) co_return room.error();
   }
@@ -91,8 +91,7 @@ answer list_vectors(handler_context& c) {
   if (!offset) co_return offset.error();
   const auto& http = c.http();
   page_request request{*asked, *offset, std::string(http.parameter("cursor").value_or("")), http.parameter("filter"), http.parameter("include_vectors") != "false"};
-  if (http.parameter("cursor")) request.steps = page_request::paging::by_cursor;
-  if (http.parameter("offset") && request.cursor.empty()) request.steps = page_request::paging::by_offset;
+  request.may_end_early = !request.cursor.empty() || (http.parameter("cursor") && !http.parameter("offset"));
   co_return co_await scroll_points(c, c.scope.path_value(0), std::move(request));
 }
 
@@ -127,8 +126,7 @@ answer scroll_points(handler_context& c, const std::string& name, page_request r
       write_without_vector(w, p);
   }
   if (shown < page->points.size()) {
-    // A client that adds `limit` to its offset would miss the rest.
-    if (request.steps == page_request::paging::by_offset) co_return page_too_large();
+    if (!request.may_end_early) co_return page_too_large();
     page->next_cursor = page->points[shown - 1].data.id.str();
   }
   w.end_array().member("total", page->total).member("limit", limit).member("offset", request.offset);

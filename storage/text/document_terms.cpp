@@ -73,6 +73,9 @@ document_terms analyze_document(std::string_view utf8, heard_word heard) {
     i = end;
   }
   out.terms.shrink_to_fit();
+  // The thread must not keep the buffer of a huge text.
+  constexpr std::size_t kept_terms_max = 1 << 17;
+  if (sequence.terms.capacity() > kept_terms_max) std::vector<std::uint64_t>().swap(sequence.terms);
   return out;
 }
 

@@ -11,6 +11,7 @@ from test_tenants_together import FAST
 def test_large_results_of_remote_shards_are_complete(company):
     world = on_two_of_three(company, **FAST)
     client = world.client("acme")
+    client.ok("DELETE", "/collections/docs")
     make_spread(world.cluster, client)
     for n in range(24):
         point = {"id": n, "vector": [1, n], "payload": {"text": "a" * 1_000_000}}

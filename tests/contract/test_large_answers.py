@@ -3,6 +3,7 @@
 import pytest
 
 import graphql_client
+from spread_collections import points_of
 
 PAGE = "/collections/c/vectors?limit=1000"
 
@@ -30,6 +31,20 @@ def test_only_a_page_by_cursor_ends_early(node):
         assert "next_cursor" not in last
         for paging in ("", "&offset=0"):
             assert ids_in(client.ok("GET", path + paging)) == ids
+
+
+def test_a_graphql_page_ends_early_only_if_its_cursor_is_selected(node):
+    client = node.client()
+    ids = fill(client, 20)
+
+    def page(cursor, more):
+        arguments = {"collection": "c", "limit": 100, "cursor": cursor, "includeVectors": False}
+        query = "query($in: VectorsInput!) { vectors(input: $in) { vectors: items { id } " + more + " } }"
+        return graphql_client.data(client, query, {"in": arguments})["vectors"]
+
+    assert ids_in(page(None, "")) == ids
+    first = page(None, "nextCursor")
+    assert ids_in(first) + ids_in(page(first["nextCursor"], "nextCursor")) == ids
 
 
 def test_lists_are_counted_before_their_items_are_read(make_node):
@@ -60,9 +75,11 @@ def test_a_sparse_vector_has_a_limit(node):
 def test_responses_beyond_the_limit(node):
     client = node.client()
     ids = fill(client, 140)
-    assert client.get(f"{PAGE}&offset=0").code == "PAYLOAD_TOO_LARGE"
-    first = client.ok("GET", PAGE)
-    assert ids_in(first) + ids_in(client.ok("GET", f"{PAGE}&cursor={first['next_cursor']}")) == ids
+    for paging in ("", "&offset=0", "&offset=0&cursor="):
+        refusal = client.get(PAGE + paging)
+        assert refusal.code == "PAYLOAD_TOO_LARGE"
+        assert "empty `cursor`" in refusal.text
+    assert list(points_of(client, "c")) == ids
 
     aliases = " ".join(f"a{n}: payload" for n in range(50))
     query = '{ vectors(input: {collection: "c", limit: 10}) { items { ' + aliases + " } } }"

@@ -4,6 +4,7 @@ import concurrent.futures
 import gzip
 import http.client
 import re
+import select
 import time
 
 import pytest
@@ -39,9 +40,9 @@ def world(start_world):
     return world
 
 
-def begin_upload(world, mib, sent_bytes):
+def begin_upload(world, mib, sent_bytes, tenant="acme"):
     connection = http.client.HTTPConnection("127.0.0.1", world.node.port, timeout=40)
-    headers = {**bearer(world.keys["acme"]), "Content-Length": str(mib * MIB)}
+    headers = {**bearer(world.keys[tenant]), "Content-Length": str(mib * MIB)}
     connection.request("POST", SEARCH, search_body(mib)[:sent_bytes], headers)
     return connection
 
@@ -76,6 +77,35 @@ def test_slow_senders_hold_only_what_they_have_sent(world):
         connection.close()
 
 
+def test_a_slow_oversized_body_yields_only_when_another_needs_its_place(world):
+    slow = begin_upload(world, 50, 100_000)
+    wait_until(lambda: metric(world, 'waggle_memory_used_bytes{use="requests"}') > 0)
+    for _ in range(6):
+        assert not select.select([slow.sock], [], [], 1)[0]
+        slow.send(b" " * 2048)
+    other = begin_upload(world, 50, 100_000, "birch")
+    refusal = slow.getresponse()
+    assert refusal.status == 408
+    assert b"1 MiB/s" in refusal.read()
+    wait_until(lambda: metric(world, "waggle_http_memory_waiting") == 0)
+    assert metric(world, 'waggle_http_memory_refusals_total{stage="body"}') == 0
+    other.close()
+
+
+@pytest.mark.parametrize("dimension, metadata_bytes", [(65_536, 1), pytest.param(2, 262_144, marks=pytest.mark.full)])
+def test_a_text_is_charged_for_what_it_becomes(world, dimension, metadata_bytes):
+    """Each chunk of 64 bytes becomes a point of 256 KiB."""
+    acme = world.client("acme")
+    acme.ok("POST", "/collections", {"name": "texts", "dimension": dimension})
+    options = {"collection": "texts", "chunk_size": 64, "chunk_overlap": 0, "metadata": {"m": "a" * metadata_bytes}}
+    assert acme.ok("POST", "/insert", {**options, "text": "bee " * 16 * 2})["vectors_created"] == 2
+    refusal = acme.post("/insert", {**options, "text": "bee " * 16 * 400})
+    assert refusal.code == "PAYLOAD_TOO_LARGE"
+    assert "tenancy.memory_budget_mb" in refusal.text
+    assert acme.ok("GET", "/collections/texts")["vector_count"] == 2
+    wait_until(lambda: metric(world, 'waggle_memory_used_bytes{use="requests"}') == 0)
+
+
 @pytest.mark.full
 def test_an_idle_node_accepts_a_body_that_is_larger_than_its_pool(world):
     world.client("acme").ok("POST", SEARCH, search_body(100))
@@ -94,7 +124,8 @@ def test_unread_responses_do_not_pile_up(world):
     for connection in connections:
         connection.request("POST", SEARCH, search_body(0), bearer(world.keys["acme"]))
         unread.append(connection.getresponse())
-    assert (unread[0].status, unread[-1].status) == (200, 429)
+    assert unread[0].status == 200
+    assert {response.status for response in unread} == {200, 429}
     world.client("birch").ok("POST", SEARCH, search_body(0))
     for connection in connections:
         connection.close()

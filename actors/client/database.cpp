@@ -257,6 +257,7 @@ database::reply<write_outcome> database::submit(call_context& scope, std::string
   constexpr std::uint32_t snapshot_tasks_since = 12;  // peer_wire::speaks
   if (std::ranges::any_of(command->ops, holds_one_of<create_snapshot_op, restore_snapshot_op>) && all_speak(snapshot_tasks_since))
     return submit_snapshot(scope, std::move(name), std::move(command));
+  if (std::ranges::any_of(command->ops, holds_one_of<filter_write_op, copy_points_op>)) return submit_when_free(scope, std::move(name), std::move(command));
   return send_write(scope, std::move(name), std::move(command));
 }
 

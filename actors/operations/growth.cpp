@@ -1,6 +1,6 @@
 // Writes that make a tenant grow. With hub.use_check_quota HiveHub is asked before each of them (contract hub.md §5): its
 // explicit no is QUOTA_EXCEEDED, its silence means nothing. What the tenant's own limits refuse, or let it have without growth,
-// it is not asked about; and when it says yes, the limits still decide, in the log. The session's thread.
+// it is not asked about; and when it says yes, the limits still decide, in the log. The handler's executor.
 #include <algorithm>
 #include <iterator>
 #include <map>

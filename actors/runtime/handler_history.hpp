@@ -35,8 +35,12 @@ class handler_history {
   /// measured. It fills a leaky bucket that overflows when handlers are in progress for a quarter of the time.
   void record_request(const tenant_id& tenant, std::size_t slot, std::int64_t elapsed_us, std::int64_t now_us) {
     const bool slow = elapsed_us >= slow_request_us;
-    if (!is_shared(tenant, now_us) && !slow) return;
     auto& until = slots_[slot].busy_until_us;
+    if (!is_shared(tenant, now_us)) {
+      // Nobody is delayed yet, so only a run of slow requests is worth queueing.
+      if (slow) until = now_us + std::min(4 * elapsed_us, memory_us);
+      return;
+    }
     const auto added_us = elapsed_us * (slow ? rarity : 4);
     until = std::min(std::max(until.load(), now_us) + added_us, now_us + memory_us);
   }

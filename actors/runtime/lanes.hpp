@@ -1,5 +1,5 @@
 #pragma once
-// Several coroutines at one queue, all on the worker of whoever waits for them: what they share needs no lock.
+// Several coroutines at one queue, all on the executor of whoever waits for them: what they share needs no lock.
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/this_coro.hpp>

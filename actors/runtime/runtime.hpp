@@ -69,9 +69,10 @@ class runtime {
   result<void> submit_to(pool_kind where, F fn) {
     return submit_task(where, std::make_unique<blocking_fn<F>>(std::move(fn)));
   }
+  /// For actors. One may run inside a handler's turn, and its work must not go to that tenant's queue.
   template <class F>
   result<void> submit_blocking(F fn) {
-    return submit_to(pool_kind::blocking, std::move(fn));
+    return pool_.submit(std::make_unique<blocking_fn<F>>(std::move(fn)));
   }
 
   /// `stop` ends adopted actors, last one first, each before the next. They end their own children.

@@ -1,5 +1,5 @@
 #pragma once
-// What the routes of backups have in common. On the connection's thread.
+// What the routes of backups have in common. On the handler's executor.
 #include "net/admin/services.hpp"
 #include "storage/backup/backup_job.hpp"
 #include "storage/backup/restore_points.hpp"

@@ -125,10 +125,12 @@ void note(endpoint_context& c, const message& told) {
   if (const auto id = told.params["requestId"]; id.is_string() || id.is_integer()) c.state.calls.stop(running_calls::name_of(*session, id.to_text()));
 }
 
-/// The endpoint stays on the connection's thread, so each message is scheduled by itself.
+/// The endpoint stays on the connection's thread, so each message is scheduled by itself. A name that the client
+/// invents must not count: it could choose a fresh history, or another tenant's.
 handler_ticket ticket_for(const turn& t) {
   const auto tool_name = t.asked.params["name"];
-  const std::string_view function = tool_name.is_string() ? tool_name.as_string() : t.asked.method;
+  const tool* known = t.asked.method == "tools/call" && tool_name.is_string() ? find_tool(tool_name.as_string()) : nullptr;
+  const std::string_view function = known ? known->name : std::string_view("mcp");
   return handler_ticket(t.c.db.rt(), t.c.scope.who().tenant(), function, t.c.http().body.size());
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// One JSON-RPC request being answered: its revision is known, its sender may be here. The connection's thread.
+// One JSON-RPC request being answered: its revision is known, its sender may be here. The handler's executor.
 #include "net/mcp/desk.hpp"
 #include "net/mcp/message.hpp"
 #include "net/mcp/revision.hpp"

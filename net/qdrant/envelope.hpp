@@ -1,6 +1,6 @@
 #pragma once
 // What all these routes share: the envelope of an answer, `timeout` and `wait`, and the collection with the name of its vector. On the
-// connection's thread.
+// handler's executor.
 #include <memory>
 #include <string>
 #include <string_view>

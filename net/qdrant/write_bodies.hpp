@@ -1,6 +1,6 @@
 #pragma once
 // What the writing routes are asked for, read whole before anything is written: what passes here is refused later only for what the
-// collection holds by then. On the connection's thread.
+// collection holds by then. On the handler's executor.
 #include <optional>
 #include <string>
 #include <vector>

@@ -1,5 +1,5 @@
 #pragma once
-// What a route's handler gets and gives. A handler is a coroutine on the connection's thread: decode, ask the actors,
+// What a route's handler gets and gives. A handler is a coroutine that may change threads (ADR 0068): decode, ask the actors,
 // write the answer. It throws nothing; a failure becomes the contract's error body in the pipeline.
 #include <boost/asio/awaitable.hpp>
 

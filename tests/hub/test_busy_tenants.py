@@ -9,11 +9,21 @@ import pytest
 
 JSON = {"Content-Type": "application/json", "Accept": "application/json, text/event-stream"}
 QUERIES = {"collection": "docs", "queries": [{"vector": [1] * 32, "limit": 100}] * 20}
-TOOL_CALL = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "batch_search", "arguments": QUERIES, "_meta": {"progressToken": 1}}}
+TOOL_CALL = {
+    "jsonrpc": "2.0",
+    "id": 1,
+    "method": "tools/call",
+    "params": {"name": "batch_search", "arguments": QUERIES, "_meta": {"progressToken": 1}},
+}
 
 
 def points(who, first, count):
-    return {"points": [{"id": n, "vector": [1 / (1 + n + at) for at in range(32)], "payload": {"of": who}} for n in range(first, first + count)]}
+    return {
+        "points": [
+            {"id": n, "vector": [1 / (1 + n + at) for at in range(32)], "payload": {"of": who}}
+            for n in range(first, first + count)
+        ]
+    }
 
 
 @pytest.fixture
@@ -27,7 +37,11 @@ def filled(world):
 def test_large_requests_and_responses_go_through_the_handler_pool(filled):
     def handler_cpu_ns():
         threads = pathlib.Path(f"/proc/{filled.node.process.pid}/task").iterdir()
-        return sum(int((t / "schedstat").read_text().split()[0]) for t in threads if (t / "comm").read_text().startswith("handler"))
+        return sum(
+            int((t / "schedstat").read_text().split()[0])
+            for t in threads
+            if (t / "comm").read_text().startswith("handler")
+        )
 
     acme, before = filled.client("acme"), handler_cpu_ns()
     assert acme.ok("PUT", "/collections/docs/points", points("acme", 100, 2000))["inserted"] == 2000
@@ -64,5 +78,8 @@ def test_two_busy_tenants_each_get_their_own_data_over_every_protocol(filled):
 
     with ThreadPoolExecutor(8) as pool:
         list(pool.map(work, range(16)))
-    assert [filled.client(who).ok("GET", "/collections/docs")["vector_count"] for who in ("acme", "birch")] == [900, 900]
+    assert [filled.client(who).ok("GET", "/collections/docs")["vector_count"] for who in ("acme", "birch")] == [
+        900,
+        900,
+    ]
     assert filled.node.stop() == 0

@@ -20,7 +20,10 @@ boost::asio::awaitable<T> as_handler(runtime& rt, std::size_t input_bytes, boost
   co_return value;
 }
 
+void add_neighbour(runtime& rt) { rt.handlers().record_request(tenant(2), 0, 1, waggle::system_clock().steady_us()); }
+
 void mark_busy(runtime& rt) {
+  add_neighbour(rt);
   const auto slot = handler_history::slot_of(tenant(1), "search");
   rt.handlers().record_request(tenant(1), slot, 1'000'000, waggle::system_clock().steady_us());
 }
@@ -51,8 +54,16 @@ TEST_CASE("handler history: only a tenant that is busy beside others is queued, 
   CHECK((history.place(1, now_us + 61'000'000) == handler_place::session));
 }
 
+TEST_CASE("handler history: a stall is soon forgotten if the tenant has no neighbour") {
+  handler_history history;
+  for (int i = 0; i < 64; ++i) history.record_request(tenant(1), 1, 20'000, start_us);
+  CHECK((history.place(1, start_us) == handler_place::run_queue));
+  CHECK((history.place(1, start_us + 100'000) == handler_place::session));
+}
+
 TEST_CASE("tenant strand: a costly handler moves to the run queue, then to the pool, and is not metered") {
   runtime rt(small(1));
+  add_neighbour(rt);
   for (const auto expected : {handler_place::session, handler_place::run_queue, handler_place::pool}) {
     const auto place = on_worker(rt, 0, as_handler(rt, 0, place_of_turn(30)));
     CHECK((place == expected));
@@ -93,6 +104,38 @@ TEST_CASE("tenant strand: a handler's blocking work does not take the blocking p
   const auto count = [&rt] { return rt.stats().blocking_running; };
   CHECK(*on_worker(rt, 0, as_handler(rt, 0, run_blocking(rt, count))) == 0);
   CHECK(*on_worker(rt, 0, run_blocking(rt, count)) == 1);
+}
+
+TEST_CASE("tenant strand: a full tenant queue refuses neither actors' blocking work nor long work") {
+  auto options = small(1);
+  options.jobs_per_tenant_max = 0;
+  runtime rt(options);
+  mark_busy(rt);
+  const auto nothing = [] {};
+  const auto handler = [&]() -> boost::asio::awaitable<bool> {
+    co_return rt.submit_blocking(nothing).has_value() && rt.submit_to(pool_kind::long_work, nothing).has_value();
+  };
+  CHECK(on_worker(rt, 0, as_handler(rt, 0, handler())));
+}
+
+TEST_CASE("tenant strand: a coroutine that the handler has spawned outlives the request") {
+  async_event changed;
+  std::atomic<bool> released{false}, ended{false};
+  const auto background = [&]() -> boost::asio::awaitable<void> {
+    auto waiting = changed.wait([&released] { return released.load(); }, no_timeout);
+    co_await std::move(waiting);
+    ended = strand_tenant() != nullptr && *strand_tenant() == tenant(1);
+  };
+  const auto handler = [&]() -> boost::asio::awaitable<bool> {
+    const auto executor = co_await boost::asio::this_coro::executor;
+    boost::asio::co_spawn(executor, background(), boost::asio::detached);
+    co_return true;
+  };
+  runtime rt(small(2));
+  CHECK(on_worker(rt, 0, as_handler(rt, large_input_bytes + 1, handler())));
+  released = true;
+  changed.notify();
+  CHECK(eventually([&ended] { return ended.load(); }));
 }
 
 TEST_CASE("tenant strand: a handler that no queue takes still runs, and its exception reaches the session") {

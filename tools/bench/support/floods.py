@@ -9,11 +9,11 @@ import random
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from functools import partial
+from functools import cache, partial
 from typing import Any, NamedTuple
 from urllib.parse import urlencode
 
-DIMENSION = 64
+DIMENSION, VOCABULARY = 64, 5000
 ITEM_LISTS = {"vectors", "points", "texts", "updates", "ids", "vector_ids", "operations"}
 QUERY_LISTS = {"queries", "searches"}
 # MCP and GraphQL give types but no examples. A required argument that is not listed gets a value of its type.
@@ -30,7 +30,16 @@ SAMPLES: dict[str, Any] = {
     "updates": [{"id": "v1", "vector": [0.5]}],
     "vectors": [{"id": "v1", "vector": [0.5]}],
 }
-BY_TYPE: dict[str, Any] = {"integer": 1, "int": 1, "number": 1, "float": 1, "boolean": True, "object": {}, "json": {}, "array": []}
+BY_TYPE: dict[str, Any] = {
+    "integer": 1,
+    "int": 1,
+    "number": 1,
+    "float": 1,
+    "boolean": True,
+    "object": {},
+    "json": {},
+    "array": [],
+}
 INTROSPECTION = """{ __schema { types {
   name kind inputFields { name type { ...T } } fields { name type { ...T } args { name type { ...T } } } } } }
 fragment T on __Type { kind name ofType { kind name ofType { kind name ofType { kind name } } } }"""
@@ -49,11 +58,6 @@ class Flood:
     writes: bool
     request: Callable[[int], Request]  # by size, in points
 
-    def is_served(self, status: int, body: bytes) -> bool:
-        if self.name.startswith("mcp "):
-            return status == 200 and b'"isError":false' in body
-        return status < 300 and not (self.name.startswith("graphql ") and b'"errors"' in body)
-
     def setup(self, size: int) -> list[Request]:
         """Sent before each request, so that it finds something to do again."""
         if self.function == "create_collection":
@@ -62,25 +66,34 @@ class Flood:
             return [creation("docs"), upsert(size)]
         if self.name.endswith("/rename"):
             return [Request("POST", "/collections/papers/rename", '{"new_name":"docs"}')]
+        if self.name.endswith("/index/{id}"):
+            return [Request("PUT", "/qdrant/collections/docs/index", '{"field_name":"kind","field_schema":"keyword"}')]
         return [upsert(size)] if re.search("(delete|move)_(vector|by)|batch_delete", self.function) else []
 
 
+@cache
 def vector(seed: int) -> list[float]:
     rng = random.Random(seed)
     return [round(rng.gauss(0, 1), 3) for _ in range(DIMENSION)]
 
 
 def words(count: int, first: int = 0) -> str:
-    return "honeybee dance " + " ".join(f"w{(first + n) % 5000}" for n in range(count))
+    distinct = min(count, VOCABULARY)
+    return "honeybee dance" + "".join(f" w{(first + n) % VOCABULARY}" for n in range(distinct)) * (count // distinct)
 
 
 def creation(name: str) -> Request:
     return Request("POST", "/collections", json.dumps({"name": name, "dimension": DIMENSION}))
 
 
+@cache
 def upsert(size: int) -> Request:
     points = [
-        {"id": f"v{n}", "vector": vector(n), "payload": {"kind": "a", "content": words(20, n), "file_path": ("ants.md", "bees.md")[n % 2]}}
+        {
+            "id": f"v{n}",
+            "vector": vector(n),
+            "payload": {"kind": "a", "content": words(20, n), "file_path": ("ants.md", "bees.md")[n % 2]},
+        }
         for n in range(1, size + 1)
     ]
     return Request("POST", "/collections/docs/points", json.dumps({"points": points}))
@@ -179,13 +192,17 @@ class GraphqlSchema:
         declared = ",".join(f"${one['name']}:{self.notation(one['type'])}" for one in field["args"])
         passed = ",".join(f"{one['name']}:${one['name']}" for one in field["args"])
         query = f"{kind}({declared}){{{field['name']}({passed}){self.selection(field['type'])}}}".replace("()", "")
-        return Request("POST", "/graphql", json.dumps({"query": query, "variables": enlarge(self.inputs(field["args"]), size)}))
+        return Request(
+            "POST", "/graphql", json.dumps({"query": query, "variables": enlarge(self.inputs(field["args"]), size)})
+        )
 
     def floods(self) -> Iterator[Flood]:
         for kind in ("query", "mutation"):
             for field in self.types[kind.title()]["fields"]:
                 function = re.sub("([A-Z])", r"_\1", field["name"]).lower()
-                yield Flood(f"graphql {field['name']}", function, kind == "mutation", partial(self.request, kind, field))
+                yield Flood(
+                    f"graphql {field['name']}", function, kind == "mutation", partial(self.request, kind, field)
+                )
 
 
 def discover(ask: Callable[[Request], Any]) -> Iterator[Flood]:

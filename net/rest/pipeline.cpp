@@ -270,11 +270,8 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (outcome.was_in_doubt) co_return failure(ec::not_ready);
   }
   if (audit_ && audit_->must_refuse(*match.found)) co_return failure(ec::audit_unavailable);
+  // The first is the client's. A proxy may append another, which differs for each retry.
   const auto key = request.header("X-Waggle-Request-Id");
-  if (key)
-    for (const auto& header : request.headers)
-      if (equals_ignoring_case(header.name, "X-Waggle-Request-Id") && header.value != *key)
-        co_return failure::validation("X-Waggle-Request-Id", "is given twice, with different values");
   if (key && !is_header_id(*key, limits::correlation_id_bytes_max))
     co_return failure::validation("X-Waggle-Request-Id", "must be 1 to 128 visible ASCII characters");
   const auto access = admission_.access_of(*who, match.found->permission, match.found->function);

@@ -47,22 +47,79 @@ backup_reply<backup_record> backup_catalog::find_made(tenant_id user, std::strin
   co_return made;
 }
 
-/// Reserves what a backup will take, or says what all of them take.
-backup_reply<void> backup_catalog::hold(tenant_id user, std::uint64_t more) {
+backup_catalog::reservations& backup_catalog::reservations_of(const tenant_id& user) {
+  const std::lock_guard guard(lock_);
+  return reserved_[user];
+}
+
+std::string backup_catalog::running_job(const tenant_id& user) const {
+  const auto job = with_.jobs.find(backup_slot(user));
+  return job ? job->id : std::string();
+}
+
+backup_reply<std::uint64_t> backup_catalog::bytes_due(tenant_id user, reservations& of) {
+  constexpr std::int64_t upload_pause_us_max = 3'600'000'000;
   std::uint64_t bytes = 0;
-  if (with_.backup.counts) {
-    const auto there = co_await list(user);
-    if (!there) co_return there.error();
-    bytes = more;
-    for (const auto& one : *there) bytes += one.bytes;
+  if (!with_.backup.counts) co_return bytes;
+  // Before the records are read: a job writes its record before it ends.
+  if (of.job.id != running_job(user)) of.job.bytes = 0;
+  if (with_.node.time.steady_us() - of.upload.renewed_us > upload_pause_us_max) of.upload.bytes = 0;
+  const auto there = co_await list(user);
+  if (!there) co_return there.error();
+  for (const auto& one : *there) {
+    bytes += one.bytes;
+    if (one.version == 0) continue;  // it has no record yet
+    if (one.id == of.job.id) of.job.bytes = 0;
+    if (one.id == of.upload.id) of.upload.bytes = 0;
   }
-  auto held = co_await with_.entries.hold(user, bytes);
+  bytes += of.job.bytes + of.upload.bytes;
+  co_return bytes;
+}
+
+backup_reply<void> backup_catalog::bill(tenant_id user, reservations& of) {
+  const auto bytes = co_await bytes_due(user, of);
+  if (!bytes) co_return bytes.error();
+  auto held = co_await with_.entries.hold(user, *bytes);
   if (!held && held.error().code == ec::quota_exceeded) {
     auto why = held.error();
     why.message = "Storage quota exceeded. Cannot create backup.";
     co_return why;
   }
   co_return held;
+}
+
+backup_reply<void> backup_catalog::hold(tenant_id user, std::uint64_t more) {
+  auto& of = reservations_of(user);
+  const auto turn = co_await of.turn.acquire();
+  of.job.id = running_job(user);
+  of.job.bytes = more;
+  if (of.upload.id == of.job.id) of.upload.bytes = 0;
+  auto held = co_await bill(user, of);
+  if (!held) of.job.bytes = 0;
+  co_return held;
+}
+
+backup_reply<void> backup_catalog::hold_upload(tenant_id user, const std::string& id, std::uint64_t bytes) {
+  if (!with_.backup.counts) co_return result<void>();
+  auto& of = reservations_of(user);
+  const auto turn = co_await of.turn.acquire();
+  if (bytes == 0 && of.upload.bytes == 0) co_return result<void>();
+  const auto before = of.upload;
+  of.upload.id = id;
+  of.upload.bytes = bytes;
+  of.upload.renewed_us = with_.node.time.steady_us();
+  auto held = co_await bill(user, of);
+  if (!held && bytes > 0) of.upload = before;
+  co_return held;
+}
+
+backup_reply<void> backup_catalog::release_excess(tenant_id user, std::uint64_t billed) {
+  auto& of = reservations_of(user);
+  const auto turn = co_await of.turn.acquire();
+  const auto bytes = co_await bytes_due(user, of);
+  if (!bytes) co_return bytes.error();
+  if (*bytes >= billed) co_return result<void>();
+  co_return co_await with_.entries.hold(user, *bytes);
 }
 
 /// Not when it has been deleted meanwhile.

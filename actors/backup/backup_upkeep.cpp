@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "storage/apply/account.hpp"
 
 namespace waggle {
 namespace {
@@ -64,6 +65,22 @@ backup_reply<void> backup_upkeep::clear_up(durable_job& job) {
   co_return done;
 }
 
+/// Only the accounts show an upload that was abandoned on another node.
+boost::asio::awaitable<void> backup_upkeep::release_reservations() {
+  std::map<tenant_id, std::uint64_t> billed;
+  auto read = [this, &billed] {
+    return visit_accounts(with_.node.kv, std::nullopt, [&billed](const tenant_id& user, const tenant_record& account) {
+      if (account.backup_bytes > 0) billed.emplace(user, account.backup_bytes);
+      return true;
+    });
+  };
+  static_cast<void>(co_await run_blocking(with_.node.rt, std::move(read)));
+  for (const auto& one : billed) {
+    if (with_.stopping) co_return;
+    if (with_.groups.leads(one.first)) static_cast<void>(co_await catalog_.release_excess(one.first, one.second));
+  }
+}
+
 boost::asio::awaitable<void> backup_upkeep::look_after_files() {
   if (with_.node.time.steady_us() - looked_us_ <= hour_us) co_return;
   looked_us_ = with_.node.time.steady_us();
@@ -75,6 +92,7 @@ boost::asio::awaitable<void> backup_upkeep::look_after_files() {
   };
   auto look = [this, &drop] { return files_in(with_.folder.root(), drop); };
   auto users = co_await run_blocking(with_.node.rt, std::move(look));
+  co_await release_reservations();
   if (!users) co_return;
   // Whoever leads a user looks after the backups, also when their files are elsewhere.
   auto read = [this] { return with_.records.spaces(backups_space_prefix); };
@@ -156,6 +174,8 @@ backup_reply<std::shared_ptr<void>> backup_upkeep::end_all(tenant_context who, b
   if (auto dropped = co_await with_.entries.drop_all_aside(who); !done(dropped)) co_return dropped.error();
   auto clear = [this, user] { return with_.folder.remove_parts(user); };
   if (const auto cleared = co_await run_blocking(with_.node.rt, std::move(clear)); !cleared) co_return cleared.error();
+  const std::string no_upload;
+  if (const auto freed = co_await catalog_.hold_upload(user, no_upload, 0); !done(freed)) co_return freed.error();
   if (const auto ended = co_await journal_.end_job(user, std::nullopt, nullptr, nullptr); !ended) co_return ended.error();
   if (const auto forgotten = co_await journal_.forget_jobs(user); !forgotten) co_return forgotten.error();
   if (!delete_them) co_return mine;

@@ -22,6 +22,7 @@ class backup_upkeep {
  private:
   boost::asio::awaitable<std::vector<tenant_id>> find_unfinished();
   backup_reply<void> clear_up(durable_job& job);
+  boost::asio::awaitable<void> release_reservations();
   boost::asio::awaitable<void> look_after_files();
   boost::asio::awaitable<void> look_after(tenant_id user, const std::set<std::string>& files);
 

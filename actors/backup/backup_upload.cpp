@@ -1,6 +1,6 @@
 #include "actors/backup/backup_upload.hpp"
 
-#include "actors/client/refusal.hpp"
+#include "storage/backup/duplicate_ids.hpp"
 #include "storage/backup/json_pieces.hpp"
 
 namespace waggle {
@@ -10,34 +10,22 @@ backup_uploads::current& backup_uploads::upload_of(const tenant_id& user) {
   return uploads_[user];
 }
 
-backup_reply<void> backup_uploads::check_quota(tenant_id user, std::uint64_t bytes) {
-  const auto allowed = co_await with_.limits.find(user);
-  // Admitting the request has loaded the account.
-  const auto used = with_.node.accounts.bytes_of(user).value_or(0);
-  const auto most = allowed.quota.no_growth ? used : allowed.quota.bytes.value_or(used + bytes);
-  if (used + bytes <= most) co_return result<void>();
-  quota_refusal over{quota_type::storage, most, used, bytes, allowed.quota.bytes.value_or(0), used, bytes};
-  over.entitlement_expired = allowed.quota.no_growth;
-  auto why = refusal_of(over);
-  why.message = "Storage quota exceeded. Cannot create backup.";
-  co_return why;
-}
-
 backup_reply<std::optional<backup_record>> backup_uploads::upload(tenant_id user, upload_piece piece, upload_wish wish, int deadline_ms,
                                                                          bool begun_is_enough) {
   const bool in_pieces = !piece.key.empty();
   const auto id = job_id_of(user, in_pieces ? "upload " + piece.key : piece.key);  // a backup may have the same key
   if (in_pieces)  // its last piece may have come before
     if (auto made = co_await catalog_.find_made(user, id)) co_return std::move(*made);
-  if (in_pieces && with_.backup.counts)
-    if (const auto room = co_await check_quota(user, piece.size); !room) co_return room.error();
   auto& now = upload_of(user);
   auto mine = co_await now.busy.acquire(backup_slot_patience / 2);
   if (!mine) co_return failure(ec::conflict, "Another upload of this tenant is at work");
   const auto there = now.id;
-  if (piece.offset == 0 || there.empty()) now.id = id;
   const bool another = !there.empty() && there != id;
   if (another && piece.offset > 0) co_return only_received(0);
+  // A file that comes at once is billed by its job.
+  const std::uint64_t announced = in_pieces ? piece.size : 0;
+  if (const auto room = co_await catalog_.hold_upload(user, id, announced); !room) co_return room.error();
+  now.id = id;
   auto take = [this, &user, &id, another, &there, &piece]() -> result<void> {
     if (another) backup_folder::drop(with_.folder.part(user, there));
     if (auto made = with_.folder.prepare(user); !made) return made;
@@ -46,7 +34,12 @@ backup_reply<std::optional<backup_record>> backup_uploads::upload(tenant_id user
     if (auto written = out->write(piece.bytes); !written) return written;
     return out->finish();
   };
-  if (const auto taken = co_await run_blocking(with_.node.rt, std::move(take)); !taken) co_return taken.error();
+  if (const auto taken = co_await run_blocking(with_.node.rt, std::move(take)); !taken) {
+    auto find_part = [this, &user, &id] { return read_part_of(with_.folder.part(user, id), 0, 0); };
+    const auto found = co_await run_blocking(with_.node.rt, std::move(find_part));
+    if (!found) static_cast<void>(co_await catalog_.hold_upload(user, id, 0));
+    co_return taken.error();
+  }
   if (piece.offset + piece.bytes.size() < piece.size) co_return std::nullopt;
   piece.bytes = {};
   backup_record about;
@@ -78,6 +71,7 @@ backup_reply<backup_record> backup_uploads::take_in(backup_record about, std::st
     if (!reader) return reader.error();
     constexpr std::size_t names_bytes_max = 256u << 10;  // its record has them, on every node
     std::size_t names_bytes = 0;
+    duplicate_id_check duplicates;
     while (true) {
       if (watch.stopped()) return failure(ec::shutting_down);
       const auto next = (*reader)->next();
@@ -88,7 +82,10 @@ backup_reply<backup_record> backup_uploads::take_in(backup_record about, std::st
         if (names_bytes > names_bytes_max) return invalid_backup("limit", "The names of the backup's collections are too long together");
         about.vectors += next->ended->points;
       }
-      if (next->end) return facts;
+      if (!about.native) duplicates.add(*next);  // the native reader refuses them
+      if (!next->end) continue;
+      about.warnings = duplicates.warnings();
+      return facts;
     }
   };
   result<file_facts> facts = files ? result<file_facts>(file_facts()) : files.error();

@@ -13,7 +13,7 @@ class backup_uploads {
 
   /// The piece is on the disk when it is answered; none: more has to come. With the last one the file is checked and
   /// becomes a backup, which goes on as `create` does. CONFLICT: what comes before it is not there, with
-  /// details{received}. INVALID_BACKUP. QUOTA_EXCEEDED, for any piece, by the size of the whole.
+  /// details{received}. INVALID_BACKUP. QUOTA_EXCEEDED: each piece reserves the size of the whole.
   backup_reply<std::optional<backup_record>> upload(tenant_id user, upload_piece piece, upload_wish wish,
                                                     int deadline_ms, bool begun_is_enough = false);
   /// Keeps the tenant's uploads out. Null while one is written or validated.
@@ -25,8 +25,6 @@ class backup_uploads {
     async_semaphore busy{1};
     std::string id;  ///< guarded by `busy`
   };
-  /// QUOTA_EXCEEDED if a backup of this size would not fit now.
-  backup_reply<void> check_quota(tenant_id user, std::uint64_t bytes);
   current& upload_of(const tenant_id& user);
   backup_reply<backup_record> take_in(backup_record about, std::string checksum, backup_work& mine, begun_answer begun);
 

@@ -11,8 +11,10 @@
 
 namespace waggle::ops {
 
+using row_visitor = std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>;
+
 /// Shows every live row of shards that are here, in no order that counts. A row is valid as long as its view.
-void each_row(shard_view::views shards, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look);
+void each_row(shard_view::views shards, const row_visitor& look);
 
 /// `order_by`: a key, or {key, direction: asc|desc, start_from}.
 struct ordering {
@@ -28,6 +30,8 @@ struct ordering {
   std::optional<long double> value(std::string_view payload) const;
   bool before(long double a, long double b) const { return descending ? a > b : a < b; }
 };
+/// Like `each_row`, but may skip rows that have no place in the order, and all from the first value on that is not `wanted`.
+void each_leading_row(shard_view::views shards, const ordering& order, const std::function<bool(long double)>& wanted, const row_visitor& look);
 /// As Qdrant tells it: integers as such, instants in microseconds.
 std::string order_text(long double value);
 

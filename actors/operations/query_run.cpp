@@ -294,7 +294,7 @@ query_run::list query_run::in_order(const query_step& step) {
     if (step.what == kind::sample) return a.place < b.place;
     return place_of(a.point.row) < place_of(b.point.row);
   };
-  look_at_rows(step, [&](const auto& owner, const row_fields& row) {
+  const row_visitor offer = [&](const auto& owner, const row_fields& row) {
     if (step.from && place_of(row) < id_place{step.from->str(), step.from->integer()}) return;
     placed p{{{nullptr, row}, 1, std::nullopt}, 0};
     if (step.what == kind::sample) p.place = random();
@@ -316,7 +316,13 @@ query_run::list query_run::in_order(const query_step& step) {
     p.point.owner = owner;
     found.push_back(std::move(p));
     std::push_heap(found.begin(), found.end(), before);
-  });
+  };
+  // A tie with the worst may still win by its id.
+  const auto wanted = [&](long double value) { return found.size() < step.limit || !step.order->before(found.front().place, value); };
+  if (step.what == kind::order && !shard_view::line_of(shards_))
+    each_leading_row(shards_, *step.order, wanted, offer);
+  else
+    look_at_rows(step, offer);
   std::sort(found.begin(), found.end(), before);
   list all;
   for (auto& p : found) all.push_back(std::move(p.point));

@@ -35,6 +35,7 @@ std::string backups_space(const tenant_id& user) { return std::string(backups_sp
 void write_backup(json_writer& w, const backup_record& backup) {
   w.begin_object();
   write_backup_members(w, backup);
+  if (!backup.warnings.empty()) w.member("warnings", backup.warnings);
   w.end_object();
 }
 

@@ -46,6 +46,7 @@ struct backup_record {
   std::uint64_t lsn = 0;    ///< the position of the tenant's account: it grows with what it writes
   std::uint64_t version = 0;         ///< of its record in the log; not in it
   std::vector<std::uint64_t> nodes;  ///< members that keep the file; none where there is one node. Not shown
+  std::vector<std::string> warnings;  ///< of an upload, for its response and its job; not in the record
 };
 
 /// B of the contract.

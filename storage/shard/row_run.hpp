@@ -28,6 +28,7 @@ class match_cache;
 class row_set;
 class sealed_run;
 class sketch_excerpts;
+class value_order_cache;
 struct memory_lists;
 
 class row_run : public row_source {
@@ -92,6 +93,7 @@ class sealed_run final : public row_run {
   const sealed_run* as_sealed() const override { return this; }
   id_order& sorted_by(id_collation by) const;
   match_cache& matches() const;
+  value_order_cache& value_orders() const;
   std::uint32_t text_length(std::size_t row) const override;
   run_bytes bytes() const override;
 

@@ -52,6 +52,20 @@ def test_one_at_a_time_and_none_too_large(make_node):
         assert node.client().post(f"/hub/backups/upload?upload=c&{query}", b"xx").code == "VALIDATION_ERROR", query
 
 
+def test_duplicate_ids_are_reported_at_the_upload(client, ctl, tmp_path):
+    def file_of(**collections):
+        return json.dumps({"collections": [{"name": name, "dimension": 2, "metric": "Cosine", "vectors": [{"id": f"p{n}", "data": [n, 1]} for n in ids]}
+                                           for name, ids in collections.items()]})
+
+    assert "warnings" not in client.ok("POST", "/hub/backups/upload", file_of(one=[2, 1], two=[1, 2]))["backup"]
+    file = tmp_path / "twice.json"
+    file.write_text(file_of(twice=[*range(1200), 7], good=[7]))
+    warning = "Collection 'twice' has the id 'p7' more than once and cannot be restored"
+    made = client.ok("POST", "/hub/backups/upload", file.read_bytes())["backup"]
+    assert made["warnings"] == [warning] and warning in ctl("backup", "upload", str(file))
+    assert restore(client, made)["restore_result"]["collections_restored"] == ["good"]
+
+
 def test_a_large_file_from_the_command_line(client, ctl, tmp_path):
     points = [{"id": f"p{n:02}", "data": [n, 1], "payload": {"text": f"{n:02}" * 450_000}} for n in range(40)]
     file = tmp_path / "large.json"

@@ -119,10 +119,11 @@ def test_a_key_in_the_path_reaches_no_log(start_world):
     assert f"/collections/{key[:8]}".encode() in written and key[8:].encode() not in written
 
 
-def test_two_request_ids_must_agree(world):
+def test_a_request_id_that_a_proxy_appends_does_not_defeat_a_retry(world):
     client, body = world.client("acme", **{"X-Waggle-Request-Id": "a"}), {"name": "docs", "dimension": 2}
-    assert client.post("/collections", body, headers={"x-waggle-request-id": "b"}).code == "VALIDATION_ERROR"
-    assert client.post("/collections", body, headers={"x-waggle-request-id": "a"}).status == 200
+    for appended in ("proxy-1", "proxy-2"):
+        assert client.post("/collections", body, headers={"x-waggle-request-id": appended}).status == 200
+    assert world.client("acme").post("/collections", body).status == 409
 
 
 def test_without_a_token_nobody_has_it(world):

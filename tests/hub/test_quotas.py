@@ -26,13 +26,20 @@ def stats(client):
     return client.ok("GET", "/hub/usage/statistics")["stats"]
 
 
+def test_retry_after_is_configurable(start_world):
+    client = start_world(**{"quotas.defaults.collection_count": "1", "quotas.retry_after_seconds": "1"}).client("acme")
+    client.ok("POST", "/collections", {"name": "first", "dimension": 2})
+    refused = client.post("/collections", {"name": "second", "dimension": 2})
+    assert (refused.code, refused.headers["Retry-After"]) == ("QUOTA_EXCEEDED", "1")
+
+
 def test_the_refusal_says_what_and_how_much(world):
     client = world.client("acme")
     for n in range(3):
         client.ok("POST", "/collections", {"name": f"c{n}", "dimension": 2})
     refused = client.post("/collections", {"name": "one-more", "dimension": 2})
     body = refused.json()
-    assert refused.status == 429 and refused.headers["Retry-After"] == "1"
+    assert refused.status == 429 and refused.headers["Retry-After"] == "60"
     assert body["code"] == body["error_type"] == "QUOTA_EXCEEDED" and body["error"] == body["message"]
     assert body["message"] == "Collection quota exceeded. Please upgrade your plan or delete unused collections."
     assert body["details"] == {"quota_type": "collection_count", "limit": 3, "used": 3, "requested": 1, "remaining": 0}

@@ -38,6 +38,10 @@ class Workload:
         vectors /= numpy.linalg.norm(vectors, axis=1, keepdims=True)
         self.data = DataSet("clusters", vectors[:rows], vectors[rows:])
 
+    def payload(self, n: int) -> dict[str, int]:
+        """Ranks are distinct, and not in the order of writing."""
+        return {"group": n % 100, "rank": n * 2654435761 % 2**32}
+
     def matches(self, groups: int) -> int:
         return self.rows // 100 * groups + min(self.rows % 100, groups)
 
@@ -54,7 +58,7 @@ class Workload:
         self.node.call("POST", "/collections", {"name": "c", "dimension": DIMENSION, "metric": "cosine"})
         for first in range(0, self.rows, PAGE):
             vectors = enumerate(self.data.rows[first : first + PAGE].tolist(), first)
-            points = [{"id": n, "vector": vector, "payload": {"group": n % 100}} for n, vector in vectors]
+            points = [{"id": n, "vector": vector, "payload": self.payload(n)} for n, vector in vectors]
             self.node.call("PUT", f"{NATIVE}/points", {"points": points})
         self.settle()
 
@@ -71,6 +75,15 @@ class Workload:
                 seen += len(page["points"])
                 body["offset"] = page["next_page_offset"]
         assert seen == self.matches(groups or 100)
+
+    def scroll_by_rank(self) -> None:
+        body: dict[str, Any] = {"limit": PAGE, "order_by": {"key": "rank"}}
+        seen = 0
+        with contextlib.closing(self.node.connect()) as connection:
+            while points := self.node.call("POST", f"{QDRANT}/scroll", body, connection=connection)["result"]["points"]:
+                seen += len(points)
+                body["order_by"]["start_from"] = points[-1]["order_value"] + 1
+        assert seen == self.rows
 
     def list_points(self, groups: int | None) -> None:
         path = f"{NATIVE}/vectors?limit={PAGE}&include_vectors=false"
@@ -126,6 +139,7 @@ def measure(rows: int) -> tuple[dict[str, float], float]:
         cpu["filtered count"] = cpu_of(work.count)
         cpu["scroll"] = cpu_of(lambda: work.scroll(None))
         cpu["filtered scroll"] = cpu_of(lambda: work.scroll(50))
+        cpu["scroll with order_by"] = cpu_of(work.scroll_by_rank)
         cpu["native pages"] = cpu_of(lambda: work.list_points(None))
         cpu["filtered native pages"] = cpu_of(lambda: work.list_points(50))
         recall = work.data.recall([work.search(query) for query in work.data.queries])

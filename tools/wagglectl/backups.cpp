@@ -27,6 +27,8 @@ void print_backup(std::ostream& out, json_value b) {
                     {"collections", names_in(b["collections"])}, {"vectors", std::to_string(number_of(b["vector_count"]))},
                     {"size", format_bytes(number_of(b["size_bytes"]))}, {"format", shown(b["format"])}, {"kind", shown(b["kind"])},
                     {"base", shown(b["base_id"])}, {"checksum", shown(b["checksum"])}});
+  if (const auto warnings = b["warnings"]; warnings.is_array())
+    for (const auto one : warnings.as_array()) print_pairs(out, {std::pair<std::string, std::string>("warning", shown(json_value(one)))});
 }
 
 outcome<exit_code> tell_backup(command_context& context, const outcome<json_value>& root) {

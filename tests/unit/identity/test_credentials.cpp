@@ -120,13 +120,14 @@ TEST_CASE("credentials: the scrape token, as Bearer and alone") {
   const std::string token = "scrape-token-0123456789";
   const scrape_token door(token), none("");
   const auto bearer = "Bearer " + token;
-  const auto who = door.owner_of(with({{"authorization", bearer}}));
+  const open_loopback blocks_nobody;
+  const auto who = door.owner_of(with({{"authorization", bearer}}), blocks_nobody);
   REQUIRE(who != nullptr);
   CHECK(check_rights(who->may, 'O', "metrics", true).has_value());
   for (const char* function : {"health", "list_collections", "admin.runtime", "metrics.other", "cluster.tenants"})
     CHECK(check_rights(who->may, 'P', function, true).error().code == ec::function_not_allowed);
   CHECK_FALSE(who->tenant.has_value());
-  CHECK(none.owner_of(with({{"authorization", "Bearer "}})) == nullptr);
+  CHECK(none.owner_of(with({{"authorization", "Bearer "}}), blocks_nobody) == nullptr);
   const auto longer = bearer + "x", scheme = "Basic " + token;
   for (const auto& headers : std::vector<std::vector<http_header_view>>{{},
                                                                         {{"authorization", longer}},
@@ -135,5 +136,5 @@ TEST_CASE("credentials: the scrape token, as Bearer and alone") {
                                                                         {{"x-api-key", token}},
                                                                         {{"authorization", bearer}, {"api-key", key}},
                                                                         {{"authorization", bearer}, {"x-hivehub-service", "true"}}})
-    CHECK(door.owner_of(with(headers)) == nullptr);
+    CHECK(door.owner_of(with(headers), blocks_nobody) == nullptr);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/warm_replicas.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
@@ -38,9 +39,21 @@ boost::asio::awaitable<result<std::string>> move_witness::answer(std::string que
   if (!asked) co_return failure(ec::corrupt_data);
   for (const auto until_us = system_clock().steady_us() + patience_us;;) {
     auto why_not = co_await look(*asked);
+    if (why_not.empty() && asked->what == kind::prepared && awaits_warm_replica(asked->tenant)) {
+      constexpr std::chrono::milliseconds pace{250};  // each round costs a log entry
+      co_await sleep_for(pace);
+      co_return std::string(move_awaits_warm_replica);
+    }
     if (why_not.empty() || system_clock().steady_us() >= until_us) co_return why_not;
     co_await sleep_for(look_again);  // an event for the end of a request would cost every request
   }
+}
+
+bool move_witness::awaits_warm_replica(const tenant_id& tenant) const {
+  const auto move = with_.book.find(tenant);
+  if (!move || !with_.groups.leads(tenant)) return false;
+  const std::uint64_t successor = with_.groups.find(move->to)->status->leader;
+  return successor != with_.self && !with_.warm.may_hand_over(move->from, successor, tenant);
 }
 
 move_witness::objection move_witness::look(move_question asked) {

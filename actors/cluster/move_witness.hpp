@@ -10,6 +10,8 @@
 
 namespace waggle {
 
+class warm_replicas;
+
 std::string write_move_question(const move_question& asked);
 
 class move_witness {
@@ -23,6 +25,7 @@ class move_witness {
     tenant_directory_actor directory;
     std::uint64_t self;
     std::function<bool(const tenant_id&)> has_requests;
+    warm_replicas& warm;
   };
   explicit move_witness(parts with) : with_(std::move(with)) {}
 
@@ -33,6 +36,8 @@ class move_witness {
   using objection = boost::asio::awaitable<std::string>;
   objection look(move_question asked);
   objection look_at_group(const tenant_move& move, group_id id, std::optional<residence::stage> wanted);
+  /// Only the leader of the old group knows.
+  bool awaits_warm_replica(const tenant_id& tenant) const;
   objection let_go(const tenant_move& move);
 
   const parts with_;

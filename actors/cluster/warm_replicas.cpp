@@ -1,5 +1,7 @@
 #include "actors/cluster/warm_replicas.hpp"
 
+#include <algorithm>
+
 #include "actors/data/segment_transfer.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
@@ -12,7 +14,7 @@ namespace {
 constexpr std::uint32_t segment_transfer_since = 12;  // peer_wire::speaks
 constexpr std::chrono::milliseconds warming_interval{500};
 constexpr int fetch_failures_max = 3;  // then the replica builds for itself
-constexpr char poll_call = 'P', file_call = 'F';
+constexpr char poll_call = 'P', file_call = 'F', waive_call = 'W';
 
 void write_shard_key(byte_writer& w, const shard_key& key) {
   for (const auto byte : key.owner.bytes) w.fixed(byte);
@@ -38,23 +40,29 @@ std::shared_ptr<void> hold_flag(bool& flag) {
   return {&flag, [](bool* held) { *held = false; }};
 }
 
-/// On the build pool, in the tenant's turn: a transfer takes the place of a build.
-std::shared_ptr<answers<std::string>> submit_fetch_step(build_pool& pool, const tenant_id& owner,
-                                                        const std::shared_ptr<segment_fetch>& transfer,
-                                                        result<std::string> body) {
-  auto stepped = std::make_shared<answers<std::string>>(1);
-  const auto owed = std::make_shared<owed_answer<std::string>>(stepped, 0, ec::shutting_down);
-  pool.submit(owner, std::stop_token(), [owed, transfer, body = std::move(body)](const std::atomic<bool>& cancel) {
+struct fetch_step_task final : blocking_pool::task {
+  fetch_step_task(std::shared_ptr<segment_fetch> of, result<std::string> received, const std::atomic<bool>& stopping,
+                  std::shared_ptr<answers<std::string>> to)
+      : transfer(std::move(of)),
+        body(std::move(received)),
+        cancel(stopping),
+        owed(std::move(to), 0, ec::shutting_down) {}
+
+  void run() override {
     result<std::string> next;
     try {
       next = transfer->step(body, cancel);
     } catch (const std::exception& thrown) {
       next = failure::internal(thrown.what());
     }
-    owed->give(std::move(next));
-  });
-  return stepped;
-}
+    owed.give(std::move(next));
+  }
+
+  std::shared_ptr<segment_fetch> transfer;
+  result<std::string> body;
+  const std::atomic<bool>& cancel;
+  owed_answer<std::string> owed;
+};
 }  // namespace
 
 warm_replicas::warm_replicas(parts with)
@@ -73,6 +81,12 @@ void warm_replicas::start() {
   tasks_.every(warming_interval / 2, [this] { return fetch_pending(); });
 }
 
+void warm_replicas::stop() {
+  tasks_.cancel();
+  stopping_ = true;
+  thread_.stop();
+}
+
 shard_replica warm_replicas::replica_of(const tenant_context& who, const shard_key& key) const {
   return {with_.node.kv, registry_, tenant_keyspace(who), key, shard_directory(with_.node, key).string()};
 }
@@ -83,6 +97,7 @@ warm_replicas::reply<std::string> warm_replicas::answer(std::uint64_t from, std:
   byte_reader r(request);
   const auto call = r.fixed<char>();
   if (call == poll_call) co_return answer_poll(from, r.raw(r.left()));
+  if (call == waive_call) co_return answer_waiver(r.raw(r.left()));
   const auto key = read_shard_key(r);
   if (call != file_call || !r.ok()) co_return failure(ec::bad_request);
   const auto who = co_await with_.grants.grant(key.owner);
@@ -122,7 +137,7 @@ result<std::string> warm_replicas::answer_poll(std::uint64_t from, std::string_v
   return out;
 }
 
-bool warm_replicas::is_warm(group_id group, std::uint64_t member) const {
+bool warm_replicas::is_warm(group_id group, std::uint64_t member, const tenant_id& only) const {
   constexpr std::int64_t report_age_us_max = 5'000'000;
   if (!with_.node.all_speak(segment_transfer_since)) return true;
   std::uint64_t known_to = 0;
@@ -134,26 +149,57 @@ bool warm_replicas::is_warm(group_id group, std::uint64_t member) const {
       known_to = told->second.cursor;
   }
   const auto unknown = registry_.changed_since(known_to);
-  return std::ranges::none_of(unknown.shards,
-                              [&](const shard_key& key) { return with_.groups.home_of(key.owner).id == group; });
+  return std::ranges::none_of(unknown.shards, [&](const shard_key& key) {
+    return only.is_nil() ? with_.groups.home_of(key.owner).id == group : key.owner == only;
+  });
 }
 
-bool warm_replicas::may_hand_over(group_id group, std::uint64_t member) {
-  constexpr std::int64_t abandoned_after_us = 15'000'000;  // the controller repeats a handover at least every 6 s
-  const bool warm = is_warm(group, member);
+bool warm_replicas::may_hand_over(group_id group, std::uint64_t member, const tenant_id& only) {
+  static constexpr std::int64_t abandoned_after_us = 15'000'000;  // the controller asks at least every 6 s
+  const bool warm = is_warm(group, member, only);
   const auto now = steady_us();
+  const auto what = std::make_pair(group, only);
   const std::lock_guard guard(lock_);
+  std::erase_if(refused_, [now](const auto& one) { return now - one.second.last_us > abandoned_after_us; });
   if (warm) {
-    refused_.erase(group);
+    refused_.erase(what);
     return true;
   }
-  auto& refused = refused_[group];
-  if (refused.last_us == 0 || now - refused.last_us > abandoned_after_us) refused.first_us = now;
+  const bool is_first = refused_.try_emplace(what, refused_handover{now, now}).second;
+  auto& refused = refused_.at(what);
   refused.last_us = now;
-  if (now - refused.first_us < with_.handover_wait_us) return false;
-  log_event(log_level::warn, "cluster", "leadership goes to a cold replica: cluster.handover_wait_seconds has passed",
-            {{"group", group.value}, {"member", member}});
-  return true;
+  const bool waived = only.is_nil() && now < waived_until_us_[std::make_pair(group, member)];
+  const bool waits = !waived && now - refused.first_us < with_.handover_wait_us;
+  const std::string tenant = only.is_nil() ? std::string("all") : to_string(only);
+  if (is_first || !waits)
+    log_event(waits ? log_level::info : log_level::warn, "cluster",
+              waits ? "a handover waits for a warm replica" : "a handover goes to a cold replica",
+              {{"group", group.value}, {"member", member}, {"tenant", tenant}});
+  return !waits;
+}
+
+boost::asio::awaitable<void> warm_replicas::waive_wait(group_id group, std::uint64_t member) {
+  constexpr int timeout_ms = 500;
+  const std::uint64_t leader = with_.groups.find(group)->status->leader;
+  if (leader == 0 || !with_.node.all_speak(segment_transfer_since)) co_return;
+  std::string request(1, waive_call);
+  byte_writer w(request);
+  w.fixed(group.value);
+  w.varint(member);
+  auto asking =
+      leader == with_.rpc.self() ? answer(leader, request) : with_.rpc.call(leader, "segments", request, timeout_ms);
+  co_await std::move(asking);
+}
+
+result<std::string> warm_replicas::answer_waiver(std::string_view request) {
+  constexpr std::int64_t valid_us = 5'000'000;
+  byte_reader r(request);
+  const group_id group(r.fixed<std::uint32_t>());
+  const std::uint64_t member = r.varint();
+  if (!r.done() || !with_.groups.find(group)) return failure(ec::bad_request);
+  const std::lock_guard guard(lock_);
+  waived_until_us_[std::make_pair(group, member)] = steady_us() + valid_us;
+  return std::string();
 }
 
 boost::asio::awaitable<void> warm_replicas::await_warm(group_id group, std::uint64_t member, wait_time limit) {
@@ -175,11 +221,12 @@ task_group::task warm_replicas::watch() {
       const auto done = co_await std::move(scanning);
       scanned = done.has_value();
     }
+    const bool transfers = with_.node.all_speak(segment_transfer_since);
     for (const auto& shard : registry_.loaded())
-      if (with_.groups.leads(shard->key.owner)) registry_.set_follows(shard->key, false);
+      if (!transfers || with_.groups.leads(shard->key.owner)) registry_.set_follows(shard->key, false);
     std::erase_if(load_again_us_, [now = steady_us()](const auto& one) { return one.second <= now; });
     cold_shards_.set(static_cast<double>(pending_.size()));
-    if (with_.node.all_speak(segment_transfer_since)) start_polls();
+    if (transfers) start_polls();
   }
 }
 
@@ -254,7 +301,7 @@ std::set<tenant_id> warm_replicas::take_poll_reply(feed& of, std::string_view bo
     if (const auto view = cell ? cell->view() : nullptr) {
       loaded.insert(key.owner);
       if (auto* choice = view->choice()) choice->adopt(ef);
-    } else {
+    } else if (const auto due = pending_.find(key); due == pending_.end() || !due->second.lacks_disk) {
       wanted[shard_key{key.owner, key.collection, shard_id{}}] += bytes;
     }
   }
@@ -269,7 +316,7 @@ std::set<tenant_id> warm_replicas::take_poll_reply(feed& of, std::string_view bo
 bool warm_replicas::awaits_files(const shard_key& collection) const {
   for (auto it = pending_.lower_bound(collection); it != pending_.end(); ++it) {
     if (it->first.owner != collection.owner || it->first.collection != collection.collection) break;
-    if (it->second.failures < fetch_failures_max) return true;
+    if (it->second.failures < fetch_failures_max || it->second.lacks_disk) return true;
   }
   return false;
 }
@@ -307,7 +354,8 @@ boost::asio::awaitable<ec> warm_replicas::open(tenant_context who, std::string n
 }
 
 task_group::task warm_replicas::fetch_pending() {
-  constexpr std::int64_t retry_us = 500'000, give_up_us = 300'000'000;
+  constexpr std::int64_t retry_us = 500'000, backoff_us = 5'000'000, backoff_us_max = 300'000'000;
+  constexpr int postponed_max = 60;  // in a row; then they count as failures
   // Only this task erases from `pending_`, so the iterator survives the waits.
   for (auto it = pending_.begin(); it != pending_.end() && !tasks_.cancelled();) {
     const auto current = it++;
@@ -315,14 +363,17 @@ task_group::task warm_replicas::fetch_pending() {
     auto& state = current->second;
     if (state.due_us > steady_us()) continue;
     const auto changes = state.changes;
-    const auto done = co_await fetch(key);
+    auto fetching = fetch(key, std::chrono::milliseconds(100) * std::min(state.postponed, 10));
+    const auto done = co_await std::move(fetching);
     if (done) {
-      state.failures = 0;
+      state = pending_fetch{state.changes};
       if (state.changes == changes) pending_.erase(current);
       continue;
     }
     const auto why = done.error();
-    if (why.code != ec::not_ready && why.code != ec::shutting_down) {
+    const bool too_early = why.code == ec::not_ready && ++state.postponed <= postponed_max;
+    if (!too_early && why.code != ec::conflict && why.code != ec::shutting_down) {
+      state.lacks_disk = why.code == ec::storage_full;
       ++state.failures;
       failures_.add();
       log_event(log_level::warn, "cluster",
@@ -333,20 +384,32 @@ task_group::task warm_replicas::fetch_pending() {
     }
     const bool gives_up = state.failures >= fetch_failures_max;
     if (gives_up) registry_.set_follows(key, false);
-    state.due_us = steady_us() + (gives_up ? give_up_us : retry_us);
+    const std::int64_t doubled_us = backoff_us << std::clamp(state.failures - fetch_failures_max, 0, 6);
+    state.due_us = steady_us() + (gives_up ? std::min(doubled_us, backoff_us_max) : retry_us);
   }
 }
 
-warm_replicas::reply<void> warm_replicas::fetch(shard_key key) {
+warm_replicas::reply<std::string> warm_replicas::step(std::shared_ptr<segment_fetch> transfer,
+                                                      result<std::string> body) {
+  const auto stepped = std::make_shared<answers<std::string>>(1);
+  const auto queued =
+      thread_.submit(std::make_unique<fetch_step_task>(std::move(transfer), std::move(body), stopping_, stepped));
+  if (!queued) co_return queued.error();
+  co_await completion::wait(stepped, completion::no_deadline);
+  co_return stepped->take_one(ec::shutting_down);
+}
+
+warm_replicas::reply<void> warm_replicas::fetch(shard_key key, wait_time lag) {
   const auto status = with_.groups.home_of(key.owner).status;
   const std::uint64_t leader = status->leader;
   if (status->elsewhere) registry_.forget(key);
   if (status->elsewhere || leader == with_.rpc.self()) co_return result<void>();
   const auto who = co_await with_.grants.grant(key.owner);
   if (!who && who.error().code == ec::tenant_not_found) co_return result<void>();
-  if (!who || !status->ready || leader == 0 || !with_.rpc.reaches(leader)) co_return failure(ec::not_ready);
+  if (!who || !status->ready || leader == 0) co_return failure(ec::conflict);
+  if (!with_.rpc.reaches(leader)) co_return failure(ec::not_ready);
   registry_.set_follows(key, true);
-  const auto transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory);
+  auto transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory);
   std::string head(1, file_call), request;
   byte_writer w(head);
   write_shard_key(w, key);
@@ -354,16 +417,25 @@ warm_replicas::reply<void> warm_replicas::fetch(shard_key key) {
     const auto began_us = steady_us();
     auto call = with_.rpc.call(leader, "segments", head + request);
     auto body = co_await std::move(call);
-    // A leader that does not answer is replaced, which is no reason to build.
-    if (!body && body.error().code == ec::not_ready && !request.empty())
+    // A leader that has died is replaced, which is no reason to build.
+    if (status->leader != leader || status->elsewhere || tasks_.cancelled())
+      body = failure(ec::conflict);
+    else if (!body && body.error().code == ec::io_error)
+      body = failure(ec::not_ready, "The leader does not answer");
+    else if (!body && body.error().code == ec::not_ready && !request.empty())
       body = failure(ec::io_error, "The leader cannot read its file");
-    else if (!body || status->leader != leader || status->elsewhere || tasks_.cancelled())
-      body = failure(ec::not_ready);
     const std::uint64_t bytes = body ? body->size() : 0;
     received_bytes_.add(bytes);
-    const auto stepped = submit_fetch_step(with_.node.builds, key.owner, transfer, std::move(body));
-    co_await completion::wait(stepped, completion::no_deadline);
-    auto next = stepped->take_one(ec::shutting_down);
+    const std::string offer = body && request.empty() ? *body : std::string();
+    auto stepping = step(transfer, std::move(body));
+    auto next = co_await std::move(stepping);
+    // Under steady writes a follower is behind every new offer, so it has to catch up with this one.
+    if (!next && next.error().code == ec::not_ready && !offer.empty() && lag.count() > 0) {
+      co_await tasks_.sleep(lag);
+      transfer = std::make_shared<segment_fetch>(replica_of(*who, key), *with_.node.memory);
+      auto again = step(transfer, offer);
+      next = co_await std::move(again);
+    }
     if (!next) co_return next.error();
     request = std::move(*next);
     const wait_time pause(began_us + static_cast<std::int64_t>(bytes * 1'000'000 / with_.bytes_per_second) -

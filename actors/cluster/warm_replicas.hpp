@@ -10,11 +10,13 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/peer_rpc.hpp"
 #include "actors/protocol/services.hpp"
+#include "actors/runtime/blocking_pool.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "metrics/metrics.hpp"
 
 namespace waggle {
 
+class segment_fetch;
 struct shard_replica;
 
 class warm_replicas {
@@ -34,16 +36,20 @@ class warm_replicas {
   explicit warm_replicas(parts with);
 
   void start();
-  void stop() { tasks_.cancel(); }
+  /// Blocks until a transfer's running step has ended.
+  void stop();
   /// A snapshot transfer has replaced a group's state and deleted its files.
   void rescan() { ++rescans_; }
   /// The peer call `segments`.
   reply<std::string> answer(std::uint64_t from, std::string request);
 
   /// Of a group that this node leads: `member` has its files and has loaded what its memory allows.
-  bool is_warm(group_id group, std::uint64_t member) const;
-  /// The same, or handovers of the group have been refused for the configured time.
-  bool may_hand_over(group_id group, std::uint64_t member);
+  /// `only`, unless nil, is the tenant that moves. One without a large shard is warm everywhere.
+  bool is_warm(group_id group, std::uint64_t member, const tenant_id& only = tenant_id()) const;
+  /// The same, or this handover has been refused for the configured time, or its wait is waived.
+  bool may_hand_over(group_id group, std::uint64_t member, const tenant_id& only = tenant_id());
+  /// On any node: lets the group's leader hand over to a cold `member` during the next seconds. The call may be lost.
+  boost::asio::awaitable<void> waive_wait(group_id group, std::uint64_t member);
   /// Returns when `member` is warm, or after `limit` or the configured time.
   boost::asio::awaitable<void> await_warm(group_id group, std::uint64_t member, wait_time limit);
 
@@ -58,7 +64,8 @@ class warm_replicas {
   struct pending_fetch {
     std::uint64_t changes = 0;
     std::int64_t due_us = 0;
-    int failures = 0;
+    int failures = 0, postponed = 0;
+    bool lacks_disk = false;  ///< then it is not loaded unasked, because its own files would fill the disk
   };
   /// A follower's last poll.
   struct report {
@@ -75,11 +82,14 @@ class warm_replicas {
   task_group::task poll(std::uint64_t leader);
   std::string poll_request(const feed& of) const;
   result<std::string> answer_poll(std::uint64_t from, std::string_view request);
+  result<std::string> answer_waiver(std::string_view request);
   /// Returns the tenants that are loaded both here and on the leader.
   std::set<tenant_id> take_poll_reply(feed& of, std::string_view body);
   bool awaits_files(const shard_key& collection) const;
   task_group::task fetch_pending();
-  reply<void> fetch(shard_key key);
+  /// Fails like `segment_fetch::step`. A store that is behind the leader's offer gets `lag` to catch up.
+  reply<void> fetch(shard_key key, wait_time lag);
+  reply<std::string> step(std::shared_ptr<segment_fetch> transfer, result<std::string> body);
   task_group::task load(std::map<shard_key, std::uint64_t> collections);
   boost::asio::awaitable<ec> open(tenant_context who, std::string name);
   shard_replica replica_of(const tenant_context& who, const shard_key& key) const;
@@ -91,6 +101,9 @@ class warm_replicas {
   gauge_cell& cold_shards_;
   task_group tasks_{with_.node.rt, "warm_replicas"};
   std::atomic<std::uint64_t> rescans_{0};
+  std::atomic<bool> stopping_{false};
+  /// On the build pool, each chunk could wait for a whole build.
+  blocking_pool thread_{"segments", 1, 1, blocking_pool::rank::bulk};
 
   // Only the tasks use these.
   std::map<std::uint64_t, feed> feeds_;
@@ -101,7 +114,8 @@ class warm_replicas {
 
   mutable std::mutex lock_;
   std::map<std::uint64_t, report> reports_;
-  std::map<group_id, refused_handover> refused_;
+  std::map<std::pair<group_id, tenant_id>, refused_handover> refused_;
+  std::map<std::pair<group_id, std::uint64_t>, std::int64_t> waived_until_us_;
   async_event reported_;
 };
 

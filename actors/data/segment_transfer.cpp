@@ -129,6 +129,7 @@ result<std::string> segment_fetch::step(const result<std::string>& reply, const 
   incoming_.reset();
   std::error_code ignored;
   for (const auto& file : std::exchange(received_, {})) std::filesystem::remove(path_of(file.first), ignored);
+  if (next.error().code == ec::not_found) return failure(ec::not_ready);  // a load deletes what no manifest names
   return next;
 }
 
@@ -165,10 +166,11 @@ std::shared_ptr<const view_cell> segment_fetch::cell() const {
 result<stored_shard> segment_fetch::local_state(const kv_snapshot* at) const {
   const auto record = shard_.record(at);
   const auto loaded = cell();
-  if (!record || record->restoring() || (loaded && loaded->indexing)) return failure(ec::not_ready);
+  if (!record) return failure(ec::not_ready);
+  if (record->restoring() || (loaded && loaded->indexing)) return failure(ec::conflict);
   auto stored = read_stored_shard(shard_.kv, shard_.keys, shard_.key, at);
   // A file lacks the rows that the leader had deleted. A store that is behind would miss them.
-  if (stored && stored->counters.last_seq < as_of_) return failure(ec::not_ready);
+  if (stored && stored->counters.last_seq < as_of_) return failure(ec::not_ready, "The replica lags");
   return stored;
 }
 
@@ -225,7 +227,7 @@ result<void> segment_fetch::reserve(const collection_record& record) {
   if (memory_.has_spare(heap))
     charge_.resize(heap);
   else if (heap > memory_.limit() / 8 || !charge_.try_resize(heap))
-    return failure(ec::not_ready);
+    return failure(ec::queue_full, "tenancy.memory_budget_mb has no room for the leader's files");
   if (auto made = make_shard_directory(shard_.kv, shard_.key, shard_.directory); !made) return made;
   std::error_code failed;
   for (const auto& own : before_)
@@ -234,7 +236,8 @@ result<void> segment_fetch::reserve(const collection_record& record) {
   std::uint64_t offered = 0;
   for (const auto& file : offer_) offered += file.size;
   const auto disk = std::filesystem::space(shard_.directory, failed);
-  if (!failed && disk.available < bytes + (offered < held ? 0 : disk.capacity / 20)) return failure(ec::not_ready);
+  if (!failed && disk.available < bytes + (offered < held ? 0 : disk.capacity / 20))
+    return failure(ec::storage_full, "The disk has no room for the leader's files");
   return {};
 }
 
@@ -244,7 +247,9 @@ result<void> segment_fetch::take_chunk(std::string_view chunk, const std::atomic
   const auto& wanted = offer_[next_];
   const auto path = path_of(wanted.local.file);
   if (!incoming_) incoming_ = std::make_unique<durable_file>(path);
+  const auto expected = incoming_->size() + chunk.size();
   incoming_->append(chunk);
+  if (incoming_->size() != expected) return incoming_->flush();  // reports the write that failed
   if (incoming_->size() < wanted.size) return {};
   auto& verified = received_[wanted.local.file];
   if (auto written = incoming_->commit(); !written) return written;

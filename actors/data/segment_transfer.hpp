@@ -34,8 +34,11 @@ class segment_fetch {
   segment_fetch(shard_replica shard, memory_budget& memory) : shard_(std::move(shard)), memory_(memory) {}
 
   /// Takes the leader's reply and returns the next request, or "" when the replica is up to date. The first request is
-  /// "". A failure ends the fetch. NOT_READY: it is too early; begin a new one later. CORRUPT_DATA: the leader's file
-  /// is damaged or differs from this store.
+  /// "". A failure ends the fetch:
+  ///   CONFLICT                  a build or a restore is running here; begin a new one afterwards
+  ///   NOT_READY                 this store is behind, or files have changed meanwhile
+  ///   QUEUE_FULL, STORAGE_FULL  there is no room in memory, or on disk
+  ///   CORRUPT_DATA              the leader's file is damaged or differs from this store
   result<std::string> step(const result<std::string>& reply, const std::atomic<bool>& cancel);
 
  private:

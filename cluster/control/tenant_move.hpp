@@ -39,6 +39,9 @@ struct tenant_move {
   std::uint64_t of_steps() const { return 2 * number; }
 };
 
+/// The objection to `prepared` that delays a move instead of aborting it. The node that raises it limits the time.
+inline constexpr char move_awaits_warm_replica[] = "waits for a warm successor";
+
 struct move_question {
   enum class kind : std::uint8_t {
     prepared,  ///< the node has both groups, and the new one expects the tenant; or it has nothing of either

@@ -76,6 +76,10 @@ def test_the_leaders_graph_reaches_every_replica(make_cluster):
     carried_graphs.fill(client)
     made = client.ok("POST", "/hub/backups", {"name": "daily", "format": "native"})["backup"]
     assert writers(cluster)
+    # With a file in the place of its segment directory the leader builds nothing that the others could fetch.
+    segments = leader.data_dir / "00000000-0000-0000-0000-000000000000"
+    segments.rename(leader.directory / "old_segments")
+    segments.touch()
     assert client.ok("POST", "/hub/backups/restore", {"backup_id": made["id"], "overwrite": True})["success"]
     leader.kill9()
     successor = cluster.leader()

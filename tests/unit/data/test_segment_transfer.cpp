@@ -138,6 +138,28 @@ TEST_CASE("a file that is damaged or differs from the follower's store is refuse
   CHECK(both.follower.files() == 0);
 }
 
+TEST_CASE("a transfer that cannot write its file fails instead of asking for the chunk again") {
+  replica_pair both;
+  REQUIRE(both.leader.build());
+  const std::string name = "0000000000000001-0000000000000008-1" + std::string(fetched_ending);
+  std::filesystem::create_directories(both.follower.config.directory + "/" + name + ".tmp");
+  int chunks = 0;
+  const auto outcome = both.transfer([&chunks](std::string&) {
+    ++chunks;
+    REQUIRE(chunks == 1);
+  });
+  CHECK(outcome == ec::io_error);
+}
+
+TEST_CASE("a transfer without memory fails instead of being postponed") {
+  replica_pair both;
+  REQUIRE(both.leader.build());
+  memory_budget tiny(8);
+  const auto offer = serve_segments(both.leader.shard(), "", 0);
+  const auto refused = segment_fetch(both.follower.shard(), tiny).step(offer, never_cancelled);
+  CHECK(refused.error().code == ec::queue_full);
+}
+
 TEST_CASE("a fetched file does not revive a point whose tombstone the follower has dropped") {
   replica_pair both;
   REQUIRE(both.leader.build());

@@ -68,6 +68,23 @@ TEST_CASE_FIXTURE(three_nodes, "controller: a group that waits for a learner is 
   }
 }
 
+TEST_CASE_FIXTURE(three_nodes, "controller: a move that waits for a warm replica neither aborts nor holds requests") {
+  now.move = tenant_move{.from = group_id(1), .to = group_id(2)};
+  for (const std::uint32_t group : {1, 2}) now.groups[group].placement = placement_book::entry{{.nodes = {1, 2, 3}}, 7};
+  move_protocol protocol;
+  const auto reach_question = [&] {
+    REQUIRE(std::holds_alternative<effect::log_residence>(protocol.step("", now).at(0)));
+    REQUIRE(std::holds_alternative<move_question>(protocol.step("", now).at(0)));
+  };
+  for (int i = 0; i < 20; ++i) {
+    reach_question();
+    CHECK(protocol.step(std::string("Node 1 ") + move_awaits_warm_replica, now).empty());
+  }
+  reach_question();
+  const auto next = protocol.step("", now);
+  CHECK(std::get<effect::write_records>(next.at(0)).move->now == tenant_move::phase::crossing);
+}
+
 TEST_CASE_FIXTURE(three_nodes, "controller: placement is repaired, but not while a tenant's move holds replicas") {
   now.groups[1].placement = placement_book::entry{{.nodes = {1, 2}}, 7};
   now.move = tenant_move{.from = group_id(1), .to = group_id(2)};

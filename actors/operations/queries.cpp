@@ -64,6 +64,8 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
   constexpr std::size_t example_floats_max = 16u << 20;  // of one request; each example has its own copy
   if (all.size() * in.config().dimension > example_floats_max)
     co_return failure::validation("searches", "name too many examples");
+  if (named.contains(""))
+    if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole;
   for (auto& [from, examples] : named) {
     auto reader = in.reader;
     if (!from.empty()) {
@@ -185,6 +187,15 @@ reply<open_collection> open(context& c, std::string name, bool views) {
   co_return opened;
 }
 
+reply<void> wait_for_rewrite(context& c, const open_collection& in) {
+  if (!in.reader->record().restoring()) co_return result<void>();
+  const auto stored = co_await c.db.open(c.scope, in.name, false);
+  if (!stored) co_return stored.error();
+  const auto reloaded = co_await c.db.open(c.scope, in.name, true);
+  if (!reloaded) co_return reloaded.error();
+  co_return result<void>();
+}
+
 reply<std::vector<std::string>> query(context& c, const open_collection& in, std::span<query_request> queries,
                                       const encoder<scored_points, selection>& encode) {
   auto resolved = co_await resolve(c, in, queries);
@@ -237,6 +248,7 @@ reply<std::string> query_groups(context& c, const open_collection& in, query_req
 
 reply<std::string> scroll(context& c, const open_collection& in, page& p, const encoder<scored_points>& encode) {
   if (p.offset && canonical_uuid(p.offset->str())) {
+    if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole.error();
     auto finding = c.db.read_disk(c.scope, [&] { return ids_to_read(*in.reader, {p.offset->str()}); });
     const auto stored = co_await std::move(finding);
     if (!stored) co_return stored.error();

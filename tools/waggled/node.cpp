@@ -266,7 +266,7 @@ result<void> node::start_actors() {
   options.on_task_failure = [&failures](const std::string& service) { failures.counter({service}).add(); };
   runtime_ = std::make_unique<runtime>(options);
   // One build at a time on small machines: it is one core's work, and searches come first.
-  builds_ = std::make_unique<build_pool>(std::max<std::size_t>(1, config_.server.threads / 2));
+  builds_ = std::make_unique<build_pool>(std::max<std::size_t>(1, config_.server.threads / 2), memory_);
   services_.reset(new node_services{{*kv_, clock_, config_.data_dir, accounts_, config_.durability.group_commit_us,
                                      config_.backpressure.queue_hard_limit, config_.backpressure.retry_after_seconds},
                                     *runtime_, *builds_, index_});

@@ -125,7 +125,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
     name = scope.bare_name(name);
     scope.names_collection(name);
   }
-  open_collection message{scope.who(), name, views};
+  open_collection message{scope.who(), name, views, scope.deadline_us()};
   using opened = std::shared_ptr<const collection_reader>;
   std::optional<result<opened>> reader;
   if (const auto to = known_tenants().find(scope.who().tenant()); to != known_tenants().end())
@@ -140,7 +140,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
 }
 
 database::reply<std::shared_ptr<const collection_reader>> database::open_as_is(call_context& scope, std::string name, bool views) {
-  open_collection message{scope.who(), std::move(name), views};
+  open_collection message{scope.who(), std::move(name), views, scope.deadline_us()};
   return ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
 }
 
@@ -263,6 +263,7 @@ database::reply<write_outcome> database::submit(call_context& scope, std::string
 
 database::reply<write_outcome> database::send_write(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   if (is_bulk(*command)) co_await wait_for_builds(scope, name);
+  command->deadline_us = scope.deadline_us();
   write_collection message{scope.who(), std::move(name), std::move(command)};
   co_return co_await ask_tenant<write_outcome>(scope, std::move(message));
 }

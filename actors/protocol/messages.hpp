@@ -31,6 +31,7 @@ struct write_command {
   bool by_filter = false;
   quota_limits limits;  ///< the tenant's
   bool large = false;   ///< its log entry is encoded off the workers
+  std::int64_t deadline_us = 0;  ///< steady clock, 0 = none: a wait for memory ends before it
 };
 
 // → tenant_directory
@@ -81,6 +82,7 @@ struct open_collection {
   tenant_context who;
   std::string name;
   bool views = true;  ///< false: catalog and points only, the shards stay asleep
+  std::int64_t deadline_us = 0;  ///< as in write_command
 };
 struct write_collection {
   tenant_context who;
@@ -111,6 +113,7 @@ struct look_at_idleness {};
 struct open_reader {
   tenant_context who;
   bool views = true;
+  std::int64_t deadline_us = 0;
 };
 struct write_points {
   tenant_context who;

@@ -149,6 +149,7 @@ bool has_old_versions(const sharded_write& split, const spread_state& state) {
   const auto is_old = [first](seq_no version) { return version.value != 0 && version.value < first; };
   for (const auto& one : split.parts)
     for (const auto& op : one.ops) {
+      if (const auto* staged = std::get_if<filter_write_op>(&op); staged && std::ranges::any_of(staged->only_versions, is_old)) return true;
       const auto* deletes = std::get_if<delete_points_op>(&op);
       const auto* patches = std::get_if<patch_payloads_op>(&op);
       if ((deletes && std::ranges::any_of(deletes->only_versions, is_old)) || (patches && std::ranges::any_of(patches->only_versions, is_old))) return true;
@@ -259,6 +260,10 @@ spread_writer::reply<void> spread_writer::skip_applied(call_context& scope, cons
     touched.insert(shard_of(id, count).value);
     return false;
   });
+  // The commit of a staged write by filter goes to every shard, and names no points that could be left out.
+  const auto* staged = split.parts.empty() ? nullptr : std::get_if<filter_write_op>(&split.parts.front().ops.front());
+  const bool commits = staged && staged->what == filter_write_op::action::commit;
+  for (std::uint32_t s = 0; commits && s < count; ++s) touched.insert(s);
   if (touched.empty()) co_return result<void>();
   std::vector<shard_call> calls;
   for (const auto s : touched) {
@@ -279,7 +284,11 @@ spread_writer::reply<void> spread_writer::skip_applied(call_context& scope, cons
     done.insert(s);
     applied.push_back(std::move(before->outcome));
   }
-  if (!done.empty()) remove_items(split, [&](const std::string& id) { return done.contains(shard_of(id, count).value); });
+  if (done.empty()) co_return result<void>();
+  if (commits && done.size() < count)
+    co_return failure(ec::conflict, "A part of this request was applied before the collection was resharded; use a new request id to apply it to all matching points");
+  if (commits) split.parts.clear();
+  remove_items(split, [&](const std::string& id) { return done.contains(shard_of(id, count).value); });
   co_return result<void>();
 }
 

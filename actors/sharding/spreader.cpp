@@ -198,6 +198,13 @@ spreader::reply<void> spreader::cut_over(copying& work) {
 }
 
 spreader::reply<void> spreader::cut_over_shards(copying& work) {
+  // A staged write by filter holds other writes inside the gate, and needs the gate open to finish.
+  const collection_id no_attempt;
+  const auto unlocked = co_await fence(work.record, spread_step::kind::fence, no_attempt);
+  if (!unlocked) {
+    co_await sleep_for(std::chrono::seconds(1));
+    co_return unlocked;
+  }
   // Writes that the last try held get their turn meanwhile.
   if (const auto copied = co_await copy_changes(work, page_changes, pool_kind::blocking); !copied) co_return copied.error();
   auto& gate = writer_.gate();
@@ -205,6 +212,8 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
   auto draining = gate.released.wait([&] { return gate.is_drained(work.record); }, std::chrono::milliseconds(hold_ms));
   const bool drained = co_await std::move(draining);
   if (!drained) co_return failure(ec::conflict, "A write is still running");
+  // One may have begun just before the gate closed. A refused fence would cost the whole copy.
+  if (const auto idle = co_await fence(work.record, spread_step::kind::fence, no_attempt); !idle) co_return idle;
   if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes are left");
   // The gate does not stop expiry, another leader, or a write that timed out.

@@ -85,6 +85,8 @@ control_effects move_protocol::step(const std::string& error, const cluster_view
     case record: return ok ? start_phase(now) : retry;
     case expect: return ok ? ask_all(all_prepared, kind::prepared) : retry;
     case all_prepared:
+      // From the record again, which shows whether the move was cancelled or a node has gone.
+      if (error.ends_with(move_awaits_warm_replica)) return retry;
       // No request waits yet, so a node may take its time to apply what it has copied.
       if (!ok && ++prepare_rounds_ < prepare_rounds_max) return ask_all(all_prepared, kind::prepared);
       move_.why_not = error;

@@ -1,5 +1,5 @@
 #pragma once
-// The handlers of this folder, for routes.cpp. On the connection's thread.
+// The handlers of this folder, for routes.cpp. On the handler's executor.
 #include "net/admin/services.hpp"
 
 namespace waggle::rest {

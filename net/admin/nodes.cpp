@@ -68,7 +68,12 @@ answer remove_node(cluster_context& c) {
     co_return failure(ec::conflict, "Nobody else has all data of some shard that this node has; force=true removes it all the same");
   if (*id == c.members->lines().self()) co_return failure(ec::conflict, "This node leads; let another one lead first");
   // Its groups let it go while everybody still listens to it.
-  static_cast<void>(co_await c.members->drain(*id, true));
+  const auto idle = co_await c.members->drain(*id, true);
+  if (idle && !*idle) {  // a drain would wait for warm successors longer than this request may take
+    constexpr int yield_ms_max = 2000;
+    auto yielding = c.members->lines().call(*id, "yield", std::string(), yield_ms_max);
+    co_await std::move(yielding);
+  }
   if (const auto out = co_await c.places->take_out(*id); !out && !force) co_return out.error();
   if (const auto removed = co_await c.members->remove(*id); !removed) co_return removed.error();
   std::string out;
@@ -188,10 +193,13 @@ answer shard_distribution(cluster_context& c) {
 }
 
 namespace {
-boost::asio::awaitable<result<void>> wait_for_leader(const group_status& status, std::uint64_t id) {
-  auto waiting = status.role_changed.wait([&status, id] { return status.leader == id; }, wait_time(handover_us_max));
+/// A failover waits only so long for a warm successor, because its client waits too.
+wait_time failover_warming_limit(const cluster_context& c) { return std::chrono::milliseconds(std::clamp(c.scope.deadline_ms() / 8, 1, 2000)); }
+
+boost::asio::awaitable<result<void>> wait_for_leader(const group_status& status, std::uint64_t id, std::int64_t limit_us = handover_us_max) {
+  auto waiting = status.role_changed.wait([&status, id] { return status.leader == id; }, wait_time(limit_us));
   const bool leads = co_await std::move(waiting);
-  if (!leads) co_return failure(ec::not_ready, "The node has not taken over; it may still be catching up or fetching segment files");
+  if (!leads) co_return failure(ec::not_ready, "The node did not take over; the leader is who it was");
   co_return result<void>();
 }
 
@@ -213,7 +221,15 @@ answer lead_tenant(cluster_context& c, std::string text, std::uint64_t id) {
   if (!to || !to->votes) co_return failure(ec::conflict, "The node has no replica of the tenant's shard; move the tenant there");
   if (const auto asked = co_await c.places->move(home.id, id, 0); !asked) co_return asked.error();
   const std::uint64_t committed = home.status->committed;
-  if (const auto leads = co_await wait_for_leader(*home.status, id); !leads) co_return leads.error();
+  constexpr int waivers_max = 5;  // one may be lost, or reach a leader that is replaced
+  const std::int64_t warming_us = failover_warming_limit(c).count();
+  auto leads = co_await wait_for_leader(*home.status, id, warming_us);
+  for (int sent = 0; !leads && sent < waivers_max; ++sent) {
+    auto waiving = c.members->warm().waive_wait(home.id, id);
+    co_await std::move(waiving);
+    leads = co_await wait_for_leader(*home.status, id, handover_us_max / waivers_max);
+  }
+  if (!leads) co_return leads.error();
   co_return promoted(id, committed, 0);
 }
 }  // namespace
@@ -236,9 +252,10 @@ answer cluster_failover(cluster_context& c) {
   const auto committed = status.committed.load();
   if (const auto free = co_await c.places->forget_leader_of_control(); !free) co_return free.error();
   if (!to->leads) {
-    auto warming = members.warm().await_warm(group_id{}, *id, wait_time(handover_us_max));
+    auto warming = members.warm().await_warm(group_id{}, *id, failover_warming_limit(c));
     co_await std::move(warming);
-    if (const auto asked = co_await members.hand_over(*id, members.groups().control()); !asked) co_return asked.error();
+    // A drain may have handed over meanwhile.
+    if (const auto asked = co_await members.hand_over(*id, members.groups().control()); !asked && status.leader != *id) co_return asked.error();
     if (const auto leads = co_await wait_for_leader(status, *id); !leads) co_return leads.error();
   }
   co_return promoted(*id, committed, to->lag);

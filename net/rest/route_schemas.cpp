@@ -60,7 +60,7 @@ constexpr named_schema named[] = {
     {"AuditEntry", "{at: string, actor: {kind: string, id: string, key_prefix: string}, action: string, event: string, function: string, status: integer, result: string, correlation_id: string}"},
     {"Backup", "{id: string, user_id: string, name: string, description: string | null, created_at: string, collections: [string], vector_count: integer, size_bytes: integer, size: integer,"
      " format_version: integer, checksum: string | null, compressed: boolean, status: \"active\" | \"creating\" | \"failed\" | \"corrupt\", format: \"json\" | \"native\", kind: \"full\" | \"incremental\", lsn: integer,"
-     " base_id?: string, from_lsn?: integer, remote?: \"pending\" | \"stored\"}"},
+     " base_id?: string, from_lsn?: integer, warnings?: [string], remote?: \"pending\" | \"stored\"}"},
     {"BackupSchedule", "{user_id: string, every_hours: integer | null, daily_at: string | null, format: \"json\" | \"native\", mode: \"full\" | \"incremental\", full_every: integer, keep: integer,"
      " collections: [string] | null, set_at: string, next_at: string, backups: [string],"
      " last: {due_at: string, ended_at: string, backup_id: string | null, error?: {code: string, message: string}} | null}"},

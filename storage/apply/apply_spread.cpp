@@ -129,7 +129,7 @@ result<void> state_machine::runner::finish_spreading(const spread_step& step, sp
     tx_.overlay.erase(kv_family::points, keys_.manifest(record.id, shard_id(s)));
   }
   for (const auto& line : step.lines) after = after + line.told.held();
-  if (has_snapshots || last_seqs != step.seq || after.beyond(before) != holding{}) return refuse(ec::conflict, "The collection was written to meanwhile");
+  if (has_snapshots || record.task || last_seqs != step.seq || after.beyond(before) != holding{}) return refuse(ec::conflict, "The collection was written to meanwhile");
   // What is missing has ended.
   out_.deleted = before.points - after.points;
   out_.bytes_freed = before.bytes - after.bytes;
@@ -259,6 +259,9 @@ result<void> state_machine::runner::fence_shard(const spread_step& step) {
   const auto [begin, end] = keys_.range(step.which, shard_id{}, 'z');
   if (auto scanned = tx_.overlay.scan(meta, begin, end, [&](auto, auto) { has_snapshots = true; }); !scanned) return scanned;
   if (has_snapshots && !wanted.lifted) return refuse(ec::conflict, "The collection has snapshots; delete them to let it be resharded");
+  const auto running = find_snapshot_progress(tx_.overlay, keys_, step.which);
+  if (!running) return running.error();
+  if (*running && !wanted.lifted) return refuse(ec::conflict, std::string(snapshot_task_running));
   const auto held = stored_fence(tx_.overlay, keys_.shard_fence(step.which));
   if (!held) return held.error();
   if (*held < wanted) tx_.overlay.put(meta, keys_.shard_fence(step.which), encode_shard_fence(wanted));

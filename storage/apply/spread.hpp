@@ -97,7 +97,7 @@ struct spread_step {
     drop,
     // Version 2, for resharding (ADR 0073).
     reshard,  ///< as `begin`, to replace the shards that start at `seq`; one attempt at a time
-    fence,    ///< the shard takes no writes, for the attempt whose `first` is `seq`. CONFLICT if it has snapshots, which is all that 0 asks
+    fence,    ///< the shard takes no writes, for the attempt whose `first` is `seq`. CONFLICT if it has snapshots or a task, which is all that 0 asks
     unfence,  ///< ends that for good
   };
   struct line {

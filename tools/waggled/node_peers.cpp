@@ -153,7 +153,7 @@ result<void> node::hear_peers() {
   auto has_requests = [&ledgers = data_->usage->ledgers](const tenant_id& tenant) {
     return ledgers.in_flight(tenant, activity::request) > ledgers.in_flight(tenant, activity::listener);
   };
-  const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests};
+  const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests, *cluster_->warm};
   cluster_->controller = std::make_unique<cluster_controller>(
       cluster_controller::parts{as_member, in_moves, *data_->entries, *data_->roll, metrics_, 1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)});
   auto& members = cluster_->controller->members;

@@ -3,12 +3,11 @@
 #include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
-#include <limits>
-#include <list>
 
+#include "actors/data/delta_queue.hpp"
+#include "actors/data/shard_builder.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
-#include "storage/seal/guard.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
 
@@ -34,7 +33,7 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const flush_shard&) { return flush(); },
         [this](const apply_delta& m) { return take(m.delta); },
         [this](const is_at_rest&) -> result<bool> {
-          resting_ = !building_ && phase_ != phase::loading && coming_.empty();
+          resting_ = !builder_.busy() && phase_ != phase::loading && coming_.empty();
           return resting_;
         },
         [this](const drop_shard&) { quit(); },
@@ -52,8 +51,9 @@ class shard_state final : public shard_actor::base, public tenanted {
   /// Whoever still searches keeps the last view. Nobody else does, though this object lives on while a build refers to it.
   void on_exit() override {
     ended_.request_stop();
+    builder_.cancel();
     unregister();
-    acknowledge_all();
+    coming_.acknowledge_all();
     core_.reset();
     if (cell_) cell_->set_build_runs(false);
     cell_.reset();
@@ -66,13 +66,6 @@ class shard_state final : public shard_actor::base, public tenanted {
  private:
   using wake_reply = result<std::shared_ptr<const view_cell>>;
   enum class phase { asleep, loading, awake };
-  /// A delta that no view shows yet.
-  struct coming_delta {
-    std::shared_ptr<shard_delta> delta;
-    caf::typed_response_promise<result<bool>> shown;
-    std::size_t rows_taken = 0;
-  };
-  static constexpr std::size_t all_bytes = std::numeric_limits<std::size_t>::max();
 
   caf::typed_response_promise<wake_reply> wake() {
     auto promise = make_response_promise<wake_reply>();
@@ -91,7 +84,8 @@ class shard_state final : public shard_actor::base, public tenanted {
   /// Deltas first: what the group applies from now on reaches this mailbox, what it applied before is in the store.
   void load() {
     phase_ = phase::loading;
-    if (building_) return;  // a build of the memory that is given up must not end beside the new one: build_over()
+    builder_.withdraw();
+    if (builder_.busy()) return;  // a build of the memory that is given up must not end beside the new one: build_over()
     ask_actor<bool>(
         this, group_, attach_shard{key_, shard_actor(this)}, limits::ask_deadline_ms_max,
         [this](bool) {
@@ -120,8 +114,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.vectors_as = vectors_as();
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
-    const std::size_t affordable_rows = node_.memory->limit() / 4 / build_bytes_per_row(config, encrypted_);
-    config.bounds.segment_rows_max = std::clamp(affordable_rows, 2 * limits::seal_rows, config.bounds.segment_rows_max);
+    builder_.fit_to_budget(config);
     return config;
   }
 
@@ -145,15 +138,6 @@ class shard_state final : public shard_actor::base, public tenanted {
   void unregister() {
     handle_.reset();
     fetched_.clear();
-    early_bytes_ = 0;
-  }
-
-  /// Warming must not stall the group's apply. No view can miss the delta: the first one is published after it.
-  bool may_acknowledge_early(const shard_delta& delta) {
-    if (phase_ != phase::loading || cell_->view() || !node_.segments->follows(key_)) return false;
-    early_bytes_ += sizeof delta + delta.tombstones.size() * sizeof delta.tombstones[0];
-    for (const auto& r : delta.rows) early_bytes_ += sizeof r + logical_bytes(r.data);
-    return !delta.reload && early_bytes_ < limits::seal_bytes / 2;
   }
 
   void loading_failed(const failure& why) {
@@ -173,11 +157,8 @@ class shard_state final : public shard_actor::base, public tenanted {
     anon_send(group_, detach_shard{key_, address()});
     for (auto& p : waiting_) p.deliver(wake_reply(failure(ec::tenant_unavailable, "The collection can't be read now")));
     waiting_.clear();
-    acknowledge_all();
-  }
-
-  void acknowledge_all() {
-    for (auto& one : std::exchange(coming_, {})) one.shown.deliver(result<bool>(true));
+    coming_.acknowledge_all();
+    if (unloading_) unload();
   }
 
   void loaded(loaded_shard& shard) {
@@ -185,8 +166,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       loading_failed(shard.status.error());
       return;
     }
-    for (const auto& one : coming_)
-      if (one.delta->reload && one.delta->counters.last_seq > shard.loaded_to) return load();
+    if (coming_.needs_reload(shard.loaded_to)) return load();
     node_.index.segments_rejected += shard.rejected;
     if (shard.rejected > 0) node_.segments->set_follows(key_, false);
     refreshing_ = false;
@@ -196,14 +176,16 @@ class shard_state final : public shard_actor::base, public tenanted {
     phase_ = phase::awake;
     cell_->degraded = false;
     auto early = std::exchange(coming_, {});
-    for (auto& one : early)
-      if (auto room = all_bytes; !apply(one, room)) log_event(log_level::error, "shard", "a change is missing in memory until the next restart");
+    if (const auto applied = early.apply_all(*core_, loaded_to_); !applied) {
+      diverged(applied.error());
+      log_event(log_level::error, "shard", "a change is missing in memory until the next restart");
+    }
     // Those who wait for the load are answered only when the cell says whether a build is due.
     auto waiting = std::exchange(waiting_, {});
     publish();
     look();
     for (auto& p : waiting) p.deliver(wake_reply(cell_));
-    for (auto& one : early) one.shown.deliver(result<bool>(true));
+    early.acknowledge_all();
   }
 
   caf::typed_response_promise<result<bool>> take(const std::shared_ptr<shard_delta>& delta) {
@@ -214,12 +196,8 @@ class shard_state final : public shard_actor::base, public tenanted {
       promise.deliver(result<bool>(true));  // the store has it; the next wake-up reads it
       return promise;
     }
-    if (may_acknowledge_early(*delta)) {
-      coming_.push_back({delta, {}});  // delivering an empty promise does nothing
-      promise.deliver(result<bool>(true));
-      return promise;
-    }
-    coming_.push_back({delta, promise});
+    // Warming, and a load after an unload, must not stall the group's apply. No view can miss the delta: the first one comes after it.
+    coming_.push(delta, promise, phase_ == phase::loading && !cell_->view() && (was_unloaded_ || node_.segments->follows(key_)));
     if (coming_.size() == 1) take_rows();
     return promise;
   }
@@ -228,47 +206,27 @@ class shard_state final : public shard_actor::base, public tenanted {
   void take_rows() {
     std::size_t room = limits::shard_turn_bytes_max;
     while (phase_ == phase::awake && !coming_.empty()) {
-      auto& next = coming_.front();
-      if (!apply(next, room)) return load();
-      if (next.rows_taken < next.delta->rows.size()) return send(this, take_more_rows{});
-      auto shown = std::move(next.shown);
-      coming_.pop_front();
-      publish();
-      shown.deliver(result<bool>(true));
+      const auto applied = coming_.apply_front(*core_, loaded_to_, room);
+      if (!applied) {
+        diverged(applied.error());
+        return load();
+      }
+      if (*applied == delta_queue::progress::partial) return send(this, take_more_rows{});
+      if (*applied == delta_queue::progress::reload) {
+        cell_->good_until_ms = 0;  // readers wait for the load, so it must not wait for a build
+        builder_.cancel();
+        return load();
+      }
+      coming_.finish_front([this] { publish(); });
       look();
     }
   }
 
-  /// Rows as long as there is `room`; behind the last one the deletes. False: memory and store disagree.
-  bool apply(coming_delta& coming, std::size_t& room) {
-    constexpr std::size_t payload_weight = 8;  // its words are looked for
-    auto& delta = *coming.delta;
-    if (delta.reload && delta.counters.last_seq > loaded_to_) {
-      cell_->good_until_ms = 0;  // a snapshot was restored: readers wait for the load, so it must not wait for a build
-      std::exchange(ended_, std::stop_source()).request_stop();
-      if (building_ && !build_claimed_->exchange(true)) building_ = false;
-      return false;
-    }
-    for (; coming.rows_taken < delta.rows.size(); ++coming.rows_taken) {
-      if (room == 0) return true;
-      auto& r = delta.rows[coming.rows_taken];
-      if (r.seq <= loaded_to_) continue;
-      room -= std::min(room, sizeof r + r.data.vector.size() * sizeof(float) + payload_weight * r.data.payload.size());
-      if (auto done = core_->insert(std::move(r)); !done) return diverged(done.error());
-    }
-    for (const auto& t : delta.tombstones) {
-      if (t.at <= loaded_to_) continue;
-      if (auto done = core_->erase(t.victim, t.at); !done) return diverged(done.error());
-    }
-    return true;
-  }
-
   /// Memory and store disagree: memory is the copy, so it is read again. Searches keep the last good view meanwhile.
-  bool diverged(const failure& why) {
+  void diverged(const failure& why) {
     log_event(log_level::error, "shard", "memory differs from the store; reading it again",
               {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"why", why.log_text}});
     cell_->degraded = true;
-    return false;
   }
 
   void changed(const collection_record& record) {
@@ -302,10 +260,13 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   /// The store has every row, including those of deltas that no view shows yet. After a load or a build, `look` comes back here.
   void unload() {
-    if (phase_ == phase::loading || building_) return;
+    if (phase_ == phase::loading) return;
+    builder_.withdraw();
+    if (builder_.busy()) return;
+    was_unloaded_ = true;
     phase_ = phase::asleep;
     anon_send(group_, detach_shard{key_, address()});
-    acknowledge_all();
+    coming_.acknowledge_all();
     for (auto& p : std::exchange(flushing_, {})) p.deliver(result<bool>(false));
     core_.reset();
     cell_ = std::make_shared<view_cell>();
@@ -315,47 +276,17 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   void look() {
     if (unloading_) return send(this, look_for_builds{});  // not here: the caller still uses the core
-    if (phase_ != phase::awake || building_ || resting_) return;
+    if (phase_ != phase::awake || builder_.busy() || resting_) return;
     if (!handle_) announce();
     refreshing_ = refresh_due_;
     if (refreshing_) return load();
-    auto job = core_->next_job(!handle_ || !node_.segments->follows(key_));
-    note_build(job.has_value());
-    if (!job) {
-      for (auto& p : flushing_) p.deliver(result<bool>(true));
-      flushing_.clear();
-      return;
-    }
-    building_ = true;
-    const auto build_bytes = job->rows() * build_bytes_per_row(core_->config(), encrypted_);
-    build_claimed_ = std::make_shared<std::atomic<bool>>(false);
-    auto build = [&node = node_, claimed = build_claimed_, key = key_, build_bytes, job = std::move(*job), self = shard_actor(this), cell = std::weak_ptr(cell_)](const std::atomic<bool>& cancel) {
-      if (claimed->exchange(true)) return;
-      const auto say_runs = [&cell](bool runs) {
-        if (const auto shown = cell.lock()) shown->set_build_runs(runs);
-      };
-      const auto begun = node.time.steady_us();
-      const memory_charge working(*node.memory, memory_use::builds, build_bytes);
-      say_runs(true);
-      const auto has_room = make_shard_directory(node.kv, key, shard_directory(node, key));
-      auto outcome = has_room ? job.run(cancel) : has_room.error();
-      say_runs(false);
-      if (outcome) node.index.built(static_cast<double>(node.time.steady_us() - begun) / 1e6);
-      caf::anon_send(self, segment_built{std::make_shared<finished_build>(job.target().range, job.kind(), std::move(outcome))});
-    };
-    node_.builds.submit(key_.owner, ended_.get_token(), std::move(build));
-  }
-
-  void note_build(bool due) {
-    if (cell_->indexing == due) return;
-    (due ? cell_->build_began_ms : cell_->build_ended_ms) = node_.time.unix_ms();
-    if (due) cell_->build_errors = 0;
-    cell_->indexing = due;
+    if (builder_.start_next(*core_, !handle_ || !node_.segments->follows(key_), cell_, shard_actor(this))) return;
+    for (auto& p : std::exchange(flushing_, {})) p.deliver(result<bool>(true));
   }
 
   /// True when a load was waiting for this build or its manifest; it begins.
   bool build_over() {
-    building_ = false;
+    builder_.finish();
     if (phase_ == phase::loading) load();
     return phase_ != phase::awake;
   }
@@ -370,12 +301,9 @@ class shard_state final : public shard_actor::base, public tenanted {
       build_over();
       return;
     }
+    builder_.report(build);
     if (!build.outcome) {
-      building_ = false;
-      if (build.outcome.error().code != ec::shutting_down)
-        log_event(log_level::warn, "shard", "a segment could not be built; it is tried again",
-                  {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)},
-                   {"why", build.outcome.error().log_text}});
+      builder_.finish();
       ++cell_->build_errors;
       cell_->changed.notify();
       const auto why = build.outcome.error().code;
@@ -387,30 +315,16 @@ class shard_state final : public shard_actor::base, public tenanted {
       build_failed();
       return;
     }
-    if (build.outcome->carried) tell_of_carried_graph(*build.outcome->carried);
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
     const bool same_files = build.kind == job_kind::index;
     core_->install(std::move(*build.outcome));
     publish();
     if (same_files) {
-      building_ = false;
+      builder_.finish();
       return look();
     }
     update.manifest = core_->manifest();
-    auto fn = [&kv = node_.kv, update = std::move(update), self = shard_actor(this)] {
-      caf::anon_send(self, manifest_recorded{std::make_shared<recorded_manifest>(record_manifest(kv, update))});
-    };
-    if (!node_.rt.submit_blocking(std::move(fn))) building_ = false;
-  }
-
-  void tell_of_carried_graph(const result<std::size_t>& rows) const {
-    if (rows)
-      log_event(log_level::info, "shard", "a segment was built on the graph of a backup",
-                {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"rows", *rows}});
-    else
-      log_event(log_level::warn, "shard", "the graph of a backup was of no use; its rows were linked anew",
-                {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)},
-                 {"why", rows.error().log_text.empty() ? rows.error().message : rows.error().log_text}});
+    builder_.record(std::move(update), shard_actor(this));
   }
 
   void recorded(recorded_manifest& manifest) {
@@ -434,7 +348,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   /// The newest view for the searchers, without what has ended, and its figures for the metrics.
   void publish() {
-    if (!coming_.empty() && coming_.front().rows_taken > 0) return;  // at the end of that delta
+    if (coming_.is_partly_applied()) return;  // at the end of that delta
     core_->hide_ended(node_.time.unix_ms());
     auto view = core_->publish();
     show_size(view.get());
@@ -470,16 +384,14 @@ class shard_state final : public shard_actor::base, public tenanted {
   open_segments fetched_;     ///< for the next load
   bool refresh_due_ = false;  ///< a segment transfer has replaced the manifest
   bool refreshing_ = false;   ///< that is the only reason for the running load
-  std::uint64_t early_bytes_ = 0;
-  std::stop_source ended_;  ///< for its build
-  const bool encrypted_ = guard_of(node_.data_dir).has_value();
+  std::stop_source ended_;    ///< for its load
+  shard_builder builder_{node_, key_};
   bool unloading_ = false;  ///< its collection has dropped the cell
-  bool building_ = false;
-  std::shared_ptr<std::atomic<bool>> build_claimed_;  ///< by the build when it starts, or by the shard to withdraw it
+  bool was_unloaded_ = false;
   bool resting_ = false;  ///< it may be ended any moment
   std::vector<caf::typed_response_promise<wake_reply>> waiting_;
   std::vector<caf::typed_response_promise<result<bool>>> flushing_;
-  std::list<coming_delta> coming_;
+  delta_queue coming_;
 };
 
 }  // namespace

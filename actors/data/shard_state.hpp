@@ -13,12 +13,6 @@
 
 namespace waggle {
 
-struct finished_build {
-  seq_range range;
-  job_kind kind;
-  result<built_segment> outcome;
-};
-
 /// `record` gives the shard's measure, dimension and index parameters.
 shard_actor spawn_shard(node_services& node, replication_group_actor group,
                         std::shared_ptr<const collection_record> record, shard_id shard);

@@ -5,12 +5,15 @@
 #include <atomic>
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <stop_token>
 
 #include "actors/runtime/blocking_pool.hpp"
 #include "base/ids.hpp"
+#include "base/memory_budget.hpp"
 
 namespace waggle {
 
@@ -21,12 +24,12 @@ class build_pool {
   /// Beside those of one tenant.
   static constexpr std::size_t further_threads = 3;
 
-  explicit build_pool(std::size_t threads_per_tenant);
+  explicit build_pool(std::size_t threads_per_tenant, std::shared_ptr<memory_budget> memory = std::make_shared<memory_budget>());
   ~build_pool() { stop(); }
 
   /// Runs `what` in its tenant's turn. `unwanted` or `stop` drop it while it waits, and cancel it while it runs. A shard has one build at a
-  /// time, so the queue is bounded by shards.
-  void submit(const tenant_id& tenant, std::stop_token unwanted, build what);
+  /// time, so the queue is bounded by shards. `bytes` are charged to the memory budget while it runs; until they fit, it waits without a thread.
+  void submit(const tenant_id& tenant, std::stop_token unwanted, build what, std::uint64_t bytes = 0);
   /// Waits for those that run. Not from a build.
   void stop();
   bool stopped() const { return stopping_.stop_requested(); }
@@ -37,10 +40,31 @@ class build_pool {
     std::size_t admitted = 0;  ///< to `threads_`
     std::deque<std::unique_ptr<blocking_pool::task>> waiting;
   };
+  struct order {
+    tenant_id tenant;
+    std::stop_token unwanted;
+    build what;
+    std::uint64_t bytes;
+    memory_charge granted;
+  };
+  /// Small and large builds have a share of the budget each, so that no seal waits for a merge of hours.
+  struct memory_share {
+    std::uint64_t limit, granted;
+    std::list<order> waiting;
+  };
+  void enqueue(order one);
+  /// False: the order has been moved to its share's queue.
+  bool admit(order& one);
+  void release(order& one);
+  memory_share& share_of(const order& one) { return one.bytes < memory_->limit() / 32 ? small_ : large_; }
+  /// Under lock_.
+  bool try_grant(order& one);
   /// One of the tenant's builds is over: its next one goes behind those of all others.
   void pass_on(const tenant_id& tenant);
 
   const std::size_t threads_per_tenant_;
+  const std::shared_ptr<memory_budget> memory_;
+  memory_share small_, large_;  ///< under lock_
   std::stop_source stopping_;
   std::mutex lock_;
   std::map<tenant_id, lane> lanes_;  ///< of tenants with builds; under lock_

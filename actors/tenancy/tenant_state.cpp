@@ -85,7 +85,7 @@ class tenant_state final : public tenant_actor::base,
         },
         [this](const open_collection& m) -> caf::result<result<reader>> {
           if (auto now = answer_now(m)) return std::move(*now);
-          return when_loaded<reader>([this, m](auto p) { pass_on<reader>(m.name, open_reader{m.who, m.views}, p); });
+          return when_loaded<reader>([this, m](auto p) { pass_on<reader>(m.name, open_reader{m.who, m.views, m.deadline_us}, p); });
         },
         [this](const write_collection& m) {
           return when_loaded<write_outcome>([this, m](auto p) {
@@ -360,12 +360,16 @@ class tenant_state final : public tenant_actor::base,
     auto& e = it->second;
     if (!e.actor) e.actor = spawn_collection(node_, group_, e.record);
     ask_counted<Reply>(
-        *e.actor, std::move(request),
+        *e.actor, request,
         [this, promise, name](Reply& reply) mutable {
           if constexpr (std::is_same_v<Reply, std::shared_ptr<const collection_reader>>) keep_reader(name, reply);
           promise.deliver(result<Reply>(std::move(reply)));
         },
-        [promise](const failure& why) mutable { promise.deliver(result<Reply>(why)); });
+        [this, promise, name, request](const failure& why) mutable {
+          // It was dropped while it loaded, and another may have replaced it under that name.
+          if (std::is_same_v<Request, open_reader> && why.code == ec::collection_not_found) return this->template pass_on<Reply>(name, request, promise);
+          promise.deliver(result<Reply>(why));
+        });
   }
 
   void keep_reader(const std::string& name, const std::shared_ptr<const collection_reader>& reader) {

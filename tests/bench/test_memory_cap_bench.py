@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 import pytest
+
 from node import REPOSITORY, build_dir
 
 

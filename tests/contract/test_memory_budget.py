@@ -1,15 +1,10 @@
-"""A node with more data than its memory budget: it unloads, slows and refuses, and loses nothing."""
+"""The memory budget slows and refuses writers. tests/hub/test_unloading.py has the rest."""
 
-import concurrent.futures
 import re
 import time
 import uuid
 
-import pytest
-
 BUDGET = {"tenancy.memory_budget_mb": 32}
-ROWS, DIMENSION = 300, 2048
-NAMES = [f"c{n}" for n in range(12)]
 
 
 def actions(client, action):
@@ -33,64 +28,12 @@ def post(client, path, body):
     return response.json()
 
 
-def vector(number):
-    return [number] + [0] * (DIMENSION - 1)
-
-
-def write(client, name, numbers):
-    post(client, f"/collections/{name}/points", {"points": [{"id": f"p{n}", "vector": vector(n)} for n in numbers]})
-
-
-def found(client, name):
-    query = {"vector": vector(0), "limit": 1000, "include_vectors": False}
-    return sorted(int(hit["id"][1:]) for hit in post(client, f"/collections/{name}/search", query)["results"])
-
-
-@pytest.fixture
-def crowded(make_node):
-    node = make_node(BUDGET).start()
-    client = node.client()
-    for name in NAMES:
-        client.ok("POST", "/collections", {"name": name, "dimension": DIMENSION, "metric": "euclidean"})
-        for first in range(0, ROWS, 100):
-            write(client, name, range(first, first + 100))
-        assert len(found(client, name)) == ROWS
-    eventually(lambda: actions(client, "unload") > 0)
-    return node
-
-
-def test_unloaded_collections_show_later_writes(crowded):
-    client = crowded.client()
-    for name in NAMES:
-        client.ok("DELETE", f"/collections/{name}/vectors/p0")
-        write(client, name, [ROWS])
-        assert found(client, name) == list(range(1, ROWS + 1))
-    for name in NAMES:
-        client.ok("DELETE", f"/collections/{name}")
-    returned = {f'waggle_memory_used_bytes{{use="{use}"}} 0' for use in ("unsealed", "indexes", "loads", "builds")}
-    eventually(lambda: returned <= set(client.get("/metrics").text.splitlines()))
-
-
-@pytest.mark.full
-def test_busy_collections_share_the_budget_and_read_their_writes(crowded):
-    def work(name, client):
-        for n in range(ROWS, ROWS + 40):
-            write(client, name, [n])
-            assert found(client, name) == list(range(n + 1))
-
-    with concurrent.futures.ThreadPoolExecutor(len(NAMES)) as threads:
-        list(threads.map(work, NAMES, [crowded.client() for _ in NAMES]))
-    crowded.kill9()
-    client = crowded.start().client()
-    for name in NAMES:
-        assert found(client, name) == list(range(ROWS + 40))
-
-
 def test_a_backlog_that_cannot_be_sealed_slows_and_then_refuses_its_writer(make_node):
     node = make_node(BUDGET).start()
     client = node.client()
     client.ok("POST", "/collections", {"name": "wide", "dimension": 65536})
-    client.ok("POST", "/collections", {"name": "tiny", "dimension": DIMENSION})
+    client.ok("POST", "/collections", {"name": "tiny", "dimension": 2})
+    client.ok("POST", "/collections/wide/search", {"vector": [1] * 65536})  # loads it
     obstacle = node.data_dir / str(uuid.UUID(int=0))
     obstacle.touch()  # in the place of the segments' directory
     # A short body that becomes 40 large vectors.
@@ -103,10 +46,18 @@ def test_a_backlog_that_cannot_be_sealed_slows_and_then_refuses_its_writer(make_
     assert "tenancy.memory_budget_mb" in response.text and int(response.headers["Retry-After"]) > 0
     assert client.ok("GET", "/collections/wide")["vector_count"] == count > 0
     assert all(actions(client, action) > 0 for action in ("seal", "delay", "refuse"))
+    # A deadline that is shorter than the longest delay.
+    eventually(lambda: client.post("/insert", text, headers={"X-Request-Timeout-Ms": "1900"}).code == "QUEUE_FULL")
 
-    client.ok("POST", "/collections/tiny/points", {"points": [{"id": "p1", "vector": vector(1)}]})
+    client.ok("POST", "/collections/tiny/points", {"points": [{"id": "p1", "vector": [1, 0]}]})
     client.ok("DELETE", "/collections/tiny/vectors/p1")
 
     obstacle.unlink()
     post(client, "/insert", text)
     assert client.ok("GET", "/collections/wide")["vector_count"] > count
+
+
+def test_the_default_that_was_ignored_takes_effect_with_a_warning(make_node):
+    events = make_node({"tenancy.memory_budget_mb": 1024}).start().log_events()
+    assert any(event["message"] == "memory budget" and int(event["mib"]) == 1024 for event in events)
+    assert any("the default that release 0.1.0 ignored" in event["message"] for event in events)

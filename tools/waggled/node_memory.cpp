@@ -16,6 +16,11 @@ std::uint64_t node::memory_limit_of(const settings& config) {
 
 result<void> node::start_reclaimer() {
   log_event(log_level::info, "node", "memory budget", {{"mib", memory_->limit() >> 20}});
+  constexpr std::uint64_t ignored_default = std::uint64_t{1024} << 20;
+  if (config_.tenancy.memory_budget_bytes == ignored_default)
+    log_event(log_level::warn, "node",
+              "tenancy.memory_budget_mb is 1024, the default that release 0.1.0 ignored. It now limits the node; "
+              "remove it to use two thirds of the available memory");
   metrics_.family(metric_kind::gauge, "waggle_memory_budget_bytes", "The node's memory budget").sampled({}, [this] {
     return static_cast<double>(memory_->limit());
   });

@@ -196,7 +196,7 @@ constexpr std::array table{
     key_spec{.path = "quotas.defaults.storage_bytes", .kind = size, .unit = "B", .reload = true, .nullable = true},
     key_spec{.path = "quotas.defaults.requests_per_month", .kind = integer, .reload = true, .nullable = true},
     key_spec{.path = "quotas.count_backups", .kind = boolean, .fallback = "true"},
-    key_spec{.path = "quotas.retry_after_seconds", .kind = duration, .fallback = "1", .unit = "s", .min = 1,
+    key_spec{.path = "quotas.retry_after_seconds", .kind = duration, .fallback = "60", .unit = "s", .min = 1,
              .max = 86400},
     key_spec{.path = "limits.max_search_limit", .kind = integer, .fallback = "1000", .min = 1, .max = 100000},
     key_spec{.path = "limits.max_batch", .kind = integer, .fallback = "10000", .min = 1, .max = 1000000},

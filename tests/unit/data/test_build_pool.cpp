@@ -22,16 +22,17 @@ tenant_id tenant(std::size_t n) {
 struct endless_builds {
   std::mutex lock;
   std::string begun;
-  build_pool pool{1};
+  std::shared_ptr<memory_budget> memory = std::make_shared<memory_budget>(std::uint64_t{128} << 20);
+  build_pool pool{1, memory};
 
-  std::stop_source submit(std::size_t owner, char name) {
+  std::stop_source submit(std::size_t owner, char name, std::uint64_t mebibytes = 0) {
     std::stop_source unwanted;
     pool.submit(tenant(owner), unwanted.get_token(), [this, name](const std::atomic<bool>& cancel) {
       std::unique_lock hold(lock);
       begun += name;
       hold.unlock();
       while (!cancel) std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    });
+    }, mebibytes << 20);
     return unwanted;
   }
 
@@ -76,4 +77,31 @@ TEST_CASE("build pool: a build that nobody wants any more does not begin, nor on
   builds.pool.stop();
   builds.submit(2, 'e');
   CHECK(builds.begun == "ac");
+}
+
+TEST_CASE("build pool: a large build waits for memory, and holds up no small one meanwhile") {
+  endless_builds builds;
+  auto a = builds.submit(1, 'A', 30);
+  REQUIRE(builds.first(1) == "A");
+  builds.submit(2, 'B', 30);
+  auto b = builds.submit(2, 'b', 2);
+  REQUIRE(builds.first(2) == "Ab");
+  CHECK((builds.memory->used(memory_use::builds) >> 20) == 32);
+  b.request_stop();
+  a.request_stop();
+  CHECK(builds.first(3) == "AbB");
+  builds.pool.stop();
+  CHECK(builds.memory->used() == 0);
+}
+
+TEST_CASE("build pool: a full budget still runs one large and one small build") {
+  endless_builds builds;
+  const memory_charge full(*builds.memory, memory_use::unsealed, builds.memory->limit());
+  builds.submit(1, 'A', 500);
+  REQUIRE(builds.first(1) == "A");
+  builds.submit(2, 'b', 2);
+  REQUIRE(builds.first(2) == "Ab");
+  builds.submit(3, 'c', 2);
+  builds.submit(3, 'd');
+  CHECK(builds.first(3) == "Abd");
 }

@@ -54,6 +54,7 @@ TEST_CASE("shard: who searches a collection that goes sees it as it was") {
     for (int looks = 0; looks < 1000 && cell->use_count() > 1; ++looks) std::this_thread::sleep_for(std::chrono::milliseconds(5));
     CHECK(cell->use_count() == 1);
     group = nullptr;
+    rt.stop();  // the group reads the memory budget of `node`
   }
   std::filesystem::remove_all(directory);
 }

@@ -1,0 +1,70 @@
+#include "actors/data/delta_queue.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace waggle {
+
+result<delta_queue::progress> delta_queue::entry::apply(shard_core& core, seq_no loaded_to, std::size_t& room) {
+  constexpr std::size_t payload_weight = 8;  // its words are indexed
+  if (needs_reload(loaded_to)) return progress::reload;
+  for (; rows_taken < delta->rows.size(); ++rows_taken) {
+    if (room == 0) return progress::partial;
+    auto& next = delta->rows[rows_taken];
+    if (next.seq <= loaded_to) continue;
+    room -= std::min(room,
+                     sizeof next + next.data.vector.size() * sizeof(float) + payload_weight * next.data.payload.size());
+    if (auto done = core.insert(std::move(next)); !done) return done.error();
+  }
+  for (const auto& deleted : delta->tombstones) {
+    if (deleted.at <= loaded_to) continue;
+    if (auto done = core.erase(deleted.victim, deleted.at); !done) return done.error();
+  }
+  return progress::whole;
+}
+
+void delta_queue::entry::acknowledge() {
+  auto promise = std::exchange(shown, acknowledgement());
+  if (promise.pending()) promise.deliver(result<bool>(true));
+}
+
+void delta_queue::push(std::shared_ptr<shard_delta> delta, acknowledgement shown, bool early) {
+  entries_.push_back({std::move(delta), std::move(shown), 0});
+  auto& last = entries_.back();
+  if (!early || last.delta->reload) return;
+  early_bytes_ += sizeof(shard_delta) + last.delta->tombstones.size() * sizeof(shard_delta::tombstone);
+  for (const auto& one : last.delta->rows) early_bytes_ += sizeof one + logical_bytes(one.data);
+  if (early_bytes_ < limits::seal_bytes / 2) last.acknowledge();
+}
+
+bool delta_queue::needs_reload(seq_no loaded_to) const {
+  return std::ranges::any_of(entries_, [loaded_to](const entry& one) { return one.needs_reload(loaded_to); });
+}
+
+result<delta_queue::progress> delta_queue::apply_front(shard_core& core, seq_no loaded_to, std::size_t& room) {
+  return entries_.front().apply(core, loaded_to, room);
+}
+
+void delta_queue::finish_front(function_ref<void()> publish) {
+  auto first = std::move(entries_.front());
+  entries_.pop_front();
+  publish();
+  first.acknowledge();
+}
+
+result<void> delta_queue::apply_all(shard_core& core, seq_no loaded_to) {
+  result<void> status;
+  for (auto& one : entries_) {
+    auto room = std::numeric_limits<std::size_t>::max();
+    if (const auto done = one.apply(core, loaded_to, room); !done) status = done.error();
+  }
+  return status;
+}
+
+void delta_queue::acknowledge_all() {
+  early_bytes_ = 0;
+  for (auto& one : std::exchange(entries_, {})) one.acknowledge();
+}
+
+}  // namespace waggle

@@ -1,0 +1,56 @@
+#pragma once
+// The deltas that a shard has received and no view shows yet. Owned by the shard actor, on its thread.
+#include <caf/typed_event_based_actor.hpp>
+#include <list>
+#include <memory>
+
+#include "actors/runtime/message.hpp"
+#include "storage/apply/state_machine.hpp"
+#include "storage/kv/function_ref.hpp"
+#include "storage/shard/shard_core.hpp"
+
+namespace waggle {
+
+class delta_queue {
+ public:
+  using acknowledgement = caf::typed_response_promise<result<bool>>;
+  enum class progress : std::uint8_t {
+    whole,
+    partial,  ///< the turn's room is used up
+    reload,   ///< the store has changes that no delta lists
+  };
+
+  /// With `early`, deltas are acknowledged at once, until they add up to half a segment.
+  void push(std::shared_ptr<shard_delta> delta, acknowledgement shown, bool early);
+  std::size_t size() const { return entries_.size(); }
+  bool empty() const { return entries_.empty(); }
+  /// No view may be published then.
+  bool is_partly_applied() const { return !empty() && entries_.front().rows_taken > 0; }
+  bool needs_reload(seq_no loaded_to) const;
+
+  /// Applies the first delta's rows while there is `room`, and its deletes after the last one. Changes up to
+  /// `loaded_to` are skipped. An error means that memory and store disagree.
+  result<progress> apply_front(shard_core& core, seq_no loaded_to, std::size_t& room);
+  /// Removes the first delta, calls `publish`, and acknowledges it.
+  void finish_front(function_ref<void()> publish);
+  /// After a load that `needs_reload` accepts. Goes on after an error, and returns the last.
+  result<void> apply_all(shard_core& core, seq_no loaded_to);
+  /// Empties the queue.
+  void acknowledge_all();
+
+ private:
+  struct entry {
+    std::shared_ptr<shard_delta> delta;
+    acknowledgement shown;
+    std::size_t rows_taken = 0;
+
+    bool needs_reload(seq_no loaded_to) const { return delta->reload && delta->counters.last_seq > loaded_to; }
+    result<progress> apply(shard_core& core, seq_no loaded_to, std::size_t& room);
+    void acknowledge();
+  };
+
+  std::list<entry> entries_;
+  std::uint64_t early_bytes_ = 0;
+};
+
+}  // namespace waggle

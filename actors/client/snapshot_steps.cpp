@@ -1,20 +1,30 @@
-// Proposes the snapshot or restore of a large collection as a task, and drives its steps (ADR 0069). It runs where the
-// points are: in the tenant's group, or in that of a distributed collection's shard.
+// Proposes large snapshots, restores and writes by filter as tasks, and drives their steps (ADR 0069). It runs where
+// the points are: in the tenant's group, or in that of a distributed collection's shard.
 #include "actors/client/database.hpp"
 #include "actors/client/refusal.hpp"
 #include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
+namespace {
+constexpr std::chrono::milliseconds busy_collection_pause(100);
+}  // namespace
 
 database::reply<void> database::finish_snapshot_task(call_context& scope, const std::string& name, int spare_ms) {
   constexpr std::uint64_t steps_per_flush = 16;
+  const auto reader = co_await open_as_is(scope, name, false);
+  if (!reader) co_return reader.error();
   for (std::uint64_t step = 1; scope.deadline_ms() > spare_ms;) {
     auto command = std::make_shared<write_command>();
-    command->ops.emplace_back(snapshot_task_op{.step = step});
+    command->ops.emplace_back(task_step((*reader)->record(), step));
     const auto done = co_await send_write(scope, name, std::move(command));
+    // A 429 would tell the client that nothing is committed.
+    if (!done && done.error().code == ec::queue_full) {
+      co_await sleep_for(busy_collection_pause);
+      continue;
+    }
     if (!done) co_return done.error();
     if (done->code != ec::ok) co_return refusal_of(*done);
-    // A lower number means no task, or a later one.
+    // A lower number means no committed task, or a later one.
     if (done->items.empty() || done->items.front().seq.value < step) co_return result<void>();
     if (done->items.front().created && step % steps_per_flush == 0 && !node_.kv.has_tenant_databases()) {
       // Steps write faster than the store flushes, and would fill all its memtables. A failed store refuses the next
@@ -26,7 +36,24 @@ database::reply<void> database::finish_snapshot_task(call_context& scope, const 
   }
   co_return failure(
       ec::deadline_exceeded,
-      "A snapshot of the collection is still being created or restored; that continues in the background");
+      "A snapshot, restore or write by filter of the collection is still running; it continues in the background");
+}
+
+database::reply<write_outcome> database::submit_when_free(call_context& scope, std::string name,
+                                                          std::shared_ptr<write_command> command) {
+  const auto* staged = std::get_if<filter_write_op>(&command->ops.back());
+  while (true) {
+    auto attempt = std::make_shared<write_command>(*command);
+    auto done = co_await send_write(scope, name, std::move(attempt));
+    if (!done) co_return done;
+    const bool busy = done->message == snapshot_task_running;
+    if (staged && (busy || (done->code == ec::ok && staged->what == filter_write_op::action::commit))) {
+      const auto finished = co_await finish_snapshot_task(scope, name, 0);
+      if (!finished) co_return finished.error();
+    }
+    if (!busy || scope.deadline_ms() <= 2 * busy_collection_pause.count()) co_return done;
+    co_await sleep_for(busy_collection_pause);
+  }
 }
 
 database::reply<write_outcome> database::submit_snapshot(call_context& scope, std::string name,
@@ -39,6 +66,7 @@ database::reply<write_outcome> database::submit_snapshot(call_context& scope, st
   wanted.snapshot = restore ? restore->snapshot : std::get<create_snapshot_op>(*asked).snapshot;
   for (bool busy = false;; busy = true) {
     if (busy) {
+      co_await sleep_for(busy_collection_pause);
       const auto finished = co_await finish_snapshot_task(scope, name, 0);
       if (!finished) co_return finished.error();
     }

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "actors/data/collection_reader.hpp"
+#include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
 namespace {
@@ -73,6 +74,23 @@ class splitter {
       for (const auto place : places[where]) at(where.first).items.push_back(place);
     }
   }
+  void operator()(filter_write_op& op) {
+    // Of two writes to a distributed collection, only the one that has shard 0 locks the others: they cannot deadlock.
+    const filter_write_op blank{op.what, op.attempt, op.round};
+    std::vector<filter_write_op> parts(op.what == filter_write_op::action::lock ? 1u : shards_, blank);
+    for (std::size_t i = 0; i < op.ids.size(); ++i) {
+      const auto s = shard_of(op.ids[i], shards_).value;
+      item(s);
+      if (parts[s].ids.empty()) parts[s].patch = op.patch;
+      parts[s].ids.push_back(std::move(op.ids[i]));
+      if (i < op.only_versions.size()) parts[s].only_versions.push_back(op.only_versions[i]);
+    }
+    for (std::uint32_t s = 0; s < parts.size(); ++s) {
+      // In an annex, it has come with its receipt.
+      if (op.what == filter_write_op::action::commit && op.ids.empty()) parts[s].ids.push_back(encode_commit_receipt({op.attempt, op.round, s, shards_}));
+      at(s).ops.push_back(std::move(parts[s]));
+    }
+  }
   void operator()(create_snapshot_op& op) {
     for (std::uint32_t s = 0; s < shards_; ++s) at(s).ops.push_back(op);
   }
@@ -135,14 +153,18 @@ void restore_order(write_outcome& outcome, const std::vector<std::size_t>& place
 }
 
 bool begins_restore(const std::vector<operation>& ops) {
-  for (const auto& op : ops)
+  for (const auto& op : ops) {
     if (const auto* task = std::get_if<snapshot_task_op>(&op)) return task->what == snapshot_task_op::action::restore;
+    if (const auto* staged = std::get_if<filter_write_op>(&op)) return staged->may_lock();
+  }
   return false;
 }
 
 bool grows(const std::vector<operation>& ops) {
   for (const auto& op : ops) {
     if (const auto* text = std::get_if<replace_text_op>(&op); text && text->points.empty()) continue;
+    if (const auto* staged = std::get_if<filter_write_op>(&op); staged && staged->patch.empty()) continue;
+    if (const auto* task = std::get_if<snapshot_task_op>(&op); task && task->what == snapshot_task_op::action::freeing_step) continue;
     if (!holds_one_of<delete_points_op, delete_collection_op, delete_snapshot_op, shard_terms_op>(op)) return true;
   }
   return false;

@@ -18,7 +18,7 @@ sharded_write split_write(write_command&& command, std::uint32_t shard_count);
 /// Puts the items of an outcome in the client's order.
 void restore_order(write_outcome& outcome, const std::vector<std::size_t>& places);
 
-/// True when the command begins a restore in steps.
+/// True when the command may lock the collection's points: it begins a restore or a write by filter in steps.
 bool begins_restore(const std::vector<operation>& ops);
 
 /// True when the command can make the data larger.

@@ -2,7 +2,6 @@
 // The points that a write by filter has yet to change, read page by page in the order of their ids (ADR 0069).
 // Owned by the request; `fill` runs in `database::compute`, and may be interrupted and called again.
 #include <functional>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -27,14 +26,10 @@ class match_queue {
   // After `fill`:
   bool empty() const { return waiting_.empty(); }
   bool fits_single_entry() const;
-  /// Ids and versions of the next step, or of `all` that it holds. They stay in the queue.
-  delete_points_op peek(bool all) const;
-  /// Drops the first `count`.
-  void pop(std::size_t count);
+  bool has_read_all() const { return read_all_; }
+  /// Moves the ids and versions of the next step, or of `all` that it holds, to the end of `into`.
+  void take(delete_points_op& into, bool all);
   void clear() { waiting_.clear(); }
-  /// Drops these ids and all lower ones of the same shards, now and when they are read. The remembered outcome of a
-  /// retried step can name other points than were proposed, and can do so for only some shards.
-  void skip_through(std::span<const std::string> ids, std::uint32_t shard_count);
 
  private:
   struct match {
@@ -42,7 +37,6 @@ class match_queue {
     seq_no version;
     std::size_t bytes = 0;
   };
-  bool is_skipped(std::string_view id) const;
 
   std::vector<shard_view::view_ptr> views_;
   const filter* accept_;
@@ -50,7 +44,6 @@ class match_queue {
   std::vector<match> waiting_;
   std::string read_through_;
   bool read_all_ = false;
-  std::vector<std::string> skipped_through_;  ///< by shard
 };
 
 }  // namespace waggle::ops

@@ -50,8 +50,7 @@ struct piece {
 /// A point may have changed since `accept` found it, so it is asked again.
 result<piece> change_next(const collection_reader& reader, std::span<const std::string> ids, bool listed, const std::set<std::string>& chunks,
                           const filter& accept, const payload_change& changed) {
-  constexpr std::size_t points_max = 500;
-  const std::size_t bytes_max = listed ? 32u << 20 : 2u << 20;
+  constexpr std::size_t points_max = 500, bytes_max = 32u << 20;
   piece next;
   std::size_t bytes = 0;
   const auto take = [&](const std::string& id, std::optional<point_record>& old) -> result<bool> {
@@ -96,11 +95,17 @@ reply<std::uint64_t> change_payloads_of(context& c, const open_collection& in, c
   std::vector<std::string> again;
   std::uint64_t operation_id = 0;
   int number = 0;
+  std::shared_ptr<const collection_reader> reader = in.reader;
   for (int tries = 0; !ids.empty(); ++tries, ids = std::exchange(again, {})) {
     if (tries == tries_max) co_return failure(ec::conflict, "The points keep changing");
+    if (tries > 0) {  // a cutover may have moved the points to other shards
+      const auto reopened = co_await c.db.open(c.scope, in.name, false);
+      if (!reopened) co_return reopened.error();
+      reader = *reopened;
+    }
     for (std::span<const std::string> rest(ids); !rest.empty();) {
       if (c.scope.deadline_ms() == 0) co_return failure(ec::deadline_exceeded);
-      auto work = c.db.read_disk(c.scope, [&] { return change_next(*in.reader, rest, listed && tries == 0, chunks, wanted.accept, changed); });
+      auto work = c.db.read_disk(c.scope, [&] { return change_next(*reader, rest, listed && tries == 0, chunks, wanted.accept, changed); });
       auto next = co_await std::move(work);
       if (!next) co_return next.error();
       rest = rest.subspan(next->looked_at);
@@ -127,14 +132,15 @@ reply<std::uint64_t> change_payloads(context& c, const open_collection& in, cons
     if (!chunks) co_return chunks.error();
     co_return co_await change_payloads_of(c, in, wanted, std::move(found->ids), *chunks, changed);
   }
+  if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole.error();
   const std::set<std::string> no_chunks;
   match_queue matches(in.reader->views(), wanted.accept);
   std::uint64_t last_operation = 0;
   while (true) {
     if (const auto filled = co_await fill_matches(c, matches); !filled) co_return filled.error();
     if (matches.empty()) break;
-    auto next = matches.peek(true);
-    matches.clear();
+    delete_points_op next;
+    matches.take(next, true);
     const auto done = co_await change_payloads_of(c, in, wanted, std::move(next.ids), no_chunks, changed);
     if (!done) co_return done.error();
     last_operation = std::max(last_operation, *done);

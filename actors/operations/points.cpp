@@ -6,6 +6,7 @@
 #include "actors/operations/search.hpp"
 #include "actors/operations/targets.hpp"
 #include "base/text_out.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -177,8 +178,14 @@ reply<point_page> list_points(context& c, const collection_reader& reader, const
     if (!accept) return reader.list(limit, offset, after, bytes_max);
     return matching_page(reader, *accept, limit, offset, after, bytes_max);
   };
-  if (!accept) return c.db.read_disk(c.scope, read);
-  return c.db.compute(c.scope, read);
+  if (accept) co_return co_await c.db.compute(c.scope, read);
+  while (true) {
+    auto page = co_await c.db.read_disk(c.scope, read);
+    if (page || page.error().message != snapshot_task_running || c.scope.deadline_ms() == 0) co_return page;
+    // A restore or a large write has begun under the scan. Opening the collection waits for its end.
+    const auto waited = co_await c.db.open(c.scope, reader.record().config.name, false);
+    if (!waited) co_return waited.error();
+  }
 }
 
 reply<void> update_point(context& c, const std::string& name, point_update& update) {
@@ -189,6 +196,8 @@ reply<void> update_point(context& c, const std::string& name, point_update& upda
   if (!texts) co_return texts.error();
   auto planned = co_await plan_update(c, **reader, update, !texts->empty());
   if (!planned) co_return planned.error();
+  const auto bytes = size_of_update(*planned).bytes;
+  if (const auto room = co_await c.scope.reserve_points(bytes); !room) co_return room.error();
   auto command = command_of(c);
   command->ops = std::move(*planned);
   const auto done = co_await write_updates(c, name, std::move(command));
@@ -215,6 +224,7 @@ reply<batch_result> update_points(context& c, const std::string& name, const col
     const auto size = size_of_update(*planned);
     bytes += size.bytes;
     if (bytes > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
+    if (const auto room = co_await c.scope.reserve_points(bytes); !room) co_return room.error();
     batch.accept(std::move(id), size.items);
     std::ranges::move(*planned, std::back_inserter(command->ops));
   }

@@ -56,6 +56,7 @@ struct filtered_write {
   json_value patch;  ///< merged into each payload; absent: the points are deleted
   bool dry_run = false;
   std::function<void(const std::string& id, bool changed)> report{};  ///< for each match that was written, or skipped
+  std::function<void()> retract{};                                    ///< takes back all reports so far
 };
 struct filtered_result {
   std::size_t scanned = 0;

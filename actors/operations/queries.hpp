@@ -26,6 +26,9 @@ struct open_collection {
 };
 /// `views`: for searches.
 reply<open_collection> open(context& c, std::string name, bool views);
+/// Before stored points are read from a collection that was opened with views. During a restore or a large write by
+/// filter only its views are whole, so this waits until the store is too, and the views show the same.
+reply<void> wait_for_rewrite(context& c, const open_collection& in);
 
 using scored_points = std::vector<scored_point>;
 /// One encoded answer per query.

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "actors/client/refusal.hpp"
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
@@ -67,16 +68,18 @@ reply<std::uint64_t> delete_points(context& c, open_collection& in, const target
     co_return operation_id(c);
   }
   constexpr int tries_max = 16;
-  for (int tries = 0; tries < tries_max; ++tries) {
+  for (int tries = 0, selections = 1; tries < tries_max;) {
     // What somebody has changed meanwhile may still match.
     bool changed = false;
     match_write write;
-    write.shard_count = in.reader->record().config.shard_count;
+    write.retract = [&changed] { changed = false; };
     write.round = tries;
     write.report = [&changed](const std::string&, ec code) { changed = changed || code == ec::precondition_failed; };
     match_queue matches(in.reader->views(), wanted.accept);
-    if (const auto done = co_await write_matches(c, in.name, matches, write); !done) co_return done.error();
-    if (!changed) co_return operation_id(c);
+    const auto done = co_await write_matches(c, in.name, matches, write);
+    if (!done && (!is_stale_selection(done.error()) || selections == selections_max)) co_return done.error();
+    if (done && !changed) co_return operation_id(c);
+    ++(done ? tries : selections);
     auto newer = co_await open(c, in.name, true);
     if (!newer) co_return newer.error();
     in = std::move(*newer);

@@ -24,13 +24,15 @@ reply<target_points> find_points(context& c, const open_collection& in, const ta
 
 struct match_write {
   std::string patch;  ///< merged into each payload; "": the points are deleted
-  std::uint32_t shard_count = 1;
   int round = 0;  ///< keeps the request ids of several such writes apart
   match_queue::row_check check;
   std::function<void(const std::string& id, ec outcome)> report;
+  std::function<void()> retract;  ///< what has been reported so far was not committed
 };
+/// How often a write selects its points, if cutovers renumber them meanwhile.
+inline constexpr int selections_max = 3;
 reply<void> fill_matches(context& c, match_queue& matches, const match_queue::row_check* check = nullptr);
-/// Skips points that change meanwhile. A retried request reports what its first attempt did, and does the rest.
+/// Atomic; in a distributed collection, per shard. Skips points that change meanwhile. A retried request reports what its first attempt did.
 reply<void> write_matches(context& c, const std::string& name, match_queue& matches, const match_write& write);
 
 /// These return the operation id. Vectors have passed `open_collection::check_dimension`; a filter needs views.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "actors/data/write_split.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
@@ -62,7 +63,8 @@ boost::asio::awaitable<void> ended_points::clean(tenant_id tenant) {
     const bool is_step = holds_one_of<snapshot_task_op>(entry.parts.front().ops.front());
     if (!is_step && is_spared(tenant)) co_return;
     // What is refused now is found again in the next round.
-    const auto done = co_await book_.enter(std::move(entry), is_step);
+    const bool growing = grows(entry.parts.front().ops);
+    const auto done = co_await book_.enter(std::move(entry), growing);
     if (!done) co_return;
     // Its request is still driving the task.
     if (is_step && (done->items.empty() || !done->items.front().created)) co_return;
@@ -109,15 +111,18 @@ result<std::optional<log_entry>> ended_points::find_ended(const tenant_context& 
   const tenant_keyspace keys(who);
   const auto collections = collections_of(write_overlay(node_.kv), keys);
   if (!collections) return collections.error();
+  // By turns: a task that is staging, or that a full disk pauses, must not hold up the others.
+  const auto tasks = std::ranges::count_if(*collections, [](const collection_record& one) { return one.task.has_value(); });
+  auto to_skip = tasks == 0 ? 0 : ++task_turn_ % tasks;
   for (const auto& collection : *collections) {
-    if (!collection.task) continue;
+    if (!collection.task || to_skip-- > 0) continue;
     const auto progress = find_snapshot_progress(write_overlay(node_.kv), keys, collection.id);
     if (!progress) return progress.error();
     if (!*progress) continue;
     log_entry entry;
     entry.owner = who.tenant();
     entry.collection = collection.id;
-    entry.parts.emplace_back().ops.emplace_back(snapshot_task_op{.step = (*progress)->step});
+    entry.parts.emplace_back().ops.emplace_back(task_step(collection, (*progress)->step));
     return std::optional(std::move(entry));
   }
   const auto now_ms = node_.time.unix_ms();

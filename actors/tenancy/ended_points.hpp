@@ -60,6 +60,7 @@ class ended_points {
   std::map<tenant_id, look> looks_;    ///< all tenants with points that end; `run`'s own, like all that it calls
   std::optional<std::uint64_t> news_;  ///< the board's, when they were looked for
   const std::shared_ptr<spared_tenants> spared_ = std::make_shared<spared_tenants>();
+  std::ptrdiff_t task_turn_ = 0;
   std::atomic<std::uint64_t> deleted_{0};
   const task_group tasks_{node_.rt, "point_expiry"};
 };

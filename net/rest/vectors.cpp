@@ -175,15 +175,19 @@ answer write_matched(handler_context& c, bool patches) {
   const std::string_view verb = patches ? "updated" : "deleted";
   // Only the response grows with the number of matches, so it is written in place, with the totals last.
   std::string out;
-  json_writer w(out);
-  w.begin_object().key("results").begin_array();
+  std::optional<json_writer> w;
+  request.retract = [&out, &w] {
+    out.clear();
+    w.emplace(out).begin_object().key("results").begin_array();
+  };
+  request.retract();
   if (with_results)
     request.report = [&w, verb](const std::string& id, bool changed) {
-      w.begin_object().member("id", id).member("status", changed ? verb : "changed_meanwhile").end_object();
+      w->begin_object().member("id", id).member("status", changed ? verb : "changed_meanwhile").end_object();
     };
   const auto done = co_await ops::write_by_filter(c, c.scope.path_value(0), request);
   if (!done) co_return done.error();
-  w.end_array().member("scanned", done->scanned).member("matched", done->matched).member(verb, done->changed).end_object();
+  w->end_array().member("scanned", done->scanned).member("matched", done->matched).member(verb, done->changed).end_object();
   co_return json_response(std::move(out));
 }
 
@@ -294,6 +298,8 @@ answer embed_text(handler_context& c) {
   if (text.empty()) co_return failure::validation("text", "must not be empty");
   auto dimension = c.db.providers().dimension(model, c.config.collections.dimension);
   if (!dimension) co_return dimension.error();
+  // Copies of the text, and a hash for each of its words.
+  if (const auto room = co_await c.scope.reserve_input(9 * text.size()); !room) co_return room.error();
   std::vector<std::string> texts(1, text);
   auto vectors = co_await c.db.embed(c.scope, model, std::move(texts), asked.value_or(*dimension));
   if (!vectors) co_return vectors.error();

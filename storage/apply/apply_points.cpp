@@ -62,7 +62,8 @@ result<void> state_machine::runner::run_parts() {
     for (const auto& op : part.ops) {
       if (!collection_ && !of_no_collection(op)) return refuse(ec::collection_not_found);
       if (collection_ && collection_->spread && is_about_points(op)) return refuse(ec::not_ready, has_moved);
-      if (collection_ && collection_->restoring() && is_about_points(op)) return refuse(ec::not_ready, std::string(snapshot_task_running));
+      if (collection_ && collection_->locked() && is_about_points(op) && !holds_one_of<filter_write_op>(op))
+        return refuse(ec::not_ready, std::string(snapshot_task_running));
       if (auto done = std::visit(*this, op); !done) return done.error().code == ec::payload_too_large ? refuse(done.error().code, done.error().message) : done;
       if (out_.code != ec::ok) return {};
       if (out_.collection && (!collection_ || out_.collection->id == collection_->id))
@@ -156,7 +157,7 @@ result<void> state_machine::runner::operator()(const copy_points_op& op) {
   if (!source) return source.error();
   if (!*source || op.source_shard.value >= (*source)->config.shard_count) return refuse(ec::collection_not_found);
   if ((*source)->spread) return refuse(ec::not_ready, has_moved);
-  if ((*source)->restoring()) return refuse(ec::not_ready, std::string(snapshot_task_running));
+  if ((*source)->locked()) return refuse(ec::not_ready, std::string(snapshot_task_running));
   auto from = tx_.shard(*source, op.source_shard);
   if (!from) return from.error();
   auto to = shard();

@@ -34,13 +34,13 @@ result<step_page> read_step_page(const write_overlay& store, const std::string& 
 }  // namespace
 
 result<void> state_machine::runner::operator()(const snapshot_task_op& op) {
-  if (op.what == snapshot_task_op::action::step) return step_snapshot_task(op.step);
+  if (op.what >= snapshot_task_op::action::step) return step_snapshot_task(op.step);
   // The proposer of a collection that has been distributed meanwhile looks again, too.
   if (collection_->task || collection_->spread) return refuse(ec::not_ready, std::string(snapshot_task_running));
   const bool restores = op.what == snapshot_task_op::action::restore;
   const auto shards = collection_->config.shard_count;
   if (collection_->aside() || (restores && op.sizes.size() != shards)) return refuse(ec::conflict);
-  snapshot_task task{restores, op.snapshot, op.as_of_ms, tenant_->now.position, {}};
+  snapshot_task task{restores ? task_kind::restore : task_kind::snapshot, op.snapshot, op.as_of_ms, 0, {}};
   for (std::uint32_t s = 0; s < shards; ++s) {
     const auto key = keys_.snapshot_record(collection_->id, shard_id(s), op.snapshot);
     const auto known = tx_.overlay.get(kv_family::meta, key);
@@ -65,14 +65,20 @@ result<void> state_machine::runner::operator()(const snapshot_task_op& op) {
     out_.bytes_added += op.sizes[s].bytes;
     (*writer)->set_size(op.sizes[s]);
   }
+  snapshot_progress progress;
+  progress.kind = task.kind;
+  tx_.overlay.put(kv_family::points, snapshot_progress_key(keys_, collection_->id), encode_snapshot_progress(progress));
+  put_task(std::move(task));
+  return {};
+}
+
+void state_machine::runner::put_task(snapshot_task task) {
   // The expiry service visits such tenants, and finishes a task that has lost its request.
   tenant_->expires = true;
-  tx_.overlay.put(kv_family::points, snapshot_progress_key(keys_, collection_->id),
-                  encode_snapshot_progress({.restores = restores}));
+  task.position = tenant_->now.position;
   collection_record record = *collection_;
   record.task = std::move(task);
   put_collection(std::move(record));
-  return {};
 }
 
 result<void> state_machine::runner::step_snapshot_task(std::uint64_t step) {
@@ -81,13 +87,20 @@ result<void> state_machine::runner::step_snapshot_task(std::uint64_t step) {
   out_.items.emplace_back();
   if (!*found || !collection_->task) return end_snapshot_task();
   auto& progress = **found;
+  if (progress.kind == task_kind::staging) return expire_staging(progress.staged);
   out_.items.back().seq = seq_no(progress.step);
   if (step != progress.step) return {};
-  auto until = progress.restores ? restore_step(progress) : copy_step(progress);
-  if (!until) return until.error();
-  progress.from = std::move(*until);
-  if (progress.from.empty()) ++progress.shard.value;
-  const bool finished = progress.shard.value >= collection_->config.shard_count;
+  bool finished = false;
+  if (progress.kind > task_kind::staging) {
+    if (auto done = staged_step(progress.staged); !done) return done;
+    finished = progress.staged.chunks_done == progress.staged.chunks;
+  } else {
+    auto until = progress.kind == task_kind::restore ? restore_step(progress) : copy_step(progress);
+    if (!until) return until.error();
+    progress.from = std::move(*until);
+    if (progress.from.empty()) ++progress.shard.value;
+    finished = progress.shard.value >= collection_->config.shard_count;
+  }
   out_.items.back() = {ec::ok, seq_no(finished ? 0 : ++progress.step), true};
   if (finished) return end_snapshot_task();
   tx_.overlay.put(kv_family::points, snapshot_progress_key(keys_, collection_->id), encode_snapshot_progress(progress));
@@ -103,7 +116,11 @@ result<void> state_machine::runner::end_snapshot_task() {
       (*writer)->request_reload();
   }
   if (!collection_->task) return {};
-  tx_.overlay.erase(kv_family::points, snapshot_progress_key(keys_, collection_->id));
+  const auto key = snapshot_progress_key(keys_, collection_->id);
+  if (collection_->task->kind == task_kind::staging)
+    tx_.overlay.erase_range(kv_family::points, key, tenant_keyspace::after_prefix(key));
+  else
+    tx_.overlay.erase(kv_family::points, key);
   collection_record record = *collection_;
   record.task.reset();
   put_collection(std::move(record));

@@ -60,9 +60,9 @@ result<std::vector<history_reader::collection>> history_reader::collections(std:
     if (!record) return record.error();
     auto& one = all.emplace_back();
     one.record = std::move(*record);
-    // A position inside the restore of a snapshot stands for the points before it.
-    if (const auto task = std::exchange(one.record.task, std::nullopt); task && task->restores) {
-      if (task->position < kept_.since) return failure::validation("lsn", "is inside a snapshot restore whose start is no longer kept; choose a later one");
+    // A position inside the restore of a snapshot, or a large write by filter, stands for the points before it.
+    if (const auto task = std::exchange(one.record.task, std::nullopt); task && rewrites_points(task->kind)) {
+      if (task->position < kept_.since) return failure::validation("lsn", "is inside a snapshot restore or write by filter whose start is no longer kept; choose a later one");
       one.last = task->last_seqs;
       continue;
     }

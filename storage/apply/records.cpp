@@ -98,7 +98,7 @@ std::string encode_collection(const collection_record& record) {
   w.text(record.notes);
   w.varint(record.ttl_seconds);
   if (record.task) {
-    w.fixed(static_cast<std::uint8_t>(record.task->restores));
+    w.fixed(static_cast<std::uint8_t>(record.task->kind));
     w.text(record.task->snapshot);
     w.fixed(record.task->as_of_ms);
     w.varint(record.task->position);
@@ -129,7 +129,8 @@ result<collection_record> decode_collection(std::string_view bytes) {
   }
   if (found == collection_version_with_task) {
     auto& task = record.task.emplace();
-    task.restores = r.fixed<std::uint8_t>() != 0;
+    task.kind = static_cast<task_kind>(r.fixed<std::uint8_t>());
+    if (task.kind > task_kind::patching) r.fail();
     task.snapshot = r.text();
     task.as_of_ms = r.fixed<std::int64_t>();
     task.position = r.varint();

@@ -33,9 +33,13 @@ struct spread_place {
   bool operator==(const spread_place&) const = default;
 };
 
-/// A snapshot or restore that is committed, and whose points are still being copied (ADR 0069).
+/// A write by filter is `staging` until its commit. All other kinds are committed.
+enum class task_kind : std::uint8_t { snapshot, restore, staging, deleting, patching };
+inline bool rewrites_points(task_kind kind) { return kind != task_kind::snapshot && kind != task_kind::staging; }
+
+/// A snapshot, restore or write by filter that goes on in steps (ADR 0069).
 struct snapshot_task {
-  bool restores = false;
+  task_kind kind = task_kind::snapshot;
   std::string snapshot;
   std::int64_t as_of_ms = 0;      ///< a restore leaves out what has expired by then
   std::uint64_t position = 0;     ///< of the tenant's ledger before the task
@@ -45,8 +49,10 @@ struct snapshot_task {
 
 /// A collection in its tenant's catalog.
 struct collection_record {
-  /// Its stored points are partly those of a snapshot.
-  bool restoring() const { return task && task->restores; }
+  /// Its stored points are partly rewritten, by a restore or a write by filter.
+  bool restoring() const { return task && rewrites_points(task->kind); }
+  /// Only its task may change points.
+  bool locked() const { return task && task->kind != task_kind::snapshot; }
   /// Being built: it has no name, and nobody sees it.
   bool aside() const { return config.name.empty(); }
 

@@ -47,6 +47,8 @@ class state_machine::runner {
   // Snapshots in steps: apply_snapshots.cpp.
   result<void> operator()(const snapshot_task_op& op);
   result<void> operator()(const delete_snapshot_op& op);
+  // Large writes by filter: apply_filter_writes.cpp.
+  result<void> operator()(const filter_write_op& op);
   // The change index: change_trim.cpp.
   result<void> operator()(const trim_changes_op& op);
   // Records of the node: apply_records.cpp.
@@ -86,7 +88,15 @@ class state_machine::runner {
   result<void> drop_shard(collection_id id);
   /// Refuses what grows beyond the entry's terms; enters the rest into the shard's account.
   result<void> count_for_shard();
+  // apply_filter_writes.cpp
+  result<void> begin_staging(std::uint64_t attempt, snapshot_progress& progress);
+  result<void> stage_matches(const filter_write_op& op, staged_write& staged);
+  result<void> commit_staged(snapshot_progress& progress);
+  /// Aborts a write whose request has fallen silent.
+  result<void> expire_staging(const staged_write& staged);
+  result<void> staged_step(staged_write& staged);
   // apply_snapshots.cpp
+  void put_task(snapshot_task task);
   result<void> step_snapshot_task(std::uint64_t step);
   result<void> end_snapshot_task();
   /// These return the lower bound of the ids that are left; "": the shard is done.

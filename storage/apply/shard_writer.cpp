@@ -5,6 +5,7 @@
 
 #include "base/json.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle {
@@ -99,7 +100,7 @@ seq_no shard_writer::next_seq() {
 result<void> shard_writer::retire(const point_record& old, seq_no at) {
   if (history_) history_->keep_point(collection_->id, shard_, old, at);
   // Copy on write: the snapshot's steps may not have reached this point yet.
-  if (const auto& task = collection_->task; task && !task->restores && old.seq <= task->last_seqs[shard_.value])
+  if (const auto& task = collection_->task; task && task->kind == task_kind::snapshot && old.seq <= task->last_seqs[shard_.value])
     overlay_.put(points, keys_.snapshot_point(collection_->id, shard_, task->snapshot, old.data.id.str()), encode_point(old.seq, old.data));
   overlay_.erase(points, keys_.change(collection_->id, shard_, old.seq));
   overlay_.put(points, keys_.tombstone(collection_->id, shard_, old.seq), tenant_keyspace::be64(at.value));
@@ -311,19 +312,64 @@ void shard_writer::set_size(const restored_size& size) {
 result<void> shard_writer::restore_point(const std::string& id, std::string_view present, std::string_view saved) {
   const auto old = present.empty() ? result<point_record>(point_record{}) : decode_point(id, present);
   if (!old) return old.error();
+  if (saved.empty()) return rewrite(&*old, nullptr);
+  auto wanted = decode_point(id, saved);
+  if (!wanted) return wanted.error();
+  if (present.size() == saved.size() && encode_point(old->seq, wanted->data) == present) return {};
+  return rewrite(present.empty() ? nullptr : &*old, &wanted->data);
+}
+
+result<item_outcome> shard_writer::stage(const std::string& id, seq_no only_version, const json_value& changes, staged_write& staged) {
+  const auto old = read(id);
+  if (!old) return old.error();
+  if (!*old || (*old)->data.expired(now_ms_)) return item_outcome{ec::vector_not_found, {}, false};
+  if ((*old)->seq != only_version) return item_outcome{ec::precondition_failed, {}, false};
+  auto& size = staged.shards[shard_.value].size;
+  const auto& payload = (*old)->data.payload;
+  const auto before = logical_bytes((*old)->data);
+  std::uint64_t after = 0;
+  if (changes.present()) {
+    const auto merged = merge_patch(payload, changes);
+    if (!merged) return item_outcome{merged.error().code, {}, false};
+    after = before - payload.size() + merged->size();
+    size.payload_bytes += merged->size();
+    ++staged.updated;
+  } else {
+    --size.points;
+    ++staged.deleted;
+  }
+  size.payload_bytes -= payload.size();
+  size.bytes = size.bytes + after - before;
+  (after > before ? staged.bytes_added : staged.bytes_freed) += after > before ? after - before : before - after;
+  return item_outcome{};
+}
+
+result<std::uint64_t> shard_writer::write_staged(const std::string& id, const json_value& changes) {
+  const auto old = read(id);
+  if (!old) return old.error();
+  if (!*old) return std::uint64_t{0};
+  point changed;
+  if (changes.present()) {
+    auto merged = merge_patch((*old)->data.payload, changes);
+    if (!merged) return merged.error();
+    changed = (*old)->data;
+    changed.payload = std::move(*merged);
+  }
+  if (auto done = rewrite(&**old, changes.present() ? &changed : nullptr); !done) return done.error();
+  return logical_bytes((*old)->data);
+}
+
+result<void> shard_writer::rewrite(const point_record* old, point* wanted) {
   const auto before = mark();
-  if (saved.empty()) {
+  if (wanted) {
+    const auto seq = next_seq();
+    if (old)
+      if (auto done = retire(*old, seq); !done) return done;
+    if (auto done = count_parent(wanted->payload, +1); !done) return done;
+    add_row(std::move(*wanted));
+  } else if (old) {
     write_outcome counted_at_the_start;
     if (auto gone = remove(*old, counted_at_the_start); !gone) return gone.error();
-  } else {
-    auto wanted = decode_point(id, saved);
-    if (!wanted) return wanted.error();
-    if (present.size() == saved.size() && encode_point(old->seq, wanted->data) == present) return {};
-    const auto seq = next_seq();
-    if (!present.empty())
-      if (auto done = retire(*old, seq); !done) return done;
-    if (auto done = count_parent(wanted->data.payload, +1); !done) return done;
-    add_row(std::move(wanted->data));
   }
   set_size({before.counters.points, before.counters.bytes, before.counters.payload_bytes});
   roll_back({counters_, before.rows, before.tombstones});  // only the delta

@@ -6,6 +6,9 @@
 
 namespace waggle {
 
+class json_value;
+struct staged_write;
+
 class shard_writer {
  public:
   /// `written` grows by the bytes of each point that it writes, and of each patch that it reads.
@@ -38,10 +41,15 @@ class shard_writer {
   result<snapshot_record> create_snapshot(const std::string& id, std::int64_t now_ms);
   result<void> restore_snapshot(const std::string& id, write_outcome& out);
 
-  // A restore in steps. The counters have its final size from the start, and the delta gets no rows.
+  /// Writes nothing: adds to `staged` what patching the point would do, or, without a patch, deleting it.
+  result<item_outcome> stage(const std::string& id, seq_no only_version, const json_value& changes, staged_write& staged);
+
+  // A restore or staged write in steps. The counters have its final size from the start, and the delta gets no rows.
   void set_size(const restored_size& size);
   /// Both are encoded points; "": there is none. A point that is already as saved keeps its version.
   result<void> restore_point(const std::string& id, std::string_view present, std::string_view saved);
+  /// Does what `stage` has counted, even if the point has expired since. Returns its former logical bytes.
+  result<std::uint64_t> write_staged(const std::string& id, const json_value& changes);
   void request_reload() { delta_.reload = true; }
 
   /// Where it stands; `roll_back` takes what came after out of the counters and the delta.
@@ -65,6 +73,8 @@ class shard_writer {
   result<seq_no> remove(const point_record& old, write_outcome& out);
   result<void> count_parent(const std::string& payload, int change);
   void add_row(point&& p);
+  /// Changes the store, but neither the size nor the delta. One of the two may be null; `wanted` is moved from.
+  result<void> rewrite(const point_record* old, point* wanted);
   /// Takes the old version out of index and counters; the change at `at` replaces it.
   result<void> retire(const point_record& old, seq_no at);
   seq_no next_seq();

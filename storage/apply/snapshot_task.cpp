@@ -4,7 +4,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t snapshot_progress_version = 1;
+constexpr std::uint8_t snapshot_progress_version = 1, staged_chunk_version = 1, commit_receipt_version = 1;
 constexpr holding single_entry_snapshot_max{4096, 4u << 20};
 constexpr std::size_t measured_bytes_per_call = 4u << 20;
 }  // namespace
@@ -13,10 +13,18 @@ std::string encode_snapshot_progress(const snapshot_progress& progress) {
   std::string out;
   byte_writer w(out);
   w.fixed(snapshot_progress_version);
-  w.fixed(static_cast<std::uint8_t>(progress.restores));
+  w.fixed(static_cast<std::uint8_t>(progress.kind));
   w.varint(progress.step);
   w.varint(progress.shard.value);
   w.text(progress.from);
+  if (progress.kind < task_kind::staging) return out;
+  const auto& s = progress.staged;
+  w.fixed(s.attempt);
+  w.fixed(s.touched_ms);
+  for (const auto n : {s.chunks, s.chunks_done, s.deleted, s.updated, s.bytes_added, s.bytes_freed}) w.varint(n);
+  w.varint(s.shards.size());
+  for (const auto& one : s.shards)
+    for (const auto n : {one.rounds, one.size.points, one.size.bytes, one.size.payload_bytes}) w.varint(n);
   return out;
 }
 
@@ -24,12 +32,71 @@ result<snapshot_progress> decode_snapshot_progress(std::string_view bytes) {
   byte_reader r(bytes);
   const bool known = r.fixed<std::uint8_t>() == snapshot_progress_version;
   snapshot_progress progress;
-  progress.restores = r.fixed<std::uint8_t>() != 0;
+  progress.kind = static_cast<task_kind>(r.fixed<std::uint8_t>());
   progress.step = r.varint();
   progress.shard = shard_id(static_cast<std::uint32_t>(r.varint()));
   progress.from = r.text();
-  if (!known || !r.done()) return failure(ec::corrupt_data);
+  if (progress.kind >= task_kind::staging) {
+    auto& s = progress.staged;
+    s.attempt = r.fixed<std::uint64_t>();
+    s.touched_ms = r.fixed<std::int64_t>();
+    for (auto* n : {&s.chunks, &s.chunks_done, &s.deleted, &s.updated, &s.bytes_added, &s.bytes_freed}) *n = r.varint();
+    for (auto left = r.varint(); left > 0 && r.ok(); --left) {
+      auto& one = s.shards.emplace_back();
+      for (auto* n : {&one.rounds, &one.size.points, &one.size.bytes, &one.size.payload_bytes}) *n = r.varint();
+    }
+  }
+  if (!known || progress.kind > task_kind::patching || !r.done()) return failure(ec::corrupt_data);
   return progress;
+}
+
+std::string encode_staged_chunk(const staged_chunk& chunk) {
+  std::string out;
+  byte_writer w(out);
+  w.fixed(staged_chunk_version);
+  w.varint(chunk.shard.value);
+  w.text(chunk.patch);
+  w.varint(chunk.ids.size());
+  for (const auto& id : chunk.ids) w.text(id);
+  return out;
+}
+
+result<staged_chunk> decode_staged_chunk(std::string_view bytes) {
+  byte_reader r(bytes);
+  const bool known = r.fixed<std::uint8_t>() == staged_chunk_version;
+  staged_chunk chunk;
+  chunk.shard = shard_id(static_cast<std::uint32_t>(r.varint()));
+  chunk.patch = r.text();
+  for (auto left = r.varint(); left > 0 && r.ok(); --left) chunk.ids.emplace_back(r.text());
+  if (!known || !r.done()) return failure(ec::corrupt_data);
+  return chunk;
+}
+
+std::string encode_commit_receipt(const commit_receipt& receipt) {
+  std::string out;
+  byte_writer w(out);
+  w.fixed(commit_receipt_version);
+  w.fixed(receipt.attempt);
+  w.varint(receipt.rounds);
+  w.varint(receipt.shard);
+  w.varint(receipt.shard_count);
+  return out;
+}
+
+result<commit_receipt> decode_commit_receipt(std::string_view bytes) {
+  byte_reader r(bytes);
+  const bool known = r.fixed<std::uint8_t>() == commit_receipt_version;
+  commit_receipt receipt;
+  receipt.attempt = r.fixed<std::uint64_t>();
+  receipt.rounds = r.varint();
+  receipt.shard = static_cast<std::uint32_t>(r.varint());
+  receipt.shard_count = static_cast<std::uint32_t>(r.varint());
+  if (!known || !r.done()) return failure(ec::corrupt_data);
+  return receipt;
+}
+
+std::string staged_chunk_key(const tenant_keyspace& keys, collection_id collection, std::uint64_t number) {
+  return snapshot_progress_key(keys, collection) + tenant_keyspace::be64(number);
 }
 
 std::string snapshot_progress_key(const tenant_keyspace& keys, collection_id collection) {
@@ -50,7 +117,7 @@ result<void> check_not_restoring(const kv_store& kv, const kv_snapshot* at, cons
                                  collection_id collection) {
   const auto progress = find_snapshot_progress(write_overlay(kv, at), keys, collection);
   if (!progress) return progress.error();
-  if (!*progress || !(*progress)->restores) return {};
+  if (!*progress || !rewrites_points((*progress)->kind)) return {};
   failure why(ec::not_ready, std::string(snapshot_task_running));
   why.retry_after_seconds = 1;
   return why;

@@ -1,6 +1,6 @@
 #pragma once
-// A snapshot or restore that is under way (ADR 0069), as proposers and readers see it in the store. Blocking; any
-// thread.
+// A snapshot, restore or write by filter that is under way (ADR 0069), as proposers and readers see it in the store.
+// Blocking; any thread.
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
@@ -9,14 +9,47 @@ namespace waggle {
 
 /// The message of the NOT_READY that a collection's task causes.
 inline constexpr std::string_view snapshot_task_running =
-    "A snapshot of the collection is being created or restored; retry";
+    "The collection is busy with a snapshot, a restore or a large write by filter; retry";
+
+/// What a write by filter has staged, and what committing it does.
+struct staged_write {
+  struct shard_totals {
+    std::uint64_t rounds = 0;
+    restored_size size;
+  };
+  std::uint64_t attempt = 0;
+  std::int64_t touched_ms = 0;  ///< of its last entry
+  std::uint64_t chunks = 0, chunks_done = 0;
+  std::uint64_t deleted = 0, updated = 0, bytes_added = 0, bytes_freed = 0;
+  std::vector<shard_totals> shards{};
+};
+
+/// The points of one shard that one entry has staged.
+struct staged_chunk {
+  shard_id shard;
+  std::string patch;
+  std::vector<std::string> ids;
+};
+std::string encode_staged_chunk(const staged_chunk& chunk);
+result<staged_chunk> decode_staged_chunk(std::string_view bytes);
+/// In the family `points`.
+std::string staged_chunk_key(const tenant_keyspace& keys, collection_id collection, std::uint64_t number);
+
+/// Remembered with a shard's commit. It tells a retried request where the outcomes of that shard's points are.
+struct commit_receipt {
+  std::uint64_t attempt = 0, rounds = 0;
+  std::uint32_t shard = 0, shard_count = 1;
+};
+std::string encode_commit_receipt(const commit_receipt& receipt);
+result<commit_receipt> decode_commit_receipt(std::string_view bytes);
 
 /// How far a collection's task has come. It is not in the collection's record, so that a step changes no catalog.
 struct snapshot_progress {
-  bool restores = false;
+  task_kind kind = task_kind::snapshot;
   std::uint64_t step = 1;  ///< that is due
   shard_id shard{};
-  std::string from{};  ///< lower bound of the shard's ids that are left
+  std::string from{};     ///< lower bound of the shard's ids that are left
+  staged_write staged{};  ///< of a write by filter
 };
 std::string encode_snapshot_progress(const snapshot_progress& progress);
 result<snapshot_progress> decode_snapshot_progress(std::string_view bytes);
@@ -26,7 +59,13 @@ std::string snapshot_progress_key(const tenant_keyspace& keys, collection_id col
 result<std::optional<snapshot_progress>> find_snapshot_progress(const write_overlay& store, const tenant_keyspace& keys,
                                                                 collection_id collection);
 
-/// NOT_READY while the collection's points are partly restored. `at`: null for the present.
+/// The step with that number, for the collection's task.
+inline snapshot_task_op task_step(const collection_record& of, std::uint64_t step) {
+  const bool frees = !of.task || of.task->kind == task_kind::staging || of.task->kind == task_kind::deleting;
+  return {.what = frees ? snapshot_task_op::action::freeing_step : snapshot_task_op::action::step, .step = step};
+}
+
+/// NOT_READY while the collection's points are partly rewritten. `at`: null for the present.
 result<void> check_not_restoring(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys,
                                  collection_id collection);
 

@@ -110,6 +110,7 @@ struct op_writer {
     w.text(op.schemas);
   }
   void operator()(const snapshot_task_op& op) { put_snapshot_task(w, op); }
+  void operator()(const filter_write_op& op) { put_filter_write(w, op); }
   void operator()(const delete_snapshot_op& op) { w.text(op.snapshot); }
   void operator()(const trim_changes_op& op) {
     for (const auto seq : {op.first, op.last}) w.varint(seq);
@@ -312,6 +313,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 33: return get_snapshot_task(r);
     case 34: return delete_snapshot_op{std::string(r.text())};
     case 35: return trim_changes_op{r.varint(), r.varint()};
+    case 36: return get_filter_write(r);
     default: r.fail(); return delete_collection_op{};
   }
 }

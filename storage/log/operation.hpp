@@ -210,7 +210,8 @@ using operation = std::variant<create_collection_op, update_collection_op, delet
                                count_reads_op, begin_report_op, end_report_op, erase_tenant_op, adopt_collection_uuid_op,
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
-                               spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op>;
+                               spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
+                               filter_write_op>;
 
 template <class... Kinds>
 bool holds_one_of(const operation& op) {
@@ -219,7 +220,7 @@ bool holds_one_of(const operation& op) {
 /// It is done where the points are.
 inline bool is_about_points(const operation& op) {
   return holds_one_of<upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op, copy_points_op, set_expiry_op,
-                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op, delete_snapshot_op, trim_changes_op>(op);
+                   create_snapshot_op, restore_snapshot_op, snapshot_indexes_op, delete_snapshot_op, trim_changes_op, filter_write_op>(op);
 }
 
 struct shard_ops {

@@ -63,12 +63,34 @@ inline void put_snapshot_task(byte_writer& w, const snapshot_task_op& op) {
 inline snapshot_task_op get_snapshot_task(byte_reader& r) {
   snapshot_task_op op;
   op.what = static_cast<snapshot_task_op::action>(r.fixed<std::uint8_t>());
-  if (op.what > snapshot_task_op::action::step) r.fail();
+  if (op.what > snapshot_task_op::action::freeing_step) r.fail();
   op.step = r.varint();
   op.snapshot = r.text();
   op.created_ms = r.fixed<std::int64_t>();
   op.as_of_ms = r.fixed<std::int64_t>();
   for (auto n = get_count(r); n > 0 && r.ok(); --n) op.sizes.push_back({r.varint(), r.varint(), r.varint()});
+  return op;
+}
+
+inline void put_filter_write(byte_writer& w, const filter_write_op& op) {
+  w.fixed(static_cast<std::uint8_t>(op.what));
+  w.fixed(op.attempt);
+  w.varint(op.round);
+  w.text(op.patch);
+  w.varint(op.ids.size());
+  for (const auto& id : op.ids) w.text(id);
+  w.varint(op.only_versions.size());
+  for (const auto seq : op.only_versions) w.varint(seq.value);
+}
+inline filter_write_op get_filter_write(byte_reader& r) {
+  filter_write_op op;
+  op.what = static_cast<filter_write_op::action>(r.fixed<std::uint8_t>());
+  if (op.what > filter_write_op::action::abort) r.fail();
+  op.attempt = r.fixed<std::uint64_t>();
+  op.round = r.varint();
+  op.patch = r.text();
+  for (auto n = get_count(r); n > 0 && r.ok(); --n) op.ids.emplace_back(r.text());
+  for (auto n = get_count(r); n > 0 && r.ok(); --n) op.only_versions.emplace_back(r.varint());
   return op;
 }
 }  // namespace waggle

@@ -1,8 +1,11 @@
 #pragma once
-// The log operations on collection snapshots. Pure values; any thread.
+// The log operations on collection snapshots, and on other work that goes in steps. Pure values; any thread.
 #include <cstdint>
 #include <string>
 #include <vector>
+
+#include "base/ids.hpp"
+#include "storage/types.hpp"
 
 namespace waggle {
 
@@ -23,7 +26,7 @@ struct delete_snapshot_op {
   std::string snapshot;
 };
 
-/// What a shard holds after a restore. Bytes are logical.
+/// What a shard holds after a restore or a staged write. Bytes are logical.
 struct restored_size {
   std::uint64_t points = 0;
   std::uint64_t bytes = 0;
@@ -32,16 +35,32 @@ struct restored_size {
 
 /// In shard 0, for all shards: commits a snapshot or a restore, or does one bounded step of its work (ADR 0069).
 struct snapshot_task_op {
-  enum class action : std::uint8_t { create, restore, step };
+  /// A `freeing_step` is a step that a full disk does not refuse.
+  enum class action : std::uint8_t { create, restore, step, freeing_step };
   action what = action::step;
   /// Only the step that is due does anything, so several callers can drive one task. The outcome's item has the step
-  /// that is due afterwards as its `seq` (0: no task is left), and `created` if this one was done.
+  /// that is due afterwards as its `seq` (0: none), and `created` if this one was done.
   std::uint64_t step = 0;
   std::string snapshot{};
   // Of a restore:
   std::int64_t created_ms = 0;         ///< of the snapshot that was measured
   std::int64_t as_of_ms = 0;           ///< points that have expired by then are left out
   std::vector<restored_size> sizes{};  ///< by shard
+};
+
+/// A delete or patch that is too large for one entry (ADR 0069). `lock` goes to shard 0, the others to every shard.
+/// After the commit, steps of snapshot_task_op change the points.
+struct filter_write_op {
+  enum class action : std::uint8_t { lock, stage, commit, abort };
+  action what = action::abort;
+  std::uint64_t attempt = 0;  ///< random; it owns the lock
+  std::uint64_t round = 0;    ///< how often this attempt has staged before
+  std::string patch{};        ///< "": the points are deleted
+  /// Points to stage, each once per attempt. A commit has a receipt instead, which its outcome lists as `created`.
+  std::vector<std::string> ids{};
+  std::vector<seq_no> only_versions{};
+
+  bool may_lock() const { return what <= action::stage && round == 0; }
 };
 
 }  // namespace waggle

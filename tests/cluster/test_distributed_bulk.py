@@ -1,6 +1,7 @@
 """Snapshots and writes by filter in steps, where the shards are in other groups."""
 
 import pytest
+
 from spread_collections import make_spread, points_of
 from test_placement import on_two_of_three
 from test_tenants_together import FAST

@@ -37,6 +37,11 @@ def longest_write_ms(node: Any, until: Future[Any]) -> float:
 
 
 def measure(report: Report, build: str, node: Any, data: Any) -> None:
+    def until_searchable(route: str, body: Any) -> Any:
+        answer = node.call("POST", f"{PATH}/{route}", body)
+        node.call("POST", f"{PATH}/search", {"vector": data.queries[0].tolist(), "limit": 1})
+        return answer
+
     def step(name: str, route: str, body: Any = None, left: Any = None) -> Any:
         while not node.call("POST", f"{PATH}/force-save")["flushed"]:
             pass
@@ -44,7 +49,7 @@ def measure(report: Report, build: str, node: Any, data: Any) -> None:
         steady = peak = anonymous_mib(node)
         began = time.perf_counter()
         with ThreadPoolExecutor() as pool:
-            work = pool.submit(node.call, "POST", f"{PATH}/{route}", body)
+            work = pool.submit(until_searchable, route, body)
             neighbour = pool.submit(longest_write_ms, node, work)
             while not work.done():
                 peak = max(peak, anonymous_mib(node))

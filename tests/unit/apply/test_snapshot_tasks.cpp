@@ -1,4 +1,4 @@
-// Snapshots and restores in steps, and the deletion of snapshots.
+// Snapshots, restores and writes by filter in steps, and the deletion of snapshots.
 #include <fstream>
 #include <map>
 #include <sstream>
@@ -11,6 +11,7 @@ using namespace apply_test;
 
 namespace {
 using task_action = snapshot_task_op::action;
+using write_action = filter_write_op::action;
 
 /// A collection of three steps, with the ids 10000 to 14999.
 struct task_world {
@@ -42,6 +43,25 @@ struct task_world {
     return task ? *task : snapshot_task_op{};
   }
   item_outcome step(std::uint64_t number) { return run(snapshot_task_op{.step = number}).items.at(0); }
+  /// The next 2100 points, with the versions that the constructor gave them, for attempt 7.
+  write_outcome stage(std::uint64_t round, const char* patch) {
+    filter_write_op op{write_action::stage, 7, round, patch};
+    for (auto n = 2100 * round; n < 2100 * (round + 1); ++n) {
+      op.ids.push_back(std::to_string(10000 + n));
+      op.only_versions.emplace_back(n + 1);
+    }
+    return run(std::move(op));
+  }
+  bool has_task_keys() {
+    bool any = false;
+    const auto range = keys.range(c, shard_id{}, 'B');
+    const auto note = [&any](std::string_view, std::string_view) {
+      any = true;
+      return false;
+    };
+    REQUIRE(w.kv().scan(kv_family::points, range.first, range.second, note).has_value());
+    return any;
+  }
   /// Each point's first coordinate.
   std::map<std::string, float> stored(char kind = 'P') {
     std::map<std::string, float> found;
@@ -163,11 +183,11 @@ TEST_CASE("snapshot task: history shows no partial restore, and deleting the col
 TEST_CASE("snapshot task: golden bytes") {
   auto record = decode_collection(task_golden("collection_v3.bin"));
   REQUIRE(record.has_value());
-  record->task = snapshot_task{true, "s", 1000, 5, {seq_no(9)}};
+  record->task = snapshot_task{task_kind::restore, "s", 1000, 5, {seq_no(9)}};
   auto logged =
       entry(owner(1), collection_id(7), snapshot_task_op{task_action::restore, 3, "s", 4, 5, {restored_size{6, 7, 8}}});
   logged.parts.front().ops.emplace_back(delete_snapshot_op{"s"});
-  const snapshot_progress progress{true, 3, shard_id(2), std::string("a") + '\0'};
+  const snapshot_progress progress{task_kind::restore, 3, shard_id(2), std::string("a") + '\0'};
   const auto check = [](const char* name, const auto& value, auto encode, auto decode) {
     const auto bytes = task_golden(name);
     CHECK(encode(value) == bytes);
@@ -179,4 +199,68 @@ TEST_CASE("snapshot task: golden bytes") {
   check("collection_v5.bin", *record, encode_collection, decode_collection);
   check("log_entry_v4_snapshot_tasks.bin", logged, encode_entry, decode_entry);
   check("snapshot_progress_v1.bin", progress, encode_snapshot_progress, decode_snapshot_progress);
+  snapshot_progress patching{task_kind::patching, 3};
+  patching.staged = staged_write{7, 1000, 1, 2, 3, 4, 5, 6};
+  patching.staged.shards.push_back({9, restored_size{6, 7, 8}});
+  check("snapshot_progress_v1_staged.bin", patching, encode_snapshot_progress, decode_snapshot_progress);
+  const filter_write_op staging{write_action::stage, 7, 3, "{}", {"a"}, {seq_no(9)}};
+  check("log_entry_v4_filter_write.bin", entry(owner(1), collection_id(7), staging), encode_entry, decode_entry);
+  check("staged_chunk_v1.bin", staged_chunk{shard_id(2), "{}", {"a"}}, encode_staged_chunk, decode_staged_chunk);
+  check("commit_receipt_v1.bin", commit_receipt{7, 3, 1, 2}, encode_commit_receipt, decode_commit_receipt);
+}
+
+TEST_CASE("write by filter: nothing changes before its commit, and a restart does not stop the rest") {
+  for (const char* patch : {"", R"({"a":1})"}) {
+    task_world t;
+    const bool deletes = *patch == '\0';
+    t.fill(10001, 10002, 2);
+    t.erase(10002, 10003);
+    const auto before = t.stored();
+    const auto first = t.stage(0, patch);
+    CHECK(first.items.at(0).code == ec::ok);
+    CHECK(first.items.at(1).code == ec::precondition_failed);
+    CHECK(first.items.at(2).code == ec::vector_not_found);
+    CHECK(t.fill(1, 2, 1) == ec::not_ready);
+    CHECK(t.stage(0, patch).code == ec::not_ready);
+    CHECK(t.run(filter_write_op{write_action::lock, 8}).code == ec::not_ready);
+    CHECK(t.stage(1, patch).code == ec::ok);
+    CHECK_FALSE(t.step(1).created);
+    CHECK((t.stored() == before));
+    CHECK(t.w.counters(t.who, t.c).points == 4999);
+    const auto committed = t.run(filter_write_op{write_action::commit, 7, 2});
+    CHECK((deletes ? committed.deleted : committed.updated) == 4198);
+    CHECK(t.step(1).seq.value == 2);
+    CHECK(check_not_restoring(t.w.kv(), nullptr, t.keys, t.c).has_error());
+    t.run(filter_write_op{write_action::abort, 7});
+    t.w.reopen();
+    CHECK(t.step(2).created);
+    CHECK_FALSE(t.has_task_keys());
+    CHECK(t.stored().size() == (deletes ? 801u : 4999u));
+    CHECK(t.w.counters(t.who, t.c).payload_bytes == (deletes ? 0u : 7u * 4198u));
+    t.check_account();
+    CHECK(t.fill(1, 2, 1) == ec::ok);
+  }
+}
+
+TEST_CASE("write by filter: refused by the quota, then aborted or abandoned, it leaves nothing") {
+  for (const bool abandoned : {false, true}) {
+    task_world t;
+    t.stage(0, R"({"a":1})");
+    auto commit = entry(t.who, t.c, filter_write_op{write_action::commit, 7, 1});
+    commit.limits.bytes = account(t.w, t.who).now.bytes + 7 * 2100 - 1;
+    CHECK(t.w.one(commit).code == ec::quota_exceeded);
+    CHECK(t.has_task_keys());
+    auto late = entry(t.who, t.c, snapshot_task_op{.step = 1});
+    late.time_ms += 10'001;
+    if (abandoned)
+      t.w.one(late);
+    else
+      t.run(filter_write_op{write_action::abort, 7});
+    CHECK(t.stage(1, "").code == ec::not_ready);
+    CHECK(t.w.one(commit).code == ec::not_ready);
+    CHECK_FALSE(t.has_task_keys());
+    CHECK(t.w.counters(t.who, t.c).last_seq.value == 5000);
+    t.check_account();
+    CHECK(t.fill(1, 2, 1) == ec::ok);
+  }
 }

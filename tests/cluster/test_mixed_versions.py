@@ -45,6 +45,28 @@ def test_a_nodes_data_open(make_node):
     assert node.client().ok("GET", "/collections/docs")["vector_count"] == 3000
 
 
+def test_a_large_snapshot_of_the_earlier_build_is_restored_in_steps_and_deleted(make_node):
+    node, docs = make_node(program=pathlib.Path(BEFORE)), "/collections/docs"
+    client = node.start().client()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 2, "sharding": {"shard_count": 2}})
+    for first in range(0, 12_000, 2000):
+        client.ok("POST", f"{docs}/points", {"points": [{"id": n, "vector": [n, 1], "payload": {"n": n}} for n in range(first, first + 2000)]})
+    before, snapshot = points_of(client), client.ok("POST", f"{docs}/snapshot")["id"]
+    most = {"filter": {"must": [{"key": "n", "range": {"gte": 500}}]}}
+    delete = ("POST", f"{docs}/vectors/delete_by_filter", most, {"X-Waggle-Request-Id": "once"})
+    deleted = client.ok(*delete)["results"]
+    client.ok("POST", f"{docs}/points", {"points": [{"id": n, "vector": [1, 2]} for n in (7, "late")]})
+    replace(node)
+    client = node.client()
+    client.ok("POST", f"{docs}/snapshots/{snapshot}/restore")
+    # This build stages the retry, and must discard it for the earlier build's outcome.
+    assert client.ok(*delete)["results"] == deleted
+    client.ok("DELETE", f"{docs}/snapshots/{snapshot}")
+    assert client.ok("GET", f"{docs}/snapshots")["total"] == 0
+    assert points_of(client) == before
+    assert client.ok("POST", f"/qdrant{docs}/points/count", most)["result"]["count"] == 11_500
+
+
 def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(company):
     world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": SHARDS})
     cluster, points = world.cluster, "/qdrant/collections/docs/points"

@@ -11,6 +11,7 @@
 #include "actors/runtime/ask_actor.hpp"
 #include "base/checksum.hpp"
 #include "base/text_out.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {
@@ -34,7 +35,7 @@ class collection_state final : public collection_actor::base, public tenanted {
         [this](const open_reader& m) { return open(m); },
         [this](const write_points& m) {
           auto promise = make_response_promise<write_reply>();
-          if (!restoring_ && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op>)) shards_.preload(m.who);
+          if (!restoring_ && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op, filter_write_op>)) shards_.preload(m.who);
           write_within_budget(m.command, promise);
           return promise;
         },
@@ -118,7 +119,8 @@ class collection_state final : public collection_actor::base, public tenanted {
   }
 
   void write(const std::shared_ptr<write_command>& command, write_promise promise) {
-    if ((is_held_ || restoring_ || restores_proposed_ > 0 || record_->spread) && std::ranges::any_of(command->ops, is_about_points)) {
+    const bool locked = (locked_ || restores_proposed_ > 0) && std::ranges::none_of(command->ops, holds_one_of<filter_write_op>);
+    if ((is_held_ || locked || record_->spread) && std::ranges::any_of(command->ops, is_about_points)) {
       if (!record_->spread) return held_.push_back({command, promise});
       write_outcome elsewhere;
       elsewhere.code = ec::not_ready;
@@ -137,6 +139,13 @@ class collection_state final : public collection_actor::base, public tenanted {
     entry.limits = command->limits;
     const bool growing = grows(command->ops);
     const bool restores = begins_restore(command->ops);
+    if (restores && encoding_ > 0) {  // it would overtake those writes, and apply would refuse them; its proposer retries
+      write_outcome busy;
+      busy.code = ec::not_ready;
+      busy.message = snapshot_task_running;
+      promise.deliver(write_reply(std::move(busy)));
+      return;
+    }
     restores_proposed_ += restores;
     const bool large = command->large && !restores;
     auto split = split_write(std::move(*command), record_->config.shard_count);
@@ -153,7 +162,11 @@ class collection_state final : public collection_actor::base, public tenanted {
   void encode_on_pool(log_entry entry, bool growing, std::vector<std::size_t> order, write_promise promise) {
     const auto bytes = std::make_shared<std::string>();
     const auto then = std::make_shared<std::function<void()>>(
-        [this, bytes, growing, places = std::move(order), promise] { propose_entry(bytes, growing, false, places, promise); });
+        [this, bytes, growing, places = std::move(order), promise] {
+          --encoding_;
+          propose_entry(bytes, growing, false, places, promise);
+        });
+    ++encoding_;
     auto encode = [self = collection_actor(this), &rt = node_.rt, whole = std::move(entry), bytes, then] {
       const auto began_ns = cpu_meter::thread_cpu_ns();
       try {
@@ -216,7 +229,8 @@ class collection_state final : public collection_actor::base, public tenanted {
   void changed(const std::shared_ptr<const catalog_change>& news) {
     const auto& change = *news;
     record_ = std::make_shared<const collection_record>(change.record);
-    if (std::exchange(restoring_, !change.dropped && record_->restoring()) && !is_held_) hold(0);
+    restoring_ = !change.dropped && record_->restoring();
+    if (std::exchange(locked_, !change.dropped && record_->locked()) && !is_held_) hold(0);
     shards_.changed(record_, news);
     if (!change.dropped && !record_->spread) return;
     forget_files(node_, *record_);
@@ -235,7 +249,9 @@ class collection_state final : public collection_actor::base, public tenanted {
   write_throttle throttle_;
   bool dropped_ = false;
   bool is_held_ = false;
-  bool restoring_ = record_->restoring();  ///< no shard can load, and writes of points are held
+  bool restoring_ = record_->restoring();  ///< no shard can load
+  bool locked_ = record_->locked();        ///< writes of points are held
+  std::size_t encoding_ = 0;               ///< writes that are not proposed yet
   std::size_t restores_proposed_ = 0;      ///< apply would refuse a write that followed one
   std::uint64_t holds_ = 0;  ///< so far
   std::vector<std::pair<std::shared_ptr<write_command>, write_promise>> held_;  ///< as many as the tenant may have in flight

@@ -32,7 +32,7 @@ def count(client, key="n"):
 
 
 def test_searches_see_a_restore_whole_or_not_at_all(node):
-    client = fill(node.client())
+    client = fill(node.client(), shards=1)  # each shard publishes its view by itself
     before, snapshot = points_of(client), client.ok("POST", f"{DOCS}/snapshot")["id"]
     client.ok("POST", f"/qdrant{DOCS}/points/payload", {"filter": MOST, "payload": {"mark": 1}})
     assert count(client, "mark") == COUNT - 500

@@ -35,8 +35,6 @@ class delta_queue {
   void finish_front(function_ref<void()> publish);
   /// After a load that `needs_reload` accepts. Goes on after an error, and returns the last.
   result<void> apply_all(shard_core& core, seq_no loaded_to);
-  /// It stays in the queue.
-  void acknowledge_front() { entries_.front().acknowledge(); }
   /// Empties the queue.
   void acknowledge_all();
 

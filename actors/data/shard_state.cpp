@@ -214,8 +214,9 @@ class shard_state final : public shard_actor::base, public tenanted {
       if (*applied == delta_queue::progress::partial) return send(this, take_more_rows{});
       if (*applied == delta_queue::progress::reload) {
         cell_->good_until_ms = 0;  // readers wait for the load, so it must not wait for a build
-        coming_.acknowledge_front();  // the group's other tenants need not wait for it
         builder_.cancel();
+        coming_.acknowledge_all();  // the load reads them from the store; the group's other tenants need not wait for it
+        fetched_.merge(core_->open_files());
         return load();
       }
       coming_.finish_front([this] { publish(); });

@@ -11,6 +11,7 @@
 
 namespace waggle {
 namespace {
+constexpr std::int64_t abandoned_after_us = 15'000'000;  // the controller asks for a handover at least every 6 s
 constexpr std::uint32_t segment_transfer_since = 12;  // peer_wire::speaks
 constexpr std::chrono::milliseconds warming_interval{500};
 constexpr int fetch_failures_max = 3;  // then the replica builds for itself
@@ -155,7 +156,6 @@ bool warm_replicas::is_warm(group_id group, std::uint64_t member, const tenant_i
 }
 
 bool warm_replicas::may_hand_over(group_id group, std::uint64_t member, const tenant_id& only) {
-  static constexpr std::int64_t abandoned_after_us = 15'000'000;  // the controller asks at least every 6 s
   const bool warm = is_warm(group, member, only);
   const auto now = steady_us();
   const auto what = std::make_pair(group, only);

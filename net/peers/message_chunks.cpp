@@ -58,8 +58,9 @@ result<std::vector<peer_wire::raft_message>> chunk_assembler::add(std::uint64_t 
 
 void chunk_assembler::expire(std::int64_t now_us) {
   constexpr std::int64_t idle_us_max = 15'000'000;
+  const auto oldest_us = now_us - idle_us_max;
   const std::lock_guard guard(mutex_);
-  std::erase_if(partials_, [now_us](const auto& one) { return now_us - one.second.updated_us > idle_us_max; });
+  std::erase_if(partials_, [oldest_us](const auto& one) { return one.second.updated_us < oldest_us; });
 }
 
 }  // namespace waggle

@@ -216,7 +216,9 @@ TEST_CASE("sync error at a memtable switch") {
     REQUIRE(kv->write(batch, i == 0 ? kv_sync::yes : kv_sync::no).has_value());
   }
   // The flush syncs the log that its switch has closed, and a second sync of that log waits behind it.
-  failing_sync sync{dir / "0"};
+  failing_sync sync;
+  for (const auto& file : std::filesystem::directory_iterator(dir))
+    if (file.path().extension() == ".log") sync.directory = file.path();
   next_sync = &sync;
   auto flushed = std::async(std::launch::async, [&] { return kv->flush_memtables(); });
   sync.began.wait();

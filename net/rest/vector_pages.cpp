@@ -29,7 +29,7 @@ result<std::string> id_of(const collection_record& record, std::string_view curs
   if (cursor.empty()) return std::string();
   const auto text = base64url_decode(cursor);
   if (!text || text->size() <= sign_bytes || !text->starts_with(sign_of(record)))
-    return failure::validation("cursor", "is none of this collection");
+    return failure::validation("cursor", "is not a `next_cursor` of this collection");
   return text->substr(sign_bytes);
 }
 
@@ -51,7 +51,7 @@ void write_without_vector(json_writer& w, const point_record& p) {
 constexpr std::size_t cursor_page_bytes_max = 16u << 20;  ///< of stored points
 
 failure page_too_large() {
-  return failure(ec::payload_too_large, "The page would be larger than 256 MiB; lower `limit`, or page by cursor: send an empty `cursor` and no `offset`, "
+  return failure(ec::payload_too_large, "The page would hold more than 256 MiB of points; lower `limit`, or page by cursor: send an empty `cursor` and no `offset`, "
                                         "then each `next_cursor` (in GraphQL, select `nextCursor`)");
 }
 
@@ -68,7 +68,7 @@ answer_size size_of_page(const point_page& page, bool with_vectors) {
 ops::reply<point_page> read_bounded_page(handler_context& c, const collection_reader& reader, const std::optional<filter>& accept,
                                          const page_request& request, std::size_t limit, std::size_t skipped, const std::string& after) {
   const bool by_cursor = request.may_end_early;
-  const auto bytes_max = response_bytes_max / (request.with_vectors ? 2 : 1);
+  const auto bytes_max = response_bytes_max;
   for (auto bytes = cursor_page_bytes_max;;) {
     auto page = co_await ops::list_points(c, reader, accept, limit, skipped, after, bytes);
     if (!page && page.error().code == ec::payload_too_large && by_cursor && limit > 1) {
@@ -118,7 +118,8 @@ answer scroll_points(handler_context& c, const std::string& name, page_request r
   json_writer w(out);
   w.begin_object().key("vectors").begin_array();
   std::size_t shown = 0;
-  for (; shown < page->points.size() && out.size() < response_bytes_max; ++shown) {
+  const auto written_max = (request.with_vectors ? 2 : 1) * response_bytes_max;  // `write_vector` shows each value under two names
+  for (; shown < page->points.size() && out.size() < written_max; ++shown) {
     const auto& p = page->points[shown];
     if (request.with_vectors)
       write_vector(w, p, record.config.name);

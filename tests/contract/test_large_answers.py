@@ -74,7 +74,7 @@ def test_a_sparse_vector_has_a_limit(node):
 @pytest.mark.full
 def test_responses_beyond_the_limit(node):
     client = node.client()
-    ids = fill(client, 140)
+    ids = fill(client, 275)
     for paging in ("", "&offset=0", "&offset=0&cursor="):
         refusal = client.get(PAGE + paging)
         assert refusal.code == "PAYLOAD_TOO_LARGE"

@@ -173,6 +173,8 @@ struct command_line {
     snapshots = collections->add_subcommand("snapshots", "List a collection's snapshots");
     remove_snapshot = collections->add_subcommand("delete-snapshot", "Delete a snapshot and free its storage");
     for (auto* command : {snapshots, remove_snapshot}) command->add_option("name", collection, "Name of the collection")->required();
+    for (auto* command : {snapshots, remove_snapshot})
+      command->add_option("--tenant", listed_tenant, "Act for this tenant, as an operator")->type_name("UUID");
     remove_snapshot->add_option("id", snapshot_id, "Id of the snapshot")->required();
     for (auto* command : {list, show, remove, create_command, snapshots, remove_snapshot}) command->fallthrough();
   }
@@ -425,8 +427,8 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.mcp->parsed()) return run_mcp(*context);
   if (line.show->parsed()) return run_collections_show(*context, line.collection);
   if (line.create_command->parsed()) return run_collections_create(*context, line.create);
-  if (line.snapshots->parsed()) return run_snapshots_list(*context, line.collection);
-  if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.collection, line.snapshot_id);
+  if (line.snapshots->parsed()) return run_snapshots_list(*context, line.listed_tenant, line.collection);
+  if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.listed_tenant, line.collection, line.snapshot_id);
   if (line.remove->parsed()) return run_collections_delete(*context, line.collection);
   if (line.collections->parsed()) return run_collections_list(*context, line.listed_tenant);
   if (line.search_command->parsed()) return run_search(*context, line.search);

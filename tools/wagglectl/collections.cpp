@@ -30,11 +30,21 @@ void print_collection(std::ostream& out, json_value c) {
     if (!c[name].missing()) rows.emplace_back(name, collection_cell(c[name]));
   print_pairs(out, rows);
 }
+
+std::string tenant_query(const std::string& tenant) { return tenant.empty() ? "" : "?user_id=" + encode_segment(tenant); }
+
+bool lists_snapshot(json_value root, std::string_view id) {
+  for (const auto* member : {"snapshots", "incomplete"})
+    if (const auto list = root[member]; list.is_array())
+      for (const auto item : list.as_array())
+        if (const auto found = json_value(item)["id"]; found.is_string() && found.as_string() == id) return true;
+  return false;
+}
 }  // namespace
 
 outcome<exit_code> run_collections_list(command_context& context, const std::string& tenant) {
   auto api = context.api();
-  auto root = api.get(tenant.empty() ? std::string("/collections") : "/collections?user_id=" + encode_segment(tenant));
+  auto root = api.get("/collections" + tenant_query(tenant));
   if (!root) return root.error();
   if (context.json()) {
     context.io.out << root->to_text() << '\n';
@@ -110,10 +120,10 @@ outcome<exit_code> run_collections_delete(command_context& context, const std::s
   return exit_code::ok;
 }
 
-outcome<exit_code> run_snapshots_list(command_context& context, const std::string& name) {
+outcome<exit_code> run_snapshots_list(command_context& context, const std::string& tenant, const std::string& name) {
   if (auto valid = check_name(name); !valid) return valid.error();
   auto api = context.api();
-  auto root = api.get(target_of(name) + "/snapshots");
+  auto root = api.get(target_of(name) + "/snapshots" + tenant_query(tenant));
   if (!root) return root.error();
   if (context.json()) {
     context.io.out << root->to_text() << '\n';
@@ -134,16 +144,20 @@ outcome<exit_code> run_snapshots_list(command_context& context, const std::strin
   return exit_code::ok;
 }
 
-outcome<exit_code> run_snapshots_delete(command_context& context, const std::string& name, const std::string& id) {
+outcome<exit_code> run_snapshots_delete(command_context& context, const std::string& tenant, const std::string& name, const std::string& id) {
   if (auto valid = check_name(name); !valid) return valid.error();
   const std::string stake = "snapshot " + printable(id) + " of '" + printable(name) + "'";
+  if (id.empty()) return command_failure(exit_code::usage, "the snapshot id is empty");
+  auto api = context.api();
   if (context.global.dry_run) {
+    const auto listed = api.get(target_of(name) + "/snapshots" + tenant_query(tenant));
+    if (!listed) return listed.error();
+    if (!lists_snapshot(*listed, id)) return command_failure(exit_code::not_found, "there is no " + stake);
     context.io.out << "would delete " << stake << '\n';
     return exit_code::ok;
   }
   if (auto agreed = confirm(context.io, "Delete " + stake, context.global.yes); !agreed) return agreed.error();
-  auto api = context.api();
-  auto root = api.del(target_of(name) + "/snapshots/" + encode_segment(id));
+  auto root = api.del(target_of(name) + "/snapshots/" + encode_segment(id) + tenant_query(tenant));
   if (!root) return root.error();
   context.io.out << (context.json() ? root->to_text() : "deleted " + stake) << '\n';
   return exit_code::ok;

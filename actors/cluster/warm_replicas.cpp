@@ -12,7 +12,7 @@
 namespace waggle {
 namespace {
 constexpr std::int64_t abandoned_after_us = 15'000'000;  // the controller asks for a handover at least every 6 s
-constexpr std::uint32_t segment_transfer_since = 12;  // peer_wire::speaks
+constexpr std::uint32_t segment_transfer_since = 12;     // peer_wire::speaks
 constexpr std::chrono::milliseconds warming_interval{500};
 constexpr int fetch_failures_max = 3;  // then the replica builds for itself
 constexpr char poll_call = 'P', file_call = 'F', waive_call = 'W';

@@ -13,6 +13,7 @@ DOCS = "/collections/docs"
 def test_a_large_distributed_collection_is_restored_and_billed_exactly(company):
     world = on_two_of_three(company, **FAST)
     client = world.client("acme")
+    client.ok("DELETE", DOCS)
     make_spread(world.cluster, client, shards=2)
     for first in range(0, 1000, 250):
         ids = range(first, first + 250)

@@ -233,6 +233,7 @@ def test_a_removal_does_not_wait_for_a_warm_successor(world):
     with oversized_files(world.node):
         operator = join(cluster).client(headers=cluster.headers)
         operator.ok("POST", "/cluster/failover", {"replica_id": "2"})
+        cluster.wait_until(lambda: len(cluster.voters()) == 2)  # node 2 learns of its promotions after node 1 does
         assert operator.ok("DELETE", "/cluster/nodes/1")["success"]
 
 

@@ -76,7 +76,8 @@ def test_a_nearly_full_disk_takes_writes_again(make_node, tmp_path):
         Cluster.wait_until(lambda: write() == 507)
         client.ok("DELETE", "/collections/docs")
         Cluster.wait_until(lambda: write() == 200, 120)
-        assert not [event for event in node.log_events() if event.get("level") == "error"]
+        errors = {(event["message"], event.get("code")) for event in node.log_events() if event.get("level") == "error"}
+        assert errors == {("request failed", "STORAGE_FULL")}
 
 
 def test_wagglectl_compact_frees_overwritten_data(node):

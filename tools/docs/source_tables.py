@@ -30,7 +30,13 @@ LOCAL_LIMITS = {
     "subprojects/graphql": ["document_bytes_max"],
     "net/mcp": ["answer_bytes_max", "batch_messages_max", "body_bytes_max"],
     "net/qdrant": ["actions_max", "answer_bytes_max", "keys_max", "look_max", "query_examples_max", "query_steps_max"],
-    "net/rest": ["answer_bytes_max", "cursor_page_bytes_max", "filtered_skipped_max", "snapshots_max", "top_members_max"],
+    "net/rest": [
+        "answer_bytes_max",
+        "cursor_page_bytes_max",
+        "filtered_skipped_max",
+        "snapshots_max",
+        "top_members_max",
+    ],
     "storage/apply": ["collection_aliases_max", "written_bytes_max"],
     "storage/payload": [
         "filter_depth_max",

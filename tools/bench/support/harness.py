@@ -90,7 +90,8 @@ class Node:
     def __init__(self, directory, *settings, sync_us=0, cores="0", environment=None, headers=None, port=PORT):
         self.port = port
         self.command = ["taskset", "-c", cores, program("waggled/waggled"), "--data-dir", directory, "--port", str(port)]
-        for setting in ("server.threads=1", "logging.level=error", *settings):
+        threads = () if any(s.startswith("server.threads=") for s in settings) else ("server.threads=1",)
+        for setting in (*threads, "logging.level=error", *settings):
             self.command += ["--set", setting]
         self.environment = {**slow_sync(sync_us), **(environment or {})}
         self.headers = headers or {}

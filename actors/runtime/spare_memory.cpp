@@ -1,12 +1,20 @@
 #include "actors/runtime/spare_memory.hpp"
 
-/// mimalloc's; programs that use another allocator have none.
-extern "C" void mi_collect(bool force) noexcept __attribute__((weak));
+#include <mimalloc.h>
+
+// Programs that use another allocator have neither.
+#pragma weak mi_collect
+#pragma weak mi_option_set
 
 namespace waggle {
 
 void give_back_spare_memory() {
   if (mi_collect) mi_collect(true);
+}
+
+void keep_freed_pages(bool keep) {
+  const auto delay = keep ? std::chrono::milliseconds(spare_memory_kept).count() : 0;
+  if (mi_option_set) mi_option_set(mi_option_decommit_delay, delay);
 }
 
 void give_back_if_scarce() {

@@ -11,6 +11,11 @@ inline constexpr std::chrono::seconds spare_memory_kept{5};
 /// What the calling thread's allocator holds and does not need goes back to the system.
 void give_back_spare_memory();
 
+/// Whether pages that any thread frees from now on stay resident, which spares large writes their page faults.
+/// mimalloc 2.0 releases a kept page only when its 32 MiB segment is next used or empty, so an idle thread never does,
+/// even in `give_back_spare_memory`.
+void keep_freed_pages(bool keep);
+
 /// Set while the process is near its memory budget.
 inline std::atomic<bool> memory_is_scarce{false};
 /// For busy threads: gives spare memory back while it is scarce, at most once in `spare_memory_interval`.

@@ -68,6 +68,9 @@ bool memory_reclaimer::sample_resident() {
   const auto overhead = std::max(budget_.limit() / 4, std::uint64_t{128} << 20);
   const auto explained = budget_.used() - other_.bytes() + overhead;
   other_.resize(resident - std::min(resident, explained));
+  // Kept pages cannot be released on demand, so keeping ends well before memory is scarce.
+  constexpr std::uint64_t keeping_room = std::uint64_t{512} << 20;
+  keep_freed_pages(resident + keeping_room < budget_.high_water());
   return resident > budget_.high_water();
 }
 

@@ -15,6 +15,8 @@ constexpr std::size_t stage_bytes_min = 8U << 20;
 /// The store and the process itself take so much of a smaller budget that an ordinary batch would never find room in
 /// it. There the pools alone bound input.
 constexpr std::uint64_t awaited_budget_bytes_min = 128U << 20;
+/// So much may exceed even the smallest budget, for one response at a time.
+constexpr std::uint64_t lone_response_bytes = 64U << 20;
 /// Below `http_options::buffered_body_bytes_max`, which refuses every caller alike.
 constexpr std::size_t body_stage_bytes_max = 640U << 20;
 }  // namespace
@@ -67,6 +69,12 @@ class request_budget::reservation final : public request_memory {
           "The answer needs more than the node's memory budget (tenancy.memory_budget_mb); ask for fewer points");
     if (!budget_.response_.pool.try_grow(response_, owner_, needed, needed)) return refuse(budget_.response_);
     if (output_.try_resize(needed)) return {};
+    // The collection that is being read may itself fill the budget, and then no retry would find room.
+    const bool alone = budget_.node_.used(memory_use::responses) < output_.bytes() + memory_budget::small_bytes;
+    if (alone && needed <= std::max(budget_.node_.limit() / 4, lone_response_bytes)) {
+      output_.resize(needed);
+      return {};
+    }
     set(budget_.response_, response_, before);
     return budget_.node_.refuse("the response");
   }

@@ -1,8 +1,11 @@
 """The memory budget slows and refuses writers. tests/hub/test_unloading.py has the rest."""
 
+import os
 import re
 import time
 import uuid
+
+import pytest
 
 BUDGET = {"tenancy.memory_budget_mb": 32}
 
@@ -55,6 +58,21 @@ def test_a_backlog_that_cannot_be_sealed_slows_and_then_refuses_its_writer(make_
     obstacle.unlink()
     post(client, "/insert", text)
     assert client.ok("GET", "/collections/wide")["vector_count"] > count
+
+
+@pytest.mark.parametrize("budget_mb, decommit", [(32, "1"), pytest.param(128, "0", marks=pytest.mark.full)])
+def test_an_idle_node_serves_again_after_an_import(make_node, budget_mb, decommit):
+    """Without decommit the allocator keeps what was freed, which stands for any memory that cannot be reclaimed."""
+    node = make_node({"tenancy.memory_budget_mb": budget_mb})
+    node.environment["MIMALLOC_ALLOW_DECOMMIT"] = decommit
+    client = node.start().client()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    points = [{"id": str(n), "vector": [1, n], "payload": {"text": os.urandom(24_000).hex()}} for n in range(600)]
+    for first in range(0, len(points), 100):
+        post(client, "/collections/docs/points", {"points": points[first : first + 100]})
+    eventually(lambda: client.get("/collections/docs/vectors?limit=30&cursor=").status == 200)
+    post(client, "/collections/docs/points", {"points": points[:100]})
+    assert post(client, "/collections/docs/search", {"vector": [1, 0], "limit": 1})["results"]
 
 
 def test_the_default_that_was_ignored_takes_effect_with_a_warning(make_node):

@@ -1,5 +1,4 @@
 // waggled: one node. Reads the configuration, runs until SIGTERM or SIGINT, drains, exits 0.
-#include <mimalloc.h>
 #include <signal.h>
 
 #include <CLI/CLI.hpp>
@@ -194,10 +193,6 @@ int main(int argc, char** argv) {
   }
   // Threads that libraries start inherit its slices.
   blocking_pool::rank_this_thread(blocking_pool::rank::of_requests);
-  // By itself mimalloc gives pages back after 25 ms, and each large write has to fault its buffers in again.
-#ifndef WAGGLE_SANITIZED
-  mi_option_set(mi_option_decommit_delay, std::chrono::milliseconds(spare_memory_kept).count());
-#endif
   auto loaded = config::load(sources);
   if (!loaded) return report(loaded.error());
   if (a.check) {

@@ -61,7 +61,14 @@ bool memory_charge::try_resize(std::uint64_t bytes) {
   resize(bytes);
   if (!budget_ || bytes <= before || bytes < memory_budget::small_bytes) return true;
   const auto needed = std::min(bytes, budget_->limit() / 3 * 2);
-  if (budget_->used() + needed <= budget_->limit() + bytes) return true;
+  // What no seal or unload frees counts for less than a third, or it could keep an idle node refusing for ever.
+  const auto stored = budget_->used(memory_use::store) + budget_->used(memory_use::raft_log);
+  auto counted =
+      std::min(std::min(stored, budget_->limit() / 4) + budget_->used(memory_use::other), budget_->limit() / 16 * 5);
+  for (const auto use : {memory_use::unsealed, memory_use::indexes, memory_use::builds, memory_use::loads,
+                         memory_use::requests, memory_use::responses})
+    counted += budget_->used(use);
+  if (counted + needed <= budget_->limit() + bytes) return true;
   resize(before);
   const auto growth = needed - std::min(needed, before);
   auto& demand = budget_->demand_[static_cast<std::size_t>(use_)];

@@ -54,11 +54,13 @@ reclaim_plan plan_reclaim(const memory_budget& budget, memory_demand demand, std
 
   // Sealing keeps a collection loaded, but takes time. It is counted on only while nothing is being refused.
   const auto expected = wanted == 0 && used < budget.write_ceiling() ? sealing + sealable : 0;
+  // Beside what cannot be reclaimed, the usual allowance for small collections would keep the largest requests out.
+  const auto small_max = wanted > limit / 3 ? limit / 64 : limit / 8;
   std::uint64_t freed = 0;
   std::vector<reclaim_candidate> kept;
   for (const auto& one : loaded) {
     // A collection that exceeds the mark by itself would otherwise be loaded again for each request.
-    const bool spared = is_large_candidate(one) ? &one == latest && wanted == 0 && !one.follower : small <= limit / 8;
+    const bool spared = is_large_candidate(one) ? &one == latest && wanted == 0 && !one.follower : small <= small_max;
     const bool shrinks = (one.building && used < limit) || (one.sealable > 0 && expected > 0);
     if (freed + expected >= excess || spared || shrinks || one.pinned || one.idle_ms < reclaim_idle_ms) {
       kept.push_back(one);

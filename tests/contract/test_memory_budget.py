@@ -75,6 +75,21 @@ def test_an_idle_node_serves_again_after_an_import(make_node, budget_mb, decommi
     assert post(client, "/collections/docs/search", {"vector": [1, 0], "limit": 1})["results"]
 
 
+@pytest.mark.full
+def test_small_collections_make_room_for_an_oversized_request(make_node):
+    node = make_node({"tenancy.memory_budget_mb": 128})
+    node.environment["MIMALLOC_ALLOW_DECOMMIT"] = "0"
+    client = node.start().client()
+    points = [{"id": str(n), "vector": [1, n], "payload": {"text": "x" * 50_000}} for n in range(320)]
+    for n in range(12):
+        client.ok("POST", "/collections", {"name": f"c{n}", "dimension": 2})
+        post(client, f"/collections/c{n}/points", {"points": points[:10]})
+        post(client, f"/collections/c{n}/search", {"vector": [1, 0], "limit": 1})
+    for _ in range(4):
+        post(client, "/collections/c0/points", {"points": points})
+    assert client.ok("GET", "/collections/c0")["vector_count"] == len(points)
+
+
 def test_the_default_that_was_ignored_takes_effect_with_a_warning(make_node):
     events = make_node({"tenancy.memory_budget_mb": 1024}).start().log_events()
     assert any(event["message"] == "memory budget" and int(event["mib"]) == 1024 for event in events)

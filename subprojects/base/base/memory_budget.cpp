@@ -70,7 +70,7 @@ bool memory_charge::try_resize(std::uint64_t bytes) {
     counted += budget_->used(use);
   if (counted + needed <= budget_->limit() + bytes) return true;
   resize(before);
-  const auto growth = needed - std::min(needed, before);
+  const auto growth = std::min(needed, bytes - before);
   auto& demand = budget_->demand_[static_cast<std::size_t>(use_)];
   auto seen = demand.load();
   while (seen < growth && !demand.compare_exchange_weak(seen, growth)) {

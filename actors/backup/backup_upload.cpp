@@ -1,6 +1,6 @@
 #include "actors/backup/backup_upload.hpp"
 
-#include "storage/backup/duplicate_ids.hpp"
+#include "actors/backup/duplicate_ids.hpp"
 #include "storage/backup/json_pieces.hpp"
 
 namespace waggle {

@@ -51,7 +51,7 @@ class collection_shards {
   void on_exit();
 
  private:
-  enum class residency { unloaded, estimating, awaiting_memory, loading, loaded, unloading, dropped };
+  enum class residency : std::uint8_t { unloaded, estimating, awaiting_memory, loading, loaded, unloading, dropped };
   struct waiter {
     continuation then;
     std::int64_t refuse_at_us;

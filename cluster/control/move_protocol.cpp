@@ -80,7 +80,7 @@ control_effects move_protocol::step(const std::string& error, const cluster_view
   using kind = move_question::kind;
   constexpr int prepare_rounds_max = 5;
   const bool ok = error.empty();
-  const control_effects retry;
+  control_effects retry;
   switch (std::exchange(awaiting_, record)) {
     case record: return ok ? start_phase(now) : retry;
     case expect: return ok ? ask_all(all_prepared, kind::prepared) : retry;

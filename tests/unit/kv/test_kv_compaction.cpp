@@ -18,7 +18,7 @@ struct filled_store {
     options.directory = dir.path() / "_node" / "kv";
     if (apart) options.tenants_root = dir.path();
     reopen();
-    std::mt19937 random(1);
+    std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): the test repeats itself
     kv_batch batch;
     std::string value(2000, ' ');
     for (int i = 0; i < 2000; ++i) {

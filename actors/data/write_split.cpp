@@ -48,13 +48,7 @@ class splitter {
   }
   void operator()(patch_payloads_op& op) {
     std::map<std::uint32_t, patch_payloads_op> parts;
-    for (std::size_t i = 0; i < op.ids.size(); ++i) {
-      const auto s = shard_of(op.ids[i], shards_).value;
-      item(s);
-      if (parts[s].ids.empty()) parts[s].patch = op.patch;
-      parts[s].ids.push_back(std::move(op.ids[i]));
-      if (i < op.only_versions.size()) parts[s].only_versions.push_back(op.only_versions[i]);
-    }
+    split_patch(op, parts);
     for (auto& [s, part] : parts) at(s).ops.push_back(std::move(part));
   }
   void operator()(copy_points_op& op) {
@@ -78,13 +72,7 @@ class splitter {
     // Of two writes to a distributed collection, only the one that has shard 0 locks the others: they cannot deadlock.
     const filter_write_op blank{op.what, op.attempt, op.round};
     std::vector<filter_write_op> parts(op.what == filter_write_op::action::lock ? 1u : shards_, blank);
-    for (std::size_t i = 0; i < op.ids.size(); ++i) {
-      const auto s = shard_of(op.ids[i], shards_).value;
-      item(s);
-      if (parts[s].ids.empty()) parts[s].patch = op.patch;
-      parts[s].ids.push_back(std::move(op.ids[i]));
-      if (i < op.only_versions.size()) parts[s].only_versions.push_back(op.only_versions[i]);
-    }
+    split_patch(op, parts);
     for (std::uint32_t s = 0; s < parts.size(); ++s) {
       // In an annex, it has come with its receipt.
       if (op.what == filter_write_op::action::commit && op.ids.empty()) parts[s].ids.push_back(encode_commit_receipt({op.attempt, op.round, s, shards_}));
@@ -121,6 +109,17 @@ class splitter {
   }
 
  private:
+  /// Gives each shard its ids, their expected versions and the patch.
+  template <class Op, class Parts>
+  void split_patch(Op& op, Parts& parts) {
+    for (std::size_t i = 0; i < op.ids.size(); ++i) {
+      const auto s = shard_of(op.ids[i], shards_).value;
+      item(s);
+      if (parts[s].ids.empty()) parts[s].patch = op.patch;
+      parts[s].ids.push_back(std::move(op.ids[i]));
+      if (i < op.only_versions.size()) parts[s].only_versions.push_back(op.only_versions[i]);
+    }
+  }
   struct part {
     std::vector<operation> ops;
     std::vector<std::size_t> items;  ///< places of its item outcomes

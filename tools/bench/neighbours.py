@@ -6,6 +6,7 @@ is the length of a flood; a request that alone takes longer is made smaller. Wit
 """
 
 import contextlib
+import gc
 import gzip
 import http.client
 import json
@@ -132,6 +133,7 @@ class QuietTenant(Tenant):
     def measure(self, wait: Callable[[], T]) -> tuple[Latency, T]:
         """Sends requests until `wait` returns."""
         ended = threading.Event()
+        gc.freeze()  # a full collection takes this client tens of milliseconds
         with ThreadPoolExecutor() as pool:
             writing = pool.submit(self.paced, self.writes, WRITES_PER_SECOND, ended)
             searching = pool.submit(self.paced, self.searches, SEARCHES_PER_SECOND, ended)

@@ -19,7 +19,7 @@ from typing import NamedTuple
 ERRORS = ('"isError":true', '"error":{"code":', '"errors":.{', '"success":false', '"failed.?":[1-9]')
 ANY_ERROR = re.compile("|".join(ERRORS).encode())
 # The flood shares a core with the quiet client, whose waiting would count as the node's.
-NICENESS = 10
+IDLE_PRIORITY = ("chrt", "--idle", "0")
 WRK_SCRIPT = """
 served = 0
 function setup(thread) sender = thread end
@@ -53,7 +53,7 @@ def start_wrk(port: int, request: bytes, directory: Path, connections: int, seco
     script, sent = directory / "flood.lua", directory / "request"
     script.write_text(WRK_SCRIPT)
     sent.write_bytes(request)
-    command = ["nice", f"-n{NICENESS}", "wrk", "-t1", f"-c{connections}", f"-d{math.ceil(seconds)}s", "-s", str(script)]
+    command = [*IDLE_PRIORITY, "wrk", "-t1", f"-c{connections}", f"-d{math.ceil(seconds)}s", "-s", str(script)]
     wrk = subprocess.Popen([*command, f"http://127.0.0.1:{port}", "--", str(sent), *ERRORS], stdout=subprocess.PIPE)
 
     def finish() -> Outcome:
@@ -74,7 +74,7 @@ def start_threads(send: Callable[[], bool], threads: int, seconds: float) -> Cal
         return served
 
     def flood() -> None:
-        os.nice(NICENESS)
+        os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
         began = time.perf_counter()
         with ThreadPoolExecutor(threads) as pool:
             served = [one for some in pool.map(repeat, [began + seconds] * threads) for one in some]

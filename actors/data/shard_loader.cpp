@@ -126,7 +126,7 @@ void take_carried_graph(const kv_store& kv, const tenant_keyspace& keys, shard_c
   if (kv.scan(points, begin, end, keep, snapshot) && !pieces.empty()) core.carry_graph(std::move(pieces));
 }
 
-/// A load from one snapshot of the store. A step opens one file, or reads up to `seal_bytes` of the rows that are in none.
+/// A load from one snapshot of the store. A step opens one file, or reads up to `load_bytes` of the rows that are in none.
 class shard_load {
  public:
   shard_load(kv_store& kv, shard_config config, open_segments files)
@@ -156,6 +156,8 @@ class shard_load {
     std::vector<row> rows;
   };
 
+  std::size_t step_bytes() const { return std::min(config_.bounds.load_bytes, config_.bounds.seal_bytes); }
+
   result<void> begin() {
     snapshot_ = kv_.snapshot(config_.key.owner);
     if (auto whole = check_not_restoring(kv_, snapshot_.get(), keys_, config_.key.collection); !whole) return whole;
@@ -165,7 +167,7 @@ class shard_load {
     std::ranges::sort(stored_.segments, {}, &segment_ref::range);
     const auto& counters = stored_.counters;
     out.loaded_to = counters.last_seq;
-    const bool small = counters.bytes + counters.points * row_overhead < config_.bounds.seal_bytes;
+    const bool small = counters.bytes + counters.points * row_overhead < step_bytes();
     if (!stored_.segments.empty() || !small || out.loaded_to == seq_no()) return {};
     auto rows = read_all_rows(kv_, keys_, config_.key, counters.points, snapshot_.get());
     if (!rows) return rows.error();
@@ -205,14 +207,14 @@ class shard_load {
       }
       bytes += logical_bytes(one->data) + row_overhead;
       read.rows.push_back(std::move(*one));
-      if (bytes >= config_.bounds.seal_bytes) read.range.last = seq;
-      return bytes < config_.bounds.seal_bytes;
+      if (bytes >= step_bytes()) read.range.last = seq;
+      return bytes < step_bytes();
     };
     if (auto scanned = scan_live_rows(kv_, keys_, config_.key, gaps_.front(), snapshot_.get(), take); !scanned) return scanned;
     if (!bad) return bad;
     gaps_.front().first = seq_no(read.range.last.value + 1);
     if (gaps_.front().first > gaps_.front().last) gaps_.pop_front();
-    if (read.rows.empty() || (unsealed_bytes_ + bytes >= config_.bounds.seal_bytes && spill(read))) return {};
+    if (read.rows.empty() || (unsealed_bytes_ + bytes >= step_bytes() && spill(read))) return {};
     unsealed_bytes_ += bytes;
     unsealed_.push_back(std::move(read));
     return {};

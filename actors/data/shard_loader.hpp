@@ -20,7 +20,7 @@ struct loaded_shard {
 
 /// Opens the recorded segments and completes them from the store as of now:
 ///   manifest → files → rows of what is missing and of what is newer (by the change index) → tombstones.
-/// Rows that are in no file stay in memory up to `seal_bytes`; more go to spill files.
+/// Rows that are in no file stay in memory up to `load_bytes`; more go to spill files.
 /// A file that does not hold is replaced by its points. Files on no list are deleted.
 loaded_shard load_shard(kv_store& kv, shard_config config);
 /// The same in turns on the blocking pool; from any thread. `files` are not opened again. `done` is called there, unless

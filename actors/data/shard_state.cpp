@@ -14,6 +14,7 @@
 namespace waggle {
 namespace {
 constexpr int build_backoff_ms = 5000;
+constexpr std::size_t reload_step_bytes = std::size_t{16} << 20;
 
 class shard_state final : public shard_actor::base, public tenanted {
  public:
@@ -115,6 +116,8 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     builder_.fit_to_budget(config);
+    // After a restore or a write by filter, the previous rows stay until the load ends. After an unload, memory is short.
+    if (!refreshing_ && (core_ || was_unloaded_)) config.bounds.load_bytes = reload_step_bytes;
     return config;
   }
 

@@ -117,7 +117,7 @@ answer add_groups(cluster_context& c) {
   if (!body) co_return body.error();
   std::uint64_t total = 0;
   if (!body->root()["total"].get_uint64(total) || total == 0 || total > replication_groups_max)
-    co_return failure::validation("total", "must be 1 to " + std::to_string(replication_groups_max));
+    co_return failure::validation("total", "must be a JSON integer from 1 to " + std::to_string(replication_groups_max));
   if (c.config.tenancy.isolation == "storage") co_return failure(ec::conflict, "hub.tenant_isolation: storage allows only one replication group");
   const auto added = co_await c.places->add_groups(static_cast<std::uint32_t>(total));
   if (!added) co_return added.error();

@@ -7,7 +7,8 @@
 namespace waggle {
 
 result<delta_queue::progress> delta_queue::entry::apply(shard_core& core, seq_no loaded_to, std::size_t& room) {
-  constexpr std::size_t payload_weight = 8;  // its words are indexed
+  constexpr std::size_t payload_weight = 32;  // its words are indexed
+  constexpr std::size_t delete_weight = 128;
   if (needs_reload(loaded_to)) return progress::reload;
   for (; rows_taken < delta->rows.size(); ++rows_taken) {
     if (room == 0) return progress::partial;
@@ -17,7 +18,10 @@ result<delta_queue::progress> delta_queue::entry::apply(shard_core& core, seq_no
                      sizeof next + next.data.vector.size() * sizeof(float) + payload_weight * next.data.payload.size());
     if (auto done = core.insert(std::move(next)); !done) return done.error();
   }
-  for (const auto& deleted : delta->tombstones) {
+  for (; deletes_taken < delta->tombstones.size(); ++deletes_taken) {
+    if (room == 0) return progress::partial;
+    room -= std::min(room, delete_weight);
+    const auto& deleted = delta->tombstones[deletes_taken];
     if (deleted.at <= loaded_to) continue;
     if (auto done = core.erase(deleted.victim, deleted.at); !done) return done.error();
   }
@@ -30,7 +34,7 @@ void delta_queue::entry::acknowledge() {
 }
 
 void delta_queue::push(std::shared_ptr<shard_delta> delta, acknowledgement shown, bool early) {
-  entries_.push_back({std::move(delta), std::move(shown), 0});
+  entries_.push_back({std::move(delta), std::move(shown), 0, 0});
   auto& last = entries_.back();
   if (!early || last.delta->reload) return;
   early_bytes_ += sizeof(shard_delta) + last.delta->tombstones.size() * sizeof(shard_delta::tombstone);

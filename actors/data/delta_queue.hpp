@@ -25,10 +25,12 @@ class delta_queue {
   std::size_t size() const { return entries_.size(); }
   bool empty() const { return entries_.empty(); }
   /// No view may be published then.
-  bool is_partly_applied() const { return !empty() && entries_.front().rows_taken > 0; }
+  bool is_partly_applied() const {
+    return !empty() && entries_.front().rows_taken + entries_.front().deletes_taken > 0;
+  }
   bool needs_reload(seq_no loaded_to) const;
 
-  /// Applies the first delta's rows while there is `room`, and its deletes after the last one. Changes up to
+  /// Applies the first delta's rows and then its deletes, while there is `room`. Changes up to
   /// `loaded_to` are skipped. An error means that memory and store disagree.
   result<progress> apply_front(shard_core& core, seq_no loaded_to, std::size_t& room);
   /// Removes the first delta, calls `publish`, and acknowledges it.
@@ -42,7 +44,7 @@ class delta_queue {
   struct entry {
     std::shared_ptr<shard_delta> delta;
     acknowledgement shown;
-    std::size_t rows_taken = 0;
+    std::size_t rows_taken = 0, deletes_taken = 0;
 
     bool needs_reload(seq_no loaded_to) const { return delta->reload && delta->counters.last_seq > loaded_to; }
     result<progress> apply(shard_core& core, seq_no loaded_to, std::size_t& room);

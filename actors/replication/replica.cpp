@@ -329,8 +329,18 @@ void replica::pump() {
   if (dozes_ && !is_quiet()) tick_later();
 }
 
-bool replica::has_open_window() {
+void replica::update_windows() {
+  write_window_.advance(node_.time.steady_us());
   write_window_.release([this](std::uint64_t index) { return index <= status_.applied || !in_log_.contains(index); });
+}
+
+bool replica::has_open_window() {
+  update_windows();
+  if (write_window_.has_pauses() && !std::exchange(awaits_pause_, true))
+    world_.after(std::chrono::milliseconds(1), [this] {
+      awaits_pause_ = false;
+      pump();
+    });
   return pending_.any_owner([this](const tenant_id& owner) { return write_window_.is_open(owner); });
 }
 
@@ -390,7 +400,9 @@ void replica::start_apply() {
   for (const auto& e : *entries) applied_indexes_.push_back(e.index);
   auto outcome = std::make_shared<result<applied_batch>>();
   auto work = [machine = machine_.get(), entries, outcome] { *outcome = machine->apply(*entries); };
-  auto then = [this, entries, outcome] {
+  auto then = [this, entries, outcome, began_us = node_.time.steady_us()] {
+    if (const auto now_us = node_.time.steady_us(); *outcome)
+      for (const auto& owner : (*outcome)->bulk_owners) write_window_.pause(owner, now_us - began_us, now_us);
     // Those that it has left come next; after a failure they come from the log again.
     if (*outcome && core_)
       to_apply_.insert(to_apply_.begin(), std::make_move_iterator(entries->begin() + std::ssize((*outcome)->outcomes)), std::make_move_iterator(entries->end()));
@@ -417,6 +429,7 @@ void replica::applied(result<applied_batch>& batch) {
       note_moves();
       peer_waits_ = true;  // their writer waits until all nodes show them
     }
+    update_windows();
     tell_and_answer(std::move(*batch));
   }
   if (failed_meanwhile) return open();

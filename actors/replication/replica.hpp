@@ -101,6 +101,7 @@ class replica {
   void drive(function_ref<void()> step);
   void pump();
   void notify_waiters();
+  void update_windows();
   bool has_open_window();
   bool enough_gathered();
   void append();
@@ -139,6 +140,7 @@ class replica {
   bool peer_waits_ = false;  ///< for one of them, which it answers when it has applied it
   group_commit gathering_;
   write_window write_window_;
+  bool awaits_pause_ = false;  ///< a timer is set for the end of a tenant's pause
   struct forgetting {
     std::uint64_t upto;
     std::int64_t at_latest_us;

@@ -1,6 +1,7 @@
 #pragma once
 // Bounds what one tenant has in the log but not yet applied, while other tenants write to the group too. The log is
 // applied in order, so only writes that still wait in the queue can be overtaken (ADR 0068). Pure; one thread.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -13,10 +14,12 @@ namespace waggle {
 class write_window {
  public:
   static constexpr std::size_t window_bytes = std::size_t{256} * 1024;
-  /// Whatever their size, so that one can be synced while the other is applied.
+  /// Whatever their size, so that one can be synced while the other is applied. Only one while small writes wait.
   static constexpr std::size_t window_entries = 2;
   static constexpr std::size_t large_entry_bytes = std::size_t{16} * 1024;
   static constexpr std::int64_t shared_us = 10'000'000;
+  /// How long a paused tenant waits for the next write of a client that has just been answered.
+  static constexpr std::int64_t anticipation_us = 10'000;
 
   /// A write was queued. The node's own writes, which have no owner, do not make the group shared.
   void arrived(const tenant_id& owner, std::int64_t now_us) {
@@ -28,8 +31,31 @@ class write_window {
   }
 
   bool is_open(const tenant_id& owner) const {
+    if (paused_.contains(owner)) return false;
     const auto found = used_.find(owner);
-    return found == used_.end() || found->second.entries < window_entries || found->second.bytes < window_bytes;
+    if (found == used_.end() || found->second.bytes < window_bytes) return true;
+    return found->second.entries < window_entries && now_us_ >= single_entry_until_us_;
+  }
+
+  /// The owner's bulk entry has occupied apply for `held_us`. Other tenants' small writes that waited for it now get up
+  /// to as long without it. Otherwise a client that writes one at a time would get one write per bulk entry.
+  void pause(const tenant_id& owner, std::int64_t held_us, std::int64_t now_us) {
+    if (shared_ && !owner.is_nil()) paused_[owner] = now_us + held_us;
+  }
+  /// Then time alone can open a window.
+  bool has_pauses() const { return !paused_.empty(); }
+  /// Ends the pauses that are over or that nobody uses. Call it before `release`.
+  void advance(std::int64_t now_us) {
+    now_us_ = now_us;
+    if (paused_.empty()) return;
+    const bool in_use = std::ranges::any_of(entries_, [this](const entry& one) {
+      return one.bytes < large_entry_bytes && !one.owner.is_nil() && !paused_.contains(one.owner);
+    });
+    if (in_use) {
+      anticipate_until_us_ = now_us + anticipation_us;
+      single_entry_until_us_ = now_us + shared_us / 10;
+    }
+    std::erase_if(paused_, [this](const auto& one) { return now_us_ >= std::min(one.second, anticipate_until_us_); });
   }
 
   /// Counts an entry of the next log write, unless its owner's window is full.
@@ -77,6 +103,8 @@ class write_window {
   };
   std::deque<entry> entries_;
   std::unordered_map<tenant_id, total> used_;
+  std::unordered_map<tenant_id, std::int64_t> paused_;  ///< until when at most
+  std::int64_t now_us_ = 0, anticipate_until_us_ = 0, single_entry_until_us_ = 0;
   std::size_t unnumbered_ = 0;
   tenant_id last_owner_{};
   std::int64_t shared_until_us_ = 0;

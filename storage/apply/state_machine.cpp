@@ -81,8 +81,12 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     if (!entry) return fail(entry.error());
     owners.back() = entry->owner;
     erased = kv_.has_tenant_keys() && is_erasure(*entry) ? std::optional(entry->owner) : std::nullopt;
+    const auto keys_before = tx.overlay.changed_keys();
     auto outcome = apart ? apply_apart(tx, committed.index, *entry) : apply_one(tx, committed.index, *entry);
     if (!outcome) return fail(outcome.error());
+    constexpr std::size_t bulk_keys = 512, bulk_bytes = 256 * 1024;
+    if (tx.has_task_step || committed.bytes.size() >= bulk_bytes || tx.overlay.changed_keys() >= keys_before + bulk_keys)
+      done.bulk_owners.push_back(entry->owner);
     last = committed.index;
     // What an annex holds is counted at its tenant's home.
     if (!outcome->repeated && outcome->code == ec::ok && !is_annex(entry->owner)) tx.totals.points += outcome->inserted - outcome->deleted;

@@ -70,6 +70,7 @@ struct applied_batch {
   std::vector<account_change> accounts;  ///< of the tenants that an entry was about
   std::vector<record_change> records;
   usage_counters counted;  ///< what the accounts of all of them grew by; `billed_counters` only
+  std::vector<tenant_id> bulk_owners = {};  ///< of the entries that were large, or changed many keys
 };
 
 /// Of all tenants of the group, exact; kept in the batch of the write that changes them.

@@ -44,6 +44,7 @@ class write_overlay {
     kv_batch shared;
   };
   parts by_database() const;
+  std::size_t changed_keys() const { return points_.size() + meta_.size(); }
   bool tenants_apart() const { return kv_.has_tenant_databases(); }
 
  private:

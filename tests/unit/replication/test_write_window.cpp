@@ -58,3 +58,40 @@ TEST_CASE("write window: a tenant that has the group to itself is not held back"
   CHECK(q.append(7).size() == 6);
   CHECK_FALSE(q.window.separates(100, write_window::large_entry_bytes));
 }
+
+TEST_CASE("write window: after a bulk entry, small writes have the log for as long as it took") {
+  constexpr std::int64_t held_us = 100'000;
+  windowed_queue q;
+  q.push(importer, 10, 1, write_window::window_bytes);
+  q.push(neighbour, 20, 1, 100);
+  REQUIRE(q.append(1) == std::vector<int>{10, 20});
+  q.push(importer, 11, 3, write_window::window_bytes);
+  q.window.pause(importer, held_us, 0);
+  q.window.advance(0);
+  q.apply(2);
+  std::uint64_t index = 3;
+  SUBCASE("while they follow each other") {
+    for (std::int64_t now_us = 1000; now_us < held_us; now_us += 1000) {
+      q.window.advance(now_us);
+      q.push(neighbour, 21, 1, 100, now_us);
+      REQUIRE(q.append(index) == std::vector<int>{21});
+      q.window.advance(now_us);
+      q.apply(index++);
+    }
+    q.window.advance(held_us);
+  }
+  SUBCASE("but not if none follows") { q.window.advance(write_window::anticipation_us); }
+  CHECK(q.append(index) == std::vector<int>{11});
+  CHECK_FALSE(q.window.has_pauses());
+}
+
+TEST_CASE("write window: two imports do not pause for each other") {
+  windowed_queue q;
+  q.push(importer, 10, 3, write_window::window_bytes);
+  q.push(neighbour, 20, 3, write_window::window_bytes);
+  REQUIRE(q.append(1).size() == 4);
+  q.window.pause(importer, 100'000, 0);
+  q.window.advance(0);
+  q.apply(1);
+  CHECK(q.append(5) == std::vector<int>{12});
+}

@@ -281,7 +281,18 @@ reply<void> search_batch(context& c, const std::string& name, std::vector<batch_
                             : search_by_text(c, *reader, *q.text, q.options);
       q.hits = co_await std::move(alone);
     }
-    if (auto taken = sink(record.config, q); !taken) co_return taken;
+    // A small body can ask for hundreds of megabytes, before anything says that this handler is costly.
+    constexpr std::size_t floats_on_worker_max = 1u << 16, floats_per_job_min = 1u << 12;
+    const std::size_t floats = *q.hits && q.options.show.vectors ? (*q.hits)->hits.size() * record.config.dimension : 0;
+    result<void> taken;
+    if (floats >= floats_per_job_min && floats * batch.size() > floats_on_worker_max) {
+      auto write = [&] { return sink(record.config, q); };
+      auto writing = run_long_job(c.db.rt(), c.scope.who().tenant(), write, long_kind::handler);
+      taken = co_await std::move(writing);
+    } else {
+      taken = sink(record.config, q);
+    }
+    if (!taken) co_return taken;
     q.hits = search_hits{};  // the rows may go
   }
   co_return result<void>();

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/runtime/slice_timer.hpp"
 #include "actors/runtime/spare_memory.hpp"
 
 namespace waggle {
@@ -30,6 +31,7 @@ void ask_for_slices(std::uint64_t ns) {
 }  // namespace
 
 void blocking_pool::rank_this_thread(rank as) {
+  if (as == rank::timer) return ask_for_slices(100'000);
   // The others' are hardly longer: an urgent thread that has used up its own slice waits for one of theirs.
   ask_for_slices(as == rank::urgent ? 500'000 : 600'000);
   // Linux: priority belongs to the thread.
@@ -41,6 +43,7 @@ blocking_pool::blocking_pool(const char* name, std::size_t threads, std::size_t 
     threads_.emplace_back([this, as, label = std::string(name) + "-" + std::to_string(i)] {
       pthread_setname_np(pthread_self(), label.c_str());
       rank_this_thread(as);
+      const slice_timer::watched_thread watched;
       serve();
     });
 }

@@ -29,6 +29,7 @@ class blocking_pool {
     background,  ///< what requests leave
     bulk,        ///< a third of what they get
     urgent,      ///< as much as they, and at once
+    timer,       ///< runs for microseconds, ahead of all others
   };
   static void rank_this_thread(rank as);
 

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "actors/runtime/tenant_strand.hpp"
+#include "base/clock.hpp"
 
 namespace waggle {
 
@@ -87,7 +88,8 @@ runtime::runtime(const runtime_options& options)
       intake_(options, scheduler_.size(), [this](const tenant_id& tenant, std::int64_t ns, std::int64_t) { scheduler_.charge(tenant, ns / 1000); },
               blocking_pool::rank::bulk, "long-job", options.spare_threads),
       handler_pool_(options, scheduler_.size(), nullptr, blocking_pool::rank::bulk, "handler", options.spare_threads),
-      read_pool_(options, std::max<std::size_t>(2, scheduler_.size()), nullptr, blocking_pool::rank::bulk, "read", options.spare_threads) {
+      read_pool_(options, std::max<std::size_t>(2, scheduler_.size()), nullptr, blocking_pool::rank::bulk, "read", options.spare_threads),
+      slices_([this] { return handler_history_.is_shared(system_clock().steady_us()); }) {
   scheduler_.start(system_);
 }
 

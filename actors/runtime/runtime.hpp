@@ -17,6 +17,7 @@
 #include "actors/runtime/job.hpp"
 #include "actors/runtime/long_jobs.hpp"
 #include "actors/runtime/scheduler.hpp"
+#include "actors/runtime/slice_timer.hpp"
 #include "actors/runtime/types.hpp"
 #include "base/error.hpp"
 
@@ -141,6 +142,7 @@ class runtime {
   long_jobs read_pool_;
   const std::array<long_jobs*, 4> fair_pools_{&long_jobs_, &intake_, &handler_pool_, &read_pool_};  ///< by long_kind
   handler_history handler_history_;
+  slice_timer slices_;
   std::atomic<bool> stopping_{false};
   std::mutex stop_lock_;
   bool stopped_ = false;

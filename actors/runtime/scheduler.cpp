@@ -239,7 +239,7 @@ scheduler::turn::~turn() {
 void scheduler::drain(worker& w, bool gathered) {
   auto started = steady::now();
   w.meter_.refresh(started);
-  const auto end = started + std::chrono::microseconds(gathered ? options_.gathered_budget_us : options_.drain_budget_us);
+  auto end = started + std::chrono::microseconds(gathered ? options_.gathered_budget_us : options_.drain_budget_us);
   std::unique_lock guard(lock_);
   for (std::size_t n = 1;; ++n) {
     const auto item = queue_.pop(started);
@@ -271,6 +271,8 @@ void scheduler::drain(worker& w, bool gathered) {
     else
       adapt_slice(*item.owner, ns, more);
     if (more) queue_.push(*item.owner, item.what, now);
+    // A handler's turn usually leaves a response to send, and other tenants' sockets wait behind those.
+    if (!metered) end -= std::chrono::microseconds(request_io_us);
     if (now < end && n < options_.drain_resumes_max) continue;
     // Out of budget: sockets get their turn, a token takes this place.
     const bool repost = queue_.depth() > 0 && !w.token_;

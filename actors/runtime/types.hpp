@@ -12,6 +12,8 @@ namespace waggle {
 
 /// Neither the handler nor the jobs of a larger request begin on a worker.
 inline constexpr std::size_t large_input_bytes = 1u << 20;
+/// About what reading a small request and sending its response cost a worker, beside the handler.
+inline constexpr std::int64_t request_io_us = 30;
 
 struct runtime_options {
   std::size_t workers = 0;  ///< 0 = one per core

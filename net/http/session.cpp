@@ -280,7 +280,7 @@ awaitable<bool> session<Stream>::flush() {
   const std::size_t n = co_await asio::async_write(stream_, pending(), each_step, asio::redirect_error(asio::use_awaitable, code));
   home_->bytes_out.add(n);
   out_.clear();
-  std::string().swap(large_body_);
+  home_->handler.discard(std::exchange(large_body_, {}));
   if (out_.capacity() > kept_out_bytes_max) std::string().swap(out_);
   gathered_ = 0;
   if (code) broken_ = true;

@@ -144,6 +144,8 @@ class http_handler {
   /// The server has answered by itself: why, or a CORS preflight (`ec::ok`). Of a malformed head the request holds what
   /// was understood; path and parameters may be missing.
   virtual void answered_by_server(const http_request&, int /*status*/, ec /*why*/) {}
+  /// A body is no longer needed. Freeing a large one takes milliseconds, which the handler may spend on another thread.
+  virtual void discard(std::string /*body*/) {}
 };
 
 /// Header names and Host values compare without regard to ASCII case.

@@ -19,6 +19,7 @@ class mount final : public http_handler {
   void answered_by_server(const http_request& request, int status, ec why) override {
     whole_.answered_by_server(request, status, why);
   }
+  void discard(std::string body) override { whole_.discard(std::move(body)); }
 
  private:
   http_handler& whole_;

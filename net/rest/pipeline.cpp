@@ -7,6 +7,7 @@
 #include "actors/cluster/membership.hpp"
 #include "actors/protocol/write_concern.hpp"
 #include "actors/runtime/handler_ticket.hpp"
+#include "actors/runtime/spare_memory.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
@@ -152,6 +153,13 @@ http_response pipeline::refuse(const failure& why, const http_request& request, 
   if (why.code == ec::method_not_allowed) response.headers.push_back({"Allow", match.found ? "POST" : match.allow});
   tell_tenant(outcome, response);
   return response;
+}
+
+void pipeline::discard(std::string body) {
+  constexpr std::size_t unmapped_bytes = std::size_t{16} << 20;  // mimalloc returns smaller blocks to their own thread
+  // The budget no longer counts it, so under pressure it must go at once.
+  if (body.size() <= unmapped_bytes || memory_is_scarce) return;
+  static_cast<void>(db_.rt().submit_blocking([unused = std::move(body)] {}));
 }
 
 void pipeline::answered_by_server(const http_request& request, int status, ec why) {

@@ -40,6 +40,7 @@ class pipeline final : public http_handler, public route_caller {
   const route_table& table() const override { return table_; }
   boost::asio::awaitable<http_response> handle(http_request& request) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
+  void discard(std::string body) override;
   boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) override;
   boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why, std::string_view collection) override;
   boost::asio::awaitable<result<void>> count_another(handler_context& outer) override;

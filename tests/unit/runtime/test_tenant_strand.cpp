@@ -61,6 +61,34 @@ TEST_CASE("handler history: a stall is soon forgotten if the tenant has no neigh
   CHECK((history.place(1, start_us + 100'000) == handler_place::session));
 }
 
+TEST_CASE("handler history: a flood of trivial requests is queued, with or without a tenant") {
+  for (const auto& sender : {tenant(1), waggle::tenant_id{}}) {
+    handler_history history;
+    history.record_request(tenant(2), 2, 100, start_us);
+    auto now_us = start_us;
+    for (int i = 0; i < 1000; ++i, now_us += 40) history.record_request(sender, 1, 1, now_us);
+    CHECK((history.place(1, now_us) == handler_place::run_queue));
+    CHECK(history.is_shared(now_us) == !sender.is_nil());
+  }
+}
+
+TEST_CASE("handler history: a slow probe does not queue the next one") {
+  handler_history history;
+  history.record_request(tenant(2), 2, 100, start_us);
+  history.record_request({}, 1, 5'000'000, start_us);
+  CHECK((history.place(1, start_us) == handler_place::session));
+}
+
+TEST_CASE("slice timer: it ticks beside a busy thread, unless it is unwanted") {
+  const waggle::slice_timer wanted([] { return true; }), unwanted([] { return false; });
+  const waggle::slice_timer::watched_thread watched;
+  const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+  while (wanted.ticks() < 10 && std::chrono::steady_clock::now() < until) {
+  }
+  CHECK(wanted.ticks() >= 10);
+  CHECK(unwanted.ticks() == 0);
+}
+
 TEST_CASE("tenant strand: a costly handler moves to the run queue, then to the pool, and is not metered") {
   runtime rt(small(1));
   add_neighbour(rt);

@@ -2,6 +2,7 @@
 // the points are: in the tenant's group, or in that of a distributed collection's shard.
 #include "actors/client/database.hpp"
 #include "actors/client/refusal.hpp"
+#include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
@@ -14,6 +15,7 @@ database::reply<void> database::finish_snapshot_task(call_context& scope, const 
   const auto reader = co_await open_as_is(scope, name, false);
   if (!reader) co_return reader.error();
   for (std::uint64_t step = 1; scope.deadline_ms() > spare_ms;) {
+    pause_keeping_pages();
     auto command = std::make_shared<write_command>();
     command->ops.emplace_back(task_step((*reader)->record(), step));
     const auto done = co_await send_write(scope, name, std::move(command));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "actors/data/live_rows.hpp"
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
 #include "storage/seal/guard.hpp"

@@ -4,6 +4,8 @@
 #include <deque>
 #include <set>
 
+#include "actors/data/live_rows.hpp"
+#include "actors/runtime/spare_memory.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
@@ -196,22 +198,16 @@ class shard_load {
   }
 
   result<void> read_gap() {
+    if (config_.bounds.load_bytes < config_.bounds.seal_bytes) pause_keeping_pages();
     unsealed_rows read{gaps_.front(), {}};
     std::uint64_t bytes = 0;
-    result<void> bad;
-    const auto take = [&](seq_no seq, std::string_view id) {
-      auto one = read_live_row(kv_, keys_, config_.key, seq, id, snapshot_.get());
-      if (!one) {
-        bad = one.error();
-        return false;
-      }
-      bytes += logical_bytes(one->data) + row_overhead;
-      read.rows.push_back(std::move(*one));
-      if (bytes >= step_bytes()) read.range.last = seq;
+    const auto take = [&](row one) {
+      bytes += logical_bytes(one.data) + row_overhead;
+      if (bytes >= step_bytes()) read.range.last = one.seq;
+      read.rows.push_back(std::move(one));
       return bytes < step_bytes();
     };
-    if (auto scanned = scan_live_rows(kv_, keys_, config_.key, gaps_.front(), snapshot_.get(), take); !scanned) return scanned;
-    if (!bad) return bad;
+    if (auto scanned = read_live_rows(kv_, keys_, config_.key, gaps_.front(), snapshot_.get(), take); !scanned) return scanned;
     gaps_.front().first = seq_no(read.range.last.value + 1);
     if (gaps_.front().first > gaps_.front().last) gaps_.pop_front();
     if (read.rows.empty() || (unsealed_bytes_ + bytes >= step_bytes() && spill(read))) return {};
@@ -344,28 +340,6 @@ result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace
   if (!counters) return counters.error();
   out.counters = *counters;
   return out;
-}
-
-result<void> scan_live_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_range range, const kv_snapshot* at,
-                            function_ref<bool(seq_no, std::string_view id)> visit) {
-  if (range.first > range.last) return {};
-  const auto end = tenant_keyspace::after_prefix(keys.change(key.collection, key.shard, range.last));
-  const auto if_live = [&visit](std::string_view change, std::string_view value) {
-    return !value.starts_with('+') || visit(seq_no(tenant_keyspace::read_be64(tenant_keyspace::rest(change))), value.substr(1));
-  };
-  return kv.scan(points, keys.change(key.collection, key.shard, range.first), end, if_live, at);
-}
-
-result<row> read_live_row(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_no seq, std::string_view id,
-                          const kv_snapshot* at) {
-  std::string bytes;
-  const auto found = kv.get(points, keys.point(key.collection, key.shard, id), bytes, at);
-  if (!found) return found.error();
-  auto record = *found ? decode_point(id, bytes) : result<point_record>(failure(ec::corrupt_data));
-  if (record && record->seq == seq) return row{seq, std::move(record->data)};
-  failure f(ec::corrupt_data);
-  f.log_text = "the change index names a point version that is not there";
-  return f;
 }
 
 void delete_unlisted(const std::string& directory, const shard_manifest& manifest) {

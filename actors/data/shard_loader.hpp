@@ -33,12 +33,6 @@ struct stored_shard {
   std::vector<segment_ref> segments;  ///< of its manifest
 };
 result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, const kv_snapshot* at);
-/// By the change index, ascending, until `visit` returns false.
-result<void> scan_live_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_range range, const kv_snapshot* at,
-                            function_ref<bool(seq_no, std::string_view id)> visit);
-/// One that such a scan has found. CORRUPT_DATA if the store lacks that version.
-result<row> read_live_row(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_no seq, std::string_view id,
-                          const kv_snapshot* at);
 void delete_unlisted(const std::string& directory, const shard_manifest& manifest);
 
 /// About how many rows the shard would begin to index if it were loaded now; at most its points. Opens no segment file.

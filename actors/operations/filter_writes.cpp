@@ -8,6 +8,7 @@
 #include "actors/operations/points.hpp"
 #include "actors/operations/search.hpp"
 #include "actors/operations/targets.hpp"
+#include "actors/runtime/spare_memory.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/payload/payload.hpp"
@@ -90,6 +91,7 @@ reply<write_outcome> stage_and_commit(context& c, const std::string& name, match
   if (!done) co_return done;
   std::uint64_t round = 0;
   for (; !matches.empty(); ++round) {
+    pause_keeping_pages();
     delete_points_op next;
     matches.take(next, false);
     filter_write_op op{staging_action::stage, attempt, round, write.patch, next.ids, std::move(next.only_versions)};

@@ -15,6 +15,8 @@ void give_back_spare_memory();
 /// mimalloc 2.0 releases a kept page only when its 32 MiB segment is next used or empty, so an idle thread never does,
 /// even in `give_back_spare_memory`.
 void keep_freed_pages(bool keep);
+/// Its calls in the next second keep nothing. The steps of bulk work run on many threads, and each would keep a step's pages.
+void pause_keeping_pages();
 
 /// Set while the process is near its memory budget.
 inline std::atomic<bool> memory_is_scarce{false};

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/data/live_rows.hpp"
 #include "actors/data/shard_loader.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"

@@ -4,6 +4,7 @@
 #include <unordered_set>
 
 #include "base/json.hpp"
+#include "storage/apply/nearby_points.hpp"
 #include "storage/apply/parents.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/payload/payload.hpp"
@@ -51,18 +52,10 @@ result<void> shard_writer::load() {
 }
 
 result<void> shard_writer::read_ahead(const std::vector<std::string>& ids) {
-  constexpr std::size_t ids_min = 64, passed_per_id = 16, scanned_bytes_max = 32u << 20, kept_bytes_max = 4u << 20;
-  if (ids.size() < ids_min || !std::ranges::is_sorted(ids)) return {};
-  std::size_t passed = 0, scanned_bytes = 0, kept_bytes = 0;
-  const auto take = [&](std::string_view key, std::string_view value) {
-    if (const auto id = tenant_keyspace::rest(key); std::binary_search(ids.begin(), ids.end(), id)) {
-      ahead_.emplace_hint(ahead_.end(), id, value);
-      kept_bytes += value.size();
-    }
-    scanned_bytes += value.size();
-    return ++passed < ids_min + passed_per_id * ahead_.size() && scanned_bytes < scanned_bytes_max && kept_bytes < kept_bytes_max;
-  };
-  return overlay_.scan_while(points, keys_.point(collection_->id, shard_, ids.front()), keys_.point(collection_->id, shard_, ids.back() + '\0'), take);
+  auto found = read_nearby_points(overlay_, keys_, collection_->id, shard_, ids);
+  if (!found) return found.error();
+  ahead_.merge(*found);
+  return {};
 }
 
 result<std::optional<point_record>> shard_writer::read(const std::string& id) {

@@ -18,6 +18,8 @@ from support.report import Report
 ROWS = int(os.environ.get("BENCH_ROWS") or 200_000)
 DIMENSION, BATCH, QUERIES, PATH = 128, 1000, 50, "/collections/c"
 REST = 25  # seconds until an idle node has returned its freed memory
+# With a larger budget the allocator keeps freed pages, and a step could reuse them unseen.
+BUDGET = "tenancy.memory_budget_mb=680"
 MOST = {"must": [{"key": "share", "range": {"gte": 0.1}}]}
 
 
@@ -89,7 +91,7 @@ def main() -> None:
         with (
             patch.object(harness, "BUILD", build),
             harness.data_directory() as root,
-            harness.Node(f"{root}/data", port=harness.free_port()) as node,
+            harness.Node(f"{root}/data", BUDGET, port=harness.free_port()) as node,
         ):
             measure(report, name, node, data)
     report.write(x="recall_at_10", y="seconds", line="step", panel="build")

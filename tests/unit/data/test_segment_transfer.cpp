@@ -231,3 +231,23 @@ TEST_CASE("a backlog that cannot be spilled is loaded into memory") {
   std::ofstream(one.world.directory() / "tenant") << "in the directory's place";
   CHECK(one.ids() == "abcdefgh");
 }
+
+TEST_CASE("a load in small steps keeps little unsealed, and finds every row in any order of ids") {
+  constexpr int count = 2048;
+  for (const int stride : {1, 701}) {
+    test_replica one;
+    std::vector<point> points;
+    points.reserve(count);
+    for (int n = 0; n < count; ++n) {
+      const int number = 10'000 + n * stride % count;
+      points.push_back(make_point(std::to_string(number), static_cast<float>(number)));
+    }
+    one.world.one(entry(owner(1), one.config.key.collection, upsert(points)));
+    one.config.bounds.load_bytes = 200'000;
+    const auto view = one.load()->publish();
+    for (const auto& part : view->parts()) CHECK((part.rows->file() != nullptr || part.live < count / 2));
+    const auto all = view->matching(nullptr, count + 1);
+    CHECK(all.size() == count);
+    for (const auto& found : all) REQUIRE(std::to_string(static_cast<int>(found.row.vector[0])) == found.row.id);
+  }
+}

@@ -223,7 +223,9 @@ result<void> check_parameter(std::string_view name, std::string& value, const re
   if (found.significant == nullptr)
     return found.similar == nullptr ? result<void>() : misspelled_member(name, *found.similar);
   if (flag == found.significant->default_is_true && (value != "0" || shape.permission == 'R')) return {};
-  return failure::validation(name, "is not a query parameter of this route; send it in the body if the route takes it");
+  return failure::validation(
+      name, "is not a query parameter of this route; send it in the body if the route takes it. If not: " +
+                std::string(found.significant->remedy));
 }
 
 }  // namespace waggle::rest

@@ -20,7 +20,9 @@ command_failure failure_of(const http_response& response) {
   if (text.empty()) text = "The node answered with HTTP status " + std::to_string(response.status);
   switch (response.status) {
     case 401: return {exit_code::auth, text, "give a valid credential with --token-file or WAGGLE_TOKEN"};
-    case 403: return {exit_code::auth, text, text.ends_with("(TENANT_SUSPENDED)") ? "the tenant must be active, here and in HiveHub" : "use a credential that has this permission"};
+    case 403:
+      if (text.starts_with("Admin access required")) return {exit_code::auth, text, "use an admin key; commands for the node or the cluster need an operator's, not a tenant's"};
+      return {exit_code::auth, text, text.ends_with("(TENANT_SUSPENDED)") ? "the tenant must be active, here and in HiveHub" : "use a credential that has this permission"};
     case 404: return {exit_code::not_found, text};
     case 409:
     case 412: return {exit_code::conflict, text};

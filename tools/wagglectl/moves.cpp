@@ -59,6 +59,8 @@ outcome<exit_code> move_commands::follow(command_context& context, const questio
     if (!root) return root.error();
     const auto now = left(*root);
     if (now.empty() || no_wait_) {
+      if (const auto moved = (*root)["tenants_moved"]; now.empty() && moved.present() && number_in(moved) != "0")
+        context.io.err << "tenants moved: " << number_in(moved) << '\n';
       context.io.out << (context.json() ? root->to_text() : now.empty() ? done : now) << '\n';
       return exit_code::ok;
     }

@@ -8,6 +8,7 @@
 #include "actors/data/shard_builder.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
+#include "storage/seal/guard.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
 
@@ -116,8 +117,10 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     builder_.fit_to_budget(config);
-    // After a restore or a write by filter, the previous rows stay until the load ends. After an unload, memory is short.
-    if (!refreshing_ && (core_ || was_unloaded_)) config.bounds.load_bytes = reload_step_bytes;
+    // After a restore or a write by filter, the previous rows stay until the load ends. After an unload, memory is short,
+    // but a follower would keep spills that its leader has no file for. Encrypted spills would stay on the heap.
+    const bool spill_early = core_ ? !refreshing_ : was_unloaded_ && !node_.segments->follows(key_);
+    if (spill_early && !guard_of(node_.data_dir)) config.bounds.load_bytes = reload_step_bytes;
     return config;
   }
 

@@ -89,7 +89,9 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
     t_strand_tenant = outer;
     const auto cpu_us = (cpu_meter::thread_cpu_ns() - began_ns) / 1000;
     // Large inputs are recognized by their size, and say nothing about the tenant's small requests.
-    if (!options_.large_input) rt_.handlers().record_turn(options_.slot, cpu_us, system_clock().steady_us());
+    // Probes and scrapes must not wait for the pool.
+    if (!options_.large_input && !options_.tenant.is_nil())
+      rt_.handlers().record_turn(options_.slot, cpu_us, system_clock().steady_us());
     if (keep_turn()) schedule();
     if (thrown) std::rethrow_exception(thrown);
   }

@@ -47,8 +47,10 @@ class listed_parts {
     for (auto& part : parts_) {
       const auto* sealed = acceptor_.accepts_all() ? nullptr : large_segment(part);
       if (sealed == nullptr) continue;
-      for (auto slices = part.count() / rows_per_index_slice; slices > 0 && !part.selected; --slices)
+      for (auto slices = part.count() / rows_per_index_slice; slices > 0; --slices) {
+        if (part.selected && part.selected->exact) break;
         part.selected = sealed->file()->values().select(*accept);
+      }
     }
     return *this;
   }

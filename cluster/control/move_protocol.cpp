@@ -36,8 +36,7 @@ effect::log_residence residence_step(group_id group, const tenant_move& move, re
 result<effect::write_records> begin_move(const cluster_view& now, const tenant_move& last, group_id to) {
   if (now.move) return failure(ec::conflict, "A tenant is being moved; one moves at a time");
   if (const auto why = unavailable_node(now); !why.empty())
-    return failure(ec::conflict,
-                   why + ". A tenant can change its replication group only while all nodes are up");
+    return failure(ec::conflict, why + ". A tenant can change its replication group only while all nodes are up");
   if (!now.settled(last.home) || !now.settled(to))
     return failure(ec::conflict, "Replicas of its shard, or of the new one, are moving");
   tenant_move move{.tenant = last.tenant, .number = last.number + 1, .since_ms = now.unix_ms, .version = last.version};

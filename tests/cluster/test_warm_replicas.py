@@ -104,12 +104,14 @@ def fail_over(cluster, tenant, to):
 
 
 def test_a_new_leader_has_the_index_loaded_and_builds_only_new_points(make_cluster):
-    cluster = make_cluster(**ONE_GROUP)
+    # An election on a busy machine would let another node build.
+    cluster = make_cluster(**ONE_GROUP, **{"cluster.election_timeout_ms": "4000"})
     old = cluster.leader()
     fill(old.client())
     wait_until_loaded(cluster, POINTS)
     old.client().ok("DELETE", "/collections/docs/vectors/7")
     wait_until_loaded(cluster, POINTS - 1)
+    assert cluster.leader() is old
     old.kill9()
     new = cluster.leader()
     assert nearest(new, 500) == 500

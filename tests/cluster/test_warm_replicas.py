@@ -224,6 +224,7 @@ def test_a_failover_to_a_cold_replica_succeeds(world, asked):
     with oversized_files(world.node):
         join(cluster)
         cluster.any().ok("POST", "/cluster/failover", {"replica_id": asked})  # the leader of group 0 answers the next
+        cluster.wait_until(lambda: len(cluster.voters()) == 2)  # node 2 learns of its promotions after node 1 does
         fail_over(cluster, acme, "2")
         wait_for_log(world.node, "a handover goes to a cold replica")
         assert world.client("acme").ok("POST", "/collections/docs/search", {"vector": [1, 1]})["results"]

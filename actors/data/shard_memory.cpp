@@ -6,8 +6,26 @@
 #include "actors/data/collection_reader.hpp"
 #include "storage/shard/row_run.hpp"
 
+#ifdef __SANITIZE_THREAD__
+extern "C" void AnnotateIgnoreReadsBegin(const char* file, int line);
+extern "C" void AnnotateIgnoreReadsEnd(const char* file, int line);
+#endif
+
 namespace waggle {
 namespace {
+
+/// ThreadSanitizer takes this load on the reclaimer's thread for a race (tests/support/tsan.supp). To match the
+/// suppression it reads the program's symbols, which stops the publishing worker for longer than an election timeout.
+std::shared_ptr<const shard_view> view_to_measure(const view_cell& cell) {
+#ifdef __SANITIZE_THREAD__
+  AnnotateIgnoreReadsBegin(__FILE__, __LINE__);
+  auto view = cell.view();
+  AnnotateIgnoreReadsEnd(__FILE__, __LINE__);
+  return view;
+#else
+  return cell.view();
+#endif
+}
 
 std::uint64_t code_bytes_per_row(encoding vectors_as, std::uint64_t dimension) {
   constexpr std::uint64_t bookkeeping = 64;
@@ -40,7 +58,7 @@ bool shard_memory::measure(memory_budget& budget, const view_cell& cell) {
 
 void shard_memory::measure_indexes(const view_cell& cell) {
   const std::lock_guard hold(lock_);  // before the view is taken, or an older one could be charged last
-  const auto view = cell.view();
+  const auto view = view_to_measure(cell);
   std::uint64_t bytes = 0;
   for (const auto& part : view->parts())
     if (const auto* file = part.rows->file()) bytes += part.rows->bytes().total() - file->evictable_bytes();

@@ -104,8 +104,7 @@ def fail_over(cluster, tenant, to):
 
 
 def test_a_new_leader_has_the_index_loaded_and_builds_only_new_points(make_cluster):
-    # An election on a busy machine would let another node build.
-    cluster = make_cluster(**ONE_GROUP, **{"cluster.election_timeout_ms": "4000"})
+    cluster = make_cluster(**ONE_GROUP)
     old = cluster.leader()
     fill(old.client())
     wait_until_loaded(cluster, POINTS)

@@ -37,7 +37,7 @@ struct value_index::key {
 /// Walks a filter's conditions with the rows of all at once, as `question` in filter.cpp does for one row.
 class value_index::selection {
  public:
-  explicit selection(const value_index& index) : index_(index) {}
+  selection(const value_index& index, collecting missing) : index_(index), missing_(missing) {}
 
   selected_rows of(const filter_clauses& clauses) {
     selected_rows out = all(true);
@@ -63,9 +63,9 @@ class value_index::selection {
   selected_rows operator()(const value_condition& c) {
     selected_rows out = none();
     const auto* test = std::get_if<has_words>(&c.test);
-    const auto values = test && (test->across_values || ++word_tests_ > word_tests_on_values_max || knows_words(c.path, test->tokens)) ? nullptr : index_.column_of(c.path, c.test);
+    const auto values = test && (test->across_values || ++word_tests_ > word_tests_on_values_max || knows_words(c.path, test->tokens)) ? nullptr : index_.column_of(c.path, c.test, missing_);
     if (values) return values->select(c.test, out.bits) ? std::move(out) : all(false);
-    const auto words = test ? index_.column_of(c.path, c.test, test->tokens) : nullptr;
+    const auto words = test ? index_.column_of(c.path, c.test, missing_, test->tokens) : nullptr;
     if (!words) return all(false);
     out.exact = words->select_words(*test, out.bits);
     return out;
@@ -100,6 +100,7 @@ class value_index::selection {
   static constexpr std::size_t word_tests_on_values_max = 8;
 
   const value_index& index_;
+  const collecting missing_;
   std::size_t word_tests_ = 0;
 };
 
@@ -108,11 +109,11 @@ value_index::value_index(std::uint32_t rows, payload_of_row payload, std::size_t
 
 value_index::~value_index() = default;
 
-value_index::selected value_index::select(const filter& accept) const {
+value_index::selected value_index::select(const filter& accept, collecting missing) const {
   const auto* clauses = accept.clauses();
   if (!clauses || rows_ == 0) return nullptr;
   if (auto known = kept(clauses->text)) return known;
-  selected_rows out = selection(*this).of(*clauses);
+  selected_rows out = selection(*this, missing).of(*clauses);
   out.count = count_bits(out.bits);
   if (!out.exact && out.count == rows_) return nullptr;
   auto rows = std::make_shared<const selected_rows>(std::move(out));
@@ -180,8 +181,9 @@ value_index::key* value_index::find(const payload_path& path, tokenizer words) c
   return known == keys_.end() ? nullptr : known->get();
 }
 
-value_index::column value_index::column_of(const payload_path& path, const predicate& test, tokenizer words) const {
-  const auto values = collected(path, words, words || value_column::is_looked_up(test) ? all_text : value_column::asked_text_max, share_of_search);
+value_index::column value_index::column_of(const payload_path& path, const predicate& test, collecting missing, tokenizer words) const {
+  const std::chrono::milliseconds at_most = missing == collecting::all ? std::chrono::hours(1) : share_of_search;  // `work_limit` still applies
+  const auto values = collected(path, words, words || value_column::is_looked_up(test) ? all_text : value_column::asked_text_max, at_most);
   return values && (words || values->can_tell(test)) ? values : nullptr;
 }
 

@@ -27,6 +27,12 @@ struct selected_rows {
   bool has(std::uint32_t row) const { return bits[row / 64] >> (row % 64) & 1; }
 };
 
+/// How much of a key's missing values one question collects.
+enum class collecting : std::uint8_t {
+  a_share,  ///< for a search, which may need few rows
+  all,      ///< for a caller that would otherwise read every payload itself
+};
+
 class value_index {
  public:
   /// At most `bytes_max` are kept.
@@ -35,7 +41,7 @@ class value_index {
 
   /// Null when the values don't narrow the rows down. The rows of the last filters are kept: the next search often has the same. Calls
   /// `work_limit::check`.
-  std::shared_ptr<const selected_rows> select(const filter& accept) const;
+  std::shared_ptr<const selected_rows> select(const filter& accept, collecting missing = collecting::a_share) const;
   /// Collects these keys, as far as there is room, and forgets those that are declared no longer. Reads all payloads once for each: one
   /// background thread at a time. False: cancelled.
   bool declare(const std::vector<declared_index>& indexes, const std::atomic<bool>& cancel) const;
@@ -56,7 +62,7 @@ class value_index {
   selected kept(std::string_view text) const;
   void keep(std::string_view text, const selected& rows) const;
   /// Null: it can't tell, or not yet. With `words`: the column of these.
-  column column_of(const payload_path& path, const predicate& test, tokenizer words = nullptr) const;
+  column column_of(const payload_path& path, const predicate& test, collecting missing, tokenizer words = nullptr) const;
   /// Null: not yet, or never. Goes on collecting for so long, or until there is more text than `text_max`, unless somebody else does.
   column collected(const payload_path& path, tokenizer words, std::size_t text_max, std::chrono::microseconds at_most) const;
   /// Under `mutex_`. Null: nobody has asked for it, or there was no room.

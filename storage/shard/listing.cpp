@@ -14,7 +14,6 @@ namespace {
 // Smaller segments are scanned.
 constexpr std::size_t listed_rows_min = 1024;
 constexpr std::size_t listed_rows_per_check = 256;
-constexpr std::size_t rows_per_index_slice = 100'000;
 // A page scans the segments that are still unsorted after this time.
 constexpr std::chrono::seconds sorting_per_page{1};
 
@@ -27,7 +26,8 @@ const sealed_run* large_segment(const searched_part& part) {
 class listed_parts {
  public:
   /// `continues`: an earlier page has asked the payload index, and its answer will do even if it is inexact.
-  listed_parts(std::span<const shard_view* const> shards, const filter* accept, bool continues)
+  listed_parts(std::span<const shard_view* const> shards, const filter* accept, bool continues,
+               collecting missing = collecting::a_share)
       : parts_(parts_of(shards, nullptr)), acceptor_(accept, evaluations_) {
     if (accept == nullptr || accept->matches_all()) return;
     key_ = sha256(accept->text());
@@ -36,23 +36,9 @@ class listed_parts {
       if (sealed == nullptr) continue;
       part.selected = sealed->matches().find(key_);
       if (part.selected && (part.selected->exact || continues)) continue;
-      part.selected = sealed->file()->values().select(*accept);
+      part.selected = sealed->file()->values().select(*accept, missing);
       if (part.selected) sealed->matches().put(key_, part.selected);
     }
-  }
-
-  /// Before a count. Each question builds only a slice of a missing payload index, and a scan between the slices would
-  /// make their total quadratic.
-  listed_parts& finish_indexes(const filter* accept) {
-    for (auto& part : parts_) {
-      const auto* sealed = acceptor_.accepts_all() ? nullptr : large_segment(part);
-      if (sealed == nullptr) continue;
-      for (auto slices = part.count() / rows_per_index_slice; slices > 0; --slices) {
-        if (part.selected && part.selected->exact) break;
-        part.selected = sealed->file()->values().select(*accept);
-      }
-    }
-    return *this;
   }
 
   const std::vector<searched_part>& all() const { return parts_; }
@@ -225,12 +211,12 @@ std::vector<found_row> rows_after(std::span<const shard_view* const> shards, con
 
 std::size_t shard_view::count(views shards, const filter* accept) {
   if (const auto* line = line_of(shards)) return scatter::count(*line, accept);
-  return listed_parts(view_pointers(shards), accept, false).finish_indexes(accept).count();
+  return listed_parts(view_pointers(shards), accept, false, collecting::all).count();
 }
 
 std::size_t shard_view::count(const filter* accept) const {
   const shard_view* self = this;
-  return listed_parts({&self, 1}, accept, false).finish_indexes(accept).count();
+  return listed_parts({&self, 1}, accept, false, collecting::all).count();
 }
 
 std::vector<found_row> shard_view::list(views shards, const listing_query& query) {

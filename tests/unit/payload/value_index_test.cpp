@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <thread>
 
 #include "ask.hpp"
 #include "base/work_limit.hpp"
@@ -249,4 +250,19 @@ TEST_CASE("rows by value: ranges tell numbers apart that no double does") {
   const auto index = all.index();
   const auto from = [&](const std::string& least) { return index.select(parsed(R"({"must":[{"key":"n","range":{"gte":)" + least + "}}]}"))->count; };
   for (std::uint32_t row = 0; row < 12; ++row) CHECK(from(std::string(all.at(row).substr(5, all.at(row).size() - 6))) == 12 - row);
+}
+
+TEST_CASE("rows by value: one question can collect what takes longer than a search's share") {
+  const auto all = numbered(2000);
+  const auto accept = parsed(R"({"must":[{"key":"n","range":{"lt":100}}]})");
+  const auto slowly = [&all](std::uint32_t row) {
+    if (row == 0) std::this_thread::sleep_for(std::chrono::milliseconds(150));
+    return all.at(row);
+  };
+  const value_index searched(all.rows(), slowly, 1 << 24), counted(all.rows(), slowly, 1 << 24);
+  CHECK_FALSE(searched.select(accept));
+  const auto found = counted.select(accept, collecting::all);
+  REQUIRE(found);
+  CHECK(found->exact);
+  CHECK(found->count == 90);
 }

@@ -122,6 +122,7 @@ class pipeline final : public http_handler, public route_caller {
   front_metrics fronts_;
   request_budget budget_;
   std::vector<route_metrics> by_route_;  ///< one per route, then one for what matched none
+  const std::shared_ptr<char> discarding_ = std::make_shared<char>();  ///< shared with each body that waits to be freed
 };
 
 }  // namespace waggle::rest

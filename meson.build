@@ -67,6 +67,7 @@ lz4_dep = dependency('liblz4')
 mimalloc_dep = get_option('b_sanitize') == 'none' ? cpp.find_library('mimalloc') : declare_dependency()
 roaring_dep = cpp.find_library('roaring')
 zlib_dep = dependency('zlib')
+nghttp2_dep = dependency('libnghttp2')
 hwy_dep = dependency('libhwy')
 faiss_dep = declare_dependency(dependencies: [
   cpp.find_library('faiss'), dependency('openblas'), cpp.find_library('gomp', required: false)])

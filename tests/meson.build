@@ -14,3 +14,4 @@ if get_option('fuzzers')
   subdir('fuzz')
 endif
 subdir('mcp/fixture_node')
+subdir('qdrant_grpc')

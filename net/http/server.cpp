@@ -83,6 +83,7 @@ struct http_server::core : std::enable_shared_from_this<core> {
   void on_first(F f) {
     asio::post(*contexts.front(), std::move(f));
   }
+  alpn http_version() const { return options.protocol ? alpn::http2 : alpn::http1; }
   std::shared_ptr<asio::ssl::context> current_tls() {
     const std::lock_guard lock(tls_mutex);
     return tls;
@@ -154,16 +155,18 @@ void http_server::core::admit(tcp_socket socket, const std::shared_ptr<shard>& h
     return turn_away(socket);
   }
   gate->accepted.fetch_add(1, std::memory_order_relaxed);
-  if (auto secure = current_tls())
+  if (options.protocol)
+    options.protocol(home, std::move(socket), current_tls());
+  else if (auto secure = current_tls())
     start_tls_session(home, std::move(socket), std::move(secure));
   else
     start_session(home, std::move(socket));
 }
 
-/// Best effort, without waiting: 503 into the empty send buffer of a fresh connection. A TLS client just sees it close.
+/// Best effort, without waiting: 503 into the empty send buffer of a fresh connection. A TLS or HTTP/2 client just sees it close.
 void http_server::core::turn_away(tcp_socket& socket) {
   error_code ignored;
-  if (!current_tls()) {
+  if (!current_tls() && !options.protocol) {
     failure full(ec::not_ready, "Too many connections");
     full.retry_after_seconds = 1;
     const auto correlation_id = new_uuid_v7();
@@ -217,7 +220,7 @@ http_server::~http_server() { stop(); }
 result<void> http_server::start() {
   core_->tls = core_->options.tls_context;
   if (core_->options.tls.enabled) {
-    auto made = make_tls_context(core_->options.tls);
+    auto made = make_tls_context(core_->options.tls, core_->http_version());
     if (!made) return made.error();
     core_->tls = std::move(*made);
   }
@@ -263,7 +266,7 @@ void http_server::stop() {
 result<void> http_server::reload(const http_options& options) {
   std::shared_ptr<asio::ssl::context> tls;
   if (options.tls.enabled) {
-    auto made = make_tls_context(options.tls);
+    auto made = make_tls_context(options.tls, core_->http_version());
     if (!made) return made.error();
     tls = std::move(*made);
   }

@@ -8,6 +8,7 @@
 // Owned by the node. Start, drain, stop, reload and stats may be called from any thread. The contexts and the handler
 // must outlive every run of the contexts; the server object itself may go earlier.
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -22,11 +23,17 @@
 
 namespace waggle {
 
+struct shard;
+using tcp_socket = boost::asio::basic_stream_socket<boost::asio::ip::tcp, boost::asio::io_context::executor_type>;
+/// Starts a connection as those of session.hpp do. The TLS context is null for a plain one.
+using listener_protocol = std::function<void(std::shared_ptr<shard>, tcp_socket, std::shared_ptr<boost::asio::ssl::context>)>;
+
 struct http_options {
   std::string host = "127.0.0.1";  ///< address or name; the first address of a name is used
   std::uint16_t port = 0;          ///< 0 = any free one
   http_tls_options tls;
   std::shared_ptr<boost::asio::ssl::context> tls_context;  ///< made by the owner, instead of `tls`
+  listener_protocol protocol;  ///< serves HTTP/2 in place of HTTP/1.1, if it is set
   /// Open loopback mode checks Host, and refuses to listen anywhere but on loopback.
   site_policy site;
   std::size_t header_bytes_max = limits::header_bytes_max;

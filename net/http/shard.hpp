@@ -17,8 +17,6 @@
 
 namespace waggle {
 
-using tcp_socket = boost::asio::basic_stream_socket<boost::asio::ip::tcp, boost::asio::io_context::executor_type>;
-
 /// Counted over all shards.
 struct connection_gate {
   std::atomic<std::uint64_t> open{0};

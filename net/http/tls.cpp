@@ -18,19 +18,21 @@ failure tls_failure(const std::string& what, const boost::system::error_code& co
   return f;
 }
 
-/// HTTP/1.1 is all we speak; a client that offers only other protocols is refused during the handshake.
+/// A listener speaks one protocol; a client that offers only others is refused during the handshake.
+template <alpn protocol>
 int choose_protocol(SSL*, const unsigned char** out, unsigned char* out_size, const unsigned char* offered,
                     unsigned offered_size, void*) {
-  static constexpr unsigned char ours[] = {8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
+  static constexpr unsigned char http1[] = {8, 'h', 't', 't', 'p', '/', '1', '.', '1'}, http2[] = {2, 'h', '2'};
+  const unsigned char* ours = protocol == alpn::http2 ? http2 : http1;
   unsigned char* chosen = nullptr;
-  if (SSL_select_next_proto(&chosen, out_size, ours, sizeof ours, offered, offered_size) != OPENSSL_NPN_NEGOTIATED)
+  if (SSL_select_next_proto(&chosen, out_size, ours, ours[0] + 1U, offered, offered_size) != OPENSSL_NPN_NEGOTIATED)
     return SSL_TLSEXT_ERR_ALERT_FATAL;
   *out = chosen;
   return SSL_TLSEXT_ERR_OK;
 }
 }  // namespace
 
-result<std::shared_ptr<ssl::context>> make_tls_context(const http_tls_options& options) {
+result<std::shared_ptr<ssl::context>> make_tls_context(const http_tls_options& options, alpn protocol) {
   boost::system::error_code code;
   auto context = std::make_shared<ssl::context>(ssl::context::tls_server);
   context->set_options(ssl::context::default_workarounds | ssl::context::no_sslv2 | ssl::context::no_sslv3 |
@@ -43,7 +45,7 @@ result<std::shared_ptr<ssl::context>> make_tls_context(const http_tls_options& o
       SSL_CTX_set_cipher_list(native, "ECDHE+AESGCM:ECDHE+CHACHA20") != 1)
     return failure(ec::io_error, "TLS versions or cipher suites are not available");
   SSL_CTX_set_mode(native, SSL_MODE_RELEASE_BUFFERS);
-  SSL_CTX_set_alpn_select_cb(native, choose_protocol, nullptr);
+  SSL_CTX_set_alpn_select_cb(native, protocol == alpn::http2 ? choose_protocol<alpn::http2> : choose_protocol<alpn::http1>, nullptr);
   context->use_certificate_chain_file(options.cert_path, code);
   if (code) return tls_failure("server.tls.cert_path", code);
   context->use_private_key_file(options.key_path, ssl::context::pem, code);

@@ -19,9 +19,11 @@ struct http_tls_options {
   std::string client_ca_path;  ///< PEM; when set every client must present a certificate signed by it
 };
 
-/// A server context: TLS 1.2 or 1.3, forward-secret AEAD suites, no compression, no renegotiation, ALPN "http/1.1".
+enum class alpn : std::uint8_t { http1, http2 };
+
+/// A server context: TLS 1.2 or 1.3, forward-secret AEAD suites, no compression, no renegotiation, ALPN "http/1.1" or "h2".
 /// Fails when a file can't be read, the key does not belong to the certificate, or the certificate has expired.
-result<std::shared_ptr<boost::asio::ssl::context>> make_tls_context(const http_tls_options& options);
+result<std::shared_ptr<boost::asio::ssl::context>> make_tls_context(const http_tls_options& options, alpn protocol = alpn::http1);
 
 /// `certificate` is an OpenSSL X509; null gives an empty one.
 shown_certificate certificate_shown(const x509_st* certificate);

@@ -13,6 +13,7 @@
 #include "base/clock.hpp"
 #include "base/codec.hpp"
 #include "net/http/error_body.hpp"
+#include "net/http/protocol_header.hpp"
 
 namespace waggle {
 namespace {
@@ -88,6 +89,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     const auto* group = group_of(request, groups_);
     if (!clients || !group || !(group->status->leads || request.header(peer_wire::replica_header))) co_return plain(421);
     request.from_peer = true;
+    if (request.header(protocol_header) == grpc_protocol) request.protocol = grpc_protocol;
     if (!request.header(peer_wire::streams_header)) request.stream = nullptr;
     co_return co_await clients->handle(request);
   }

@@ -10,6 +10,7 @@
 #include "actors/protocol/peer_wire.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "base/uuid.hpp"
+#include "net/http/protocol_header.hpp"
 
 namespace waggle {
 namespace {
@@ -26,7 +27,7 @@ bool one_of(std::string_view name, std::initializer_list<std::string_view> list)
 bool travels(std::string_view name) {
   return !one_of(name, {"Connection", "Keep-Alive", "Transfer-Encoding", "Content-Length", "Content-Encoding", "Accept-Encoding", "Expect",
                         "Upgrade", "TE", "Trailer", "Origin", "X-Request-Timeout-Ms", "X-Correlation-ID", "X-Request-Id", peer_wire::call_header,
-                        peer_wire::client_header, peer_wire::group_header, peer_wire::replica_header, peer_wire::streams_header});
+                        peer_wire::client_header, peer_wire::group_header, peer_wire::replica_header, peer_wire::streams_header, protocol_header});
 }
 
 /// The server adds these to every answer itself.
@@ -218,6 +219,7 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
           if (travels(h.name)) headers.push_back({std::string(h.name), std::string(h.value)});
         headers.push_back({"X-Correlation-ID", request.correlation_id});
         headers.push_back({std::string(peer_wire::client_header), request.client_address});
+        if (request.protocol == grpc_protocol) headers.push_back({std::string(protocol_header), std::string(grpc_protocol)});
         if (request.stream) headers.push_back({std::string(peer_wire::streams_header), "1"});
       }
       auto addressed = headers;

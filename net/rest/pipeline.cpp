@@ -104,16 +104,21 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
   m->seconds = &seconds.histogram({"unmatched"});
 }
 
-boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
+boost::asio::awaitable<http_response> pipeline::handle_encoded(http_request& request, const request_codec& codec) {
+  encoded_request encoded(codec, db_.rt(), config_.server.body_bytes_max);
+  co_return co_await serve(request, &encoded);
+}
+
+boost::asio::awaitable<http_response> pipeline::serve(http_request& request, encoded_request* encoded) {
   request.memory = budget_.open(request);
   in_flight_.add(1);
   const bool off = !config_.qdrant.enabled && !request.segments.empty() && request.segments.front() == "qdrant";
-  const auto match = off ? route_match() : table_.match(request.method, request.segments);
+  auto match = off ? route_match() : table_.match(request.method, request.segments);
   request_outcome outcome;
   http_response response;
   std::exception_ptr thrown;  // recorded and counted like any answer
   try {
-    response = co_await answer_route(request, match, outcome);
+    response = co_await answer_route(request, encoded, match, outcome);
   } catch (...) {
     thrown = std::current_exception();
     response.status = 500;
@@ -123,17 +128,18 @@ boost::asio::awaitable<http_response> pipeline::handle(http_request& request) {
   if (first)
     if (const auto recorded = co_await audit_->record(*audited); !recorded) response = refuse(recorded.error(), request, match, outcome);
   in_flight_.add(-1);
-  request.memory->handled(response.body.size());
   if (outcome.billed) {
     tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, response.body.size());
     tenants_.metrics.bytes(*outcome.billed, outcome.body_bytes, response.body.size());
   }
+  const auto owner = outcome.who ? outcome.who->tenant.value_or(tenant_id()) : tenant_id();
+  if (encoded)
+    if (const auto done = co_await encoded->encode(response, owner); !done) response = refuse(done.error(), request, match, outcome);
+  request.memory->handled(response.body.size());
   count(match, request, response.status, outcome);
   tell_hub(request, match, response.status, outcome);
-  if (const auto coding = large_response_coding(request, response); coding != body_coding::identity) {
-    const auto owner = outcome.who ? outcome.who->tenant.value_or(tenant_id()) : tenant_id();
+  if (const auto coding = large_response_coding(request, response); coding != body_coding::identity)
     co_await compress_response(db_.rt(), owner, coding, response);
-  }
   if (audited && !first) {
     if (request.stream && !thrown) request.stream->answer(response);  // nobody waits for this record
     audit_->record_later(*audited);
@@ -166,16 +172,16 @@ void pipeline::answered_by_server(const http_request& request, int status, ec wh
   if (audit_) audit_->record_answer_of_server(request, status, why);
 }
 
-boost::asio::awaitable<http_response> pipeline::answer_route(http_request& request, const route_match& match,
+boost::asio::awaitable<http_response> pipeline::answer_route(http_request& request, encoded_request* encoded, route_match& match,
                                                              request_outcome& outcome) {
   do {
     outcome = {};
-    auto answer = co_await answer_once(request, match, outcome);
+    auto answer = co_await answer_once(request, encoded, match, outcome);
     if (!outcome.was_in_doubt) co_return answer;
   } while (true);
 }
 
-boost::asio::awaitable<http_response> pipeline::answer_once(http_request& request, const route_match& match,
+boost::asio::awaitable<http_response> pipeline::answer_once(http_request& request, encoded_request* encoded, route_match& match,
                                                             request_outcome& outcome) {
   // A log-in's own credential is all that counts.
   if (!match.found || !ops::is_log_in(match.found->function) || !is_open(match)) {
@@ -198,12 +204,13 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
   }
   static const auto nobody = std::make_shared<const principal>();
   principal_ptr as = outcome.who ? outcome.who : nobody;
-  auto answer = co_await answer_as(std::move(as), request, match, outcome);
+  auto answer = co_await answer_as(std::move(as), request, encoded, match, outcome);
   if (!answer) co_return refuse(answer.error(), request, match, outcome);
   // Responses that nobody reads must not pile up. A write has happened by now, so its response is always sent.
-  // Building a response takes twice its size, and this one is built.
+  // Building a response takes twice its size, and this one is built. Encoding it takes its parsed form and the message.
   if (match.found && match.found->permission == 'R')
-    if (const auto room = request.memory->reserve_answer(answer->body.size() / 2); !room) co_return refuse(room.error(), request, match, outcome);
+    if (const auto room = request.memory->reserve_answer(encoded ? 2 * answer->body.size() : answer->body.size() / 2); !room)
+      co_return refuse(room.error(), request, match, outcome);
   if (!outcome.elsewhere) tell_tenant(outcome, *answer);
   co_return std::move(*answer);
 }
@@ -261,12 +268,17 @@ void pipeline::note_quotas(const tenant_id& tenant, const quota_decisions& decid
                  {"allowed", allowed}, {"refused", refused}, {"limits", name_of(limits)}});
 }
 
-boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr who, http_request& request,
-                                                                  const route_match& match, request_outcome& outcome) {
+boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr who, http_request& request, encoded_request* encoded,
+                                                                  route_match& match, request_outcome& outcome) {
   if (!match.found) co_return failure(match.allow.empty() ? ec::route_not_found : ec::method_not_allowed);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);
   if (outcome.who) request.memory->set_owner(who->tenant.value_or(tenant_id()));
+  const auto from = outcome.who ? sender::known : sender::unproven;
+  if (encoded) {
+    auto decoding = encoded->decode(request, from, who->tenant.value_or(tenant_id()), table_, match);
+    if (const auto decoded = co_await std::move(decoding); !decoded) co_return decoded.error();
+  }
   const auto waits_for = forwarder_ && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
   if (waits_for) {
     auto where = co_await forwarder_->find(request, *waits_for, calls_routes(*match.found) ? request_forwarder::reads_and_writes : match.found->permission);
@@ -317,10 +329,8 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     co_return f;
   }
   // No GET has a use for one, whoever sends it.
-  if (request.unread && match.found->method != "GET") {
-    const auto from = outcome.who ? sender::known : sender::unproven;
+  if (request.unread && match.found->method != "GET")
     if (auto came = co_await request.unread->read(from); !came) co_return came.error();
-  }
   outcome.body_bytes = request.body.size();
   // Public routes refuse a large body without parsing it.
   if (outcome.body_bytes > request_memory::free_bytes && match.found->permission != 'P') {

@@ -4,7 +4,8 @@
 //   (validation, look-up, quotas, execute) → usage → error body → audit of changes → metrics → log → HiveHub's log
 //   → the answer leaves → audit of the rest
 // Up to the body the head decides: nobody's bytes are held before it is known whose they are. An unknown path is told
-// from a known one only after the identity is known.
+// from a known one only after the identity is known. A request in another encoding has its names in its body, which is
+// therefore read and decoded right after class and function.
 // Owned by the node; called on the connections' threads.
 #include <array>
 #include <atomic>
@@ -19,6 +20,7 @@
 #include "net/identity/authenticator.hpp"
 #include "net/identity/scrape_token.hpp"
 #include "net/rest/audit_trail.hpp"
+#include "net/rest/encoded_request.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/request_budget.hpp"
@@ -32,13 +34,14 @@ class request_forwarder;
 
 namespace waggle::rest {
 
-class pipeline final : public http_handler, public route_caller {
+class pipeline final : public http_handler, public codec_handler, public route_caller {
  public:
   /// `table`: complete. `audit`: none in standalone mode. `forwarder`: none on a single node.
   pipeline(route_table table, database& db, authenticator& door, const settings& config, metric_registry& metrics, const node_state& node,
            tenant_services& tenants, audit_trail* audit, bool has_local_users, request_forwarder* forwarder, memory_budget& memory);
   const route_table& table() const override { return table_; }
-  boost::asio::awaitable<http_response> handle(http_request& request) override;
+  boost::asio::awaitable<http_response> handle(http_request& request) override { return serve(request, nullptr); }
+  boost::asio::awaitable<http_response> handle_encoded(http_request& request, const request_codec& codec) override;
   void answered_by_server(const http_request& request, int status, ec why) override;
   void discard(std::string body) override;
   boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) override;
@@ -71,11 +74,13 @@ class pipeline final : public http_handler, public route_caller {
     bool was_in_doubt = false;  ///< this node did not know then who may come in, and does now: identify anew
     bool elsewhere = false;  ///< another node has answered, counted and recorded it
   };
-  boost::asio::awaitable<http_response> answer_route(http_request& request, const route_match& match,
+  // `encoded` is null for a request in JSON.
+  boost::asio::awaitable<http_response> serve(http_request& request, encoded_request* encoded);
+  boost::asio::awaitable<http_response> answer_route(http_request& request, encoded_request* encoded, route_match& match,
                                                      request_outcome& outcome);
-  boost::asio::awaitable<http_response> answer_once(http_request& request, const route_match& match, request_outcome& outcome);
-  boost::asio::awaitable<result<http_response>> answer_as(principal_ptr who, http_request& request,
-                                                          const route_match& match, request_outcome& outcome);
+  boost::asio::awaitable<http_response> answer_once(http_request& request, encoded_request* encoded, route_match& match, request_outcome& outcome);
+  boost::asio::awaitable<result<http_response>> answer_as(principal_ptr who, http_request& request, encoded_request* encoded,
+                                                          route_match& match, request_outcome& outcome);
   boost::asio::awaitable<result<principal_ptr>> identify(http_request& request, principal_ptr& shown) const;
   bool is_open(const route_match& match) const;
   bool is_billed(const principal& who, const route& to) const;

@@ -1,6 +1,7 @@
 // Routes that are called by others (route_caller.hpp): what is left of the pipeline's steps when who asks is known and counted.
 #include "actors/protocol/write_concern.hpp"
 #include "base/clock.hpp"
+#include "net/http/protocol_header.hpp"
 #include "net/rest/pipeline.hpp"
 
 namespace waggle::rest {
@@ -8,7 +9,7 @@ namespace waggle::rest {
 boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& outer, route_call what) {
   http_request request;
   const auto& asked = outer.http();
-  request.protocol = what.protocol;
+  request.protocol = asked.protocol == grpc_protocol ? grpc_protocol : what.protocol;
   request.method = what.method;
   request.segments = std::move(what.segments);
   request.parameters = std::move(what.parameters);

@@ -11,6 +11,7 @@ import threading
 
 import pytest
 
+from grpc_examples import METHODS
 from node import REPOSITORY, build_dir
 
 # These need local accounts, an MCP session, a running job, an incremental backup or point-in-time recovery.
@@ -47,6 +48,7 @@ def names_in_the_source():
     ):
         if needs != "node_operator" and function != "metrics" and handler != "not_implemented":
             yield f"{method} {path}"
+            yield from (f"grpc {one.path}" for one in METHODS.values() if (one.verb, one.route) == (method, path))
     yield from (f"mcp {name}" for name in re.findall(r'\btool\{"(\w+)"', source))
     for fields in re.findall(r"^type (?:Query|Mutation) \{(.*?)^\}", source, re.M | re.S):
         yield from (f"graphql {name}" for name in re.findall(r'^  (?:".*?" )?(\w+)', fields, re.M))
@@ -85,6 +87,7 @@ def test_wrk_finds_the_same_errors(tmp_path):
 @pytest.mark.full
 def test_floods_of_each_protocol_are_measured(tmp_path):
     names = ["POST /batch_search", "PUT /qdrant/collections/{name}/points", "mcp embed_text", "graphql vectors"]
+    names += ["grpc /qdrant.Points/Query"]
     names += ["DELETE /collections/{name}/snapshots/{id}"]  # each round needs a new one
     selected = "|".join(re.escape(name) + "$" for name in names)
     rows = rows_of(tmp_path, BENCH_ROWS="50", BENCH_SECONDS="1", BENCH_ROUTES=selected)

@@ -3,6 +3,7 @@ fuzz_targets = {
   'fuzz_backup': [native_backups_dep],
   'fuzz_filter': [payload_dep, text_dep],
   'fuzz_graphql': [graphql_requests_dep],
+  'fuzz_grpc': [grpc_codec_dep],
   'fuzz_http': [http_reading_dep, rest_requests_dep],
   'fuzz_import': [import_readers_dep],
   'fuzz_log_entry': [log_dep],

@@ -59,6 +59,7 @@ DIRECTIONS = {
     "net/rest": [*API, "actors/*", "net/identity", "net/peers"],
     "net/admin": [*API, "storage/audit", "storage/backup", "storage/seal", "actors/*", "net/identity", "net/rest"],
     "net/qdrant": [*API, "storage/segment", "storage/shard", "actors/operations", "net/rest"],
+    "net/grpc": ["base", "net/http"],
     "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
     "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
@@ -86,7 +87,9 @@ DOORS = {
     # tools/mock-hub is the other side of the wire: it has doors of its own to HTTP, TLS and YAML.
     r"boost/beast": ["net/http/", "tools/mock-hub/server.cpp", "tools/mock-hub/event_sender.cpp"],
     r"boost/json": ["tools/mock-hub/json_access.hpp"],  # answers that are taken apart and spoiled need a model
-    r"openssl/|boost/asio/ssl": ["net/http/", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "storage/audit/audit_key.cpp", "cluster/control/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
+    r"openssl/|boost/asio/ssl": ["net/http/", "net/grpc/connection.cpp", "subprojects/base/base/sha256.cpp", "storage/seal/cipher.cpp", "storage/audit/audit_key.cpp", "cluster/control/peer_identity.cpp", "net/peers/peer_trust.", "net/peers/first_contact.", "tools/wagglectl/", "tools/mock-hub/server"],
+    r"nghttp2/": ["net/grpc/http2_session.cpp"],
+    r"protozero/": ["net/grpc/protobuf.hpp"],
     r"yaml-cpp": ["subprojects/config/", "tools/mock-hub/seed_file.cpp"],
     r"prometheus/": ["subprojects/metrics/"],
     r"CLI/": ["tools/wagglectl/", "tools/waggled/main.cpp", "tools/mock-hub/main.cpp"],

@@ -1,4 +1,5 @@
-"""A quiet tenant's searches and writes beside another tenant's flood, for each route, MCP tool and GraphQL field.
+"""A quiet tenant's searches and writes beside another tenant's flood, for each route, MCP tool, GraphQL field and
+gRPC method.
 
 BENCH_ROUTES is a regular expression that selects floods. BENCH_ROWS is the size of the flooded collection and of
 the largest request. BENCH_BASE names another build directory to measure in the same run. BENCH_SECONDS (default 2)
@@ -22,7 +23,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from unittest.mock import patch
 
-from support import floods, harness
+from support import floods, grpc_floods, harness
 from support.flood_clients import Outcome, is_served, start_threads, start_wrk
 from support.floods import Flood, Request
 from support.report import Report
@@ -160,10 +161,20 @@ class Trial(NamedTuple):
 
 
 class NoisyTenant(Tenant):
-    def __init__(self, node: Any, directory: str) -> None:
+    def __init__(self, node: Any, directory: str, grpc_port: int | None) -> None:
         super().__init__(node, NOISY)
+        self.grpc = grpc_floods.Client(grpc_port, tenants.key(NOISY)) if grpc_port else None
         self.directory = Path(directory)
         self.changed = True
+
+    def send(self, request: Request) -> tuple[int, bytes]:
+        if self.grpc and request.method == grpc_floods.METHOD:
+            return self.grpc.send(request), b""
+        return super().send(request)
+
+    def all_floods(self) -> list[Flood]:
+        found = list(floods.discover(self.ask))
+        return [*found, *grpc_floods.beside(found)] if self.grpc else found
 
     def restore_data(self, flood: Flood) -> None:
         if self.changed:
@@ -213,7 +224,7 @@ class NoisyTenant(Tenant):
             # Concurrent rounds would undo each other's setup.
             return 1, start_threads(partial(self.send_round, setup, example), 1, seconds)
         request = self.resolve(example)
-        if trial.seconds > LIGHT_SECONDS:
+        if trial.seconds > LIGHT_SECONDS or request.method == grpc_floods.METHOD:  # wrk has no HTTP/2
             threads = max(2, min(CONNECTIONS_MAX, int(SECONDS / 2 / trial.seconds)))
             return threads, start_threads(lambda: is_served(*self.send(request)), threads, seconds)
         headers = {**self.headers, "Host": "127.0.0.1", "Content-Length": len(request.body)}
@@ -257,12 +268,14 @@ def tenants_on(build: str) -> Iterator[tuple[NoisyTenant, QuietTenant]]:
     )
     with hub as (url, _), harness.data_directory() as root:
         settings = [f"{key}={value}" for key, value in {**SETTINGS, "hub.api_url": url}.items()]
+        grpc_port = harness.free_port() if build == harness.BUILD else None  # another build may have no gRPC
+        settings += [f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"] if grpc_port else []
         with patch.object(harness, "BUILD", build):
             node = harness.Node(
                 f"{root}/data", *settings, environment=tenants.HUB, headers=tenants.key(QUIET), port=harness.free_port()
             )
         with node:
-            yield NoisyTenant(node, root), QuietTenant(node)
+            yield NoisyTenant(node, root, grpc_port), QuietTenant(node)
 
 
 def main() -> None:
@@ -275,7 +288,7 @@ def main() -> None:
             alone = quiet.measure(partial(time.sleep, 5 * SECONDS))[0]
             report.row(build=name, **columns(alone), flood="none")
             # Reads come first, so that they share one indexed collection.
-            for flood in sorted(floods.discover(noisy.ask), key=lambda one: one.writes):
+            for flood in sorted(noisy.all_floods(), key=lambda one: one.writes):
                 if not re.search(os.environ.get("BENCH_ROUTES", ""), flood.name):
                     continue
                 trial = noisy.heaviest(flood)

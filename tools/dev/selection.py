@@ -25,6 +25,7 @@ _TARGETS = {
     "bench": [*PROGRAMS, "tools/bench/search_core/bench-search-core"],
     "faults": [*BLACK_BOX, *NODES],
     "mcp": [*PROGRAMS, "tests/mcp/fixture_node/fixture_node"],
+    "qdrant_grpc": [*PROGRAMS, "tests/qdrant_grpc/grpc-translate"],
     "package": ["installables"],
     "compile": [],
     "dev": [],

@@ -13,6 +13,7 @@
 #include "cluster/control/added_groups.hpp"
 #include "net/admin/services.hpp"
 #include "net/graphql_front/resolvers.hpp"
+#include "net/grpc/connection.hpp"
 #include "net/identity/hub_authenticator.hpp"
 #include "net/identity/local_authenticator.hpp"
 #include "net/qdrant/handlers.hpp"
@@ -53,9 +54,8 @@ http_options http_options_of(const settings& config) {
 }
 
 /// The same door at another address.
-http_options qdrant_options_of(const settings& config) {
+http_options http_options_at(const std::string& listen, const settings& config) {
   auto options = http_options_of(config);
-  const auto& listen = config.qdrant.listen;
   const auto colon = listen.rfind(':');
   options.host = listen.substr(0, colon);
   if (options.host.starts_with('[')) options.host = options.host.substr(1, options.host.size() - 2);
@@ -94,8 +94,9 @@ failure in_use(const std::string& data_dir) {
 
 }  // namespace
 
-node::node(settings config, keeping kept, std::vector<embedding_provider> providers)
-    : config_(std::move(config)), kept_(std::move(kept)), embeddings_(std::make_unique<embeddings>(std::move(providers))) {
+node::node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen)
+    : config_(std::move(config)), kept_(std::move(kept)), grpc_listen_(std::move(grpc_listen)),
+      embeddings_(std::make_unique<embeddings>(std::move(providers))) {
   state_.version = waggle_version;
   state_.node_id = config_.cluster.node_id.empty() ? host_name() : config_.cluster.node_id;
   state_.started_steady_us = clock_.steady_us();
@@ -407,9 +408,16 @@ result<void> node::listen() {
   if (auto listening = front_->server->start(); !listening) return listening;
   if (!config_.qdrant.listen.empty()) {
     front_->qdrant = std::make_unique<rest::mount>(*front_->pipeline, "qdrant");
-    front_->qdrant_server = std::make_unique<http_server>(qdrant_options_of(config_), contexts(), *front_->qdrant);
+    front_->qdrant_server = std::make_unique<http_server>(http_options_at(config_.qdrant.listen, config_), contexts(), *front_->qdrant);
     if (auto listening = front_->qdrant_server->start(); !listening) return listening;
     log_event(log_level::info, "http", "Qdrant's routes have a listener", {{"port", front_->qdrant_server->port()}});
+  }
+  if (!grpc_listen_.empty()) {
+    auto options = http_options_at(grpc_listen_, config_);
+    options.protocol = grpc::protocol_for(*front_->pipeline);
+    front_->grpc_server = std::make_unique<http_server>(std::move(options), contexts(), *front_->pipeline);
+    if (auto listening = front_->grpc_server->start(); !listening) return listening;
+    log_event(log_level::info, "grpc", "Qdrant's gRPC services have a listener", {{"port", front_->grpc_server->port()}});
   }
   if (card_) {
     cluster_->sharding->start();
@@ -422,8 +430,9 @@ result<void> node::listen() {
 
 result<void> node::reload(const settings& fresh) {
   data_->usage->limits.configure(fresh);
-  if (auto changed = front_->server->reload(http_options_of(fresh)); !changed || !front_->qdrant_server) return changed;
-  return front_->qdrant_server->reload(qdrant_options_of(fresh));
+  for (auto* server : front_->listeners())
+    if (auto changed = server->reload(http_options_of(fresh)); !changed) return changed;
+  return {};
 }
 
 void node::stop() {
@@ -434,15 +443,13 @@ void node::stop() {
 void node::drain() {
   const std::chrono::seconds limit(config_.server.drain_seconds);
   std::vector<std::future<void>> drained;
-  for (auto* server : {front_->server.get(), front_->qdrant_server.get()}) {
-    if (!server) continue;
+  for (auto* server : front_->listeners()) {
     const auto done = std::make_shared<std::promise<void>>();  // may outlive the wait
     drained.push_back(done->get_future());
     server->drain(limit, [done] { done->set_value(); });
   }
   for (const auto& one : drained) one.wait_for(limit + std::chrono::seconds(5));
-  if (front_->qdrant_server) front_->qdrant_server->stop();
-  front_->server->stop();
+  for (auto* server : front_->listeners()) server->stop();
 }
 
 void node::stop_actors() {

@@ -16,7 +16,8 @@ namespace waggle {
 
 class node {
  public:
-  node(settings config, keeping kept, std::vector<embedding_provider> providers);
+  /// `grpc_listen`: the value of qdrant.grpc_listen.
+  node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen);
   ~node();
 
   /// Opens the store, starts the actors, replays the log, listens. Blocking.
@@ -64,6 +65,7 @@ class node {
   settings config_;
   const std::shared_ptr<memory_budget> memory_ = std::make_shared<memory_budget>(memory_limit_of(config_));
   const keeping kept_;
+  const std::string grpc_listen_;
   system_clock clock_;
   metric_registry metrics_;
   kv_stats kv_stats_;  ///< as the scrape that runs found them; it walks the open databases

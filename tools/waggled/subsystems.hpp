@@ -1,6 +1,7 @@
 #pragma once
 // A node's services, by subsystem. The node builds them, and destroys them when no coroutine is left.
 #include <memory>
+#include <vector>
 
 #include "actors/audit/audit_log.hpp"
 #include "actors/backup/backup_service.hpp"
@@ -122,7 +123,15 @@ struct front_subsystem {
   std::unique_ptr<http_server> server;
   std::unique_ptr<rest::mount> qdrant;  ///< null without qdrant.listen, as is the next
   std::unique_ptr<http_server> qdrant_server;
+  std::unique_ptr<http_server> grpc_server;  ///< null without qdrant.grpc_listen
   std::unique_ptr<liveness_server> liveness;  ///< null without server.liveness.listen
+
+  /// The client listeners that are configured.
+  std::vector<http_server*> listeners() const {
+    std::vector<http_server*> all{server.get(), qdrant_server.get(), grpc_server.get()};
+    std::erase(all, nullptr);
+    return all;
+  }
 };
 
 }  // namespace waggle

@@ -1,9 +1,11 @@
 #include "base/json.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
 
 #include "base/limits.hpp"
+#include "base/packed_floats.hpp"
 #include "base/text_out.hpp"
 
 namespace waggle {
@@ -166,6 +168,11 @@ result<void> read_floats(const json_value& value, std::string_view field, std::v
   out.clear();
   if (!value.is_array()) return failure::validation(field, "must be an array of numbers");
   const auto array = value.as_array();
+  if (std::string_view packed; array.size() == 1 && !(*array.begin()).get_string().get(packed)) {
+    if (!read_packed_floats(packed, out)) return failure::validation(field, "must hold numbers only");
+    const bool finite = std::all_of(out.begin(), out.end(), [](float f) { return std::isfinite(f); });
+    return finite ? result<void>() : failure::validation(field, "must hold finite numbers only");
+  }
   out.reserve(array.size());
   for (const auto item : array) {
     double v;

@@ -296,6 +296,7 @@ constexpr std::array table{
     key_spec{.path = "graphql.introspection", .kind = choice, .fallback = "auto", .choices = "auto|true|false"},
     key_spec{.path = "qdrant.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "qdrant.listen"},
+    key_spec{.path = "qdrant.grpc_listen"},
     key_spec{.path = "qdrant.compat_version", .fallback = "1.18.0"},
 
     key_spec{.path = "metrics.enabled", .kind = boolean, .fallback = "true"},

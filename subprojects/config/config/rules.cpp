@@ -92,14 +92,19 @@ class rule_checker {
     const bool numbers = !version.empty() && version.find_first_not_of("0123456789.") == version.npos;
     if (!numbers || std::count(version.begin(), version.end(), '.') != 2)
       refuse("qdrant.compat_version", "'" + version + "' must be three numbers, as 1.18.0");
-    const auto& listen = c_.text("qdrant.listen");
+    check_qdrant_listener("qdrant.listen");
+    check_qdrant_listener("qdrant.grpc_listen");
+  }
+
+  void check_qdrant_listener(const char* key) {
+    const auto& listen = c_.text(key);
     if (listen.empty()) return;
     const auto host = listen_host(listen);
     if (!host)
-      refuse("qdrant.listen", "'" + listen + "' must be address:port or [address]:port");
+      refuse(key, "'" + listen + "' must be address:port or [address]:port");
     else if (!loopback(*host) && !c_.flag("auth.enabled") && !cluster_mode_)
-      refuse("qdrant.listen", "'" + *host + "' is not a loopback address; that takes authentication");
-    if (!c_.flag("qdrant.enabled")) refuse("qdrant.listen", "needs qdrant.enabled: true");
+      refuse(key, "'" + *host + "' is not a loopback address; that takes authentication");
+    if (!c_.flag("qdrant.enabled")) refuse(key, "needs qdrant.enabled: true");
   }
 
   void check_peers() {

@@ -350,6 +350,9 @@ TEST_CASE("what a node refuses to start with") {
   refused("qdrant: {listen: '0.0.0.0:6333'}", "qdrant.listen: '0.0.0.0' is not a loopback address");
   refused("qdrant: {listen: localhost}", "must be address:port");
   refused("qdrant: {listen: '127.0.0.1:6333', enabled: false}", "needs qdrant.enabled: true");
+  refused("qdrant: {grpc_listen: '0.0.0.0:6334'}", "qdrant.grpc_listen: '0.0.0.0' is not a loopback address");
+  refused("qdrant: {grpc_listen: localhost}", "must be address:port");
+  refused("qdrant: {grpc_listen: '127.0.0.1:6334', enabled: false}", "needs qdrant.enabled: true");
   refused("qdrant: {compat_version: new}", "must be three numbers");
   refused("metrics: {scrape_token: short}", "metrics.scrape_token");
   refused("server: {host: 127.0.0.1.evil.example}", "not a loopback");

@@ -17,7 +17,8 @@ std::string sample_of(const key_spec& key, const scratch& dir) {
   if (path == "data_dir") return dir.path("elsewhere");
   if (path == "server.host") return "127.0.0.2";
   if (path == "hub.signing.max_skew_seconds") return "299";  // more would need a longer nonce lifetime
-  if (path == "server.liveness.listen" || path == "cluster.listen" || path == "qdrant.listen") return "127.0.0.1:15099";
+  if (path == "server.liveness.listen" || path == "cluster.listen" || path == "qdrant.listen" || path == "qdrant.grpc_listen")
+    return "127.0.0.1:15099";
   if (path == "qdrant.compat_version") return "1.17.0";
   if (path == "hub.api_url") return "https://other.example";
   if (path == "mcp.allowed_origins" || path == "server.cors.allowed_origins")
@@ -200,7 +201,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "mcp.http.enabled mcp.http.max_concurrent_requests_per_tenant mcp.http.timeout_seconds mcp.require_session "
       "mcp.session_idle_seconds mcp.max_sessions_per_tenant mcp.allowed_origins graphql.enabled graphql.max_depth "
       "graphql.max_complexity graphql.graphiql graphql.introspection qdrant.enabled qdrant.listen "
-      "qdrant.compat_version "
+      "qdrant.grpc_listen qdrant.compat_version "
       "metrics.enabled metrics.scrape_token metrics.tenant_labels metrics.max_tenant_series metrics.collection_labels "
       "metrics.hub_unprefixed audit.enabled audit.dir audit.retain_days audit.on_failure audit.signing_key_file "
       "compat.vectorizer_config";

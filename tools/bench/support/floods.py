@@ -66,7 +66,7 @@ class Flood:
             return [creation("docs"), upsert(size)]
         if self.name.endswith("/rename"):
             return [Request("POST", "/collections/papers/rename", '{"new_name":"docs"}')]
-        if self.name.endswith("/index/{id}"):
+        if self.name.endswith(("/index/{id}", "/DeleteFieldIndex")):
             return [Request("PUT", "/qdrant/collections/docs/index", '{"field_name":"kind","field_schema":"keyword"}')]
         return [upsert(size)] if re.search("(delete|move)_(vector|by)|batch_delete", self.function) else []
 

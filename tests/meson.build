@@ -12,6 +12,10 @@ subdir('sim')
 subdir('faults')
 if get_option('fuzzers')
   subdir('fuzz')
+else
+  # Never built: it gives clang-tidy the flags of this fuzzer, and of its neighbours.
+  static_library('fuzz_flags', 'fuzz/fuzz_grpc.cpp', build_by_default: false,
+    include_directories: root_inc, dependencies: grpc_codec_dep)
 endif
 subdir('mcp/fixture_node')
 subdir('qdrant_grpc')

@@ -119,8 +119,10 @@ PayloadSchemaInfo: 1 data_type PayloadSchemaType, 2 params PayloadIndexParams, 3
 CollectionParams: 3 shard_number uint32, 4 on_disk_payload bool, 5 vectors_config VectorsConfig >vectors,
   6 replication_factor, 7 write_consistency_factor, 8 read_fan_out_factor ?uint32, 9 sharding_method ?ShardingMethod,
   10 sparse_vectors_config, 11 read_fan_out_delay_ms ?uint64, 12 payload PayloadStorageParams;
+WalConfigDiff#shown: 1 wal_capacity_mb ?uint64 always, 2 wal_segments_ahead ?uint64 always,
+  3 wal_retain_closed ?uint64;
 CollectionConfig: 1 params CollectionParams, 2 hnsw_config, 3 optimizer_config OptimizersConfigDiff,
-  4 wal_config WalConfigDiff, 5 quantization_config QuantizationConfig, 6 strict_mode_config, 7 metadata;
+  4 wal_config WalConfigDiff#shown always, 5 quantization_config QuantizationConfig, 6 strict_mode_config, 7 metadata;
 CollectionInfo: 1 status CollectionStatus, 2 optimizer_status OptimizerStatus, 4 segments_count uint64,
   7 config CollectionConfig, 8 payload_schema %PayloadSchemaInfo, 9 points_count ?uint64,
   10 indexed_vectors_count ?uint64, 11 warnings *CollectionWarning, 12 update_queue UpdateQueueInfo;

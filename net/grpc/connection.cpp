@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -69,8 +70,7 @@ class grpc_connection final : public connection,
     error_code failed;
     client_.address = socket_.remote_endpoint(failed).address();
     if (failed) co_return;
-    socket_.set_option(asio::ip::tcp::no_delay(true), failed);
-    socket_.non_blocking(true, failed);
+    if (socket_.set_option(asio::ip::tcp::no_delay(true), failed) || socket_.non_blocking(true, failed)) co_return;
     deadline_us = after_ms(steady_now_us(), home_->options.header_read_timeout_ms);
     if (tls_) {
       co_await tls_->async_handshake(asio::ssl::stream_base::server, asio::redirect_error(asio::use_awaitable, failed));
@@ -107,7 +107,7 @@ class grpc_connection final : public connection,
     phase_ = phase::closed;
     deadline_us = no_deadline;
     error_code ignored;
-    socket_.close(ignored);
+    std::ignore = socket_.close(ignored);
   }
 
   bool must_yield(std::int64_t) override { return false; }  // `expire` cancels only the call at fault
@@ -258,8 +258,7 @@ class grpc_connection final : public connection,
   /// Closing while the client still sends would reset the connection, and could destroy a response on its way.
   void linger() {
     phase_ = phase::lingering;
-    error_code ignored;
-    socket_.shutdown(tcp_socket::shutdown_send, ignored);
+    if (error_code failed; socket_.shutdown(tcp_socket::shutdown_send, failed)) return abort();
     deadline_us = std::max(steady_now_us() + pace_check_us, after_ms(last_active_us_, home_->options.linger_ms));
   }
 

@@ -27,7 +27,7 @@ parsed_message::parsed_message(const message& type, std::string_view bytes) : ty
     auto& kept = slots_[static_cast<std::size_t>(f - type.fields.begin())];
     if (f->is_list() && kept.number != 0) begin = kept.bytes.data();
     kept = given;
-    if (f->is_list()) kept.bytes = {begin, bytes.data()};
+    if (f->is_list()) kept.bytes = {begin, bytes.begin()};
   }
 }
 

@@ -100,7 +100,7 @@ class response_encoder {
       } else if (f.place == placement::value) {
         if (fits_field(f, json)) return write_field(to, f, json);
       } else if (f.place == placement::member) {
-        if (const auto member = member_at(json, f.member); !member.missing() && fits_field(f, member))
+        if (const auto member = member_at(json, f.member); f.always || (!member.missing() && fits_field(f, member)))
           write_field(to, f, member);
       }
     }

@@ -56,8 +56,10 @@ void read_option(std::string_view word, field& f) {
   using enum placement;
   static const std::map<std::string_view, placement> places = {
       {"value", value}, {"flat", flat}, {"path", path}, {"query", query}, {"custom", custom}, {"ignored", ignored}};
-  static const std::map<std::string_view, bool field::*> flags = {
-      {"required", &field::required}, {"fallback", &field::fallback}, {"dense", &field::dense}};
+  static const std::map<std::string_view, bool field::*> flags = {{"required", &field::required},
+                                                                  {"fallback", &field::fallback},
+                                                                  {"dense", &field::dense},
+                                                                  {"always", &field::always}};
   if (word.starts_with('>'))
     f.member = word.substr(1);
   else if (const auto* place = find_word(places, word))

@@ -78,6 +78,7 @@ struct field {
   bool required = false;  ///< a message must be set; a list or a map is written even when empty
   bool fallback = false;  ///< its twin replaces it
   bool dense = false;     ///< the floats are a vector (base/packed_floats.hpp)
+  bool always = false;    ///< a response has it, as zero or empty, even if the JSON does not
   bool is_twin = false;
   const field* twin = nullptr;  ///< a later field with the same member
   const message* nested = nullptr;

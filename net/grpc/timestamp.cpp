@@ -24,9 +24,11 @@ std::optional<timestamp> from_rfc3339(std::string_view text) {
   const char* rest = ::strptime(terminated.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
   if (rest == nullptr) return std::nullopt;
   timestamp at{::timegm(&parts), 0};
-  if (*rest == '.')
-    for (auto unit = nanos_per_second / 10; *++rest >= '0' && *rest <= '9'; unit /= 10)
+  if (*rest == '.') {
+    ++rest;
+    for (auto unit = nanos_per_second / 10; *rest >= '0' && *rest <= '9'; unit /= 10, ++rest)
       at.nanos += (*rest - '0') * unit;
+  }
   if (const std::string_view zone = rest; !zone.empty() && zone != "Z") return std::nullopt;
   return at;
 }

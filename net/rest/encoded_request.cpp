@@ -1,14 +1,32 @@
 #include "net/rest/encoded_request.hpp"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
+#include "actors/runtime/handler_ticket.hpp"
 #include "actors/runtime/jobs.hpp"
 
 namespace waggle::rest {
 namespace {
-constexpr std::size_t translated_on_worker_bytes = std::size_t{16} * 1024;
+
+constexpr std::size_t small_message_bytes = std::size_t{16} * 1024;
+
+template <class Translate>
+boost::asio::awaitable<result<void>> as_coroutine(Translate& translate) {
+  co_return translate();
 }
+
+/// Like a handler, it leaves the session if its tenant has lately kept the worker busy with such steps.
+template <class Translate>
+boost::asio::awaitable<result<void>> translate_small(runtime& rt, tenant_id tenant, std::string_view step,
+                                                     Translate& translate) {
+  const handler_ticket ticket(rt, tenant, step, 0);
+  auto scheduled = ticket.run(as_coroutine(translate));
+  co_return co_await std::move(scheduled);
+}
+
+}  // namespace
 
 boost::asio::awaitable<result<void>> encoded_request::decode(http_request& request, sender from, tenant_id tenant,
                                                              const route_table& table, route_match& match) {
@@ -16,8 +34,9 @@ boost::asio::awaitable<result<void>> encoded_request::decode(http_request& reque
   result<void> done;
   if (request.unread != nullptr) done = co_await request.unread->read(from);
   if (!done) co_return done;
-  const bool small = request.body.size() <= translated_on_worker_bytes;
-  if (small) done = codec_.decode(request, request_memory::free_bytes);
+  const bool small = request.body.size() <= small_message_bytes;
+  auto translate = [this, &request] { return codec_.decode(request, request_memory::free_bytes); };
+  if (small) done = co_await translate_small(rt_, tenant, "decode", translate);
   if (!small || (!done && done.error().code == ec::payload_too_large)) done = co_await decode_large(request, tenant);
   if (!done) co_return done;
   auto named = table.match(request.method, request.segments);
@@ -45,7 +64,7 @@ boost::asio::awaitable<result<void>> encoded_request::decode_large(http_request&
 
 boost::asio::awaitable<result<void>> encoded_request::encode(http_response& response, tenant_id tenant) const {
   auto translate = [this, &response] { return codec_.encode(response); };
-  if (response.body.size() <= translated_on_worker_bytes) co_return translate();
+  if (response.body.size() <= small_message_bytes) co_return co_await translate_small(rt_, tenant, "encode", translate);
   auto running = run_long_job(rt_, tenant, translate, long_kind::handler);
   co_return co_await std::move(running);
 }

@@ -1,6 +1,6 @@
 #pragma once
-// The steps that the pipeline adds for a request in another encoding (ADR 0075). A small message is translated on the
-// connection's worker, and a large one by a job of its tenant. Lives in the request's coroutine.
+// The steps that the pipeline adds for a request in another encoding (ADR 0075). A small message is translated where a
+// handler would run, and a large one by a long job of its tenant. Lives in the request's coroutine.
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
 

@@ -6,9 +6,9 @@ import pytest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-from grpc_nodes import grpc_listener  # noqa: E402
-from node import Node, built  # noqa: E402
-from node_fixtures import make_node, pytest_runtest_makereport  # noqa: E402,F401
+from grpc_nodes import grpc_listener
+from node import Node, built
+from node_fixtures import make_node, pytest_runtest_makereport  # noqa: F401
 
 
 @pytest.fixture(scope="module")

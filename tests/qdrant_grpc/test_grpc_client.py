@@ -86,7 +86,9 @@ BOOST = m.FormulaQuery(formula=m.SumExpression(sum=["$score", m.MultExpression(m
 PAIR = m.ContextPair(positive=1, negative=2)
 READS = {
     "retrieve": lambda c: c.retrieve("docs", [UUID, 0, 99], with_vectors=True),
-    "selected keys": lambda c: c.retrieve("docs", [1], with_payload=["kind"], consistency="majority"),
+    "selected keys": lambda c: c.retrieve(
+        "docs", [1], with_payload=["kind"], consistency=m.ReadConsistencyType.MAJORITY
+    ),
     "scroll": lambda c: c.scroll("docs", only("b"), limit=3, offset=4, with_vectors=True),
     "last page": lambda c: c.scroll("docs", RECENT, limit=100, with_payload=False),
     "ordered scroll": lambda c: c.scroll("docs", order_by=m.OrderBy(key="n", direction="desc", start_from=7)),
@@ -115,7 +117,7 @@ OTHERS = {
     "sparse": lambda c: c.query_points("docs", m.SparseVector(indices=[1], values=[1]), using="words"),
 }
 ERRORS = {
-    "NOT_FOUND": lambda c: c.count("absent é%"),
+    "NOT_FOUND": lambda c: c.count("absent é"),
     "ALREADY_EXISTS": lambda c: c.create_collection("docs", m.VectorParams(size=4, distance="Dot")),
     "INVALID_ARGUMENT": lambda c: c.upsert("docs", [m.PointStruct(id=1, vector=[1.0])]),
     "UNIMPLEMENTED": lambda c: c.list_full_snapshots(),
@@ -134,8 +136,7 @@ def test_errors(clients, status):
     with pytest.raises(grpc.RpcError) as raised:
         ERRORS[status](clients[1])
     assert raised.value.code().name == status
-    assert outcome(ERRORS[status], clients[1])[:2] == outcome(ERRORS[status], clients[0])[:2]
-    assert raised.value.details() == outcome(ERRORS[status], clients[0])[2]
+    assert outcome(ERRORS[status], clients[1]) == outcome(ERRORS[status], clients[0])
 
 
 def test_collection_info(clients):
@@ -157,7 +158,7 @@ def test_writes(clients):
     named = [m.PointStruct(id=one.id, vector={"text": one.vector}, payload=one.payload) for one in points(12)]
     words = m.TextIndexParams(type="text", tokenizer="whitespace", lowercase=False)
     steps = [
-        lambda c: c.upsert("work", named, ordering="strong"),
+        lambda c: c.upsert("work", named, ordering=m.WriteOrdering.STRONG),
         lambda c: c.upsert("work", m.Batch(ids=[UUID], vectors={"text": [NEAR]}, payloads=[PAYLOAD]), wait=False),
         lambda c: c.set_payload("work", PAYLOAD, points=only("a")),
         lambda c: c.set_payload("work", {"b": 2.0}, points=[0], key="object"),

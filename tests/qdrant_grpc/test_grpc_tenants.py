@@ -54,6 +54,10 @@ def fill(connection, name):
         assert connection.call(path, example(path, name)).status == OK
 
 
+def by_rest(client, method):
+    return client.request(method.verb, method.route.format(name="docs", id="a"))
+
+
 def audited(node):
     return [record for record in map(json.loads, node.audit_lines()) if record.get("protocol") == "grpc"]
 
@@ -70,8 +74,11 @@ def test_no_method_answers_without_a_good_key(start_world, hub):
         ({"x-hivehub-service": "true"}, UNAUTHENTICATED, "AUTH_SERVICE_REJECTED"),
         ({"api-key": world.keys["birch"]["key"]}, PERMISSION_DENIED, "TENANT_SUSPENDED"),
     ]
+    rest = world.client("acme")
+    routed = [path for path, method in METHODS.items() if by_rest(rest, method).code != "ROUTE_NOT_FOUND"]
+    assert set(METHODS) - set(routed) <= {"/qdrant.Points/RecommendGroups"}
     with Connection(grpc_port(world.node)) as connection:
-        for path in METHODS:
+        for path in routed:
             for metadata, status, code in strangers:
                 reply = connection.call(path, example(path), metadata)
                 assert (reply.status, reply.code, reply.data) == (status, code, b""), path
@@ -90,7 +97,7 @@ def test_a_method_needs_the_rights_of_its_route(start_world, hub, permission, mo
     rest, refused = world.client(key), set()
     with connect(world.node, key) as connection:
         for path, method in METHODS.items():
-            answer = rest.request(method.verb, method.route.format(name="docs", id="a"))
+            answer = by_rest(rest, method)
             reply = connection.call(path, example(path))
             assert (reply.status == PERMISSION_DENIED) == (answer.status == 403), (path, reply)
             if answer.status == 403:

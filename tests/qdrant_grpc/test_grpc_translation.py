@@ -38,8 +38,11 @@ MATCHES = [
 FILTER = m.Filter(
     must=[
         *(m.FieldCondition(key="a", match=match) for match in MATCHES),
-        m.FieldCondition(key="a", range=m.Range(gt=0, lte=0.1), values_count=m.ValuesCount(gte=0, lt=2)),
-        m.FieldCondition(key="a", range=m.DatetimeRange(gte=WHEN), is_empty=False, is_null=False),
+        m.FieldCondition(key="a", range=m.Range(gt=0, lte=0.1)),
+        m.FieldCondition(key="a", values_count=m.ValuesCount(gte=0, lt=2)),
+        m.FieldCondition(key="a", range=m.DatetimeRange(gte=WHEN)),
+        m.FieldCondition(key="a", is_empty=False),
+        m.FieldCondition(key="a", is_null=False),
         m.FieldCondition(key="a", geo_radius=m.GeoRadius(center=HERE, radius=0.1)),
         m.FieldCondition(key="a", geo_bounding_box=m.GeoBoundingBox(top_left=HERE, bottom_right=HERE)),
         m.FieldCondition(key="a", geo_polygon=m.GeoPolygon(exterior=RING, interiors=[RING])),
@@ -139,7 +142,9 @@ def decode(translate):
     def ask(path, request):
         if isinstance(request, dict):
             request = serialized(path, {"collection_name": "docs", **request})
-        found = json.loads(translate("decode", path, (request if isinstance(request, bytes) else request.SerializeToString()).hex()))
+        found = json.loads(
+            translate("decode", path, (request if isinstance(request, bytes) else request.SerializeToString()).hex())
+        )
         return found.get("error") or (found["target"], unpacked(json.loads(found["body"] or "null")))
 
     return ask
@@ -256,7 +261,10 @@ FORMS = [
     ),
     (
         "Count",
-        {"filter": {"must": [{}, {"slice": {"total": 2}}]}, "shard_key_selector": {"shard_keys": [{"number": 1}], "fallback": {"keyword": "a"}}},
+        {
+            "filter": {"must": [{}, {"slice": {"total": 2}}]},
+            "shard_key_selector": {"shard_keys": [{"number": 1}], "fallback": {"keyword": "a"}},
+        },
         {"filter": {"must": [{"slice": {"total": 2, "index": 0}}]}, "shard_key": {"target": 1, "fallback": "a"}},
     ),
     ("Get", {"with_vectors": {}, "with_payload": {"include": {}}}, {"ids": [], "with_payload": {"include": []}}),
@@ -306,7 +314,11 @@ REFUSED = [
     ("Upsert", {"points": [{"id": ONE, "vectors": {"vector": {**FLAT, "vectors_count": 3}}}]}, "no multiple"),
     ("Upsert", {"points": [{"id": ONE, "payload": {"a": {"string_value": "\0" * 20_000}}}]}, "too large"),
     ("QueryBatch", {"query_points": [{"collection_name": "other"}]}, "another collection"),
-    ("CreateFieldIndex", {"field_type": "FieldTypeText", "field_index_params": {"geo_index_params": {}}}, "another type"),
+    (
+        "CreateFieldIndex",
+        {"field_type": "FieldTypeText", "field_index_params": {"geo_index_params": {}}},
+        "another type",
+    ),
     ("Count", NAME + b"\x12\x02\x28\x01", "field number 5, which Filter does not have"),
     ("Count", NAME + b"\x12\x00\x12\x00", "`filter` twice"),
     ("Count", NAME + b"\x10\x01", "wrong wire type"),

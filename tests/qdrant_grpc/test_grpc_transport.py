@@ -20,7 +20,7 @@ from grpc_nodes import (
     grpc_listener,
     grpc_port,
 )
-from grpc_wire import RST_STREAM, WINDOW_UPDATE, Connection, frame, framed
+from grpc_wire import HEADERS, RST_STREAM, WINDOW_UPDATE, Connection, frame, framed
 from node import Node
 
 COUNT, UPSERT, SCROLL = (f"/qdrant.Points/{name}" for name in ("Count", "Upsert", "Scroll"))
@@ -35,6 +35,11 @@ def fill(node):
         for path in ("/qdrant.Collections/Create", UPSERT):
             assert connection.call(path, example(path)).status == OK
     return node
+
+
+def wait_until_idle(node):
+    """The scrape itself is in flight."""
+    Cluster.wait_until(lambda: "\nwaggle_http_in_flight 1\n" in node.client().get("/metrics").text)
 
 
 @pytest.fixture(scope="module")
@@ -142,11 +147,14 @@ def test_streams_are_independent_and_limited(connection):
         assert connection.reply(stream).status == OK
 
 
-def test_a_cancelled_write_that_is_incomplete_has_no_effect(connection):
+def test_a_cancelled_write_that_is_incomplete_has_no_effect(node, connection):
     stream = connection.open(UPSERT)
     connection.send(stream, framed(example(UPSERT, size=5)), end=False)
     connection.ping()
     connection.output += frame(RST_STREAM, 0, stream, CANCEL)
+    connection.ping()
+    wait_until_idle(node)
+    assert METHODS[COUNT].response(connection.call(COUNT, REQUEST).message).result.count == 2
 
 
 def test_a_flood_of_resets_leaves_nothing_behind(node, connection):
@@ -157,8 +165,7 @@ def test_a_flood_of_resets_leaves_nothing_behind(node, connection):
                 flood.send(stream, framed(REQUEST))
                 flood.output += frame(RST_STREAM, 0, stream, CANCEL)
             flood.ping()
-    # The scrape itself is in flight.
-    Cluster.wait_until(lambda: "\nwaggle_http_in_flight 1\n" in node.client().get("/metrics").text)
+    wait_until_idle(node)
 
 
 def test_a_response_obeys_the_clients_window(node):
@@ -171,6 +178,20 @@ def test_a_response_obeys_the_clients_window(node):
         assert len(slow.replies[stream].data) == 3
         slow.output += frame(WINDOW_UPDATE, 0, stream, struct.pack(">I", 1000))
         assert len(METHODS[SCROLL].response(slow.reply(stream).message).result) == 2
+
+
+@pytest.mark.full
+def test_clients_that_stall_are_given_up(node):
+    with Connection(grpc_port(node), window=0) as deaf, Connection(grpc_port(node)) as mute:
+        unread, unsent = deaf.open(COUNT), deaf.open(COUNT)
+        deaf.send(unread, framed(REQUEST))
+        deaf.ping()
+        mute.output += frame(HEADERS, 0, 1, b"\x83")  # the headers never end
+        with pytest.raises(EOFError):
+            while True:
+                mute.read_frame()
+        assert deaf.reply(unsent).status == DEADLINE_EXCEEDED
+        assert deaf.reply(unread).reset == int.from_bytes(CANCEL)
 
 
 def test_shutdown_lets_a_call_finish(make_node):
@@ -198,7 +219,11 @@ def test_an_idle_connection_is_closed(make_node):
 
 
 def test_the_address_policy_applies(make_node):
-    settings = {"security.trusted_proxies": "127.0.0.1", "security.ip.enabled": "true", "security.ip.global_blocklist": "192.0.2.0/24"}
+    settings = {
+        "security.trusted_proxies": "127.0.0.1",
+        "security.ip.enabled": "true",
+        "security.ip.global_blocklist": "192.0.2.0/24",
+    }
     with Connection(grpc_port(make_node({**grpc_listener(), **settings}).start())) as proxy:
         assert proxy.call(HEALTH, b"", {"x-forwarded-for": "198.51.100.1"}).status == OK
         refused = proxy.call(HEALTH, b"", {"x-forwarded-for": "192.0.2.1"})

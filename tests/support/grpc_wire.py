@@ -56,7 +56,11 @@ class Connection:
     """Without `read_metadata`, a reply's only sign of success is that it has data."""
 
     def __init__(
-        self, port: int, metadata: Mapping[str, str] | None = None, window: int = WIDE_WINDOW, read_metadata: bool = True
+        self,
+        port: int,
+        metadata: Mapping[str, str] | None = None,
+        window: int = WIDE_WINDOW,
+        read_metadata: bool = True,
     ) -> None:
         self.socket = socket.create_connection(("127.0.0.1", port), timeout=120)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 import numpy
-from support import grpc_floods, harness
+from support import grpc_calls, harness
 from support.report import Report
 
 DIMENSION, K, QUERIES, ROUNDS, CLUSTERS = 768, 10, 200, 9, 50
@@ -45,11 +45,13 @@ def compare(report: Report, node: Any, grpc_port: int, count: int) -> None:
     name, rows, queries = f"c{count}", vectors(count, 1), vectors(QUERIES, 2)
     fill(node, name, rows)
     nearest = numpy.argsort(-queries @ rows.T, axis=1)[:, :K]
-    examples, rest = grpc_floods.grpc_examples, node.connect()
+    rest = node.connect()
     # Qdrant's Python client writes each float32 as the double that it is, in up to 17 digits.
     bodies = [json.dumps({"query": one, "limit": K}, separators=(",", ":")).encode() for one in queries.tolist()]
     messages = [
-        examples.serialized(QUERY, {"collection_name": name, "query": {"nearest": {"dense": {"data": one}}}, "limit": K})
+        grpc_calls.serialized(
+            QUERY, {"collection_name": name, "query": {"nearest": {"dense": {"data": one}}}, "limit": K}
+        )
         for one in queries.tolist()
     ]
 
@@ -60,14 +62,14 @@ def compare(report: Report, node: Any, grpc_port: int, count: int) -> None:
         return sum(len(set(ids) & set(true)) for ids, true in zip(found, nearest, strict=True)) / K / QUERIES
 
     times = []
-    with grpc_floods.grpc_wire.Connection(grpc_port, read_metadata=False) as channel:
+    with grpc_calls.Connection(grpc_port, read_metadata=False) as channel:
         for _ in range(1 + ROUNDS):
             json_us, texts = cpu_us(node, send_json, bodies)
             grpc_us, replies = cpu_us(node, lambda message: channel.call(QUERY, message).message, messages)
             times.append((json_us, grpc_us, grpc_us / json_us))
     json_us, grpc_us, ratio = map(statistics.median, zip(*times[1:], strict=True))
     by_json = [[hit["id"] for hit in json.loads(text)["result"]["points"]] for text in texts]
-    by_grpc = [[hit.id.num for hit in examples.METHODS[QUERY].response(reply).result] for reply in replies]
+    by_grpc = [[hit.id.num for hit in grpc_calls.METHODS[QUERY].response(reply).result] for reply in replies]
     report.row(points=count, cpu_us=json_us, of_json=1.0, recall_at_10=recall(by_json), protocol="JSON")
     report.row(points=count, cpu_us=grpc_us, of_json=ratio, recall_at_10=recall(by_grpc), protocol="gRPC")
 

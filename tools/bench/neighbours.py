@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from unittest.mock import patch
 
-from support import floods, grpc_floods, harness
+from support import floods, grpc_calls, harness
 from support.flood_clients import Outcome, is_served, start_threads, start_wrk
 from support.floods import Flood, Request
 from support.report import Report
@@ -36,6 +36,7 @@ ROWS = min(10_000, int(os.environ.get("BENCH_ROWS", "10000")))
 QUIET_ROWS, QUERIES, SEARCHES_PER_SECOND, WRITES_PER_SECOND = min(ROWS, 2000), 20, 200, 60
 CONNECTIONS_MAX, LIGHT_SECONDS = 48, 0.005
 NOISY, QUIET = "acme", "birch"
+GRPC = "GRPC"  # the method of a request whose body is a message, with one character for each byte
 # The ids that stand in the examples for what only a node can give out.
 SNAPSHOT, BACKUP = "55555555-5555-4555-8555-555555555555", "66666666-6666-4666-8666-666666666666"
 SETTINGS = {
@@ -153,6 +154,18 @@ class QuietTenant(Tenant):
         return Latency(search_ms, write_ms, failed, hits / len(found) / 10), outcome
 
 
+def grpc_floods(others: list[Flood]) -> Iterator[Flood]:
+    """One for each method whose route has one."""
+
+    def request(path: str, size: int) -> Request:
+        return Request(GRPC, path, grpc_calls.example(path, "docs", size, floods.vector).decode("latin-1"))
+
+    by_name = {flood.name: flood for flood in others}
+    for path, method in grpc_calls.METHODS.items():
+        if route := by_name.get(f"{method.verb} {method.route}"):
+            yield Flood(f"grpc {path}", route.function, route.writes, partial(request, path))
+
+
 class Trial(NamedTuple):
     size: int
     status: int
@@ -163,18 +176,18 @@ class Trial(NamedTuple):
 class NoisyTenant(Tenant):
     def __init__(self, node: Any, directory: str, grpc_port: int | None) -> None:
         super().__init__(node, NOISY)
-        self.grpc = grpc_floods.Client(grpc_port, tenants.key(NOISY)) if grpc_port else None
+        self.grpc = grpc_calls.Client(grpc_port, tenants.key(NOISY)) if grpc_port else None
         self.directory = Path(directory)
         self.changed = True
 
     def send(self, request: Request) -> tuple[int, bytes]:
-        if self.grpc and request.method == grpc_floods.METHOD:
-            return self.grpc.send(request), b""
+        if self.grpc and request.method == GRPC:
+            return 200 if self.grpc.is_served(request.target, request.body.encode("latin-1")) else 599, b""
         return super().send(request)
 
     def all_floods(self) -> list[Flood]:
         found = list(floods.discover(self.ask))
-        return [*found, *grpc_floods.beside(found)] if self.grpc else found
+        return [*found, *grpc_floods(found)] if self.grpc else found
 
     def restore_data(self, flood: Flood) -> None:
         if self.changed:
@@ -224,7 +237,7 @@ class NoisyTenant(Tenant):
             # Concurrent rounds would undo each other's setup.
             return 1, start_threads(partial(self.send_round, setup, example), 1, seconds)
         request = self.resolve(example)
-        if trial.seconds > LIGHT_SECONDS or request.method == grpc_floods.METHOD:  # wrk has no HTTP/2
+        if trial.seconds > LIGHT_SECONDS or request.method == GRPC:  # wrk has no HTTP/2
             threads = max(2, min(CONNECTIONS_MAX, int(SECONDS / 2 / trial.seconds)))
             return threads, start_threads(lambda: is_served(*self.send(request)), threads, seconds)
         headers = {**self.headers, "Host": "127.0.0.1", "Content-Length": len(request.body)}

@@ -6,20 +6,24 @@
 #include <map>
 #include <vector>
 
+#include "storage/payload/datetime.hpp"
 #include "storage/payload/filter.hpp"
+#include "storage/payload/geo.hpp"
 #include "storage/payload/path.hpp"
 
 namespace waggle::ops {
 namespace {
 
-enum class act { constant, score, key, condition, sum, mult, neg, abs, div, sqrt, pow, exp, log10, ln };
+enum class act { constant, score, key, condition, sum, mult, neg, abs, div, sqrt, pow, exp, log10, ln,
+                 geo_distance, datetime_key, lin_decay, exp_decay, gauss_decay };
 
 constexpr std::size_t expressions_max = 1000;
 
 /// Operations of one operand, and those whose operands are a list.
 constexpr std::array<std::pair<std::string_view, act>, 8> simple_acts = {{{"sum", act::sum}, {"mult", act::mult}, {"neg", act::neg},
     {"abs", act::abs}, {"sqrt", act::sqrt}, {"exp", act::exp}, {"log10", act::log10}, {"ln", act::ln}}};
-constexpr std::array<std::string_view, 6> unsupported_operators = {"geo_distance", "datetime", "datetime_key", "lin_decay", "exp_decay", "gauss_decay"};
+constexpr std::array<std::pair<std::string_view, act>, 3> decay_acts = {{{"lin_decay", act::lin_decay}, {"exp_decay", act::exp_decay},
+    {"gauss_decay", act::gauss_decay}}};
 
 failure bad(std::string_view reason) { return failure::validation("formula", reason); }
 
@@ -27,15 +31,33 @@ failure bad(std::string_view reason) { return failure::validation("formula", rea
 
 struct expression {
   act what = act::constant;
-  double number = 0;                 ///< a constant; of a division: what it is by zero
+  double number = 0;                 ///< a constant; of a decay: its value at the distance `scale`
+  double scale = 1;
+  geo_point origin;
   std::size_t source = 0;            ///< of a score
   std::optional<payload_path> key;
-  std::optional<double> otherwise;   ///< where there is no such score or value
+  std::string name;                  ///< of the key
+  std::optional<double> otherwise;   ///< where there is no such score or value; of a division: by zero
   filter holds;                      ///< of a condition
   std::vector<expression> parts;
 };
 
 namespace {
+
+/// Seconds since 1970.
+std::optional<double> seconds_in(const json_value& value) {
+  const auto time = value.is_string() ? parse_instant(value.as_string()) : std::nullopt;
+  if (!time) return std::nullopt;
+  return static_cast<double>(time->unix_seconds) + static_cast<double>(time->nanoseconds) / 1e9;
+}
+
+/// The number that an expression with a key makes of a payload's value or of its default. None: the value is of another type.
+std::optional<double> number_in(const expression& e, const json_value& value) {
+  if (e.what == act::datetime_key) return seconds_in(value);
+  if (e.what == act::key) return value.is_number() ? std::optional(value.as_double()) : std::nullopt;
+  const auto place = read_place(value);
+  return place ? std::optional(haversine_m(e.origin, *place)) : std::nullopt;
+}
 
 class formula_reader {
  public:
@@ -54,8 +76,20 @@ class formula_reader {
       if (json[name].present()) return read_simple(what, json[name]);
     if (const auto d = json["div"]; d.present()) return read_pair(act::div, d["left"], d["right"], d["by_zero_default"]);
     if (const auto p = json["pow"]; p.present()) return read_pair(act::pow, p["base"], p["exponent"], {});
-    for (const auto name : unsupported_operators)
-      if (json[name].present()) return failure(ec::not_implemented, "Formulas with " + std::string(name) + " are not available");
+    for (const auto& [name, what] : decay_acts)
+      if (json[name].present()) return read_decay(what, json[name]);
+    if (const auto geo = json["geo_distance"]; geo.present()) return read_geo_distance(geo);
+    if (const auto key = json["datetime_key"]; key.present()) {
+      if (!key.is_string()) return bad("datetime_key takes a payload key");
+      e.what = act::datetime_key;
+      return with_key(std::move(e), key.as_string());
+    }
+    if (const auto text = json["datetime"]; text.present()) {
+      const auto seconds = seconds_in(text);
+      if (!seconds) return bad("datetime takes a time such as 2026-01-31T12:00:00Z");
+      e.number = *seconds;
+      return e;
+    }
     return read_condition(json);
   }
 
@@ -74,10 +108,41 @@ class formula_reader {
       return e;
     }
     e.what = act::key;
+    return with_key(std::move(e), name);
+  }
+
+  result<expression> with_key(expression e, std::string_view name) {
     auto key = payload_path::parse(name, "formula");
     if (!key) return key.error();
     e.key = std::move(*key);
+    e.name = name;
+    e.otherwise = number_in(e, defaults_[name]);
     return e;
+  }
+
+  result<expression> read_geo_distance(const json_value& json) {
+    const auto origin = read_place(json["origin"]);
+    if (!origin || !json["to"].is_string()) return bad("geo_distance takes an `origin` with lat and lon, and a payload key `to`");
+    expression e;
+    e.what = act::geo_distance;
+    e.origin = *origin;
+    return with_key(std::move(e), json["to"].as_string());
+  }
+
+  result<expression> read_decay(act what, const json_value& json) {
+    const auto number = [&json](std::string_view name, double otherwise) {
+      return json[name].missing() ? otherwise : json[name].is_number() ? json[name].as_double() : std::nan("");
+    };
+    expression e;
+    e.what = what;
+    e.scale = number("scale", 1);
+    e.number = number("midpoint", 0.5);
+    if (!(e.scale > 0)) return bad("the scale of a decay must be a positive number");
+    if (what == act::lin_decay ? !(e.number >= 0 && e.number <= 1) : !(e.number > 0 && e.number < 1))
+      return bad("the midpoint of a decay must be between 0 and 1");
+    if (json["x"].missing()) return bad("a decay needs `x`");
+    auto with_x = add(std::move(e), json["x"]);
+    return with_x && !json["target"].missing() ? add(std::move(*with_x), json["target"]) : with_x;
   }
 
   result<expression> read_simple(act what, const json_value& operands) {
@@ -141,7 +206,9 @@ class calculator {
         const bool found = e.source < scores_.size() && scores_[e.source];
         return found ? *scores_[e.source] : e.otherwise.value_or(0);
       }
-      case act::key: return of_payload(e);
+      case act::key:
+      case act::geo_distance:
+      case act::datetime_key: return of_payload(e);
       case act::condition: return e.holds.matches(row_.id, row_.payload, false) ? 1 : 0;
       case act::sum: {
         double sum = 0;
@@ -150,13 +217,19 @@ class calculator {
       }
       case act::mult: {
         double product = 1;
-        for (const auto& p : e.parts) product *= value(p);
+        for (const auto& p : e.parts) {
+          const double factor = value(p);
+          if (factor == 0) return 0;  // so a condition can guard a key that some points lack
+          product *= factor;
+        }
         return product;
       }
       case act::neg: return -part(0);
       case act::abs: return std::abs(part(0));
       case act::div: {
-        const double left = part(0), right = part(1);
+        const double left = part(0);
+        if (left == 0) return 0;
+        const double right = part(1);
         return right == 0 && e.otherwise ? *e.otherwise : left / right;
       }
       case act::sqrt: return std::sqrt(part(0));
@@ -167,12 +240,23 @@ class calculator {
       case act::exp: return std::exp(part(0));
       case act::log10: return std::log10(part(0));
       case act::ln: return std::log(part(0));
+      case act::lin_decay:
+      case act::exp_decay:
+      case act::gauss_decay: return decay(e);
     }
     return 0;
   }
-  bool missing() const { return missing_; }
+  const expression* missing() const { return missing_; }
 
  private:
+  /// 1 at the target, and the midpoint at the distance `scale` from it.
+  double decay(const expression& e) {
+    const double x = value(e.parts[0]), target = e.parts.size() > 1 ? value(e.parts[1]) : 0;
+    const double distance = std::abs(x - target) / e.scale;
+    if (e.what == act::lin_decay) return std::max(1 - (1 - e.number) * distance, 0.0);
+    return std::pow(e.number, e.what == act::exp_decay ? distance : distance * distance);
+  }
+
   double of_payload(const expression& e) {
     if (!root_.present() && !row_.payload.empty())
       if (const auto root = parser_.parse(row_.payload)) root_ = *root;
@@ -180,11 +264,11 @@ class calculator {
     e.key->any(root_, [&](const json_value& v) {
       const bool first = v.is_array() && v.size() > 0;
       const json_value one = first ? json_value(*v.as_array().begin()) : v;
-      if (one.is_number()) found = one.as_double();
+      found = number_in(e, one);
       return found.has_value();
     });
     if (!found) found = e.otherwise;
-    missing_ |= !found;
+    if (!found && !missing_) missing_ = &e;
     return found.value_or(std::nan(""));
   }
 
@@ -192,7 +276,7 @@ class calculator {
   std::span<const std::optional<float>> scores_;
   json_parser parser_;
   json_value root_;
-  bool missing_ = false;
+  const expression* missing_ = nullptr;
 };
 
 }  // namespace
@@ -210,7 +294,10 @@ result<formula> formula::parse(const json_value& query, const filter_context& fi
 result<float> formula::value(const row_fields& row, std::span<const std::optional<float>> scores) const {
   calculator c(row, scores);
   const auto score = static_cast<float>(c.value(*root_));
-  if (c.missing()) return bad("needs a number that some payload does not have; give it in `defaults`");
+  if (const auto* e = c.missing()) {
+    const std::string wanted = e->what == act::key ? "a number" : e->what == act::geo_distance ? "a geo point" : "a datetime";
+    return bad("needs " + wanted + " at `" + e->name + "`, which point " + std::string(row.id) + " does not have; give one in `defaults`");
+  }
   if (!std::isfinite(score)) return bad("gives no finite number for some point");
   return score;
 }

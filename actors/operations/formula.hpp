@@ -14,7 +14,7 @@ struct expression;
 
 class formula {
  public:
-  /// `query` is {formula, defaults?}. NOT_IMPLEMENTED for geo, time and decay expressions.
+  /// `query` is {formula, defaults?}.
   static result<formula> parse(const json_value& query, const filter_context& filters);
   /// `scores`: the point's in each prefetch, where it was found. VALIDATION_ERROR when a value is missing or the result is no number.
   result<float> value(const row_fields& row, std::span<const std::optional<float>> scores) const;

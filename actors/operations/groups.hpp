@@ -15,6 +15,7 @@ struct grouping {
 struct point_group {
   std::string id;  ///< JSON: a string or an integer
   std::vector<scored_point> hits;
+  std::string lookup = {};  ///< encoded: the point of another collection that has this id, if it was asked for and exists
 };
 
 /// The best `query.limit` groups, the one with the best point first. A point is in a group for each of its values.

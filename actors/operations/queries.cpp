@@ -1,6 +1,7 @@
 #include "actors/operations/queries.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <variant>
 
@@ -15,7 +16,16 @@
 namespace waggle::ops {
 namespace {
 
-/// Vectors of the points that the examples name, from one collection.
+void scale_to_unit_length(std::vector<float>& vector) {
+  double squares = 0;
+  for (const float v : vector) squares += static_cast<double>(v) * v;
+  if (squares == 0) return;
+  const double length = std::sqrt(squares);
+  for (float& v : vector) v = static_cast<float>(v / length);
+}
+
+/// Vectors of the points that the examples name, from one collection. Qdrant stores those of a cosine collection with
+/// unit length, and leaves the vectors of a request as they are; an average shows the difference.
 result<void> look_up(const collection_reader& reader, const std::vector<example*>& examples) {
   std::vector<std::string> ids;
   ids.reserve(examples.size());
@@ -31,6 +41,7 @@ result<void> look_up(const collection_reader& reader, const std::vector<example*
       found = std::move(*text);
     }
     if (!found) return failure(ec::vector_not_found, "No point with id " + id + " found");
+    if (reader.record().config.measure == metric::cosine) scale_to_unit_length(found->data.vector);
     **next++ = {std::move(found->data.id), std::move(found->data.vector)};
     return true;
   });
@@ -44,6 +55,9 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
   result<void> fine;
   for (auto& q : queries)
     each_step(q.root, [&](query_step& step) {
+      constexpr std::uint32_t shards_score_since = 12;  // peer_wire::speaks
+      if (in.reader->record().spread && step.compares_examples() && step.what != query_step::kind::best_score)
+        if (auto known = all_know_newest_operations(c, shards_score_since); !known) fine = std::move(known);
       if (!step.using_name.empty() && step.using_name != in.vector)
         fine = unknown_vector("using", step.using_name, in.vector);
       if (step.lookup_from == in.config().name || step.lookup_from == in.name) {
@@ -61,8 +75,7 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
         }
     });
   if (!fine) co_return fine.error();
-  constexpr std::size_t example_floats_max = 16u << 20;  // of one request; each example has its own copy
-  if (all.size() * in.config().dimension > example_floats_max)
+  if (all.size() * in.config().dimension > held_floats_max)  // each example has its own copy
     co_return failure::validation("searches", "name too many examples");
   if (named.contains(""))
     if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole;
@@ -109,6 +122,53 @@ result<std::vector<std::string>> ids_to_read(const collection_reader& reader, co
     if (asked_as.emplace(id, asked[i]).first->second == asked[i]) ids.push_back(id);
   }
   return ids;
+}
+
+/// Like `collection_reader::get_each`, but a chunked text is found too.
+result<void> each_point_or_text(const collection_reader& reader, const std::vector<std::string>& stored,
+                                const collection_reader::point_taker& take) {
+  const auto texts = texts_among(reader, stored);
+  if (!texts) return texts.error();
+  return reader.get_each(stored, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
+    if (texts->contains(id)) {
+      auto whole = get_point_or_text(reader, id);
+      if (!whole) return whole.error();
+      found = std::move(*whole);
+    }
+    return take(id, found);
+  });
+}
+
+/// Fills in the groups' `lookup`. `bytes` is the size of the answer without them.
+result<void> join_groups(call_context& scope, const group_lookup& lookup, std::vector<point_group>& groups,
+                         std::size_t bytes) {
+  std::vector<std::string> ids;
+  std::vector<point_group*> joined;
+  json_parser parser;
+  for (auto& group : groups) {
+    const auto value = parser.parse(group.id);
+    const auto id = value ? rest::read_id(*value, "group_by") : value.error();
+    if (!id) continue;  // no point can have it
+    ids.push_back(id->str());
+    joined.push_back(&group);
+  }
+  const auto stored = stored_ids(*lookup.from.reader, ids);
+  if (!stored) return stored.error();
+  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = (*stored)[i].front();
+  auto next = joined.begin();
+  const auto join = [&](const std::string&, std::optional<point_record>& found) -> result<bool> {
+    auto& group = **next++;
+    // The string "7" does not name the point 7.
+    if (!found || found->data.id.integer() == group.id.starts_with('"')) return true;
+    auto text = lookup.encode(*found);
+    if (!text) return text.error();
+    bytes += text->size();
+    if (bytes > answer_bytes_max) return too_large();
+    if (const auto room = scope.reserve_answer(bytes); !room) return room.error();
+    group.lookup = std::move(*text);
+    return true;
+  };
+  return each_point_or_text(*lookup.from.reader, ids, join);
 }
 
 /// A scroll lists a point once for each of its values. The first `limit` entries all belong to the first `limit`
@@ -225,25 +285,54 @@ reply<std::vector<std::string>> query(context& c, const open_collection& in, std
 }
 
 reply<std::string> query_groups(context& c, const open_collection& in, query_request& request, const grouping& wanted,
-                                const encoder<std::vector<point_group>>& encode) {
+                                const group_lookup* lookup, const encoder<std::vector<point_group>>& encode) {
   auto resolved = co_await resolve(c, in, std::span(&request, 1));
   if (!resolved) co_return resolved.error();
-  auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
+  std::size_t hits = 0, bytes = 0;
+  auto finding = c.db.compute(c.scope, [&]() -> result<std::vector<point_group>> {
     const auto views = in.reader->views_to_search();
     auto groups = find_groups(views, request.root, wanted, request.show.vector);
-    if (!groups) return groups.error();
-    std::size_t hits = 0, bytes = 0;
-    for (const auto& group : *groups) bytes += weight_of(group.hits, in, request.show);
+    if (!groups) return groups;
+    hits = bytes = 0;
+    for (const auto& group : *groups) {
+      hits += group.hits.size();
+      bytes += weight_of(group.hits, in, request.show);
+    }
     if (bytes > answer_bytes_max) return too_large();
     if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
     if (request.show.vector)
       for (auto& group : *groups) read_vectors(group.hits);
+    return groups;
+  });
+  auto groups = co_await std::move(finding);
+  if (!groups) co_return groups.error();
+  if (lookup != nullptr) {
+    auto joining = c.db.read_disk(c.scope, [&] { return join_groups(c.scope, *lookup, *groups, bytes); });
+    if (const auto joined = co_await std::move(joining); !joined) co_return joined.error();
+  }
+  auto encoding = c.db.compute(c.scope, [&] {
     auto out = encode(*groups);
-    for (const auto& group : *groups) hits += group.hits.size();
     c.scope.saw_results(hits, 0);
     return out;
   });
-  co_return co_await std::move(work);
+  co_return co_await std::move(encoding);
+}
+
+reply<std::string> distances(context& c, const open_collection& in, const matrix_request& request,
+                             const encoder<distance_matrix>& encode) {
+  return c.db.compute(c.scope, [&]() -> result<std::string> {
+    const auto matrix = sample_distances(in.reader->views(), request);
+    if (!matrix) return matrix.error();
+    constexpr std::size_t entry_bytes = 40;  // without its two ids
+    std::size_t bytes = 0;
+    for (const auto& entry : matrix->entries)
+      bytes += entry_bytes + matrix->points[entry.row].row.id.size() + matrix->points[entry.column].row.id.size();
+    if (bytes > answer_bytes_max) return too_large();
+    if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
+    auto out = encode(*matrix);
+    c.scope.saw_results(matrix->entries.size(), 0);
+    return out;
+  });
 }
 
 reply<std::string> scroll(context& c, const open_collection& in, page& p, const encoder<scored_points>& encode) {
@@ -286,14 +375,7 @@ reply<void> retrieve(context& c, const open_collection& in, const std::vector<st
   return c.db.read_disk(c.scope, [&]() -> result<void> {
     const auto stored = ids_to_read(*in.reader, ids);
     if (!stored) return stored.error();
-    const auto texts = texts_among(*in.reader, *stored);
-    if (!texts) return texts.error();
-    return in.reader->get_each(*stored, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
-      if (texts->contains(id)) {
-        auto whole = get_point_or_text(*in.reader, id);
-        if (!whole) return whole.error();
-        found = std::move(*whole);
-      }
+    return each_point_or_text(*in.reader, *stored, [&](const std::string&, auto& found) -> result<bool> {
       if (const auto taken = found ? sink(*found) : result<void>(); !taken) return taken.error();
       return true;
     });

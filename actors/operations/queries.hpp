@@ -2,6 +2,7 @@
 // Reads by the query model (query.hpp): query trees, groups, scroll, count, facets and look-ups. Here a Euclidean score
 // is the distance, and all spellings of a UUID name one point (uuid_ids.hpp).
 #include "actors/operations/context.hpp"
+#include "actors/operations/distance_matrix.hpp"
 #include "actors/operations/groups.hpp"
 #include "actors/operations/shard_questions.hpp"
 
@@ -34,8 +35,16 @@ using scored_points = std::vector<scored_point>;
 /// One encoded answer per query.
 reply<std::vector<std::string>> query(context& c, const open_collection& in, std::span<query_request> queries,
                                       const encoder<scored_points, selection>& encode);
+/// Joins each group with the point of `from` that has the group's value as its id.
+struct group_lookup {
+  open_collection from;
+  encoder<point_record> encode;
+};
+/// `lookup` may be null.
 reply<std::string> query_groups(context& c, const open_collection& in, query_request& request, const grouping& wanted,
-                                const encoder<std::vector<point_group>>& encode);
+                                const group_lookup* lookup, const encoder<std::vector<point_group>>& encode);
+reply<std::string> distances(context& c, const open_collection& in, const matrix_request& request,
+                             const encoder<distance_matrix>& encode);
 
 struct page {
   std::size_t limit = 10;

@@ -17,6 +17,14 @@ constexpr std::size_t points_max = 10000;       ///< of one answer
 constexpr std::size_t answer_bytes_max = 128u << 20;
 constexpr std::size_t query_steps_max = 64;     ///< of one request
 constexpr std::size_t query_examples_max = 1000;
+constexpr std::size_t mmr_candidates_max = 16384;
+constexpr std::size_t held_floats_max = 16u << 20;
+
+/// For a request that keeps the vectors of `count` points in memory at once.
+inline result<void> check_vectors_held(std::string_view field, std::size_t count, std::size_t dimension) {
+  if (count * dimension <= held_floats_max) return {};
+  return failure::validation(field, "needs more than 64 MiB of vectors; this collection allows " + std::to_string(held_floats_max / dimension));
+}
 
 /// Which parts of a point an answer shows.
 struct selection {
@@ -41,10 +49,21 @@ struct example {
   std::vector<float> vector;
 };
 
+/// Maximal marginal relevance among the nearest points.
+struct mmr_options {
+  double diversity = 0.5;
+  std::optional<std::size_t> candidates;  ///< none: the step's limit
+};
+
 struct query_step {
-  enum class kind { by_id, nearest, average, best_score, rrf, dbsf, order, sample, formula };
+  /// The numbers travel between nodes.
+  enum class kind { by_id, nearest, average, best_score, rrf, dbsf, order, sample, formula, weighted_sum, discover, context };
   kind what = kind::by_id;
-  std::vector<example> positive, negative;  ///< `nearest` has one positive
+  /// `nearest` has one positive, and `weighted_sum` no negatives. In `context` and `discover` those at the same place form a pair,
+  /// and `discover` has its target as one more positive.
+  std::vector<example> positive, negative;
+  std::vector<double> weights;  ///< `weighted_sum`: of each example; `rrf`: of each prefetch, or none
+  std::optional<mmr_options> mmr;  ///< `nearest` only
   double rrf_k = 2;
   std::optional<ordering> order;
   std::optional<formula> score;
@@ -60,7 +79,9 @@ struct query_step {
   std::optional<std::string> lookup_from;  ///< the collection that ids are of, when it is another one
   std::string lookup_name;                 ///< its vector's name
 
-  bool needs_vectors() const { return what == kind::nearest || what == kind::average || what == kind::best_score; }
+  /// It scores a point against each of its examples, which no index can do.
+  bool compares_examples() const { return what == kind::best_score || what == kind::weighted_sum || what == kind::discover || what == kind::context; }
+  bool needs_vectors() const { return what == kind::nearest || what == kind::average || compares_examples(); }
 };
 
 struct query_request {

@@ -6,6 +6,8 @@
 #include <map>
 #include <random>
 
+#include "actors/operations/diversity.hpp"
+#include "actors/operations/example_scores.hpp"
 #include "actors/operations/shard_questions.hpp"
 #include "base/work_limit.hpp"
 #include "storage/index/vector_block.hpp"
@@ -16,45 +18,26 @@ namespace {
 
 using kind = query_step::kind;
 
-/// One point's distance, as the index has it: smaller is closer.
-float distance_to(const prepared_query& query, const row_fields& row) {
-  const vector_block one{row.vector.data(), 1, row.vector.size(), &row.inverse_norm, query.measure()};
-  float out = 0;
-  distances_to(one, query, nullptr, 1, &out);
-  return out;
-}
-
-/// What Qdrant shows for that distance.
-float shown_score(metric measure, float distance) {
-  const float score = measure == metric::euclidean ? euclidean_distance(distance) : score_of(measure, distance);
-  return std::clamp(score, -std::numeric_limits<float>::max(), std::numeric_limits<float>::max()) + 0.0f;
-}
-
-float scaled_sigmoid(float x) { return std::isinf(x) ? (x > 0 ? 1.0f : 0.0f) : 0.5f * (x / (1 + std::abs(x)) + 1); }
-
-std::vector<float> mean_of(const std::vector<example>& examples, metric measure) {
+std::vector<float> mean_of(const std::vector<example>& examples) {
   std::vector<double> sum(examples.front().vector.size());
-  for (const auto& e : examples) {
-    const double scale = measure == metric::cosine ? inverse_norm(e.vector) : 1;
-    for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += scale * e.vector[i];
-  }
+  for (const auto& e : examples)
+    for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += e.vector[i];
   std::vector<float> mean(sum.size());
   for (std::size_t i = 0; i < sum.size(); ++i) mean[i] = static_cast<float>(sum[i] / static_cast<double>(examples.size()));
   return mean;
 }
 
 /// Away from the negative mean, as far as the positive one is from it.
-std::vector<float> average_of(const query_step& step, metric measure) {
-  auto target = mean_of(step.positive, measure);
+std::vector<float> average_of(const query_step& step) {
+  auto target = mean_of(step.positive);
   if (step.negative.empty()) return target;
-  const auto away = mean_of(step.negative, measure);
-  for (std::size_t i = 0; i < target.size(); ++i) target[i] += target[i] - away[i];
+  const auto away = mean_of(step.negative);
+  constexpr double most = std::numeric_limits<float>::max();
+  for (std::size_t i = 0; i < target.size(); ++i) target[i] = static_cast<float>(std::clamp(2.0 * target[i] - away[i], -most, most));
   return target;
 }
 
-std::vector<float> query_vector_of(const query_step& step, metric measure) {
-  return step.what == kind::nearest ? step.positive.front().vector : average_of(step, measure);
-}
+std::vector<float> query_vector_of(const query_step& step) { return step.what == kind::nearest ? step.positive.front().vector : average_of(step); }
 
 /// As in Qdrant, a score that equals the threshold passes after a fusion or a formula, but not in a vector search.
 bool passes_threshold(const query_step& step, float score, bool distances) {
@@ -80,6 +63,14 @@ bool is_example(const query_step& step, std::string_view id) {
   return std::any_of(step.positive.begin(), step.positive.end(), named) || std::any_of(step.negative.begin(), step.negative.end(), named);
 }
 
+/// A weight stretches a list: with 3, its third point counts as much as the first of a list with 1.
+float reciprocal_rank(const query_step& step, std::size_t source, std::size_t rank) {
+  const double weight = step.weights.empty() ? 1 : step.weights[source];
+  if (weight <= 0) return 0;
+  const double score = 1 / (static_cast<double>(rank + 1) / weight + (step.rrf_k - 1));
+  return static_cast<float>(std::min<double>(score, std::numeric_limits<float>::max() / query_steps_max));
+}
+
 bool accepts(const query_step& step, const row_fields& row) {
   return step.accept.matches_all() || step.accept.matches(row.id, row.payload, true);
 }
@@ -91,17 +82,21 @@ struct query_run::candidate : found_row {
 };
 
 result<query_run::list> query_run::run(const query_step& step) {
+  if (step.mmr) return diverse(step);
   const bool distances = measure_ == metric::euclidean;
   switch (step.what) {
     case kind::nearest:
     case kind::average: {
       if (step.prefetch.empty()) return nearest(step, 0);
-      const auto vector = query_vector_of(step, measure_);
+      const auto vector = query_vector_of(step);
       const prepared_query query(measure_, vector);
       const auto score = [&](const candidate& c) -> result<float> { return shown_score(measure_, distance_to(query, c.row)); };
       return rescored(step, score, distances);
     }
-    case kind::best_score: return best_score(step);
+    case kind::best_score:
+    case kind::weighted_sum:
+    case kind::discover:
+    case kind::context: return by_examples(step);
     case kind::rrf:
     case kind::dbsf: return fused(step);
     case kind::formula:
@@ -138,10 +133,11 @@ result<query_run::list> query_run::run(const query_step& step) {
 
 result<query_run::list> query_run::page(const query_step& step, std::size_t offset) {
   if (offset == 0) return run(step);
-  if (step.prefetch.empty() && (step.what == kind::nearest || step.what == kind::average)) return nearest(step, offset);
+  if (step.prefetch.empty() && !step.mmr && (step.what == kind::nearest || step.what == kind::average)) return nearest(step, offset);
   // The other queries sort a set of points that depends on neither the offset nor the limit.
   auto from_start = step;
   from_start.limit += offset;
+  if (step.mmr) from_start.mmr->candidates = step.mmr->candidates.value_or(step.limit);
   auto found = run(from_start);
   if (found) found->erase(found->begin(), found->begin() + static_cast<std::ptrdiff_t>(std::min(offset, found->size())));
   return found;
@@ -149,7 +145,7 @@ result<query_run::list> query_run::page(const query_step& step, std::size_t offs
 
 result<query_run::list> query_run::nearest(const query_step& step, std::size_t offset) {
   const bool distances = measure_ == metric::euclidean;
-  const auto vector = query_vector_of(step, measure_);
+  const auto vector = query_vector_of(step);
   std::vector<std::string_view> examples;
   for (const auto* side : {&step.positive, &step.negative})
     for (const auto& e : *side)
@@ -221,7 +217,8 @@ result<query_run::list> query_run::rescored(const query_step& step, const std::f
 
 result<query_run::list> query_run::fused(const query_step& step) {
   std::map<std::string_view, scored_point> sums;
-  for (const auto& source : step.prefetch) {
+  for (std::size_t place = 0; place < step.prefetch.size(); ++place) {
+    const auto& source = step.prefetch[place];
     auto found = run(source);
     if (!found) return found.error();
     if (step.what == kind::dbsf) {
@@ -233,7 +230,7 @@ result<query_run::list> query_run::fused(const query_step& step) {
     }
     for (std::size_t rank = 0; rank < found->size(); ++rank) {
       auto& p = (*found)[rank];
-      const float part = step.what == kind::dbsf ? p.score : static_cast<float>(1 / (step.rrf_k + static_cast<double>(rank)));
+      const float part = step.what == kind::dbsf ? p.score : reciprocal_rank(step, place, rank);
       const auto [sum, fresh] = sums.try_emplace(p.row.id, p);
       sum->second.score = fresh ? part : sum->second.score + part;
     }
@@ -250,19 +247,21 @@ void query_run::look_at_rows(const query_step& step, const std::function<void(co
   for (const auto& one : candidates_of_shards(*line, step, vectors_ || step.needs_vectors())) look(one.owner, one.row);
 }
 
-result<query_run::list> query_run::best_score(const query_step& step) {
-  std::vector<prepared_query> liked, disliked;
-  for (const auto& e : step.positive) liked.emplace_back(measure_, e.vector);
-  for (const auto& e : step.negative) disliked.emplace_back(measure_, e.vector);
-  const auto best = [](const std::vector<prepared_query>& examples, const row_fields& row) {
-    float most = -std::numeric_limits<float>::infinity();
-    for (const auto& e : examples) most = std::max(most, -distance_to(e, row));
-    return most;
-  };
-  const auto score = [&](const row_fields& row) {
-    const float good = best(liked, row), bad = best(disliked, row);
-    return good > bad ? scaled_sigmoid(good) : -scaled_sigmoid(bad);
-  };
+result<query_run::list> query_run::diverse(const query_step& step) {
+  auto candidates = step;
+  candidates.mmr.reset();
+  candidates.limit = step.mmr->candidates.value_or(step.limit);
+  if (candidates.limit == 0) return list();
+  if (const auto fits = check_vectors_held("query.mmr.candidates_limit", candidates.limit, shards_.front()->dimension()); !fits) return fits.error();
+  vectors_ = true;
+  auto found = run(candidates);
+  if (!found) return found;
+  read_vectors(*found);
+  return pick_diverse(std::move(*found), step.positive.front().vector, measure_, step.mmr->diversity, step.limit);
+}
+
+result<query_run::list> query_run::by_examples(const query_step& step) {
+  const example_scorer score(step, measure_);
   if (!step.prefetch.empty()) return rescored(step, [&](const candidate& c) -> result<float> { return score(c.row); }, false);
   list found;
   look_at_rows(step, [&](const auto& owner, const row_fields& row) {

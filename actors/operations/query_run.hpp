@@ -30,7 +30,8 @@ class query_run {
   result<list> nearest(const query_step& step, std::size_t offset);
   result<list> rescored(const query_step& step, const std::function<result<float>(const candidate&)>& score, bool distances);
   result<list> fused(const query_step& step);
-  result<list> best_score(const query_step& step);
+  result<list> diverse(const query_step& step);
+  result<list> by_examples(const query_step& step);
   list in_order(const query_step& step);
   /// Every row; of shards in other groups those that may be among the step's.
   void look_at_rows(const query_step& step, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look) const;

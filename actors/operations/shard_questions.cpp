@@ -1,6 +1,7 @@
 #include "actors/operations/shard_questions.hpp"
 
 #include <algorithm>
+#include <bit>
 
 #include "actors/operations/query_run.hpp"
 #include "storage/shard/scatter.hpp"
@@ -47,6 +48,8 @@ void write_step(byte_writer& w, const query_step& step) {
       w.floats(one.vector);
     }
   }
+  if (step.what == query_step::kind::weighted_sum)
+    for (const auto weight : step.weights) w.fixed(std::bit_cast<std::uint64_t>(weight));
 }
 
 result<query_step> read_step(byte_reader& r, std::size_t dimension) {
@@ -70,7 +73,11 @@ result<query_step> read_step(byte_reader& r, std::size_t dimension) {
       r.floats(one.vector);
       if (one.vector.size() != dimension) r.fail();
     }
-  const bool looks_at_all = step.what == kind::by_id || step.what == kind::order || step.what == kind::sample || step.what == kind::best_score;
+  if (step.what == kind::weighted_sum)
+    while (step.weights.size() < step.positive.size()) step.weights.push_back(std::bit_cast<double>(r.fixed<std::uint64_t>()));
+  if (step.what == kind::discover && step.positive.size() != step.negative.size() + 1) r.fail();
+  if (step.what == kind::context && step.positive.size() != step.negative.size()) r.fail();
+  const bool looks_at_all = step.what == kind::by_id || step.what == kind::order || step.what == kind::sample || step.compares_examples();
   if (!r.done() || !looks_at_all || step.limit == 0) return failure(ec::bad_request);
   return step;
 }

@@ -6,6 +6,7 @@
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "net/qdrant/members.hpp"
+#include "net/qdrant/strict_mode.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/shard_config.hpp"
 
@@ -68,13 +69,10 @@ class collection_body {
       if (!place.is_object()) continue;
       if (auto checked = check_members(place, request_kind::write); !checked) return checked;
       rest::decoder d(place);
-      for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata", "params"}) static_cast<void>(d.object({object}));
+      for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata", "params", "strict_mode_config"}) static_cast<void>(d.object({object}));
       static_cast<void>(d.optional_boolean({"on_disk_payload"}));
       if (d.optional_text({"sharding_method"}).value_or("auto") != "auto") d.refuse("sharding_method", "must be auto; custom sharding is not supported");
       if (place["sparse_vectors"].size() > 0) d.refuse(unsupported("sparse_vectors", "named sparse vectors are not supported; use one dense vector"));
-      // Its limits have no effect in Qdrant either until it is enabled.
-      if (const auto strict = d.object({"strict_mode_config"})["enabled"]; !strict.missing() && (!strict.is_bool() || strict.as_bool()))
-        d.refuse(unsupported("strict_mode_config.enabled", "strict mode is not enforced; set it to false and use tenant quotas"));
       if (d.failed()) return d.fault();
     }
     return {};
@@ -145,6 +143,18 @@ result<void> read_vector_config(const json_value& vectors, wanted_collection& wa
   wanted.notes.vector = only.key;
   if (!is_utf8(wanted.notes.vector)) return failure::validation("vectors", "has a name that is not UTF-8");
   return read_vector_params(json_value(only.value), wanted);
+}
+
+/// The strict mode settings after `asked`, in which null removes a limit.
+result<std::string> merged_strict_mode(const collection_notes& notes, const json_value& asked) {
+  const auto before = notes.params.find(std::string(strict_mode_member));
+  auto merged = merge_patch(before == notes.params.end() ? "" : before->second, asked);
+  if (!merged || merged->empty()) return merged;
+  json_parser parser;
+  const auto root = parser.parse(*merged);
+  if (!root) return root.error();
+  if (auto fine = check_strict_mode_config(*root); !fine) return fine.error();
+  return merged;
 }
 
 /// Whatever else was said, it is as clients say it.
@@ -223,6 +233,8 @@ void write_config(json_writer& w, const collection_config& config, const collect
   const auto wal = notes.params.find("wal_config");
   w.member_raw("wal_config", wal == notes.params.end() ? "null" : wal->second);
   w.member_raw("quantization_config", shown_quantization(config));
+  if (const auto strict = notes.params.find(std::string(strict_mode_member)); strict != notes.params.end())
+    w.member_raw(strict_mode_member, strict->second);
   if (!notes.metadata.empty()) w.member_raw("metadata", notes.metadata);
   w.end_object();
 }
@@ -248,11 +260,16 @@ result<wanted_collection> read_collection(json_value json, std::string name, con
   if (d.failed()) return d.fault();
   for (const auto member : kept)
     if (!body[member].missing()) wanted.notes.params[std::string(member)] = body[member].to_text();
+  if (const auto strict = body[strict_mode_member]; !strict.missing()) {
+    auto merged = merged_strict_mode(wanted.notes, strict);
+    if (!merged) return merged.error();
+    if (!merged->empty()) wanted.notes.params[std::string(strict_mode_member)] = std::move(*merged);
+  }
   if (!body["metadata"].missing()) wanted.notes.metadata = body["metadata"].to_text();
   return wanted;
 }
 
-result<collection_change> read_change(const json_value& json, const collection_config& config, const vector_name& name) {
+result<collection_change> read_change(const json_value& json, const collection_config& config, const collection_notes& notes) {
   const collection_body body(json);
   if (auto checked = body.check(); !checked) return checked.error();
   rest::decoder d(json);
@@ -262,9 +279,13 @@ result<collection_change> read_change(const json_value& json, const collection_c
   if (d.failed()) return d.fault();
   if (auto read = read_graph(body["hnsw_config"], change.graph); !read) return read.error();
   if (auto read = read_quantization(body["quantization_config"], change.quantization); !read) return read.error();
-  if (auto read = read_vector_changes(body["vectors"], config, name, change); !read) return read.error();
+  if (auto read = read_vector_changes(body["vectors"], config, notes.vector, change); !read) return read.error();
   for (const auto member : kept)
     if (!body[member].missing()) change.params[std::string(member)] = body[member];
+  if (const auto strict = body[strict_mode_member]; !strict.missing()) {
+    if (const auto merged = merged_strict_mode(notes, strict); !merged) return merged.error();
+    change.params[std::string(strict_mode_member)] = strict;
+  }
   return change;
 }
 

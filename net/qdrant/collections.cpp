@@ -52,9 +52,11 @@ answer change_collection(handler_context& c) {
   if (!body) co_return body.error();
   const auto root = body->root();
   if (auto taken = take_options(c, request_kind::write, root); !taken) co_return taken.error();
-  const auto in = co_await open(c, false);
+  const auto in = co_await ops::open(c, c.scope.path_value(0), false);
   if (!in) co_return in.error();
-  const auto wanted = read_change(root, in->config(), in->vector);
+  const auto notes = notes_of(in->reader->record());
+  if (!notes) co_return notes.error();
+  const auto wanted = read_change(root, in->config(), *notes);
   if (!wanted) co_return wanted.error();
   if (const auto changed = co_await ops::change_collection(c, in->name, in->config(), *wanted); !changed) co_return changed.error();
   co_return enveloped(c.http(), "true");

@@ -5,6 +5,7 @@
 
 #include "base/clock.hpp"
 #include "net/http/error_body.hpp"
+#include "net/qdrant/strict_mode.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -49,6 +50,32 @@ std::string sentence(const failure& why, const http_request& request) {
   }
 }
 
+/// In seconds; 0: the request has none.
+result<std::uint64_t> timeout_of(const http_request& request, const json_value& body) {
+  std::uint64_t seconds = 0;
+  if (const auto text = request.parameter("timeout")) {
+    const auto [at, error] = std::from_chars(text->data(), text->data() + text->size(), seconds);
+    if (error != std::errc{} || at != text->data() + text->size() || seconds == 0)
+      return failure::validation("timeout", "must be a number of seconds, from 1 on");
+  } else if (const auto given = body["timeout"]; !given.missing() && (!given.get_uint64(seconds) || seconds == 0)) {
+    return failure::validation("timeout", "must be a number of seconds, from 1 on");
+  }
+  return seconds;
+}
+
+reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, request_kind kind, json_value body, const open_collection& in) {
+  if (const auto seconds = timeout_of(c.http(), body))
+    if (auto fine = strict.check_timeout(*seconds); !fine) co_return fine;
+  auto checking = c.db.take_in(c.scope, [&] { return strict.check(kind, body); });
+  const auto allowed = co_await std::move(checking);
+  if (!allowed || !strict.limits_growth(kind)) co_return allowed;
+  auto measuring = c.db.summarize(c.scope, in.reader);
+  const auto summary = co_await std::move(measuring);
+  if (!summary) co_return summary.error();
+  const auto& now = summary->counters;
+  co_return strict.check_size(kind, {now.points, now.points * in.config().dimension * sizeof(float), now.payload_bytes});
+}
+
 }  // namespace
 
 http_response refusal(const failure& why, const http_request& request) {
@@ -76,19 +103,12 @@ result<void> take_options(handler_context& c, request_kind kind, const json_valu
   if (auto checked = check_members(body, kind); !checked) return checked;
   for (const auto& [name, value] : c.http().parameters)
     if (auto checked = check_parameter(name, value, kind); !checked) return checked;
-  std::uint64_t seconds = 0;
-  if (const auto text = c.http().parameter("timeout")) {
-    const auto [at, error] = std::from_chars(text->data(), text->data() + text->size(), seconds);
-    if (error != std::errc{} || at != text->data() + text->size() || seconds == 0)
-      return failure::validation("timeout", "must be a number of seconds, from 1 on");
-  } else if (const auto given = body["timeout"]; given.missing()) {
-    return {};
-  } else if (!given.get_uint64(seconds) || seconds == 0) {
-    return failure::validation("timeout", "must be a number of seconds, from 1 on");
-  }
+  const auto seconds = timeout_of(c.http(), body);
+  if (!seconds) return seconds.error();
+  if (*seconds == 0) return {};
   constexpr std::uint64_t longest_s = 86400;
   auto& until = c.http().deadline_steady_us;
-  until = std::min(until, c.http().arrived_steady_us + static_cast<std::int64_t>(std::min(seconds, longest_s)) * 1'000'000);
+  until = std::min(until, c.http().arrived_steady_us + static_cast<std::int64_t>(std::min(*seconds, longest_s)) * 1'000'000);
   return {};
 }
 
@@ -105,6 +125,14 @@ http_response written(handler_context& c, const json_value& body, std::uint64_t 
   return enveloped(c.http(), write_result(c, body, operation_id));
 }
 
-reply<open_collection> open(handler_context& c, bool views) { return ops::open(c, c.scope.path_value(0), views); }
+reply<open_collection> open(handler_context& c, request_kind kind, json_value body, bool views) {
+  auto in = co_await ops::open(c, c.scope.path_value(0), views);
+  if (!in) co_return in;
+  if (const auto strict = strict_mode::of(in->reader->record().notes)) {
+    const auto allowed = co_await check_strict_mode(c, *strict, kind, body, *in);
+    if (!allowed) co_return allowed.error();
+  }
+  co_return in;
+}
 
 }  // namespace waggle::qdrant

@@ -22,7 +22,7 @@ result<void> take_options(handler_context& c, request_kind kind, const json_valu
 http_response written(handler_context& c, const json_value& body, std::uint64_t operation_id);
 std::string write_result(handler_context& c, const json_value& body, std::uint64_t operation_id);
 
-/// The collection that the path names. `views`: for searches.
-reply<open_collection> open(handler_context& c, bool views);
+/// The collection that the path names, if its strict mode allows the request. `views`: for searches.
+reply<open_collection> open(handler_context& c, request_kind kind, json_value body, bool views);
 
 }  // namespace waggle::qdrant

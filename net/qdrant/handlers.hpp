@@ -56,6 +56,13 @@ answer recommend(handler_context& c);
 answer recommend_batch(handler_context& c);
 answer search_groups(handler_context& c);
 answer query_groups(handler_context& c);
+answer recommend_groups(handler_context& c);
+answer discover(handler_context& c);
+answer discover_batch(handler_context& c);
+
+// matrix.cpp
+answer matrix_pairs(handler_context& c);
+answer matrix_offsets(handler_context& c);
 
 // writes.cpp
 answer upsert(handler_context& c);

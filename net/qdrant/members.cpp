@@ -39,8 +39,8 @@ std::vector<member_rule> make_member_rules() {
   using enum request_kind;
   const request_kinds searches{search, recommend, query, prefetch};
   const request_kinds selectors{delete_points, set_payload, overwrite_payload, delete_payload, clear_payload};
-  const auto scans = searches | request_kinds{scroll, count, facet};
-  const auto writes = selectors | request_kinds{write, upsert};
+  const auto scans = searches | request_kinds{scroll, count, facet, matrix};
+  const auto writes = selectors | request_kinds{write, upsert, update_vectors};
   const auto requests = scans | writes | request_kinds{nested, retrieve};
   return {
       {"filter",
@@ -71,21 +71,21 @@ std::vector<member_rule> make_member_rules() {
        writes,
        "is not supported; use points/count to see what a filter matches"},
       {"points", {"ids", "point_ids"}, selectors, scans, "is not supported in this place; use `has_id` in `filter`"},
-      {"limit", {"top", "top_k", "k"}, searches | request_kinds{scroll, facet}, selectors},
+      {"limit", {"top", "top_k", "k"}, searches | request_kinds{scroll, facet, matrix}, selectors},
       {"offset",
        {"skip", "page_offset", "next_page_offset"},
        {search, recommend, query, scroll},
-       selectors | request_kinds{prefetch, facet}},
+       selectors | request_kinds{prefetch, facet, matrix}},
       {"score_threshold",
        {"threshold", "min_score", "similarity_threshold"},
        searches,
-       selectors | request_kinds{nested, scroll, count}},
+       selectors | request_kinds{nested, scroll, count, matrix}},
       {"order_by",
        {"sort", "sort_by"},
        {scroll},
        searches,
        "is not supported in this place; use it in a scroll or in `query`"},
-      {"query", {"vector", "query_vector"}, {query, prefetch}, selectors | request_kinds{scroll, count, facet}},
+      {"query", {"vector", "query_vector"}, {query, prefetch}, selectors | request_kinds{scroll, count, facet, matrix}},
       {"lookup_from", {}, searches, {}},
       {"key", {}, {set_payload}, selectors, "is supported only when setting a payload; use POST points/payload"},
       {"keys",

@@ -16,11 +16,13 @@ enum class request_kind : std::uint8_t {
   count,
   facet,
   search,
-  recommend,
+  recommend,  ///< also a discovery
   query,
   prefetch,
+  matrix,
   write,  ///< one that selects no points
   upsert,
+  update_vectors,
   point,
   point_columns,
   delete_points,

@@ -1,12 +1,13 @@
 # Reading what Qdrant's clients send needs no node: a library of its own, for tests and fuzzers.
 qdrant_requests_lib = static_library('waggle_qdrant_requests',
   custom_target(kwargs: core_unit, output: 'qdrant_requests.unity.cpp', input: [
-    'members.cpp', 'points.cpp', 'query.cpp']),
+    'example_queries.cpp', 'index_needs.cpp', 'members.cpp', 'points.cpp', 'query.cpp', 'strict_mode.cpp']),
   include_directories: root_inc, dependencies: [rest_requests_dep, query_dep])
 qdrant_requests_dep = declare_dependency(link_with: qdrant_requests_lib, dependencies: [rest_requests_dep, query_dep])
 qdrant_lib = static_library('waggle_qdrant',
   custom_target(kwargs: async_unit, output: 'qdrant.unity.cpp', input: [
-    'aliases.cpp', 'collection_config.cpp', 'collections.cpp', 'envelope.cpp', 'payload_indexes.cpp', 'reads.cpp',
-    'routes.cpp', 'search.cpp', 'service.cpp', 'snapshots.cpp', 'update_batch.cpp', 'write_bodies.cpp', 'writes.cpp']),
+    'aliases.cpp', 'collection_config.cpp', 'collections.cpp', 'envelope.cpp', 'matrix.cpp', 'payload_indexes.cpp',
+    'reads.cpp', 'routes.cpp', 'search.cpp', 'service.cpp', 'snapshots.cpp', 'update_batch.cpp', 'write_bodies.cpp',
+    'writes.cpp']),
   include_directories: root_inc, dependencies: [qdrant_requests_dep, rest_dep])
 qdrant_dep = declare_dependency(link_with: qdrant_lib, dependencies: [qdrant_requests_dep, rest_dep])

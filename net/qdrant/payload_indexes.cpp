@@ -3,6 +3,7 @@
 
 #include "actors/operations/collections.hpp"
 #include "net/qdrant/envelope.hpp"
+#include "net/qdrant/strict_mode.hpp"
 #include "storage/payload/declared_index.hpp"
 #include "storage/payload/path.hpp"
 #include "storage/text/field_analyzer.hpp"
@@ -41,10 +42,14 @@ answer create_index(handler_context& c) {
   rest::decoder fields(body->root());
   const auto key = fields.text({"field_name"});
   if (fields.failed()) co_return fields.fault();
-  if (auto path = payload_path::parse(key, "field_name"); !path) co_return path.error();
+  const auto path = payload_path::parse(key, "field_name");
+  if (!path) co_return path.error();
   auto schema = read_schema(body->root()["field_schema"]);
   if (!schema) co_return schema.error();
   std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
+    const auto before = notes.text();
+    if (const auto strict = before ? strict_mode::of(*before) : std::nullopt)
+      if (auto allowed = strict->check_new_index(*path); !allowed) return allowed;
     notes.indexes[key] = *schema;
     return {};
   };

@@ -1,13 +1,12 @@
 #include "net/qdrant/query.hpp"
 
 #include "base/limits.hpp"
+#include "net/qdrant/example_queries.hpp"
 
 namespace waggle::qdrant {
 namespace {
 
 using kind = query_step::kind;
-
-failure later(std::string_view what) { return failure(ec::not_implemented, std::string(what) + " queries are not available"); }
 
 /// Of two queries in one object, one would be ignored.
 result<void> check_single_query(const json_value& query) {
@@ -78,7 +77,8 @@ class reader {
   /// `outer`: the filters around it, as JSON conditions; `inherited`: the same, read.
   result<query_step> read_step(const json_value& json, query_form form, std::string outer, const filter& inherited) {
     if (++steps_ > query_steps_max) return failure::validation("prefetch", "holds too many queries");
-    for (const auto& part : {json["params"], json["lookup_from"], json["query"], json["query"]["recommend"]})
+    const auto query = json["query"];
+    for (const auto& part : {json["params"], json["lookup_from"], query, query["recommend"], query["discover"], query["relevance_feedback"], query["mmr"]})
       if (auto checked = check_members(part, request_kind::nested); !checked) return checked.error();
     rest::decoder d(json);
     query_step step;
@@ -140,28 +140,40 @@ class reader {
   }
 
   result<void> read_question(const json_value& json, query_form form, query_step& step) {
-    if (form == query_form::recommend) return read_recommend(json, step);
+    example_reader examples(name_, step);
+    if (form == query_form::recommend) return examples.recommend(json);
+    if (form == query_form::discover) {
+      if (!json["target"].missing()) return examples.discover(json);
+      if (json["context"].size() == 0) return failure::validation("target", "is required unless `context` has a pair");
+      return examples.context(json["context"]);
+    }
     if (form == query_form::search) {
       // {name, vector} beside the plain array.
       const auto vector = json["vector"];
       const bool named = vector.is_object() && vector["name"].is_string();
       if (named) step.using_name = vector["name"].as_string();
       if (vector.is_string() || vector.is_number()) return failure::validation("vector", "must be an array of numbers");
-      return read_nearest(named ? vector["vector"] : vector, "vector", step);
+      return examples.nearest(named ? vector["vector"] : vector, "vector");
     }
     const auto query = json["query"];
     if (query.missing()) return {};
     const bool plain = !query.is_object() || query["indices"].present() || query["model"].present();
-    return plain ? read_nearest(query, "query", step) : read_named_query(query, step);
+    return plain ? examples.nearest(query, "query") : read_named_query(query, step);
   }
 
   result<void> read_named_query(const json_value& query, query_step& step) {
     if (auto single = check_single_query(query); !single) return single;
-    if (!query["mmr"].missing()) return unsupported("query.mmr", "MMR is not supported; remove it to get the nearest points");
-    if (const auto near = query["nearest"]; near.present()) return read_nearest(near, "query.nearest", step);
-    if (const auto r = query["recommend"]; r.present()) return read_recommend(r, step);
-    for (const auto name : {"discover", "context", "relevance_feedback"})
-      if (query[name].present()) return later(name);
+    example_reader examples(name_, step);
+    const auto mmr = query["mmr"];
+    if (const auto near = query["nearest"]; !near.missing()) {
+      const auto read = examples.nearest(near, "query.nearest");
+      return read && !mmr.missing() ? examples.mmr(mmr) : read;
+    }
+    if (!mmr.missing()) return failure::validation("query.mmr", "needs a `nearest` query beside it");
+    if (const auto r = query["recommend"]; !r.missing()) return examples.recommend(r);
+    if (const auto d = query["discover"]; !d.missing()) return examples.discover(d);
+    if (const auto f = query["relevance_feedback"]; !f.missing()) return examples.relevance_feedback(f);
+    if (const auto pairs = query["context"]; !pairs.missing() || (pairs.is_null() && query.size() == 1)) return examples.context(pairs);
     if (query["fusion"].present() || query["rrf"].present()) return read_fusion(query, step);
     if (const auto order = query["order_by"]; order.present()) {
       auto read = ordering::parse(order);
@@ -189,51 +201,17 @@ class reader {
     step.what = kind::rrf;
     if (const auto rrf = query["rrf"]; rrf.present()) {
       rest::decoder d(rrf);
-      if (!rrf["weights"].missing()) return unsupported("query.rrf.weights", "weighted fusion is not supported; weight the scores in a formula");
+      if (const auto weights = d.optional_floats({"weights"})) {
+        if (weights->size() != step.prefetch.size())
+          d.refuse("query.rrf.weights", "must have one weight for each prefetch: got " + std::to_string(weights->size()) + ", expected " + std::to_string(step.prefetch.size()));
+        step.weights.assign(weights->begin(), weights->end());
+      }
       step.rrf_k = static_cast<double>(d.integer({"k"}, 2, 1, 1'000'000));
       return d.failed() ? result<void>(d.fault()) : result<void>();
     }
     const auto name = query["fusion"].is_string() ? query["fusion"].as_string() : "";
     if (name == "dbsf") step.what = kind::dbsf;
     if (name != "rrf" && name != "dbsf") return failure::validation("query.fusion", "must be rrf or dbsf");
-    return {};
-  }
-
-  result<void> read_nearest(const json_value& json, std::string_view field, query_step& step) {
-    step.what = kind::nearest;
-    return add_example(json, field, step.positive);
-  }
-
-  result<void> read_recommend(const json_value& json, query_step& step) {
-    rest::decoder d(json);
-    const auto strategy = d.optional_text({"strategy"}).value_or("average_vector");
-    if (d.failed()) return d.fault();
-    if (strategy != "average_vector" && strategy != "best_score")
-      return strategy == "sum_scores" ? later("sum_scores") : failure::validation("strategy", "must be average_vector or best_score");
-    step.what = strategy == "best_score" ? kind::best_score : kind::average;
-    for (const auto& [field, list] : {std::pair{"positive", &step.positive}, std::pair{"negative", &step.negative}}) {
-      const auto examples = json[field];
-      if (examples.missing()) continue;
-      if (!examples.is_array() || examples.size() > query_examples_max) return failure::validation(field, "must be an array of at most 1000 examples");
-      for (const auto element : examples.as_array())
-        if (auto added = add_example(json_value(element), field, *list); !added) return added;
-    }
-    if (step.positive.empty() && (step.what == kind::average || step.negative.empty())) return failure::validation("positive", "must not be empty");
-    return {};
-  }
-
-  result<void> add_example(const json_value& json, std::string_view field, std::vector<example>& list) {
-    example e;
-    if (json.is_string() || json.is_integer()) {
-      auto id = rest::read_id(json, field);
-      if (!id) return id.error();
-      e.id = std::move(*id);
-    } else {
-      auto vector = read_vector(json, name_, field);
-      if (!vector) return vector.error();
-      e.vector = std::move(*vector);
-    }
-    list.push_back(std::move(e));
     return {};
   }
 

@@ -1,12 +1,12 @@
 #pragma once
-// Decodes search, recommend and query bodies. Pure; any thread.
+// Decodes search, recommend, discover and query bodies. Pure; any thread.
 #include "net/qdrant/members.hpp"
 #include "net/qdrant/points.hpp"
 
 namespace waggle::qdrant {
 
-/// Bodies of `…/search`, `…/recommend` and `…/query`.
-enum class query_form : std::uint8_t { search, recommend, query };
+/// Bodies of `…/search`, `…/recommend`, `…/discover` and `…/query`.
+enum class query_form : std::uint8_t { search, recommend, discover, query };
 request_kind kind_of(query_form form);
 result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection);
 

@@ -92,7 +92,7 @@ answer retrieve(handler_context& c) {
   if (list.size() > points_max) co_return failure::validation("ids", "holds more than 10000 ids");
   auto ids = rest::read_ids(list, "ids");
   if (!ids) co_return ids.error();
-  auto in = co_await open(c, false);
+  auto in = co_await open(c, request_kind::retrieve, body->root(), false);
   if (!in) co_return in.error();
   auto show = read_selection(fields, in->vector, true);
   if (fields.failed()) co_return fields.fault();
@@ -111,7 +111,7 @@ answer retrieve_listed(handler_context& c) {
     ids.push_back(id->str());
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
-  auto in = co_await open(c, false);
+  auto in = co_await open(c, request_kind::retrieve, json_value(), false);
   if (!in) co_return in.error();
   auto show = selection_in_query(c.http());
   co_return co_await listed(c, *in, std::move(ids), std::move(show));
@@ -121,7 +121,7 @@ answer show_point(handler_context& c) {
   if (auto taken = take_options(c, request_kind::retrieve); !taken) co_return taken.error();
   const auto id = point_id::parse(c.scope.path_value(1));
   if (!id) co_return id.error();
-  auto in = co_await open(c, false);
+  auto in = co_await open(c, request_kind::retrieve, json_value(), false);
   if (!in) co_return in.error();
   const auto found = co_await ops::retrieve_one(c, *in, id->str());
   if (!found) co_return found.error();
@@ -137,7 +137,7 @@ answer scroll(handler_context& c) {
   auto body = co_await rest::read_body(c, true);
   if (!body) co_return body.error();
   if (auto taken = take_options(c, request_kind::scroll, body->root()); !taken) co_return taken.error();
-  auto in = co_await open(c, true);
+  auto in = co_await open(c, request_kind::scroll, body->root(), true);
   if (!in) co_return in.error();
   auto asked = read_page(body->root(), *in);
   if (!asked) co_return asked.error();
@@ -156,7 +156,7 @@ answer count(handler_context& c) {
   auto body = co_await rest::read_body(c, true);
   if (!body) co_return body.error();
   if (auto taken = take_options(c, request_kind::count, body->root()); !taken) co_return taken.error();
-  auto in = co_await open(c, true);
+  auto in = co_await open(c, request_kind::count, body->root(), true);
   if (!in) co_return in.error();
   const auto accept = in->read_filter(body->root());
   if (!accept) co_return accept.error();
@@ -176,7 +176,7 @@ answer facet(handler_context& c) {
   const auto limit = fields.integer({"limit"}, 10, 1, points_max);
   if (fields.failed()) co_return fields.fault();
   if (const auto key = payload_path::parse(name, "key"); !key) co_return key.error();
-  auto in = co_await open(c, true);
+  auto in = co_await open(c, request_kind::facet, body->root(), true);
   if (!in) co_return in.error();
   const auto accept = in->read_filter(body->root());
   if (!accept) co_return accept.error();

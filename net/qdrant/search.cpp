@@ -1,4 +1,4 @@
-// Searches, recommendations and queries, alone, in batches and in groups.
+// Searches, recommendations, discoveries and queries, alone, in batches and in groups.
 #include "base/limits.hpp"
 #include "base/work_limit.hpp"
 #include "net/qdrant/envelope.hpp"
@@ -29,12 +29,38 @@ result<grouping> read_grouping(const json_value& body) {
   rest::decoder d(body);
   const auto text = d.text({"group_by"});
   const auto size = d.integer({"group_size"}, 3, 1, 1000);
-  if (body["with_lookup"].present() && !body["with_lookup"].missing()) return failure(ec::not_implemented, "with_lookup is not available");
   if (d.integer({"offset"}, 0, 0, points_max) != 0) d.refuse("offset", "is not supported for groups; raise `limit` instead");
   if (d.failed()) return d.fault();
   auto key = payload_path::parse(text, "group_by");
   if (!key) return key.error();
   return grouping{std::move(*key), size};
+}
+
+/// `with_lookup`: a collection's name, or {collection, with_payload?, with_vectors?}.
+reply<group_lookup> open_lookup(handler_context& c, json_value json) {
+  const auto name = json.is_object() ? json["collection"] : json;
+  if (!name.is_string()) co_return failure::validation("with_lookup", "must be the name of a collection, or an object with `collection`");
+  if (auto checked = check_members(json, request_kind::nested); !checked) co_return checked.error();
+  std::string collection(name.as_string());
+  auto from = co_await ops::open(c, std::move(collection), false);
+  if (!from) co_return from.error();
+  selection show;
+  show.payload.whole = true;
+  if (json.is_object()) {
+    rest::decoder fields(json);
+    show = read_selection(fields, from->vector, true);
+    if (fields.failed()) co_return fields.fault();
+  }
+  group_lookup lookup{*from, nullptr};
+  lookup.encode = [show, measure = from->config().measure, vector = from->vector](const point_record& found) {
+    std::string out;
+    json_writer w(out);
+    write_id(w.begin_object().key("id"), found.data.id.str(), found.data.id.integer());
+    write_parts(w, row_of(found.data, found.seq), measure, vector, show);
+    w.end_object();
+    return out;
+  };
+  co_return lookup;
 }
 
 database::reply<std::vector<query_request>> read_queries(handler_context& c, std::vector<json_value> list, query_form form, const open_collection& in) {
@@ -63,8 +89,9 @@ answer run_queries(handler_context& c, query_form form, bool batch) {
   } else {
     searches.push_back(body->root());
   }
-  if (auto taken = take_options(c, batch ? request_kind::nested : kind_of(form), body->root()); !taken) co_return taken.error();
-  auto in = co_await open(c, true);
+  const auto kind = batch ? request_kind::nested : kind_of(form);
+  if (auto taken = take_options(c, kind, body->root()); !taken) co_return taken.error();
+  auto in = co_await open(c, kind, body->root(), true);
   if (!in) co_return in.error();
   auto reading = read_queries(c, std::move(searches), form, *in);
   auto queries = co_await std::move(reading);
@@ -92,13 +119,19 @@ answer in_groups(handler_context& c, query_form form) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto taken = take_options(c, kind_of(form), body->root()); !taken) co_return taken.error();
-  auto in = co_await open(c, true);
+  auto in = co_await open(c, kind_of(form), body->root(), true);
   if (!in) co_return in.error();
   auto wanted = read_grouping(body->root());
   if (!wanted) co_return wanted.error();
   auto reading = read_queries(c, {body->root()}, form, *in);
   auto queries = co_await std::move(reading);
   if (!queries) co_return queries.error();
+  std::optional<group_lookup> lookup;
+  if (const auto asked = body->root()["with_lookup"]; !asked.missing()) {
+    auto opened = co_await open_lookup(c, asked);
+    if (!opened) co_return opened.error();
+    lookup = std::move(*opened);
+  }
   const encoder<std::vector<point_group>> encode = [&](const std::vector<point_group>& groups) {
     std::string out;
     json_writer w(out);
@@ -106,12 +139,14 @@ answer in_groups(handler_context& c, query_form form) {
     for (const auto& group : groups) {
       w.begin_object().member_raw("id", group.id).key("hits");
       write_list(w, group.hits, *in, queries->front().show);
+      if (!group.lookup.empty()) w.member_raw("lookup", group.lookup);
       w.end_object();
     }
     w.end_array().end_object();
     return out;
   };
-  auto text = co_await ops::query_groups(c, *in, queries->front(), *wanted, encode);
+  const group_lookup* join = lookup ? &*lookup : nullptr;
+  auto text = co_await ops::query_groups(c, *in, queries->front(), *wanted, join, encode);
   if (!text) co_return text.error();
   co_return enveloped(c.http(), *text);
 }
@@ -126,5 +161,8 @@ answer query_batch(handler_context& c) { return run_queries(c, query_form::query
 answer query_groups(handler_context& c) { return in_groups(c, query_form::query); }
 answer recommend(handler_context& c) { return run_queries(c, query_form::recommend, false); }
 answer recommend_batch(handler_context& c) { return run_queries(c, query_form::recommend, true); }
+answer recommend_groups(handler_context& c) { return in_groups(c, query_form::recommend); }
+answer discover(handler_context& c) { return run_queries(c, query_form::discover, false); }
+answer discover_batch(handler_context& c) { return run_queries(c, query_form::discover, true); }
 
 }  // namespace waggle::qdrant

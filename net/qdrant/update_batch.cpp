@@ -1,6 +1,7 @@
 // Several writes in one request: each is its own route's work, as that route's caller, once all of them are well-formed.
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
+#include "net/qdrant/strict_mode.hpp"
 #include "net/qdrant/write_bodies.hpp"
 #include "net/rest/route_caller.hpp"
 
@@ -20,7 +21,7 @@ const std::vector<operation_route>& operation_routes() {
       {"overwrite_payload", "PUT", {"payload"}, request_kind::overwrite_payload},
       {"delete_payload", "POST", {"payload", "delete"}, request_kind::delete_payload},
       {"clear_payload", "POST", {"payload", "clear"}, request_kind::clear_payload},
-      {"update_vectors", "PUT", {"vectors"}, request_kind::write},
+      {"update_vectors", "PUT", {"vectors"}, request_kind::update_vectors},
       {"delete_vectors", "POST", {"vectors", "delete"}, request_kind::write},
   };
   return routes;
@@ -84,13 +85,16 @@ answer update_batch(handler_context& c) {
   const auto list = fields.array({"operations"});
   if (fields.failed()) co_return fields.fault();
   if (list.size() > c.config.limits.batch_items_max) co_return failure::validation("operations", "holds more than limits.max_batch operations");
-  auto in = co_await open(c, false);
+  auto in = co_await open(c, request_kind::write, body->root(), false);
   if (!in) co_return in.error();
+  const auto strict = strict_mode::of(in->reader->record().notes);
   std::vector<batched> operations;
   for (const auto element : list.as_array()) {
     auto one = read_operation(json_value(element));
     if (!one) co_return one.error();
     if (auto fine = check(c, *one, *in); !fine) co_return fine.error();
+    if (strict)
+      if (auto allowed = strict->check(one->to->kind, one->body); !allowed) co_return allowed.error();
     operations.push_back(std::move(*one));
   }
   const auto segments_of = [&c](const batched& one) {

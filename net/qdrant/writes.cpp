@@ -7,7 +7,7 @@ namespace {
 answer change_payloads(handler_context& c, request_kind kind, const json_value& body, payload_change changed) {
   if (auto taken = take_options(c, kind, body); !taken) co_return taken.error();
   const bool listed = body["filter"].missing();
-  auto in = co_await open(c, !listed);
+  auto in = co_await open(c, kind, body, !listed);
   if (!in) co_return in.error();
   auto wanted = read_target(c, body, *in);
   if (!wanted) co_return wanted.error();
@@ -22,7 +22,7 @@ answer upsert(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
   if (auto taken = take_options(c, request_kind::upsert, body->root()); !taken) co_return taken.error();
-  auto in = co_await open(c, false);
+  auto in = co_await open(c, request_kind::upsert, body->root(), false);
   if (!in) co_return in.error();
   auto reading = c.db.take_in(c.scope, [&] { return read_upsert(c, body->root(), *in); });
   auto points = co_await std::move(reading);
@@ -39,7 +39,7 @@ answer delete_points(handler_context& c) {
   const bool by_filter = !body->root()["filter"].missing();
   if (by_filter)
     if (auto may = c.checks.authorize(*c.who, 'D', "delete_by_filter"); !may) co_return may.error();
-  auto in = co_await open(c, by_filter);
+  auto in = co_await open(c, request_kind::delete_points, body->root(), by_filter);
   if (!in) co_return in.error();
   auto wanted = read_target(c, body->root(), *in);
   if (!wanted) co_return wanted.error();
@@ -51,8 +51,8 @@ answer delete_points(handler_context& c) {
 answer update_vectors(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
-  auto in = co_await open(c, false);
+  if (auto taken = take_options(c, request_kind::update_vectors, body->root()); !taken) co_return taken.error();
+  auto in = co_await open(c, request_kind::update_vectors, body->root(), false);
   if (!in) co_return in.error();
   const auto asked = read_vectors(c, body->root(), *in);
   if (!asked) co_return asked.error();

@@ -97,8 +97,15 @@ def test_qdrants_reads(twins):
     ask("points/scroll", {"limit": 9, "order_by": {"key": "n", "direction": "desc", "start_from": 300}})
     ask("points/search", {"vector": NEAR, "limit": 5, "offset": 2, **whole})
     ask("points/search/groups", {"vector": NEAR, "limit": 3, "group_by": "colour", "group_size": 2, **whole})
-    for strategy in ("average_vector", "best_score"):
+    for strategy in ("average_vector", "best_score", "sum_scores"):
         ask("points/recommend", {"positive": [5, "p8"], "negative": [7], "limit": 6, "strategy": strategy, "filter": RED})
+    pair = {"positive": 5, "negative": "p8"}
+    feedback = {"target": NEAR, "feedback": [{"example": 5, "score": 1}, {"example": 7, "score": 0.2}], "strategy": {"naive": {"a": 1, "b": 2, "c": 3}}}
+    for query in ({"discover": {"target": NEAR, "context": pair}}, {"context": pair}, {"relevance_feedback": feedback}, {"nearest": NEAR, "mmr": {"candidates_limit": 40}}):
+        ask("points/query", {"query": query, "limit": 6, "filter": RED})
+    assert ask("points/search/matrix/pairs", {"sample": 50, "filter": {"must": [{"key": "n", "range": {"lt": 20}}]}})["pairs"]
+    joined = ask("points/query/groups", {"query": NEAR, "group_by": "n", "limit": 20, "with_lookup": "@"})["groups"]
+    assert {"lookup" in group for group in joined} == {True, False}
     near = {"query": NEAR, "limit": 30}
     ask("points/query", {"prefetch": near, "query": [1, 0, 0, 0], "limit": 5})
     ask("points/query", {"prefetch": [near, {"query": 9, "limit": 20}], "query": {"fusion": "rrf"}, "limit": 8, **whole})

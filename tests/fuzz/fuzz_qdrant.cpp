@@ -3,10 +3,12 @@
 #include <cmath>
 #include <string>
 
+#include "actors/operations/example_scores.hpp"
 #include "actors/operations/filter_dialect.hpp"
 #include "actors/operations/payload_parts.hpp"
 #include "fuzz.hpp"
 #include "net/qdrant/query.hpp"
+#include "net/qdrant/strict_mode.hpp"
 #include "storage/payload/payload.hpp"
 
 using namespace waggle;
@@ -65,6 +67,10 @@ void check_points(const json_value& root, const std::string& name) {
 }
 
 void check_query(const json_value& root, qdrant::query_form form, const std::string& name) {
+  static const auto strict = qdrant::strict_mode::of(
+      R"({"indexes":{"n":"integer"},"params":{"strict_mode_config":{"enabled":true,"unindexed_filtering_retrieve":false,"max_query_limit":9}}})");
+  const auto allowed = strict->check(qdrant::kind_of(form), root);
+  require(allowed || allowed.error().code == ec::validation_error, "strict mode refuses with 400");
   auto collection = qdrant::qdrant_filter_context("");
   collection.vector_name = name;
   auto request = qdrant::read_query(root, form, collection);
@@ -75,8 +81,11 @@ void check_query(const json_value& root, qdrant::query_form form, const std::str
   qdrant::each_step(request->root, [&](qdrant::query_step& step) {
     ++steps;
     require(step.limit >= 1 && step.limit <= qdrant::points_max, "limits are bounded");
-    require(!step.needs_vectors() || !step.positive.empty() || !step.negative.empty(), "there is something to look near");
+    require(!step.needs_vectors() || step.what == qdrant::query_step::kind::context || !step.positive.empty() || !step.negative.empty(), "there is something to look near");
     step.accept.matches(row.id, row.payload, false);
+    const auto fits = [](const qdrant::example& e) { return e.vector.size() == 2; };
+    if (step.compares_examples() && std::ranges::all_of(step.positive, fits) && std::ranges::all_of(step.negative, fits))
+      require(std::isfinite(ops::example_scorer(step, metric::dot)(row)), "a score against examples is a number");
     const std::optional<float> scores[] = {0.5f, std::nullopt};
     if (step.score)
       if (const auto score = step.score->value(row, scores)) require(std::isfinite(*score), "a formula's score is a number");
@@ -97,7 +106,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   switch (choice % 5) {
     case 0: check_points(*root, name); break;
     case 1: check_query(*root, qdrant::query_form::search, name); break;
-    case 2: check_query(*root, qdrant::query_form::recommend, name); break;
+    case 2: check_query(*root, choice & 16 ? qdrant::query_form::discover : qdrant::query_form::recommend, name); break;
     case 3: check_query(*root, qdrant::query_form::query, name); break;
     default: check_payload_changes(*root); break;
   }

@@ -11,6 +11,10 @@ BOUNDS = ("lt", "lte", "gt", "gte")
 ALIAS = {"alias_name": "now", "collection_name": "docs"}
 RENAME = {"old_alias_name": "then", "new_alias_name": "now"}
 SET_PAYLOAD = {"payload": {"n": 7}, "points": [1]}
+PAIR = {"positive": 1, "negative": 2}
+NAIVE = {"a": 1, "b": 1, "c": 1}
+FEEDBACK = {"target": 1, "feedback": [{"example": 2, "score": 1}], "strategy": {"naive": NAIVE}}
+DEFAULTS = {"place": PLACE, "time": "2026-01-01"}
 SEARCH = "filter params limit with_payload with_vector score_threshold"
 INDEX_TYPES = ("keyword", "integer", "float", "geo", "text", "bool", "datetime", "uuid")
 
@@ -18,6 +22,7 @@ INDEX_TYPES = ("keyword", "integer", "float", "geo", "text", "bool", "datetime",
 EXAMPLES = {
     "CreateCollection": {"vectors": {"size": 2, "distance": "Dot"}},
     "VectorParams": {"size": 2, "distance": "Dot"},
+    "StrictModeConfig": {"enabled": True},
     "ScalarQuantization": {"scalar": {"type": "int8"}},
     "ScalarQuantizationConfig": {"type": "int8"},
     "ProductQuantization": {"product": {}},
@@ -60,21 +65,42 @@ EXAMPLES = {
     "SearchGroupsRequest": {"vector": NEAR, "group_by": "n"},
     "NamedVector": {"name": "", "vector": NEAR},
     "RecommendRequest": {"positive": [1]},
+    "RecommendGroupsRequest": {"positive": [1], "group_by": "n"},
+    "DiscoverRequest": {"target": 1, "context": [PAIR]},
+    "ContextExamplePair": PAIR,
+    "WithLookup": {"collection": "docs", "with_payload": True, "with_vectors": True},
+    "SearchMatrixRequest": {"sample": 3, "limit": 2},
     "QueryRequest": NESTED_QUERY,
     "QueryGroupsRequest": {**NESTED_QUERY, "group_by": "n"},
     "Prefetch": NESTED_QUERY,
-    **{f"{kind}RequestBatch": {"searches": []} for kind in ("Search", "Recommend", "Query")},
+    **{f"{kind}RequestBatch": {"searches": []} for kind in ("Search", "Recommend", "Discover", "Query")},
     "LookupLocation": {"collection": "docs", "vector": ""},
-    "NearestQuery": {"nearest": NEAR},
+    "NearestQuery": {"nearest": NEAR, "mmr": {}},
+    "Mmr": {"diversity": 0.3, "candidates_limit": 5},
+    "DiscoverQuery": {"discover": {"target": 1, "context": []}},
+    "DiscoverInput": {"target": 1, "context": []},
+    "ContextQuery": {"context": []},
+    "ContextPair": PAIR,
+    "RelevanceFeedbackQuery": {"relevance_feedback": FEEDBACK},
+    "RelevanceFeedbackInput": FEEDBACK,
+    "FeedbackItem": FEEDBACK["feedback"][0],
+    "NaiveFeedbackStrategy": {"naive": NAIVE},
+    "NaiveFeedbackStrategyParams": NAIVE,
     "RecommendQuery": {"recommend": {"positive": [1]}},
     "RecommendInput": {"positive": [1], "negative": [2], "strategy": "best_score"},
     "OrderByQuery": {"order_by": "n"},
     "OrderBy": {"key": "n", "direction": "desc", "start_from": 2},
     "FusionQuery": {"fusion": "rrf"},
     "RrfQuery": {"rrf": {}},
-    "Rrf": {"k": 3},
+    "Rrf": {"k": 3, "weights": [2]},
     "SampleQuery": {"sample": "random"},
-    "FormulaQuery": {"formula": 1, "defaults": {}},
+    "FormulaQuery": {"formula": 1, "defaults": DEFAULTS},
+    "GeoDistance": {"geo_distance": {"origin": PLACE, "to": "place"}},
+    "GeoDistanceParams": {"origin": PLACE, "to": "place"},
+    "DatetimeExpression": {"datetime": "2026-01-01"},
+    "DatetimeKeyExpression": {"datetime_key": "time"},
+    **{f"{f.title()}DecayExpression": {f"{f}_decay": {"x": 1}} for f in ("lin", "exp", "gauss")},
+    "DecayParamsExpression": {"x": 1, "target": 2, "scale": 3, "midpoint": 0.4},
     **{f"{name.title()}Expression": {name: 1} for name in ("neg", "abs", "sqrt", "exp", "log10", "ln")},
     **{f"{name.title()}Expression": {name: [1, 2]} for name in ("sum", "mult")},
     "DivExpression": {"div": {"left": 1, "right": 2}},
@@ -109,8 +135,12 @@ EXAMPLES = {
 # The other members and enum values that work.
 WORKS = {
     "CreateCollection": "shard_number sharding_method write_consistency_factor hnsw_config "
-    "quantization_config metadata",
-    "UpdateCollection": "vectors params hnsw_config quantization_config metadata",
+    "quantization_config metadata strict_mode_config",
+    "UpdateCollection": "vectors params hnsw_config quantization_config metadata strict_mode_config",
+    "StrictModeConfig": "max_query_limit max_timeout unindexed_filtering_retrieve unindexed_filtering_update "
+    "search_max_hnsw_ef search_allow_exact search_max_oversampling upsert_max_batchsize search_max_batchsize "
+    "max_collection_vector_size_bytes max_collection_payload_size_bytes max_points_count filter_max_conditions "
+    "condition_max_size max_payload_index_count",
     "VectorParams": "hnsw_config quantization_config datatype",
     "VectorParamsDiff": "hnsw_config quantization_config",
     "HnswConfigDiff": "m ef_construct",
@@ -140,13 +170,16 @@ WORKS = {
     "CountRequest": "filter",
     "FacetRequest": "filter limit",
     "SearchRequest": f"{SEARCH} offset",
-    "SearchGroupsRequest": f"{SEARCH} group_size",
+    "SearchGroupsRequest": f"{SEARCH} group_size with_lookup",
+    "RecommendGroupsRequest": f"{SEARCH} group_size with_lookup negative strategy using lookup_from",
+    "DiscoverRequest": "filter params limit offset with_payload with_vector using lookup_from",
+    "SearchMatrixRequest": "filter using",
     "RecommendRequest": f"{SEARCH} offset negative strategy using lookup_from",
     "QueryRequest": f"{SEARCH} offset using lookup_from",
-    "QueryGroupsRequest": f"{SEARCH} group_size using lookup_from",
+    "QueryGroupsRequest": f"{SEARCH} group_size using lookup_from with_lookup",
     "Prefetch": "filter params limit score_threshold using lookup_from",
     "SearchParams": "hnsw_ef exact",
-    "RecommendStrategy": "average_vector best_score",
+    "RecommendStrategy": "average_vector best_score sum_scores",
     "Direction": "asc desc",
     "Fusion": "rrf dbsf",
     "Sample": "random",
@@ -158,18 +191,20 @@ WORKS = {
 REFUSED = {
     "shard_key": "eu",
     "update_filter": {"must": [CONDITION]},
-    "with_lookup": "docs",
     "sparse_vectors": {"words": {}},
-    "strict_mode_config": {"enabled": True, "max_query_limit": 1},
+    **{
+        f"StrictModeConfig.{name}": 50
+        for name in ("read_rate_limit", "write_rate_limit", "max_resident_memory_percent")
+    },
+    "StrictModeConfig.multivector_config": {"": {"max_vectors": 1}},
+    "StrictModeConfig.sparse_config": {"words": {"max_length": 1}},
     "VectorParams.multivector_config": {"comparator": "max_sim"},
     "CollectionParamsDiff.write_consistency_factor": 2,
     "StopwordsSet.languages": ["english"],
     "SnapshotRecover.checksum": "0" * 64,
-    "NearestQuery.mmr": {},
-    "Rrf.weights": [2],
     **dict.fromkeys(("Distance.Manhattan", "Datatype.uint8", "ShardingMethod.custom", "SnapshotPriority.replica")),
     **dict.fromkeys(("BinaryQuantizationEncoding.two_bits", "BinaryQuantizationEncoding.one_and_half_bits")),
-    **dict.fromkeys(("UpdateMode.insert_only", "UpdateMode.update_only", "RecommendStrategy.sum_scores")),
+    **dict.fromkeys(("UpdateMode.insert_only", "UpdateMode.update_only")),
 }
 
 # Types that are refused as a whole: a value, and what the error must name.
@@ -182,13 +217,6 @@ REFUSED_TYPES = {
     "Language": ("english", "stopwords"),
     "TurboQuantization": ({"turbo": {}}, "turbo"),
     "DeleteVectorsOperation": ({"delete_vectors": {"points": [1], "vector": [""]}}, "delete_vectors"),
-    "DiscoverQuery": ({"discover": {"target": 1, "context": []}}, "discover"),
-    "ContextQuery": ({"context": []}, "context"),
-    "RelevanceFeedbackQuery": ({"relevance_feedback": {"target": 1}}, "relevance_feedback"),
-    "GeoDistance": ({"geo_distance": {"origin": PLACE, "to": "n"}}, "geo_distance"),
-    "DatetimeExpression": ({"datetime": "2026-01-01"}, "datetime"),
-    "DatetimeKeyExpression": ({"datetime_key": "n"}, "datetime_key"),
-    **{f"{f.title()}DecayExpression": ({f"{f}_decay": {"x": 1}}, f"{f}_decay") for f in ("lin", "exp", "gauss")},
 }
 
 

@@ -93,8 +93,8 @@ def test_a_collection_is_there_or_not(node, qdrant):
 
 
 @pytest.mark.parametrize("method, path", [
-    ("POST", "/collections/docs/points/discover"),
-    ("GET", "/snapshots"), ("POST", "/collections/docs/points/search/matrix/pairs"), ("GET", "/collections/docs/snapshots/x")])
+    ("POST", "/collections/docs/points/vectors/delete"),
+    ("GET", "/snapshots"), ("POST", "/collections/docs/shards/delete"), ("GET", "/collections/docs/snapshots/x")])
 def test_what_comes_later_says_so(qdrant, method, path):
     qdrant.refused(method, path, {} if method != "GET" else None, 501, "NOT_IMPLEMENTED")
 

@@ -113,7 +113,6 @@ def test_formulas_without_a_value(plane):
     near(scores(plane, "query", formula({"sum": ["missing", "n"]}, defaults={"missing": 5})), {2: 7, 1: 6, 0: 5})
     for expression in ({"ln": 0}, {"div": {"left": 1, "right": 0}}, {"sum": 1}, "$score[x]", {"key": "n"}, None):
         plane.refused("POST", "/collections/docs/points/query", formula(expression))
-    plane.refused("POST", "/collections/docs/points/query", formula({"gauss_decay": {"x": 1}}), 501, "NOT_IMPLEMENTED")
 
 
 def test_orders_and_samples(plane):
@@ -154,8 +153,8 @@ def test_bad_searches(plane, body, status, code):
 
 
 @pytest.mark.parametrize("query, status, code", [
-    ({"fly": 1}, 400, "VALIDATION_ERROR"), ({"discover": {}}, 501, "NOT_IMPLEMENTED"), ({"context": []}, 501, "NOT_IMPLEMENTED"),
-    ({"nearest": [1, 0], "mmr": {}}, 501, "NOT_IMPLEMENTED"), ({"indices": [1], "values": [1]}, 501, "NOT_IMPLEMENTED"),
+    ({"fly": 1}, 400, "VALIDATION_ERROR"), ({"discover": {}}, 400, "VALIDATION_ERROR"), ({"context": 1}, 400, "VALIDATION_ERROR"),
+    ({"nearest": [1, 0], "mmr": 1}, 400, "VALIDATION_ERROR"), ({"indices": [1], "values": [1]}, 501, "NOT_IMPLEMENTED"),
     ([[1, 0], [0, 1]], 501, "NOT_IMPLEMENTED"), (True, 400, "VALIDATION_ERROR"), ({"formula": "$score"}, 400, "VALIDATION_ERROR"),
 ])
 def test_bad_queries(plane, query, status, code):

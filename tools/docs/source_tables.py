@@ -29,7 +29,17 @@ INTERNAL_LIMITS = {
 LOCAL_LIMITS = {
     "subprojects/graphql": ["document_bytes_max"],
     "net/mcp": ["answer_bytes_max", "batch_messages_max", "body_bytes_max"],
-    "net/qdrant": ["actions_max", "answer_bytes_max", "keys_max", "look_max", "query_examples_max", "query_steps_max"],
+    "net/qdrant": [
+        "actions_max",
+        "answer_bytes_max",
+        "held_floats_max",
+        "keys_max",
+        "look_max",
+        "matrix_entries_max",
+        "mmr_candidates_max",
+        "query_examples_max",
+        "query_steps_max",
+    ],
     "net/rest": [
         "answer_bytes_max",
         "cursor_page_bytes_max",

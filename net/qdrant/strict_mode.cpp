@@ -1,0 +1,276 @@
+#include "net/qdrant/strict_mode.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <limits>
+
+#include "base/limits.hpp"
+#include "base/text_out.hpp"
+
+namespace waggle::qdrant {
+namespace {
+
+enum class setting_type : std::uint8_t { flag, count, positive_count, number, not_enforced };
+
+struct strict_setting {
+  std::string_view name;
+  setting_type type;
+  std::string_view instead = {};
+};
+
+constexpr std::string_view use_rate_limits = "limit the rate of the API key or the tenant";
+constexpr auto strict_settings = std::to_array<strict_setting>({
+    {"enabled", setting_type::flag},
+    {"unindexed_filtering_retrieve", setting_type::flag},
+    {"unindexed_filtering_update", setting_type::flag},
+    {"search_allow_exact", setting_type::flag},
+    {"max_query_limit", setting_type::positive_count},
+    {"max_timeout", setting_type::positive_count},
+    {"max_points_count", setting_type::positive_count},
+    {"search_max_hnsw_ef", setting_type::count},
+    {"upsert_max_batchsize", setting_type::count},
+    {"search_max_batchsize", setting_type::count},
+    {"max_collection_vector_size_bytes", setting_type::count},
+    {"max_collection_payload_size_bytes", setting_type::count},
+    {"filter_max_conditions", setting_type::count},
+    {"condition_max_size", setting_type::count},
+    {"max_payload_index_count", setting_type::count},
+    {"search_max_oversampling", setting_type::number},
+    {"read_rate_limit", setting_type::not_enforced, use_rate_limits},
+    {"write_rate_limit", setting_type::not_enforced, use_rate_limits},
+    {"max_resident_memory_percent", setting_type::not_enforced, "the node has one memory budget"},
+    {"multivector_config", setting_type::not_enforced, "there are no multivectors"},
+    {"sparse_config", setting_type::not_enforced, "there are no named sparse vectors"},
+});
+
+bool is_true(const json_value& value) { return value.is_bool() && value.as_bool(); }
+double number_or(const json_value& value, double otherwise) {
+  return value.is_number() ? value.as_double() : otherwise;
+}
+
+std::string number_text(double value) {
+  std::string text;
+  constexpr double exact_integers = 9e15;
+  if (std::abs(value) < exact_integers && value == std::floor(value))
+    return std::to_string(static_cast<std::int64_t>(value));
+  json_writer(text).value(value);
+  return text;
+}
+
+/// Clients look for Qdrant's key words in `cause`.
+failure forbidden_by(std::string_view setting, const std::string& cause, std::string_view help) {
+  auto refused = failure::validation(std::string(strict_mode_member) + "." + std::string(setting), cause);
+  refused.message =
+      cause + ". Help: " + std::string(help) + ". The collection's strict mode sets " + std::string(setting) + ".";
+  return refused;
+}
+
+result<void> check_setting(const strict_setting& setting, const json_value& value, bool enabled) {
+  const auto field = std::string(strict_mode_member) + "." + std::string(setting.name);
+  std::uint64_t count = 0;
+  switch (setting.type) {
+    case setting_type::flag:
+      return value.is_bool() ? result<void>() : failure::validation(field, "must be true or false");
+    case setting_type::count:
+      return value.get_uint64(count) ? result<void>() : failure::validation(field, "must be an integer from 0 on");
+    case setting_type::positive_count:
+      return value.get_uint64(count) && count > 0 ? result<void>()
+                                                  : failure::validation(field, "must be an integer from 1 on");
+    case setting_type::number:
+      return value.is_number() ? result<void>() : failure::validation(field, "must be a number");
+    case setting_type::not_enforced: break;
+  }
+  if (!enabled || (value.is_object() && value.size() == 0)) return {};
+  return unsupported(field, "is not enforced; set it to null: " + std::string(setting.instead));
+}
+
+}  // namespace
+
+result<void> check_strict_mode_config(const json_value& config) {
+  if (config.missing()) return {};
+  if (!config.is_object()) return failure::validation(strict_mode_member, "must be an object");
+  const bool enabled = is_true(config["enabled"]);
+  for (const auto member : config.as_object()) {
+    const json_value value(member.value);
+    if (value.is_null()) continue;
+    const auto* setting = std::ranges::find(strict_settings, member.key, &strict_setting::name);
+    if (setting != strict_settings.end()) {
+      if (auto fine = check_setting(*setting, value, enabled); !fine) return fine;
+    } else if (enabled) {
+      return failure::validation(std::string(strict_mode_member) + "." + std::string(member.key),
+                                 "is not a known limit; correct its name or set it to null");
+    }
+  }
+  return {};
+}
+
+std::optional<strict_mode> strict_mode::of(std::string_view notes) {
+  if (notes.find(strict_mode_member) == std::string_view::npos) return std::nullopt;
+  strict_mode mode;
+  mode.parser_ = std::make_shared<json_parser>();
+  const auto root = mode.parser_->parse(notes);
+  if (!root) return std::nullopt;
+  mode.config_ = (*root)["params"][strict_mode_member];
+  if (!is_true(mode.config_["enabled"])) return std::nullopt;
+  if (const auto indexes = (*root)["indexes"]; indexes.is_object())
+    for (const auto index : indexes.as_object())
+      if (auto key = payload_path::parse(index.key, "field_name"))
+        mode.indexes_.emplace_back(std::move(*key), json_value(index.value));
+  return mode;
+}
+
+result<void> strict_mode::check(request_kind kind, const json_value& body) const {
+  using enum request_kind;
+  const auto size = [](const json_value& list) { return static_cast<double>(list.size()); };
+  switch (kind) {
+    case nested:
+      if (const auto searches = body["searches"]; searches.is_array())
+        for (const auto one : searches.as_array())
+          if (auto fine = check(query, json_value(one)); !fine) return fine;
+      return at_most("search_max_batchsize", "search batch size", size(body["searches"]));
+    case upsert:
+      return at_most("upsert_max_batchsize", "upsert limit", size(body["points"]) + size(body["batch"]["ids"]));
+    case update_vectors: return at_most("upsert_max_batchsize", "update limit", size(body["points"]));
+    case delete_points:
+    case set_payload:
+    case overwrite_payload:
+    case delete_payload:
+    case clear_payload: return check_filter(body["filter"], "unindexed_filtering_update");
+    case search:
+    case recommend:
+    case query:
+    case matrix:
+    case scroll:
+    case facet:
+      if (auto fine = check_limit(body, kind); !fine) return fine;
+      if (kind == facet)
+        if (auto fine = check_exact(body["exact"]); !fine) return fine;
+      return check_search(body);
+    case count:
+      // Counts are exact unless the request says otherwise.
+      if (body["exact"].missing() || is_true(body["exact"]))
+        if (forbids("search_allow_exact"))
+          return forbidden_by("search_allow_exact", "Exact search disabled", "Set exact=false");
+      return check_search(body);
+    default: return {};
+  }
+}
+
+result<void> strict_mode::check_limit(const json_value& body, request_kind kind) const {
+  constexpr double group_size = 3, matrix_sample = 10, matrix_neighbours = 3;
+  const bool matrix = kind == request_kind::matrix;
+  double limit = number_or(body["limit"], matrix ? matrix_neighbours : limits::search_limit_default);
+  if (matrix) limit *= number_or(body["sample"], matrix_sample);
+  if (!body["group_by"].missing()) limit *= number_or(body["group_size"], group_size);
+  return at_most("max_query_limit", "limit", limit);
+}
+
+result<void> strict_mode::check_search(const json_value& step) const {
+  constexpr std::string_view unindexed = "unindexed_filtering_retrieve";
+  const auto params = step["params"];
+  if (auto fine = check_filter(step["filter"], unindexed); !fine) return fine;
+  if (auto fine = check_exact(params["exact"]); !fine) return fine;
+  if (auto fine = at_most("search_max_hnsw_ef", "hnsw_ef", number_or(params["hnsw_ef"], 0)); !fine) return fine;
+  const auto oversampling = number_or(params["quantization"]["oversampling"], 0);
+  if (auto fine = at_most("search_max_oversampling", "oversampling", oversampling); !fine) return fine;
+  if (forbids(unindexed)) {
+    const auto in_formula = formula_needs(step["query"]["formula"]);
+    if (auto fine =
+            check_indexes(in_formula, unindexed, "Create an index for this key or change the formula expression");
+        !fine)
+      return fine;
+    if (const auto key = step["group_by"]; key.is_string())
+      if (auto fine = check_indexes({{std::string(key.as_string()), index_use::grouping}}, unindexed,
+                                    "Create an index supporting `match` for this key");
+          !fine)
+        return fine;
+  }
+  const auto prefetch = step["prefetch"];
+  if (prefetch.is_object()) return check(request_kind::query, prefetch);
+  if (prefetch.is_array())
+    for (const auto inner : prefetch.as_array())
+      if (auto fine = check(request_kind::query, json_value(inner)); !fine) return fine;
+  return {};
+}
+
+result<void> strict_mode::check_exact(const json_value& exact) const {
+  if (!is_true(exact) || !forbids("search_allow_exact")) return {};
+  return forbidden_by("search_allow_exact", "Exact search disabled", "Set exact=false");
+}
+
+result<void> strict_mode::check_filter(const json_value& filter, std::string_view allows_unindexed) const {
+  const auto profile = profile_filter(filter);
+  if (forbids(allows_unindexed))
+    if (auto fine = check_indexes(profile.needs, allows_unindexed, "Create an index for this key or change the filter");
+        !fine)
+      return fine;
+  if (auto fine = at_most("filter_max_conditions", "Filter condition limit", static_cast<double>(profile.conditions));
+      !fine)
+    return fine;
+  return at_most("condition_max_size", "Condition size limit", static_cast<double>(profile.longest_list));
+}
+
+result<void> strict_mode::check_indexes(const std::vector<index_need>& needs, std::string_view setting,
+                                        std::string_view help) const {
+  for (const auto& need : needs) {
+    const auto key = payload_path::parse(need.key, "key");
+    const auto fits = [&](const auto& index) { return index.first == *key && serves(index.second, need.use); };
+    if (!key || std::ranges::any_of(indexes_, fits)) continue;
+    return forbidden_by(setting,
+                        "Index required but not found for \"" + need.key + "\" of one of the following types: [" +
+                            std::string(types_serving(need.use)) + "]",
+                        help);
+  }
+  return {};
+}
+
+result<void> strict_mode::check_timeout(std::uint64_t seconds) const {
+  return at_most("max_timeout", "timeout", static_cast<double>(seconds));
+}
+
+result<void> strict_mode::check_new_index(const payload_path& key) const {
+  constexpr std::string_view setting = "max_payload_index_count";
+  std::uint64_t most = 0;
+  const bool replaces = std::ranges::any_of(indexes_, [&key](const auto& index) { return index.first == key; });
+  if (replaces || !config_[setting].get_uint64(most) || indexes_.size() < most) return {};
+  return forbidden_by(setting,
+                      "Collection already has the maximum number of payload indices (" + std::to_string(most) + ")",
+                      "Delete an index first");
+}
+
+bool strict_mode::limits_growth(request_kind kind) const {
+  constexpr auto all = std::numeric_limits<std::uint64_t>::max();
+  return !check_size(kind, {all, all, all});
+}
+
+result<void> strict_mode::check_size(request_kind kind, const collection_size& now) const {
+  const auto below = [this](std::string_view setting, std::string_view what, std::uint64_t value) -> result<void> {
+    std::uint64_t most = 0;
+    if (!config_[setting].get_uint64(most) || value < most) return {};
+    return forbidden_by(setting, "Max " + std::string(what) + " limit of " + std::to_string(most) + " reached!",
+                        "Delete points or raise the limit");
+  };
+  const bool vectors = kind == request_kind::upsert || kind == request_kind::update_vectors;
+  if (vectors) {
+    if (auto fine = below("max_points_count", "points count", now.points); !fine) return fine;
+    if (auto fine = below("max_collection_vector_size_bytes", "vector storage size", now.vector_bytes); !fine)
+      return fine;
+  }
+  if (!vectors && kind != request_kind::set_payload && kind != request_kind::overwrite_payload) return {};
+  return below("max_collection_payload_size_bytes", "payload storage size", now.payload_bytes);
+}
+
+result<void> strict_mode::at_most(std::string_view setting, std::string_view what, double value) const {
+  const auto most = config_[setting];
+  if (!most.is_number() || value <= most.as_double()) return {};
+  return forbidden_by(
+      setting, "Limit exceeded " + number_text(value) + " > " + most.to_text() + " for \"" + std::string(what) + "\"",
+      "Ask for less");
+}
+
+bool strict_mode::forbids(std::string_view setting) const {
+  return config_[setting].is_bool() && !config_[setting].as_bool();
+}
+
+}  // namespace waggle::qdrant

@@ -7,8 +7,10 @@ import subprocess
 import pytest
 
 from cluster_nodes import Cluster
-from grpc_nodes import grpc, grpc_client, grpc_listener, rest_client
+from grpc_examples import METHODS, serialized
+from grpc_nodes import grpc, grpc_client, grpc_listener, grpc_port, rest_client
 from grpc_nodes import models as m
+from grpc_wire import Connection
 from node import NodeFailed
 
 UUID = "6f1c2f0e-8d1b-4c57-9d0a-3b1f5a7c9e21"
@@ -104,16 +106,18 @@ READS = {
     "exists": lambda c: [c.collection_exists("docs"), c.collection_exists("absent")],
     "collections": lambda c: c.get_collections(),
     "version": lambda c: [c.info().title, c.info().version],
-}
-# The route decides whether these are served.
-OTHERS = {
     "mmr": lambda c: c.query_points("docs", m.NearestQuery(nearest=NEAR, mmr=m.Mmr(diversity=0.5))),
     "discover": lambda c: c.query_points("docs", m.DiscoverQuery(discover=m.DiscoverInput(target=NEAR, context=PAIR))),
     "context": lambda c: c.query_points("docs", m.ContextQuery(context=[PAIR]), limit=41),
     "weights": lambda c: c.query_points("docs", m.RrfQuery(rrf=m.Rrf(weights=[1, 3])), prefetch=TWO),
     "lookup": lambda c: c.query_points_groups("docs", "n", NEAR, with_lookup="docs"),
     "matrix": lambda c: len(c.search_matrix_pairs("docs", sample=5, limit=2).pairs),
+}
+# Only a translation that keeps them lets the route refuse them.
+REFUSED = {
     "shard key": lambda c: c.count("docs", shard_key_selector="a"),
+    "condition": lambda c: c.upsert("docs", points(1), update_filter=only("z")),
+    "update mode": lambda c: c.upsert("docs", points(1), update_mode=m.UpdateMode.INSERT_ONLY),
     "sparse": lambda c: c.query_points("docs", m.SparseVector(indices=[1], values=[1]), using="words"),
 }
 ERRORS = {
@@ -124,11 +128,11 @@ ERRORS = {
 }
 
 
-@pytest.mark.parametrize("name", [*READS, *OTHERS])
-def test_reads(clients, name):
-    by_rest, by_grpc = (outcome({**READS, **OTHERS}[name], client) for client in clients)
+@pytest.mark.parametrize("name", [*READS, *REFUSED])
+def test_reads_and_refusals(clients, name):
+    by_rest, by_grpc = (outcome({**READS, **REFUSED}[name], client) for client in clients)
     assert by_grpc == by_rest
-    assert name in OTHERS or not is_refusal(by_grpc)
+    assert is_refusal(by_grpc) == (name in REFUSED)
 
 
 @pytest.mark.parametrize("status", ERRORS)
@@ -137,6 +141,46 @@ def test_errors(clients, status):
         ERRORS[status](clients[1])
     assert raised.value.code().name == status
     assert outcome(ERRORS[status], clients[1]) == outcome(ERRORS[status], clients[0])
+
+
+SEARCH, GROUPS = {"vector": NEAR, "limit": 3}, {"group_by": "kind", "group_size": 2}
+# The client no longer calls these methods. Each has a message, and the REST body that means the same.
+OLDER = {
+    "Search": (SEARCH, SEARCH),
+    "Recommend": (
+        {"positive": [{"num": 1}], "negative_vectors": [{"data": NEAR}], "limit": 3},
+        {"positive": [1], "negative": [NEAR], "limit": 3},
+    ),
+    "Discover": (
+        {"context": [{"positive": {"id": {"num": 1}}, "negative": {"vector": {"data": NEAR}}}], "limit": 3},
+        {"context": [{"positive": 1, "negative": NEAR}], "limit": 3},
+    ),
+}
+
+
+@pytest.mark.parametrize("name", OLDER)
+def test_older_search_methods(clients, module_node, name):
+    def both(suffix, fields, body):
+        method = METHODS[f"/qdrant.Points/{name}{suffix}"]
+        with Connection(grpc_port(module_node)) as connection:
+            reply = connection.call(method.path, serialized(method.path, {"collection_name": "docs", **fields}))
+        answer = module_node.client().ok(method.verb, method.route.format(name="docs"), body)
+        return method.response(reply.message).result, answer["result"]
+
+    def assert_same(hits, expected):
+        assert [(str(hit.id.uuid or hit.id.num), hit.score) for hit in hits] == [
+            (str(hit["id"]), as_float32(hit["score"])) for hit in expected
+        ]
+        assert expected
+
+    fields, body = OLDER[name]
+    assert_same(*both("", fields, body))
+    (batch,), (expected,) = both("Batch", {f"{name.lower()}_points": [fields]}, {"searches": [body]})
+    assert_same(batch.result, expected)
+    if name != "Discover":
+        found, expected = both("Groups", fields | GROUPS, body | GROUPS)
+        assert [group.id.string_value for group in found.groups] == [group["id"] for group in expected["groups"]]
+        assert_same(found.groups[0].hits, expected["groups"][0]["hits"])
 
 
 def test_collection_info(clients):
@@ -172,6 +216,8 @@ def test_writes(clients):
         lambda c: [c.create_payload_index("work", "text", words), c.get_collection("work").payload_schema],
         lambda c: [c.delete_payload_index("work", "text"), c.get_collection("work").payload_schema],
         lambda c: [c.update_collection("work", metadata={"a": 1}), c.get_collection("work").config.metadata],
+        lambda c: c.update_collection("work", strict_mode_config=m.StrictModeConfig(enabled=True, max_query_limit=99)),
+        lambda c: [c.get_collection("work").config.strict_mode_config, outcome(lambda c: c.scroll("work", limit=100), c)],
         lambda c: [c.update_collection_aliases([alias("now")]), c.get_aliases(), c.get_collection_aliases("work")],
     ]
     histories = []

@@ -112,7 +112,9 @@ boost::asio::awaitable<void> message_reader::wait_for_client() {
 }
 
 /// The wait does not count against the client.
-boost::asio::awaitable<result<void>> message_reader::reserve(std::size_t bytes, std::size_t expected) {
+boost::asio::awaitable<result<void>> message_reader::reserve(std::size_t bytes, std::size_t message_bytes) {
+  // The pipeline adds the JSON to this reservation. Without room for it, whole messages would wait for each other.
+  const auto expected = message_bytes + std::min(2 * message_bytes + request_memory::free_bytes, bytes_max_);
   const auto asked_us = steady_now_us();
   const auto room = co_await request_.memory->reserve_body(bytes, expected);
   const auto waited_us = steady_now_us() - asked_us;

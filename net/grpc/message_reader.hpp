@@ -41,7 +41,7 @@ class message_reader final : public http_body_source {
   std::size_t announced_bytes() const;
   result<void> check_prefix() const;
   result<void> finish();
-  boost::asio::awaitable<result<void>> reserve(std::size_t bytes, std::size_t expected);
+  boost::asio::awaitable<result<void>> reserve(std::size_t bytes, std::size_t message_bytes);
   boost::asio::awaitable<result<void>> take_plain();
   boost::asio::awaitable<result<void>> take_compressed();
   boost::asio::awaitable<void> wait_for_client();

@@ -217,7 +217,10 @@ def test_writes(clients):
         lambda c: [c.delete_payload_index("work", "text"), c.get_collection("work").payload_schema],
         lambda c: [c.update_collection("work", metadata={"a": 1}), c.get_collection("work").config.metadata],
         lambda c: c.update_collection("work", strict_mode_config=m.StrictModeConfig(enabled=True, max_query_limit=99)),
-        lambda c: [c.get_collection("work").config.strict_mode_config, outcome(lambda c: c.scroll("work", limit=100), c)],
+        lambda c: [
+            c.get_collection("work").config.strict_mode_config,
+            outcome(lambda c: c.scroll("work", limit=100), c),
+        ],
         lambda c: [c.update_collection_aliases([alias("now")]), c.get_aliases(), c.get_collection_aliases("work")],
     ]
     histories = []

@@ -109,18 +109,37 @@ def test_a_compressed_message_in_single_bytes(connection, name, compress):
     assert METHODS[COUNT].response(connection.reply(stream).message).result.count == 2
 
 
+def count_of(keyword):
+    match = {"field": {"key": "a", "match": {"keyword": keyword}}}
+    return serialized(COUNT, {"collection_name": "docs", "filter": {"must": [match]}})
+
+
 def test_a_message_may_grow_when_it_is_decoded_but_not_beyond_the_limit(connection):
-    def count(characters):
-        match = {"field": {"key": "a", "match": {"keyword": "\1" * characters}}}
-        return connection.call(COUNT, serialized(COUNT, {"collection_name": "docs", "filter": {"must": [match]}}))
-
-    assert [count(size).status for size in (15_000, 100_000, 200_000)] == [OK, OK, RESOURCE_EXHAUSTED]
+    statuses = [connection.call(COUNT, count_of("\1" * size)).status for size in (15_000, 100_000, 200_000)]
+    assert statuses == [OK, OK, RESOURCE_EXHAUSTED]
 
 
-def test_vectors_must_be_finite(connection):
+def test_messages_that_fill_the_memory_do_not_wait_for_each_other(make_node):
+    """Ten of them fit the tenant's share, but then none would have room for its JSON."""
+    node = fill(make_node({**grpc_listener(), "tenancy.memory_budget_mb": 64}).start())
+    message = framed(count_of("a" * MIB))
+    with Connection(grpc_port(node)) as connection:
+        streams = [connection.open(COUNT) for _ in range(10)]
+        for stream in streams:
+            connection.send(stream, message[:100], end=False)
+            connection.ping()
+        for stream in streams:
+            connection.send(stream, message[100:])
+            assert connection.reply(stream).status == OK
+
+
+def test_vectors_must_be_finite_and_whole(node, connection):
     point = {"id": {"num": 9}, "vectors": {"vector": {"dense": {"data": [1, 2, 3, "NaN"]}}}}
     reply = connection.call(UPSERT, serialized(UPSERT, {"collection_name": "docs", "points": [point]}))
     assert reply.status == INVALID_ARGUMENT and "finite" in reply.error
+    for packed in ("f32:" + "A" * 21, "f32:" + "A" * 21 + "!", "A" * 22):
+        answer = node.client().request("POST", "/qdrant/collections/docs/points/search", {"vector": [packed]})
+        assert answer.status == 400 and "numbers only" in answer.text
 
 
 @pytest.mark.parametrize("name", ["docs/exists", "docs/", "docs?x=", "docs#", "%64ocs", "..", "aliases", "a" * 1024])

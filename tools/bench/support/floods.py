@@ -108,6 +108,8 @@ def enlarge(value: Any, size: int, name: str = "", item: int = 0) -> Any:
             return vector(item)
         if name in QUERY_LISTS:
             return [enlarge({**value[-1], "limit": 1}, size, "", n + 1) for n in range(min(size, 100))]
+        if name == "context":
+            return [enlarge(pair, size, "", item) for pair in value]
         if name in ITEM_LISTS and not item:
             return [enlarge(value[0], size, "id", n + 1) for n in range(size)]
     if name == "id" and item:

@@ -8,8 +8,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "tests" / "support"))
 
-from grpc_examples import METHODS, example, serialized  # noqa: E402
-from grpc_wire import Connection  # noqa: E402
+from grpc_examples import METHODS, example, serialized
+from grpc_wire import Connection
 
 __all__ = ["METHODS", "Client", "Connection", "example", "serialized"]
 

@@ -114,7 +114,7 @@ TEST_CASE("long jobs: who waits when the node stops gets an answer; a job that t
       boost::asio::detached);
   CHECK(eventually([&] { return rt.stats().long_depth == 1; }));
   std::thread opens([&] {
-    std::this_thread::sleep_for(milliseconds(20));
+    CHECK(eventually([&] { return rt.stats().long_depth == 0; }));  // stop has dropped the job
     held.open();
   });
   rt.stop();

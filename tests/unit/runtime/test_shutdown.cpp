@@ -61,7 +61,7 @@ TEST_CASE("shutdown: everyone who waits for a job, the pool or an actor is told"
         },
         boost::asio::detached);
   std::thread opener([&] {
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    CHECK(eventually([&] { return rt->stats().blocking_depth == 0; }));  // stop has dropped the queue
     open.set_value();
   });
   silent = nullptr;

@@ -123,7 +123,7 @@ struct front_subsystem {
   std::unique_ptr<http_server> server;
   std::unique_ptr<rest::mount> qdrant;  ///< null without qdrant.listen, as is the next
   std::unique_ptr<http_server> qdrant_server;
-  std::unique_ptr<http_server> grpc_server;  ///< null without qdrant.grpc_listen
+  std::unique_ptr<http_server> grpc_server;   ///< null without qdrant.grpc_listen
   std::unique_ptr<liveness_server> liveness;  ///< null without server.liveness.listen
 
   /// The client listeners that are configured.

@@ -57,7 +57,7 @@ std::vector<member_meaning> all_meanings() {
       {{"vector", "embedding", "query_vector", "query_embedding"}, "RWi", "this operation takes no vector; use one that does"},
       {{"sparse", "query_sparse", "sparse_vector", "sparse_values"}, "RWi", "only inserted vectors and hybrid search take a sparse vector"},
       {{"text", "content", "document", "page_content"}, "i", "give the text once; beside a vector it belongs in payload.content"},
-      {{"payload", "metadata", "meta", "properties"}, "Wi", "give each point its own payload"},
+      {{"payload", "metadata", "meta", "properties"}, "Wi", "give each point its own payload; bulk_update_metadata takes patch"},
       {{"payloads", "metadatas", "documents", "embeddings"}, "W", "give each point its own payload and vector"},
       {{"patch"}, "Wi", "bulk_update_metadata merges payloads"},
       {{"merge"}, "Wi", "bulk_update_metadata merges payloads"},
@@ -77,6 +77,8 @@ std::vector<member_meaning> all_meanings() {
       {{"multivector_config", "schema", "fields"}, "C", "a collection has one dense vector, given by dimension and metric"},
       {{"write_consistency_factor"}, "C", "set it at the top level of POST /collections"},
       {{"rename", "target_collection"}, "C", "this operation acts on the collection that it names"},
+      {{"new_name", "new_collection_name"}, "C", "this operation acts on the collection that it names; only a rename takes a new name"},
+      {{"destination"}, "C", "this operation acts on the collection that it names"},
       // Access and quotas.
       {{"read_only"}, "TO", "use permissions or roles"},
       {{"allowlist", "whitelist", "allow", "allowed_ips"}, "TO", "use the tenant's ip_lists"},

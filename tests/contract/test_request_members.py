@@ -43,6 +43,14 @@ def test_a_dry_run_in_any_spelling_changes_nothing(single, name, spelling):
     assert single.points(empty) == {}
 
 
+@pytest.mark.parametrize("member", ["new_name", "newCollectionName", "destination", "target_collection"])
+def test_a_restore_into_another_collection_does_not_overwrite_this_one(single, name, member):
+    snapshot = single.client.ok("POST", f"/collections/{name}/snapshot")["id"]
+    single.client.ok("PUT", f"/collections/{name}/points", {"points": [POINT]})
+    response = single.client.post(f"/collections/{name}/snapshots/{snapshot}/restore", {member: "copy"})
+    assert refused_field(response) == member and POINT["id"] in single.points(name)
+
+
 def test_every_route_that_writes_has_a_dry_run_or_refuses_it(single):
     checked = 0
     for template, operations in single.client.ok("GET", "/openapi.json")["paths"].items():

@@ -1,11 +1,13 @@
 #include "actors/operations/formula.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
 #include <map>
 #include <vector>
 
+#include "actors/operations/known_members.hpp"
 #include "storage/payload/datetime.hpp"
 #include "storage/payload/filter.hpp"
 #include "storage/payload/geo.hpp"
@@ -24,6 +26,9 @@ constexpr std::array<std::pair<std::string_view, act>, 8> simple_acts = {{{"sum"
     {"abs", act::abs}, {"sqrt", act::sqrt}, {"exp", act::exp}, {"log10", act::log10}, {"ln", act::ln}}};
 constexpr std::array<std::pair<std::string_view, act>, 3> decay_acts = {{{"lin_decay", act::lin_decay}, {"exp_decay", act::exp_decay},
     {"gauss_decay", act::gauss_decay}}};
+
+constexpr std::array<std::string_view, 16> operator_names = {"sum", "mult", "neg", "abs", "sqrt", "exp", "log10", "ln", "div", "pow",
+    "lin_decay", "exp_decay", "gauss_decay", "geo_distance", "datetime", "datetime_key"};
 
 failure bad(std::string_view reason) { return failure::validation("formula", reason); }
 
@@ -72,6 +77,8 @@ class formula_reader {
     }
     if (json.is_string()) return read_variable(json.as_string());
     if (!json.is_object()) return bad("must be a number, a name or an object");
+    if (std::ranges::count_if(operator_names, [&json](std::string_view name) { return !json[name].missing(); }) > 1)
+      return bad("has two operators in one object; nest one in the other");
     for (const auto& [name, what] : simple_acts)
       if (json[name].present()) return read_simple(what, json[name]);
     if (const auto d = json["div"]; d.present()) return read_pair(act::div, d["left"], d["right"], d["by_zero_default"]);
@@ -130,6 +137,7 @@ class formula_reader {
   }
 
   result<expression> read_decay(act what, const json_value& json) {
+    if (auto known = only_members(json, "decay", {"x", "target", "scale", "midpoint"}); !known) return known.error();
     const auto number = [&json](std::string_view name, double otherwise) {
       return json[name].missing() ? otherwise : json[name].is_number() ? json[name].as_double() : std::nan("");
     };
@@ -180,6 +188,7 @@ class formula_reader {
     const auto root = parser.parse("{\"must\":[" + json.to_text() + "]}");
     if (!root) return root.error();
     auto holds = filter::parse(*root, filters_);
+    if (!holds && holds.error().code == ec::validation_error) return bad("has an object that is neither an operator nor a valid condition (" + holds.error().message + ")");
     if (!holds) return holds.error();
     expression e;
     e.what = act::condition;
@@ -296,9 +305,9 @@ result<float> formula::value(const row_fields& row, std::span<const std::optiona
   const auto score = static_cast<float>(c.value(*root_));
   if (const auto* e = c.missing()) {
     const std::string wanted = e->what == act::key ? "a number" : e->what == act::geo_distance ? "a geo point" : "a datetime";
-    return bad("needs " + wanted + " at `" + e->name + "`, which point " + std::string(row.id) + " does not have; give one in `defaults`");
+    return bad("needs " + wanted + " at `" + e->name + "`, where point " + std::string(row.id) + " has none or another type; give " + wanted + " in `defaults`");
   }
-  if (!std::isfinite(score)) return bad("gives no finite number for some point");
+  if (!std::isfinite(score)) return bad("gives no finite number for point " + std::string(row.id) + "; check its divisions, roots and logarithms");
   return score;
 }
 

@@ -116,6 +116,8 @@ result<ordering> ordering::parse(const json_value& json) {
   if (!path) return path.error();
   ordering o{std::move(*path), false, std::nullopt, json.to_text()};
   if (!json.is_object()) return o;
+  for (const std::string name : {"order", "sort", "desc", "descending", "reverse"})
+    if (!json[name].missing()) return failure::validation("order_by." + name, "would be ignored; use `direction`: asc or desc");
   if (const auto direction = json["direction"]; !direction.missing()) {
     const auto text = direction.is_string() ? direction.as_string() : "";
     if (text != "asc" && text != "desc") return failure::validation("order_by.direction", "must be asc or desc");

@@ -5,6 +5,8 @@
 #include <iterator>
 #include <limits>
 
+#include "actors/operations/known_members.hpp"
+
 namespace waggle::qdrant {
 namespace {
 
@@ -33,6 +35,7 @@ result<void> example_reader::nearest(const json_value& json, std::string_view fi
 
 result<void> example_reader::mmr(const json_value& json) {
   if (!json.is_object()) return failure::validation("query.mmr", "must be an object");
+  if (auto known = only_members(json, "query.mmr", {"diversity", "candidates_limit"}); !known) return known;
   rest::decoder d(json);
   auto& options = step_.mmr.emplace();
   options.diversity = d.optional_number({"diversity"}).value_or(options.diversity);
@@ -83,6 +86,8 @@ result<void> example_reader::discover(const json_value& json) {
 
 result<void> example_reader::relevance_feedback(const json_value& json) {
   step_.what = step_kind::weighted_sum;
+  if (auto known = only_members(json, "query.relevance_feedback", {"target", "feedback", "strategy"}); !known)
+    return known;
   const auto items = json["feedback"], naive = json["strategy"]["naive"];
   if (!items.is_array() || items.size() == 0 || items.size() > query_examples_max)
     return failure::validation("feedback", "must be an array of 1 to 1000 examples with their scores");

@@ -41,7 +41,9 @@ std::vector<member_rule> make_member_rules() {
   const request_kinds selectors{delete_points, set_payload, overwrite_payload, delete_payload, clear_payload};
   const auto scans = searches | request_kinds{scroll, count, facet, matrix};
   const auto writes = selectors | request_kinds{write, upsert, update_vectors};
-  const auto requests = scans | writes | request_kinds{nested, retrieve};
+  const auto requests = scans | writes | request_kinds{nested, examples, retrieve};
+  const request_kinds beside_examples{nested, search, query, prefetch};
+  constexpr std::string_view in_recommend = "belongs in `query.recommend`";
   return {
       {"filter",
        {"filters",      "where",          "where_document", "query_filter",    "scroll_filter",
@@ -79,7 +81,7 @@ std::vector<member_rule> make_member_rules() {
       {"score_threshold",
        {"threshold", "min_score", "similarity_threshold"},
        searches,
-       selectors | request_kinds{nested, scroll, count, matrix}},
+       selectors | request_kinds{nested, examples, scroll, count, matrix}},
       {"order_by",
        {"sort", "sort_by"},
        {scroll},
@@ -87,6 +89,13 @@ std::vector<member_rule> make_member_rules() {
        "is not supported in this place; use it in a scroll or in `query`"},
       {"query", {"vector", "query_vector"}, {query, prefetch}, selectors | request_kinds{scroll, count, facet, matrix}},
       {"lookup_from", {}, searches, {}},
+      {"prefetch", {"prefetches"}, searches, {}},
+      {"with_lookup", {"lookup"}, searches, {}},
+      {"sample", {"sample_size"}, {matrix}, {}},
+      {"mmr", {}, {nested}, searches, "belongs in `query`, beside `nearest`"},
+      {"positive", {"positives"}, {recommend, examples}, beside_examples, in_recommend},
+      {"negative", {"negatives"}, {recommend, examples}, beside_examples, in_recommend},
+      {"strategy", {}, {recommend, examples}, beside_examples, in_recommend},
       {"key", {}, {set_payload}, selectors, "is supported only when setting a payload; use POST points/payload"},
       {"keys",
        {},

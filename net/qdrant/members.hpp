@@ -10,7 +10,8 @@ namespace waggle::qdrant {
 
 /// A request, or an object in one.
 enum class request_kind : std::uint8_t {
-  nested,  ///< `params`, `query`, `lookup_from`, and the object around a batch of searches
+  nested,    ///< `params`, `query`, `lookup_from`, and the object around a batch of searches
+  examples,  ///< `query.recommend`
   retrieve,
   scroll,
   count,

@@ -1,5 +1,6 @@
 #include "net/qdrant/query.hpp"
 
+#include "actors/operations/known_members.hpp"
 #include "base/limits.hpp"
 #include "net/qdrant/example_queries.hpp"
 
@@ -78,8 +79,10 @@ class reader {
   result<query_step> read_step(const json_value& json, query_form form, std::string outer, const filter& inherited) {
     if (++steps_ > query_steps_max) return failure::validation("prefetch", "holds too many queries");
     const auto query = json["query"];
-    for (const auto& part : {json["params"], json["lookup_from"], query, query["recommend"], query["discover"], query["relevance_feedback"], query["mmr"]})
+    for (const auto& part : {json["params"], json["lookup_from"], query})
       if (auto checked = check_members(part, request_kind::nested); !checked) return checked.error();
+    if (auto checked = check_members(query["recommend"], request_kind::examples); !checked) return checked.error();
+    if (auto known = only_members(query["discover"], "query.discover", {"target", "context"}); !known) return known.error();
     rest::decoder d(json);
     query_step step;
     step.limit = d.integer({"limit"}, limits::search_limit_default, 1, points_max);
@@ -198,6 +201,8 @@ class reader {
 
   static result<void> read_fusion(const json_value& query, query_step& step) {
     if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a fusion needs lists");
+    for (const std::string name : {"k", "weights"})
+      if (!query[name].missing()) return failure::validation("query." + name, R"(would be ignored; send it as {"rrf": {")" + name + R"(": …}})");
     step.what = kind::rrf;
     if (const auto rrf = query["rrf"]; rrf.present()) {
       rest::decoder d(rrf);

@@ -89,6 +89,8 @@ answer run_queries(handler_context& c, query_form form, bool batch) {
   } else {
     searches.push_back(body->root());
   }
+  for (const auto& one : searches)
+    if (!one["group_by"].missing()) co_return failure::validation("group_by", "would be ignored; use the route that ends in /groups");
   const auto kind = batch ? request_kind::nested : kind_of(form);
   if (auto taken = take_options(c, kind, body->root()); !taken) co_return taken.error();
   auto in = co_await open(c, kind, body->root(), true);

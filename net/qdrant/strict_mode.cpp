@@ -266,7 +266,10 @@ result<void> strict_mode::at_most(std::string_view setting, std::string_view wha
   if (!most.is_number() || value <= most.as_double()) return {};
   return forbidden_by(
       setting, "Limit exceeded " + number_text(value) + " > " + most.to_text() + " for \"" + std::string(what) + "\"",
-      "Ask for less");
+
+      setting == "max_query_limit" ? "Lower it in every step: a prefetch has a limit of 10 by default, and groups and "
+                                     "matrices count all their points"
+                                   : "Ask for less");
 }
 
 bool strict_mode::forbids(std::string_view setting) const {

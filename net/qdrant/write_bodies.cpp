@@ -57,7 +57,8 @@ result<target> read_target(const handler_context& c, const json_value& body, con
   target t;
   const auto points = body["points"];
   t.by_filter = !body["filter"].missing();
-  if (t.by_filter == !points.missing()) return failure::validation("points", "must be a list of ids, or else `filter` be given");
+  if (t.by_filter && !points.missing()) return failure::validation("points", "cannot be combined with `filter`; send one of them, or use has_id in the filter");
+  if (!t.by_filter && points.missing()) return failure::validation("points", "must be a list of ids, or else `filter` be given");
   if (t.by_filter) {
     auto accept = in.read_filter(body);
     if (!accept) return accept.error();

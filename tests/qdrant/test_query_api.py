@@ -105,6 +105,18 @@ def feedback(items, strategy=NAIVE):
         ({"query": {"discover": {"target": 0, "context": [], "filter": {"must": []}}}}, "filter"),
         ({"query": {"context": [{"positive": 0}]}}, "context.negative"),
         ({"query": {"context": 1001 * [{"positive": 0, "negative": 5}]}}, "1000"),
+        ({"query": EAST, "mmr": {"diversity": 1}}, "mmr: belongs in `query`"),
+        ({"query": {"nearest": EAST, "mmr": {"lambda": 0.1}}}, "lambda"),
+        ({"query": {"recommend": {"positive": [0]}, "strategy": "best_score"}}, "strategy: belongs"),
+        ({"query": {"recommend": {"positive": [0]}}, "negative": [5]}, "negative: belongs"),
+        ({"query": {"recommend": {"positive": [0], "negatives": [5]}}}, "negatives"),
+        ({"query": {"order_by": {"key": "n", "order": "desc"}}}, "direction"),
+        ({"query": EAST, "prefetches": [{"query": WEST}]}, "prefetches"),
+        ({"query": EAST, "group_by": "half"}, "/groups"),
+        ({"prefetch": {"query": EAST}, "query": {"fusion": "rrf", "k": 60}}, "query.k"),
+        (formula({"gauss_decay": {"x": "n", "origin": 20}}), "origin"),
+        (formula({"sum": [1], "mult": [2]}), "two operators"),
+        (formula({"add": [1, 2]}), "neither an operator"),
         (feedback([]), "feedback"),
         (feedback([{"example": 0}]), "score"),
         (feedback([{"example": 0, "score": 1}], {"naive": {"a": 1, "b": -1, "c": 1}}), "strategy"),
@@ -191,7 +203,7 @@ def test_a_matrix_is_of_a_sample(fan):
     samples = {tuple(fan.ok("POST", f"{POINTS}/search/matrix/offsets", {"sample": 3})["ids"]) for _ in range(20)}
     assert len(samples) > 1 and {len(ids) for ids in samples} == {3}
     assert fan.ok("POST", f"{POINTS}/search/matrix/pairs", {"filter": {"must": [{"has_id": [5]}]}}) == {"pairs": []}
-    for body in ({"sample": 1}, {"limit": 0}, {"using": "other"}, {"offset": 2}):
+    for body in ({"sample": 1}, {"limit": 0}, {"using": "other"}, {"offset": 2}, {"sample_size": 3}):
         assert next(iter(body)) in fan.refused("POST", f"{POINTS}/search/matrix/pairs", body)["status"]["error"]
     fan.upsert(*((n, at(n)) for n in range(1002)))
     assert (

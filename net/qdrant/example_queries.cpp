@@ -12,6 +12,9 @@ namespace {
 
 using step_kind = query_step::kind;
 
+/// Their weights take quadratic time.
+constexpr std::size_t feedback_items_max = 100;
+
 /// Relevance feedback scores a * s(target) + the sum of c * (score(x) - score(y))^b * (s(x) - s(y)) over all pairs in
 /// which x has the higher score. That is linear in the similarities s, so each example has one weight.
 std::vector<double> feedback_weights(const std::vector<double>& scores, double b, double c) {
@@ -89,8 +92,8 @@ result<void> example_reader::relevance_feedback(const json_value& json) {
   if (auto known = only_members(json, "query.relevance_feedback", {"target", "feedback", "strategy"}); !known)
     return known;
   const auto items = json["feedback"], naive = json["strategy"]["naive"];
-  if (!items.is_array() || items.size() == 0 || items.size() > query_examples_max)
-    return failure::validation("feedback", "must be an array of 1 to 1000 examples with their scores");
+  if (!items.is_array() || items.size() == 0 || items.size() > feedback_items_max)
+    return failure::validation("feedback", "must be an array of 1 to 100 examples with their scores");
   if (!naive["a"].is_number() || !naive["b"].is_number() || !naive["c"].is_number() || naive["b"].as_double() < 0)
     return failure::validation("strategy", R"(must be {"naive": {"a": …, "b": …, "c": …}}, and b not negative)");
   std::vector<double> scores;

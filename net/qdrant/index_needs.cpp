@@ -28,6 +28,8 @@ class filter_walk {
 
   /// `prefix` is the path of the enclosing `nested` conditions.
   void condition(const json_value& json, const std::string& prefix) {
+    out_.key_bytes += prefix.size();
+    if (out_.key_bytes > strict_key_bytes_max) return;
     if (const auto nested = json["nested"]; nested["key"].is_string()) {
       const auto key = nested["key"].as_string();
       return clauses(nested["filter"], prefix + std::string(key) + (key.ends_with("[]") ? "." : "[]."));
@@ -105,10 +107,10 @@ filter_profile profile_filter(const json_value& filter) {
   return profile;
 }
 
-std::vector<index_need> formula_needs(const json_value& expression) {
+filter_profile profile_formula(const json_value& expression) {
   filter_profile profile;
   add_formula_needs(expression, profile);
-  return std::move(profile.needs);
+  return profile;
 }
 
 bool serves(const json_value& schema, index_use use) {

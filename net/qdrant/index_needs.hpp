@@ -31,14 +31,18 @@ struct index_need {
   index_use use = index_use::any;
 };
 
+/// Each condition repeats the path of the `nested` ones around it, so a small filter could spell out gigabytes.
+constexpr std::size_t strict_key_bytes_max = 1 << 20;
+
 struct filter_profile {
   std::vector<index_need> needs;
   std::size_t conditions = 0;
   std::size_t longest_list = 0;  ///< of values or ids in one condition
+  std::size_t key_bytes = 0;     ///< above `strict_key_bytes_max`, the rest is incomplete
 };
 
 filter_profile profile_filter(const json_value& filter);
-std::vector<index_need> formula_needs(const json_value& expression);
+filter_profile profile_formula(const json_value& expression);
 
 /// `schema` is that of a declared index.
 bool serves(const json_value& schema, index_use use);

@@ -58,6 +58,21 @@ std::string number_text(double value) {
   return text;
 }
 
+/// Equal for equal paths, however they were quoted.
+std::string identity_of(const payload_path& path) {
+  std::string text;
+  json_writer w(text);
+  w.begin_array();
+  for (const auto& step : path.steps()) w.value(static_cast<int>(step.kind)).value(step.name).value(step.index);
+  w.end_array();
+  return text;
+}
+
+result<void> check_complete(const filter_profile& profile) {
+  if (profile.key_bytes <= strict_key_bytes_max) return {};
+  return failure::validation("filter", "repeats more than 1 MiB of nested paths; use shorter keys or fewer conditions");
+}
+
 /// Clients look for Qdrant's key words in `cause`.
 failure forbidden_by(std::string_view setting, const std::string& cause, std::string_view help) {
   auto refused = failure::validation(std::string(strict_mode_member) + "." + std::string(setting), cause);
@@ -116,7 +131,7 @@ std::optional<strict_mode> strict_mode::of(std::string_view notes) {
   if (const auto indexes = (*root)["indexes"]; indexes.is_object())
     for (const auto index : indexes.as_object())
       if (auto key = payload_path::parse(index.key, "field_name"))
-        mode.indexes_.emplace_back(std::move(*key), json_value(index.value));
+        mode.indexes_.emplace(identity_of(*key), json_value(index.value));
   return mode;
 }
 
@@ -175,9 +190,10 @@ result<void> strict_mode::check_search(const json_value& step) const {
   const auto oversampling = number_or(params["quantization"]["oversampling"], 0);
   if (auto fine = at_most("search_max_oversampling", "oversampling", oversampling); !fine) return fine;
   if (forbids(unindexed)) {
-    const auto in_formula = formula_needs(step["query"]["formula"]);
+    const auto in_formula = profile_formula(step["query"]["formula"]);
+    if (auto fine = check_complete(in_formula); !fine) return fine;
     if (auto fine =
-            check_indexes(in_formula, unindexed, "Create an index for this key or change the formula expression");
+            check_indexes(in_formula.needs, unindexed, "Create an index for this key or change the formula expression");
         !fine)
       return fine;
     if (const auto key = step["group_by"]; key.is_string())
@@ -201,6 +217,7 @@ result<void> strict_mode::check_exact(const json_value& exact) const {
 
 result<void> strict_mode::check_filter(const json_value& filter, std::string_view allows_unindexed) const {
   const auto profile = profile_filter(filter);
+  if (auto fine = check_complete(profile); !fine) return fine;
   if (forbids(allows_unindexed))
     if (auto fine = check_indexes(profile.needs, allows_unindexed, "Create an index for this key or change the filter");
         !fine)
@@ -215,8 +232,9 @@ result<void> strict_mode::check_indexes(const std::vector<index_need>& needs, st
                                         std::string_view help) const {
   for (const auto& need : needs) {
     const auto key = payload_path::parse(need.key, "key");
-    const auto fits = [&](const auto& index) { return index.first == *key && serves(index.second, need.use); };
-    if (!key || std::ranges::any_of(indexes_, fits)) continue;
+    if (!key) continue;
+    const auto index = indexes_.find(identity_of(*key));
+    if (index != indexes_.end() && serves(index->second, need.use)) continue;
     return forbidden_by(setting,
                         "Index required but not found for \"" + need.key + "\" of one of the following types: [" +
                             std::string(types_serving(need.use)) + "]",
@@ -232,7 +250,7 @@ result<void> strict_mode::check_timeout(std::uint64_t seconds) const {
 result<void> strict_mode::check_new_index(const payload_path& key) const {
   constexpr std::string_view setting = "max_payload_index_count";
   std::uint64_t most = 0;
-  const bool replaces = std::ranges::any_of(indexes_, [&key](const auto& index) { return index.first == key; });
+  const bool replaces = indexes_.contains(identity_of(key));
   if (replaces || !config_[setting].get_uint64(most) || indexes_.size() < most) return {};
   return forbidden_by(setting,
                       "Collection already has the maximum number of payload indices (" + std::to_string(most) + ")",

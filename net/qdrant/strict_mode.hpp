@@ -1,5 +1,6 @@
 #pragma once
 // The limits that a collection's `strict_mode_config` puts on requests. Pure; one request, one thread at a time.
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -47,7 +48,7 @@ class strict_mode {
 
   std::shared_ptr<json_parser> parser_;  ///< owns the values below
   json_value config_;
-  std::vector<std::pair<payload_path, json_value>> indexes_;
+  std::map<std::string, json_value> indexes_;  ///< schemas, by one spelling of their paths
 };
 
 }  // namespace waggle::qdrant

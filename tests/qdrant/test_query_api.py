@@ -118,6 +118,7 @@ def feedback(items, strategy=NAIVE):
         (formula({"sum": [1], "mult": [2]}), "two operators"),
         (formula({"add": [1, 2]}), "neither an operator"),
         (feedback([]), "feedback"),
+        (feedback(101 * [{"example": 0, "score": 1}]), "1 to 100 "),
         (feedback([{"example": 0}]), "score"),
         (feedback([{"example": 0, "score": 1}], {"naive": {"a": 1, "b": -1, "c": 1}}), "strategy"),
         (feedback([{"example": 0, "score": 1e300}, {"example": 5, "score": 0}]), "strategy"),

@@ -142,6 +142,12 @@ def test_a_full_collection_takes_writes_again_after_a_delete(docs, setting, reac
     docs.ok("PUT", POINTS, new)
 
 
+def test_a_long_nested_path_is_not_copied_for_every_condition(docs):
+    restrict(docs)
+    body = must({"nested": {"key": 100_000 * "k", **must(*100 * [RED])}})
+    assert "1 MiB of nested paths" in docs.refused("POST", f"{POINTS}/count", body)["message"]
+
+
 def test_the_number_of_indexes(docs):
     restrict(docs, max_payload_index_count=1)
     for schema in ("integer", "float"):

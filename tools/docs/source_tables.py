@@ -32,6 +32,7 @@ LOCAL_LIMITS = {
     "net/qdrant": [
         "actions_max",
         "answer_bytes_max",
+        "feedback_items_max",
         "held_floats_max",
         "keys_max",
         "look_max",
@@ -39,6 +40,7 @@ LOCAL_LIMITS = {
         "mmr_candidates_max",
         "query_examples_max",
         "query_steps_max",
+        "strict_key_bytes_max",
     ],
     "net/rest": [
         "answer_bytes_max",

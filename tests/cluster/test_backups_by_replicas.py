@@ -360,7 +360,7 @@ def test_a_restore_that_another_leader_has_done_is_not_done_again(make_cluster):
 
 def test_a_restore_whose_node_lost_the_lead_replaces_nothing(make_cluster):
     """Its owner was told that it has failed, and has written since."""
-    cluster = make_cluster()
+    cluster = make_cluster(**{"backup.max_mb_per_second": "1"})  # so the restore is still reading when its node is frozen
     _, old, _ = saved_notes(cluster)
     made = old.client().ok("POST", "/hub/backups", {"name": "all"})["backup"]
     job = old.client().post("/hub/backups/restore", {"backup_id": made["id"], "overwrite": True}, headers={"Prefer": "respond-async"}).json()["job"]

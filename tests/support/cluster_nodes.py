@@ -5,9 +5,10 @@ import time
 from client import Disconnected
 from ports import free_port
 
-PATIENCE = 60.0
-# An instrumented node stalls for longer than the short timeout.
-ELECTION_TIMEOUT_MS = 3000 if "TSAN_OPTIONS" in os.environ else 600
+# An instrumented node takes several times as long for everything, and stalls for longer than the short election timeout.
+INSTRUMENTED = "TSAN_OPTIONS" in os.environ
+PATIENCE = 180.0 if INSTRUMENTED else 60.0
+ELECTION_TIMEOUT_MS = 3000 if INSTRUMENTED else 600
 
 
 class Cluster:

@@ -1,3 +1,6 @@
+vector_codec_lib = static_library('waggle_vector_codec', 'vector_codec.cpp', include_directories: root_inc, dependencies: base_dep)
+vector_codec_dep = declare_dependency(link_with: vector_codec_lib, dependencies: base_dep)
+
 # Leaves first: each folder is a library that links only what stands above it in this list.
 subdir('seal')
 subdir('kv')

@@ -6,10 +6,9 @@
 
 #include "base/ids.hpp"
 #include "base/names.hpp"
+#include "storage/vector_space.hpp"
 
 namespace waggle {
-
-enum class metric : std::uint8_t { cosine = 0, euclidean = 1, dot = 2 };
 
 /// Sparse vector: `indices` ascending and unique, same length as `values`.
 struct sparse_vector {
@@ -19,21 +18,16 @@ struct sparse_vector {
   bool operator==(const sparse_vector&) const = default;
 };
 
-struct hnsw_params {
-  std::uint32_t m = 16;
-  std::uint32_t ef_construction = 200;
-  std::uint32_t ef_search = 100;
-  bool operator==(const hnsw_params&) const = default;
-};
-
-/// One stored object. `vector` holds exactly `dimension` finite floats as written; `payload` is a compact JSON object
-/// ("" = none).
+/// One stored object. `vector` is the default vector: `dimension` finite floats, or none. `payload` is a compact JSON
+/// object ("" = none).
 struct point {
   point_id id = point_id::trusted("", false);
   std::vector<float> vector;
   std::string payload;
   sparse_vector sparse;
   std::int64_t expires_ms = 0;  ///< Unix time from which on nobody sees it; 0 = never
+  std::vector<named_vector> named = {};    ///< sorted by name
+  datatype stored_as = datatype::float32;  ///< of `vector`; apply sets it
   bool expired(std::int64_t now_ms) const { return expires_ms != 0 && expires_ms <= now_ms; }
 };
 

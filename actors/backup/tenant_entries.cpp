@@ -3,6 +3,7 @@
 #include "actors/backup/built_aside.hpp"
 #include "actors/backup/graph_source.hpp"
 #include "actors/data/write_split.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
@@ -60,6 +61,8 @@ tenant_entries::reply<void> tenant_entries::hold(tenant_id owner, std::uint64_t 
 }
 
 tenant_entries::reply<collection_record> tenant_entries::build_aside(tenant_id owner, collection_config config) {
+  if (config.has_new_vector_kinds() && !node_.all_speak(peer_wire::named_vectors_since))
+    co_return failure(ec::conflict, "Some node of the cluster runs an earlier version, which does not know the vectors of '" + config.name + "'");
   config.name.clear();
   operation what = build_aside_op{std::move(config)};
   const collection_id none;

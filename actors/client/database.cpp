@@ -4,7 +4,9 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/protocol/collection_deletion.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "base/tenant_map.hpp"
+#include "storage/log/entry_codec.hpp"
 #include "storage/text/embedding.hpp"
 
 namespace waggle {
@@ -230,6 +232,8 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   if (!admitted) co_return admitted.error();
   if (const auto asked = scope.bare_name(name); asked != *admitted && deletes_collection(*command)) co_return is_an_alias(asked, *admitted);
   name = std::move(*admitted);
+  if (std::ranges::any_of(command->ops, needs_entry_version_5) && !all_speak(peer_wire::named_vectors_since))
+    co_return failure(ec::conflict, "Some node of the cluster runs an earlier version, which does not know this");
   command->limits = scope.limits();
   command->large = scope.input_bytes() > large_input_bytes;
   const bool limited = command->limits.points || command->limits.bytes;

@@ -14,8 +14,8 @@ result<delta_queue::progress> delta_queue::entry::apply(shard_core& core, seq_no
     if (room == 0) return progress::partial;
     auto& next = delta->rows[rows_taken];
     if (next.seq <= loaded_to) continue;
-    room -= std::min(room,
-                     sizeof next + next.data.vector.size() * sizeof(float) + payload_weight * next.data.payload.size());
+    room -= std::min(room, sizeof next + next.data.vector.size() * sizeof(float) +
+                               payload_weight * next.data.payload.size() + point_vectors(next.data).named_bytes());
     if (auto done = core.insert(std::move(next)); !done) return done.error();
   }
   for (; deletes_taken < delta->tombstones.size(); ++deletes_taken) {

@@ -28,7 +28,7 @@ std::string fetched_name(std::string name) {
 bool has_same_values(const row_fields& a, const row_fields& b) {
   return a.id == b.id && a.integer_id == b.integer_id && a.payload == b.payload &&
          std::ranges::equal(a.vector, b.vector) && std::ranges::equal(a.sparse.indices, b.sparse.indices) &&
-         std::ranges::equal(a.sparse.values, b.sparse.values);
+         std::ranges::equal(a.sparse.values, b.sparse.values) && a.vectors.copy_named() == b.vectors.copy_named();
 }
 
 bool view_holds_row(const shard_view& view, const row_fields& wanted) {
@@ -256,8 +256,8 @@ result<void> segment_fetch::take_chunk(std::string_view chunk, const std::atomic
   if (auto written = incoming_->commit(); !written) return written;
   incoming_.reset();
   const auto& c = record->config;
-  auto file =
-      open_segment(path, shard_.key, c.measure, c.dimension, encoding_of(c.quantization).value_or(encoding::none));
+  auto file = open_segment(path, shard_.key, c.measure, c.dimension,
+                           encoding_of(c.quantization).value_or(encoding::none), c.vectors.named);
   if (!file) return file.error();
   if ((*file)->header().range != wanted.local.range) return corrupt_segment("header", "range differs from the offer");
   if (auto same = compare(**file, cancel); !same) return same;
@@ -284,7 +284,7 @@ result<void> segment_fetch::compare(const segment& file, const std::atomic<bool>
     const auto stored = read_live_row(shard_.kv, shard_.keys, shard_.key, seq, id, at.get());
     if (!stored) return stored.error();
     const auto& p = stored->data;
-    const row_fields own{seq, id, p.id.integer(), p.payload, p.vector, 0, {p.sparse.indices, p.sparse.values}};
+    const auto own = fields_of(seq, p);
     if (present ? has_same_values(own, file.row(next)) : p.expired(leader_ms_)) return {};
     return corrupt_segment("rows", "differ from this replica's points");
   };

@@ -181,7 +181,7 @@ class shard_load {
   result<std::shared_ptr<const segment>> open(const segment_ref& ref) {
     if (const auto known = files_.find(ref.file); known != files_.end()) return known->second;
     if (const auto known = unreadable_.find(ref.file); known != unreadable_.end()) return known->second;
-    auto file = open_segment(config_.directory + "/" + ref.file, config_.key, config_.measure, config_.dimension, config_.vectors_as);
+    auto file = open_segment(config_.directory + "/" + ref.file, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces);
     if (!file) return unreadable_[ref.file] = file.error();
     return files_[ref.file] = std::move(*file);
   }

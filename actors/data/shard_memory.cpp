@@ -75,7 +75,8 @@ std::uint64_t added_row_bytes(const std::vector<operation>& ops, std::uint64_t d
   std::uint64_t bytes = 0;
   const auto add_points = [&](const std::vector<point>& written) {
     for (const auto& one : written)
-      bytes += vector_bytes + one.payload.size() + 2 * sizeof(float) * one.sparse.indices.size();
+      bytes += vector_bytes + one.payload.size() + 2 * sizeof(float) * one.sparse.indices.size() +
+               point_vectors(one).named_bytes();
   };
   for (const auto& op : ops) {
     if (const auto* upsert = std::get_if<upsert_points_op>(&op)) add_points(upsert->points);
@@ -83,7 +84,10 @@ std::uint64_t added_row_bytes(const std::vector<operation>& ops, std::uint64_t d
     if (const auto* patch = std::get_if<patch_payloads_op>(&op))
       bytes += patch->ids.size() * (vector_bytes + patch->patch.size());
     if (const auto* copy = std::get_if<copy_points_op>(&op)) bytes += copy->ids.size() * vector_bytes;
-    if (std::holds_alternative<update_point_op>(op)) bytes += vector_bytes;
+    if (const auto* update = std::get_if<update_point_op>(&op)) {
+      bytes += vector_bytes + point_vectors(false, update->named).named_bytes();
+      if (update->replacement) bytes += logical_bytes(*update->replacement);
+    }
   }
   return bytes;
 }
@@ -92,7 +96,13 @@ std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted) {
   // The bottom layer has 2m links a row, and the builder has scratch space beside them.
   const std::uint64_t graph = 3 * sizeof(std::uint32_t) * config.hnsw.m;
   const std::uint64_t floats = encrypted ? sizeof(float) * config.dimension : 0;
-  return graph + code_bytes_per_row(encoding::sq8, config.dimension) + floats;
+  auto bytes = graph + code_bytes_per_row(encoding::sq8, config.dimension) + floats;
+  constexpr std::uint64_t row_of_space = 48;
+  for (const auto& space : config.spaces) {
+    const std::uint64_t dimension = space.layout.dimension;
+    bytes += row_of_space + code_bytes_per_row(encoding::sq8, dimension) + (encrypted ? sizeof(float) * dimension : 0);
+  }
+  return bytes;
 }
 
 std::uint64_t estimate_load_bytes(const collection_config& config, std::uint64_t points, std::uint64_t bytes,
@@ -100,7 +110,10 @@ std::uint64_t estimate_load_bytes(const collection_config& config, std::uint64_t
   const auto vectors_as = encoding_of(config.quantization).value_or(encoding::none);
   const std::uint64_t segment_bytes = bytes / std::max<std::uint64_t>(points, 1) * limits::seal_rows;
   const std::uint64_t unsealed = std::min<std::uint64_t>(segment_bytes, limits::seal_bytes) * config.shard_count;
-  return points * code_bytes_per_row(vectors_as, config.dimension) + (encrypted ? bytes : std::min(bytes, unsealed));
+  auto codes = code_bytes_per_row(vectors_as, config.dimension);
+  for (const auto& space : config.vectors.named)
+    codes += code_bytes_per_row(encoding_of(space.quantization).value_or(encoding::none), space.layout.dimension);
+  return points * codes + (encrypted ? bytes : std::min(bytes, unsealed));
 }
 
 }  // namespace waggle

@@ -114,6 +114,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.dimension = c.dimension;
     config.hnsw = c.hnsw;
     config.vectors_as = vectors_as();
+    config.spaces = c.vectors.named;
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     builder_.fit_to_budget(config);
@@ -239,7 +240,7 @@ class shard_state final : public shard_actor::base, public tenanted {
 
   void changed(const collection_record& record) {
     const bool other_index = record.config.hnsw != record_->config.hnsw || record.config.quantization != record_->config.quantization ||
-                             record.notes != record_->notes;
+                             record.notes != record_->notes || record.config.vectors != record_->config.vectors;
     record_ = std::make_shared<const collection_record>(record);
     if (!other_index || phase_ != phase::awake) return;
     take_index();
@@ -250,6 +251,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   void take_index() {
     core_->set_hnsw(record_->config.hnsw);
     core_->set_encoding(vectors_as());
+    core_->set_spaces(record_->config.vectors.named);
     core_->set_indexes(declared_indexes(record_->notes, &word_tokens, &make_field_analyzer));
   }
 

@@ -36,7 +36,7 @@ boost::asio::awaitable<bool> collection_registrar::tell(const catalog_change& ch
 }
 
 boost::asio::awaitable<bool> collection_registrar::tell_of_new(const collection_record& made) {
-  const auto id = co_await hub_.create_collection(made.owner, made.config.name, made.config.dimension);
+  const auto id = co_await hub_.create_collection(made.owner, made.config.name, std::max(made.config.dimension, 1U));  // HiveHub takes no 0
   if (!id && id.error().code != ec::forbidden) co_return false;
   if (!id) {
     log_event(log_level::warn, "hub", "HiveHub does not take a collection",

@@ -4,9 +4,11 @@
 
 #include "actors/operations/shard_questions.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "base/uuid.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
+#include "storage/json/schema_request.hpp"
 #include "storage/payload/declared_index.hpp"
 
 namespace waggle::ops {
@@ -26,7 +28,10 @@ reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& 
 
 reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
   auto& config = wanted.config;
+  if (config.dimension == 0) config.embedding_provider = "bm25";  // there is no vector to embed into
   if (auto fits = c.db.providers().check(config.embedding_provider, config.dimension); !fits) co_return fits.error();
+  if (config.has_new_vector_kinds())
+    if (auto may = all_know_newest_operations(c, peer_wire::named_vectors_since); !may) co_return may.error();
   if (wanted.strict_replication)
     if (auto fits = rest::check_replication_factor(config.replication_factor, c.config); !fits) co_return fits.error();
   auto notes = wanted.notes.text();
@@ -55,6 +60,7 @@ reply<void> change_collection(context& c, const std::string& name, const collect
   std::vector<std::pair<operation, std::string_view>> steps;
   if (wanted.graph != now.hnsw) steps.emplace_back(set_index_op{wanted.graph}, "graph");
   if (wanted.quantization != now.quantization) steps.emplace_back(set_encoding_op{wanted.quantization}, "encoding");
+  if (!wanted.spaces.empty()) steps.emplace_back(change_vectors_op{wanted.spaces}, "vectors");
   if (const auto factor = wanted.replication_factor)
     steps.emplace_back(update_collection_op{.replication_factor = static_cast<std::uint32_t>(*factor)}, "factor");
   for (auto& one : steps) {
@@ -80,6 +86,8 @@ reply<bool> reindex(context& c, const std::string& name, const collection_reader
 reply<bool> reencode(context& c, const std::string& name, const std::string& quantization) {
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
+  if (auto fine = rest::check_quantization((*reader)->record().config.measure, quantization); !fine)
+    co_return fine.error();
   const auto files = co_await files_of(c, **reader);
   if (!files) co_return files.error();
   auto altering = alter_collection(c, name, set_encoding_op{quantization});

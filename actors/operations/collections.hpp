@@ -10,6 +10,7 @@ namespace waggle::ops {
 /// What a collection has beside its configuration; stored with it as JSON.
 struct collection_notes {
   vector_name vector;
+  bool vector_deleted = false;  ///< the default vector, by its name; its dimension stays in the configuration
   std::map<std::string, std::string>
       params;  ///< JSON of what was asked for and has no other place, by name: hnsw_config, on_disk_payload, …
   std::string metadata;                        ///< JSON object, or ""
@@ -19,6 +20,9 @@ struct collection_notes {
   result<std::string> text() const;
 };
 result<collection_notes> notes_of(const collection_record& record);
+inline vector_catalog catalog_of(const collection_config& config, const collection_notes& notes) {
+  return {config, notes.vector_deleted ? std::nullopt : std::optional(notes.vector)};
+}
 
 /// Returns the operation id. `change` is called again when another request has changed the notes meanwhile.
 reply<std::uint64_t> change_notes(context& c, const std::string& name,
@@ -42,6 +46,7 @@ struct collection_change {
   std::optional<std::uint64_t> replication_factor;
   std::map<std::string, json_value> params;  ///< to merge into those of the notes
   json_value metadata;
+  std::vector<vector_space> spaces = {};  ///< those whose index changes
 
   result<void> merge_into(collection_notes& notes) const;
 };

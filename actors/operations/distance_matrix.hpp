@@ -10,7 +10,8 @@ namespace waggle::ops {
 constexpr std::size_t matrix_entries_max = 1'000'000;
 
 struct matrix_request {
-  filter accept;
+  filter accept;  ///< only points that have the vector
+  vector_target target;
   std::size_t sample = 10;
   std::size_t neighbours = 3;  ///< of each point
 };

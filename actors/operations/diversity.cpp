@@ -8,17 +8,17 @@
 
 namespace waggle::ops {
 
-std::vector<scored_point> pick_diverse(std::vector<scored_point> candidates, std::span<const float> query,
-                                       metric measure, double diversity, std::size_t limit) {
+std::vector<scored_point> pick_diverse(std::vector<scored_point> candidates, const vector_view& query,
+                                       const vector_target& target, double diversity, std::size_t limit) {
   struct waiting_point {
     scored_point* point;
     double relevance;
     double redundancy = std::numeric_limits<float>::lowest();
   };
-  const auto similarity = [](const prepared_query& to, const scored_point& p) -> double {
-    return std::clamp(-distance_to(to, p.row), std::numeric_limits<float>::lowest(), std::numeric_limits<float>::max());
+  const auto similarity = [&target](const vector_scorer& to, const scored_point& p) -> double {
+    return -to.distance(target.of(p.row).value());
   };
-  const prepared_query asked(measure, query);
+  const vector_scorer asked(query);
   std::vector<waiting_point> waiting;
   waiting.reserve(candidates.size());
   for (auto& p : candidates) waiting.push_back({&p, similarity(asked, p)});
@@ -31,7 +31,7 @@ std::vector<scored_point> pick_diverse(std::vector<scored_point> candidates, std
     picked.push_back(std::move(*next->point));
     if (picked.size() >= limit) break;
     waiting.erase(next);
-    const prepared_query last(measure, picked.back().row.vector);
+    const vector_scorer last(target.of(picked.back().row).value());
     for (auto& w : waiting) {
       work_limit::check();
       w.redundancy = std::max(w.redundancy, similarity(last, *w.point));

@@ -12,8 +12,8 @@ namespace {
 constexpr float greatest_score = std::numeric_limits<float>::max();
 
 /// Finite, so that sums and differences of similarities are never NaN. Euclidean: the negated square of the distance.
-double similarity_to(const prepared_query& query, const row_fields& row) {
-  return std::clamp(-distance_to(query, row), -greatest_score, greatest_score);
+double similarity_to(const vector_scorer& query, const vector_view& row) {
+  return std::clamp(-query.distance(row), -greatest_score, greatest_score);
 }
 
 /// Maps the real numbers onto (-1, 1).
@@ -25,23 +25,17 @@ float as_score(double x) { return static_cast<float>(std::clamp<double>(x, -grea
 
 }  // namespace
 
-float distance_to(const prepared_query& query, const row_fields& row) {
-  const vector_block one{row.vector.data(), 1, row.vector.size(), &row.inverse_norm, query.measure()};
-  float out = 0;
-  distances_to(one, query, nullptr, 1, &out);
-  return out;
+float shown_score(const vector_layout& layout, float distance) {
+  return as_score(is_distance(layout.measure) ? shown_distance(layout.measure, distance)
+                                              : score_of(scoring_metric(layout), distance));
 }
 
-float shown_score(metric measure, float distance) {
-  return as_score(measure == metric::euclidean ? euclidean_distance(distance) : score_of(measure, distance));
+example_scorer::example_scorer(const query_step& step) : step_(step) {
+  for (const auto& e : step.positive) positive_.emplace_back(vector_view::of(e.vector));
+  for (const auto& e : step.negative) negative_.emplace_back(vector_view::of(e.vector));
 }
 
-example_scorer::example_scorer(const query_step& step, metric measure) : step_(step) {
-  for (const auto& e : step.positive) positive_.emplace_back(measure, e.vector);
-  for (const auto& e : step.negative) negative_.emplace_back(measure, e.vector);
-}
-
-float example_scorer::operator()(const row_fields& row) const {
+float example_scorer::operator()(const vector_view& row) const {
   work_limit::check();
   switch (step_.what) {
     case query_step::kind::weighted_sum: return weighted_sum(row);
@@ -51,8 +45,8 @@ float example_scorer::operator()(const row_fields& row) const {
   }
 }
 
-float example_scorer::best_score(const row_fields& row) const {
-  const auto best = [&row](const std::vector<prepared_query>& examples) {
+float example_scorer::best_score(const vector_view& row) const {
+  const auto best = [&row](const std::vector<vector_scorer>& examples) {
     double most = -std::numeric_limits<double>::infinity();
     for (const auto& e : examples) most = std::max(most, similarity_to(e, row));
     return most;
@@ -61,14 +55,14 @@ float example_scorer::best_score(const row_fields& row) const {
   return as_score(good > bad ? scaled_sigmoid(good) : -scaled_sigmoid(bad));
 }
 
-float example_scorer::weighted_sum(const row_fields& row) const {
+float example_scorer::weighted_sum(const vector_view& row) const {
   double sum = 0;
   for (std::size_t i = 0; i < positive_.size(); ++i) sum += step_.weights[i] * similarity_to(positive_[i], row);
   return as_score(sum);
 }
 
 /// The pairs decide the integer part, and the target the fraction.
-float example_scorer::discovery(const row_fields& row) const {
+float example_scorer::discovery(const vector_view& row) const {
   int rank = 0;
   for (std::size_t pair = 0; pair < negative_.size(); ++pair) {
     const double good = similarity_to(positive_[pair], row), bad = similarity_to(negative_[pair], row);
@@ -78,7 +72,7 @@ float example_scorer::discovery(const row_fields& row) const {
 }
 
 /// A triplet loss: 0 for a point on the positive side of every pair.
-float example_scorer::context_loss(const row_fields& row) const {
+float example_scorer::context_loss(const vector_view& row) const {
   constexpr double margin = std::numeric_limits<float>::epsilon();
   double loss = 0;
   for (std::size_t pair = 0; pair < negative_.size(); ++pair)

@@ -218,7 +218,7 @@ class calculator {
       case act::key:
       case act::geo_distance:
       case act::datetime_key: return of_payload(e);
-      case act::condition: return e.holds.matches(row_.id, row_.payload, false) ? 1 : 0;
+      case act::condition: return e.holds.matches(row_.id, row_.payload, false, row_.vectors) ? 1 : 0;
       case act::sum: {
         double sum = 0;
         for (const auto& p : e.parts) sum += value(p);

@@ -14,6 +14,7 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
                                  text_ids& ids) {
   auto config = co_await config_or_defaults(c, name);
   if (!config) co_return config.error();
+  if (auto has = check_has_default_vector(*config); !has) co_return has.error();
   std::size_t vector_bytes = 0, other_bytes = 0;
   for (const auto* item : items) {
     vector_bytes += item->points.size() * config->dimension * sizeof(float);
@@ -128,7 +129,7 @@ reply<batch_result> insert_vectors(context& c, const std::string& name, std::vec
   batch_result batch;
   upsert_points_op op;
   for (auto& p : points) {
-    if (const auto fine = p ? check_vector((*reader)->record().config, p->vector) : p.error(); !fine) {
+    if (const auto fine = p ? fit_point((*reader)->record().config, *p) : p.error(); !fine) {
       batch.reject(fine.error());
       continue;
     }
@@ -153,8 +154,8 @@ reply<write_outcome> upsert(context& c, const std::string& name, std::vector<poi
     for (const auto& p : points) coming.push_back(&p);
   const auto reader = co_await open_for(c, name, std::move(coming));
   if (!reader) co_return reader.error();
-  for (const auto& p : points)
-    if (auto fine = check_vector((*reader)->record().config, p.vector); !fine) co_return fine.error();
+  for (auto& p : points)
+    if (auto fine = fit_point((*reader)->record().config, p); !fine) co_return fine.error();
   if (points.empty()) co_return write_outcome();
   auto command = command_of(c, upsert_points_op{std::move(points)});
   auto done = co_await insert_points(c, name, std::move(command));

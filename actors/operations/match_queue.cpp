@@ -11,7 +11,8 @@ result<void> match_queue::fill(const row_check& check) {
       const auto& row = found.row;
       if (check)
         if (auto good = check(row); !good) return good;
-      const auto vector_bytes = 4 * views_.front()->dimension() + 8 * row.sparse.indices.size();
+      const auto vector_bytes =
+          4 * views_.front()->dimension() + 8 * row.sparse.indices.size() + row.vectors.named_bytes();
       waiting_.push_back(
           {std::string(row.id), row.seq, row.id.size() + vector_bytes + row.payload.size() + added_bytes_});
       read_through_ = row.id;

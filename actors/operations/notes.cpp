@@ -21,11 +21,12 @@ void read_members(const json_value& object, std::map<std::string, std::string>& 
 }  // namespace
 
 result<std::string> collection_notes::text() const {
-  if (vector.empty() && params.empty() && metadata.empty() && indexes.empty()) return std::string();
+  if (vector.empty() && !vector_deleted && params.empty() && metadata.empty() && indexes.empty()) return std::string();
   std::string out;
   json_writer w(out);
   w.begin_object();
   if (!vector.empty()) w.member("vector", vector);
+  if (vector_deleted) w.member("vector_deleted", true);
   write_members(w, "params", params);
   if (!metadata.empty()) w.member_raw("metadata", metadata);
   write_members(w, "indexes", indexes);
@@ -44,6 +45,7 @@ result<collection_notes> notes_of(const collection_record& record) {
   if (!root) return failure::internal("notes of a collection are no JSON");
   if (const auto name = (*root)["vector"]; name.is_string()) notes.vector = name.as_string();
   if (const auto metadata = (*root)["metadata"]; metadata.is_object()) notes.metadata = metadata.to_text();
+  notes.vector_deleted = (*root)["vector_deleted"].is_bool();
   read_members((*root)["params"], notes.params);
   read_members((*root)["indexes"], notes.indexes);
   return notes;

@@ -56,7 +56,7 @@ result<piece> change_next(const collection_reader& reader, std::span<const std::
   const auto take = [&](const std::string& id, std::optional<point_record>& old) -> result<bool> {
     ++next.looked_at;
     if (!old && listed) return failure(ec::vector_not_found, "No point with id " + id + " found");
-    if (!old || (!accept.matches_all() && !accept.matches(id, old->data.payload, false))) return true;
+    if (!old || (!accept.matches_all() && !accept.matches(id, old->data.payload, false, point_vectors(old->data)))) return true;
     auto payload = changed(old->data.payload);
     if (!payload) return payload.error();
     if (chunks.contains(id)) *payload = with_chunk_members(old->data.payload, *payload);

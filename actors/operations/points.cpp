@@ -7,6 +7,7 @@
 #include "actors/operations/targets.hpp"
 #include "base/text_out.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/json/vector_request.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -69,7 +70,8 @@ update_size size_of_update(const std::vector<operation>& ops) {
     if (const auto* update = std::get_if<update_point_op>(&op)) {
       ++size.items;
       size.bytes += (update->payload ? update->payload->size() : 0) +
-                    (update->vector ? update->vector->size() * sizeof(float) : 0);
+                    (update->vector ? update->vector->size() * sizeof(float) : 0) +
+                    point_vectors(false, update->named).named_bytes();
       continue;
     }
     for (const auto& p : std::get<replace_text_op>(op).points) ++size.items, size.bytes += logical_bytes(p);
@@ -89,6 +91,12 @@ reply<std::vector<operation>> plan_update(context& c, const collection_reader& r
                                           bool chunked) {
   auto& [op, text, sparse, keep_content, invalid] = update;
   if (invalid) co_return *invalid;
+  const auto& config = reader.record().config;
+  if (auto fits = rest::fit_named_vectors(config.vectors, op.named); !fits) co_return fits.error();
+  for (const auto& name : op.erased)
+    if (config.vectors.find(name) == nullptr) co_return rest::unknown_vector("named_vectors", name, config.vectors);
+  if (chunked && (!op.named.empty() || !op.erased.empty()))
+    co_return failure::validation("named_vectors", "'" + op.id + "' is a chunked text; update its chunks by their ids");
   const auto payload_max = c.config.limits.payload_bytes_max;
   if (!sparse.empty())
     if (const auto same = co_await check_same_sparse(c, reader, op.id, sparse); !same) co_return same.error();
@@ -117,7 +125,7 @@ reply<std::vector<operation>> plan_update(context& c, const collection_reader& r
       op.vector = std::move(*vector);
     }
   }
-  if (op.vector)
+  if (op.vector && !(op.vector->empty() && config.may_lack_default_vector()))
     if (auto fine = check_vector(reader.record().config, *op.vector); !fine) co_return fine.error();
   std::vector<operation> ops;
   ops.emplace_back(std::move(op));
@@ -129,6 +137,7 @@ point_record record_of(const row_fields& row) {
   made.data.id = point_id::trusted(std::string(row.id), row.integer_id);
   made.data.vector.assign(row.vector.begin(), row.vector.end());
   made.data.payload = row.payload;
+  made.data.named = row.vectors.copy_named();
   made.data.sparse = {{row.sparse.indices.begin(), row.sparse.indices.end()},
                       {row.sparse.values.begin(), row.sparse.values.end()}};
   return made;
@@ -147,7 +156,8 @@ point_page matching_page(const collection_reader& reader, const filter& accept, 
   std::size_t taken = 0, bytes = 0;
   while (taken < std::min(limit, found.size()) && (taken == 0 || bytes < bytes_max)) {
     const auto& one = found[taken++].row;
-    bytes += one.id.size() + one.payload.size() + one.vector.size_bytes() + 2 * one.sparse.values.size_bytes();
+    bytes += one.id.size() + one.payload.size() + one.vector.size_bytes() + 2 * one.sparse.values.size_bytes() +
+             one.vectors.named_bytes();
   }
   const bool more = taken < found.size();
   found.resize(taken);
@@ -167,7 +177,7 @@ reply<stored_point> get_point(context& c, const std::string& name, const std::st
     auto found = get_point_or_text(**reader, id, &chunk_ids);
     if (!found) return found.error();
     if (!*found) return no_such_point(id);
-    return stored_point{std::move(**found), std::move(chunk_ids)};
+    return stored_point{std::move(**found), std::move(chunk_ids), *reader};
   });
   co_return co_await std::move(work);
 }

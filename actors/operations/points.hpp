@@ -25,6 +25,7 @@ reply<write_outcome> upsert(context& c, const std::string& name, std::vector<poi
 struct stored_point {
   point_record record;
   std::vector<std::string> chunk_ids;  ///< of a chunked text
+  reader_ptr collection;
 };
 reply<stored_point> get_point(context& c, const std::string& name, const std::string& id);
 /// By id bytes. `after`, an id, wins over `offset`. A filter needs a reader with views. The page ends with the point at

@@ -12,11 +12,12 @@
 #include "actors/operations/write_support.hpp"
 #include "storage/payload/uuid.hpp"
 #include "storage/shard/stored_vectors.hpp"
+#include "storage/vector_codec.hpp"
 
 namespace waggle::ops {
 namespace {
 
-void scale_to_unit_length(std::vector<float>& vector) {
+void scale_to_unit_length(std::span<float> vector) {
   double squares = 0;
   for (const float v : vector) squares += static_cast<double>(v) * v;
   if (squares == 0) return;
@@ -26,7 +27,8 @@ void scale_to_unit_length(std::vector<float>& vector) {
 
 /// Vectors of the points that the examples name, from one collection. Qdrant stores those of a cosine collection with
 /// unit length, and leaves the vectors of a request as they are; an average shows the difference.
-result<void> look_up(const collection_reader& reader, const std::vector<example*>& examples) {
+result<void> look_up(const collection_reader& reader, const vector_target& from,
+                     const std::vector<example*>& examples) {
   std::vector<std::string> ids;
   ids.reserve(examples.size());
   for (const auto* e : examples) ids.push_back(e->id->str());
@@ -34,6 +36,7 @@ result<void> look_up(const collection_reader& reader, const std::vector<example*
   if (!stored) return stored.error();
   for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = (*stored)[i].front();
   auto next = examples.begin();
+  std::size_t floats = 0;
   return reader.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
     if (!found) {
       auto text = get_point_or_text(reader, id);
@@ -41,68 +44,105 @@ result<void> look_up(const collection_reader& reader, const std::vector<example*
       found = std::move(*text);
     }
     if (!found) return failure(ec::vector_not_found, "No point with id " + id + " found");
-    if (reader.record().config.measure == metric::cosine) scale_to_unit_length(found->data.vector);
-    **next++ = {std::move(found->data.id), std::move(found->data.vector)};
+    const auto row = fields_of(found->seq, found->data);
+    const auto stored_vector = from.of(row);
+    if (!stored_vector)
+      return failure::validation("query",
+                                 "Vector with name \"" + from.space.name + "\" for point " + id + " is missing");
+    auto vector = stored_vector->copy();
+    const auto& layout = vector.layout;
+    if (layout.measure == metric::cosine && layout.stored_as != datatype::uint8)
+      for (std::size_t at = 0; at < vector.values.size(); at += layout.dimension)
+        scale_to_unit_length(std::span(vector.values).subspan(at, layout.dimension));
+    floats += vector.values.size();
+    if (floats > held_floats_max) return failure::validation("searches", "name too many examples");
+    **next++ = {std::move(found->data.id), std::move(vector)};
     return true;
   });
 }
 
-/// From here on every example has a vector that fits the collection.
+/// Sets the step's target. A step without examples needs none, but must not name an unknown one.
+result<void> choose_target(query_step& step, const open_collection& in) {
+  for (const auto* list : {&step.positive, &step.negative})
+    for (const auto& e : *list) {
+      if (step.using_name.empty()) step.using_name = e.vector.name;
+      if (!e.vector.name.empty() && e.vector.name != step.using_name)
+        return failure::validation("using", "names another vector than the query does");
+    }
+  if (step.needs_vectors() || !step.using_name.empty()) {
+    const auto target = in.vectors.for_query(step.using_name, "using");
+    if (!target) return target.error();
+    step.target = **target;
+  }
+  if (step.asks_idf && !step.target.space.idf)
+    return failure::validation("params.idf", "needs a sparse vector with the `idf` modifier");
+  return {};
+}
+
+/// Qdrant compares a uint8 vector with a query of that type.
+result<void> fit_examples(query_step& step) {
+  const auto& space = step.target.space;
+  for (auto* list : {&step.positive, &step.negative})
+    for (auto& e : *list) {
+      if (auto fits = rest::fit_vector(space, e.vector, "vector"); !fits) return fits;
+      if (space.layout.stored_as == datatype::uint8) vector_codec::round_to(datatype::uint8, e.vector.values);
+    }
+  return {};
+}
+
+/// From here on every step has its target, and every example a vector that fits it.
 reply<void> resolve(context& c, const open_collection& in, std::span<query_request> queries) {
-  std::map<std::string, std::vector<example*>> named;  // "": in the collection itself
-  std::map<std::string, std::string> vector_names;
-  std::vector<const example*> all;
+  // By collection, where "" is this one, and by the vector's name.
+  std::map<std::pair<std::string, std::string>, std::vector<example*>> named;
+  std::size_t floats = 0;
   result<void> fine;
   for (auto& q : queries)
     each_step(q.root, [&](query_step& step) {
       constexpr std::uint32_t shards_score_since = 12;  // peer_wire::speaks
       if (in.reader->record().spread && step.compares_examples() && step.what != query_step::kind::best_score)
         if (auto known = all_know_newest_operations(c, shards_score_since); !known) fine = std::move(known);
-      if (!step.using_name.empty() && step.using_name != in.vector)
-        fine = unknown_vector("using", step.using_name, in.vector);
+      if (auto chosen = choose_target(step, in); !chosen) fine = std::move(chosen);
       if (step.lookup_from == in.config().name || step.lookup_from == in.name) {
-        if (!step.lookup_name.empty() && step.lookup_name != in.vector)
-          fine = unknown_vector("lookup_from.vector", step.lookup_name, in.vector);
+        if (const auto known = in.vectors.for_query(step.lookup_name, "lookup_from.vector");
+            !known && !step.lookup_name.empty())
+          fine = known.error();
         step.lookup_from.reset();
       }
+      const auto& name = step.lookup_name.empty() && !step.lookup_from ? step.using_name : step.lookup_name;
       for (auto* list : {&step.positive, &step.negative})
         for (auto& e : *list) {
-          all.push_back(&e);
-          if (!e.id) continue;
-          const auto from = step.lookup_from.value_or("");
-          named[from].push_back(&e);
-          if (!step.lookup_name.empty()) vector_names[from] = step.lookup_name;
+          floats += std::max<std::size_t>(e.vector.values.size(), step.target.space.layout.dimension);
+          if (e.id) named[{step.lookup_from.value_or(""), name}].push_back(&e);
         }
     });
   if (!fine) co_return fine.error();
-  if (all.size() * in.config().dimension > held_floats_max)  // each example has its own copy
+  if (floats > held_floats_max)  // each example has its own copy
     co_return failure::validation("searches", "name too many examples");
-  if (named.contains(""))
+  if (!named.empty() && named.begin()->first.first.empty())
     if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole;
-  for (auto& [from, examples] : named) {
-    auto reader = in.reader;
-    if (!from.empty()) {
-      auto other = co_await open(c, from, false);
-      if (!other) co_return other.error();
-      const auto asked = vector_names.find(from);
-      if (asked != vector_names.end() && asked->second != other->vector)
-        co_return unknown_vector("lookup_from.vector", asked->second, other->vector);
-      reader = other->reader;
-    }
-    auto work = c.db.read_disk(c.scope, [&reader, &examples] { return look_up(*reader, examples); });
+  for (auto& entry : named) {
+    result<open_collection> from = in;
+    if (!entry.first.first.empty()) from = co_await open(c, entry.first.first, false);
+    if (!from) co_return from.error();
+    const auto target = from->vectors.for_query(entry.first.second, "lookup_from.vector");
+    if (!target) co_return target.error();
+    auto work = c.db.read_disk(c.scope, [&] { return look_up(*from->reader, **target, entry.second); });
     auto done = co_await std::move(work);
     if (!done) co_return done.error();
   }
-  for (const auto* e : all)
-    if (auto fits = in.check_dimension(e->vector); !fits) co_return fits.error();
-  co_return result<void>();
+  for (auto& q : queries)
+    each_step(q.root, [&fine](query_step& step) {
+      if (fine) fine = fit_examples(step);
+    });
+  co_return fine;
 }
 
 /// About what the points take in an answer.
 std::size_t weight_of(const std::vector<scored_point>& points, const open_collection& in, const selection& show) {
   std::size_t bytes = 0;
   for (const auto& p : points)
-    bytes += (show.payload.any() ? p.row.payload.size() : 0) + (show.vector ? 12 * in.config().dimension : 0);
+    bytes += (show.payload.any() ? p.row.payload.size() : 0) +
+             (show.vector ? 12 * in.config().dimension + 3 * p.row.vectors.named_bytes() : 0);
   return bytes;
 }
 
@@ -232,17 +272,13 @@ result<filter> open_collection::read_filter(const json_value& body) const {
   return filter::parse(body["filter"], filters());
 }
 
-result<void> open_collection::check_dimension(const std::vector<float>& values) const {
-  return values.size() == config().dimension ? result<void>() : check_vector(config(), values);
-}
-
 reply<open_collection> open(context& c, std::string name, bool views) {
   auto reader = co_await c.db.open(c.scope, name, views);
   if (!reader) co_return reader.error();
   open_collection opened{std::move(*reader), std::move(name), {}};
   auto notes = notes_of(opened.reader->record());
   if (!notes) co_return notes.error();
-  opened.vector = std::move(notes->vector);
+  opened.vectors = catalog_of(opened.config(), *notes);
   opened.shards_know_dialect = !opened.reader->record().spread || all_nodes_know_dialect(c);
   co_return opened;
 }

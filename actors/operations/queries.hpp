@@ -13,8 +13,8 @@ bool all_nodes_know_dialect(const context& c);
 
 struct open_collection {
   reader_ptr reader;
-  std::string name;    ///< as the caller gave it: perhaps an alias
-  vector_name vector;  ///< how its vector is called
+  std::string name;  ///< as the caller gave it: perhaps an alias
+  vector_catalog vectors;
   bool shards_know_dialect = true;
 
   const collection_config& config() const { return reader->record().config; }
@@ -22,8 +22,6 @@ struct open_collection {
   filter_context filters() const;
   /// The member `filter`; without one, every point matches.
   result<filter> read_filter(const json_value& body) const;
-  /// Unlike on the native routes, a cosine collection accepts a zero vector.
-  result<void> check_dimension(const std::vector<float>& values) const;
 };
 /// `views`: for searches.
 reply<open_collection> open(context& c, std::string name, bool views);

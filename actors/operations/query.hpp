@@ -9,6 +9,7 @@
 #include "actors/operations/formula.hpp"
 #include "actors/operations/ordering.hpp"
 #include "actors/operations/payload_parts.hpp"
+#include "actors/operations/vector_catalog.hpp"
 #include "storage/payload/filter.hpp"
 
 namespace waggle::ops {
@@ -30,23 +31,17 @@ inline result<void> check_vectors_held(std::string_view field, std::size_t count
 struct selection {
   payload_selection payload;
   bool vector = false;
-  std::optional<std::vector<std::string>> vector_names;  ///< of a list; the collection has one at most
+  std::optional<std::vector<std::string>> vector_names;  ///< of a list
 };
 
-/// How the collection's vector is called; "" = it has no name.
+/// How the collection's default vector is called; "" = it has no name.
 using vector_name = std::string;
-/// The collection's vector is called `name`, and `field` asks for another one.
-inline failure unknown_vector(std::string_view field, std::string_view asked, const vector_name& name) {
-  const auto known = name.empty() ? std::string("has no name") : "is named `" + name + "`";
-  return failure::validation(field, "Not existing vector name error: " + std::string(asked) + "; the collection's vector " + known);
-}
-
 inline id_place place_of(const row_fields& row) { return {row.id, row.integer_id}; }
 
 /// What to look near: a vector, or the vector of a point.
 struct example {
   std::optional<point_id> id;
-  std::vector<float> vector;
+  named_vector vector;  ///< its name, if it has one, stands for the step's `using_name`
 };
 
 /// Maximal marginal relevance among the nearest points.
@@ -78,6 +73,9 @@ struct query_step {
   std::string using_name;                  ///< the vector's; "" = not said
   std::optional<std::string> lookup_from;  ///< the collection that ids are of, when it is another one
   std::string lookup_name;                 ///< its vector's name
+  vector_target target;                    ///< what `using_name` means; set before the step runs
+  bool asks_idf = false;
+  filter idf_corpus;
 
   /// It scores a point against each of its examples, which no index can do.
   bool compares_examples() const { return what == kind::best_score || what == kind::weighted_sum || what == kind::discover || what == kind::context; }

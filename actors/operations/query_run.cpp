@@ -11,6 +11,7 @@
 #include "actors/operations/shard_questions.hpp"
 #include "base/work_limit.hpp"
 #include "storage/index/vector_block.hpp"
+#include "storage/shard/space_search.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
 namespace waggle::ops {
@@ -18,26 +19,42 @@ namespace {
 
 using kind = query_step::kind;
 
-std::vector<float> mean_of(const std::vector<example>& examples) {
-  std::vector<double> sum(examples.front().vector.size());
-  for (const auto& e : examples)
-    for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += e.vector[i];
-  std::vector<float> mean(sum.size());
-  for (std::size_t i = 0; i < sum.size(); ++i) mean[i] = static_cast<float>(sum[i] / static_cast<double>(examples.size()));
-  return mean;
+/// The sum of the examples' vectors times `weight`, by index or by position.
+void add_weighted(const std::vector<example>& examples, double weight, std::map<std::uint32_t, double>& sparse, std::vector<double>& dense) {
+  for (const auto& [id, v] : examples) {
+    work_limit::check();
+    dense.resize(v.layout.dimension);
+    for (std::size_t i = 0; i < v.values.size(); ++i) (dense.empty() ? sparse[v.indices[i]] : dense[i]) += weight * v.values[i];
+  }
 }
 
-/// Away from the negative mean, as far as the positive one is from it.
-std::vector<float> average_of(const query_step& step) {
-  auto target = mean_of(step.positive);
-  if (step.negative.empty()) return target;
-  const auto away = mean_of(step.negative);
+/// Away from the negative mean, as far as the positive one is from it. Multivectors are joined instead, the negative ones negated.
+named_vector average_of(const query_step& step) {
+  named_vector target{{}, step.positive.front().vector.layout, {}, {}};
+  if (target.layout.kind == vector_kind::multi) {
+    for (const auto& e : step.positive) target.values.insert(target.values.end(), e.vector.values.begin(), e.vector.values.end());
+    for (const auto& e : step.negative) std::ranges::transform(e.vector.values, std::back_inserter(target.values), std::negate<>());
+    return target;
+  }
+  std::map<std::uint32_t, double> sparse;
+  std::vector<double> dense;
+  add_weighted(step.positive, (step.negative.empty() ? 1 : 2) / static_cast<double>(step.positive.size()), sparse, dense);
+  if (!step.negative.empty()) add_weighted(step.negative, -1 / static_cast<double>(step.negative.size()), sparse, dense);
+  for (const auto& [index, value] : sparse) target.indices.push_back(index), dense.push_back(value);
   constexpr double most = std::numeric_limits<float>::max();
-  for (std::size_t i = 0; i < target.size(); ++i) target[i] = static_cast<float>(std::clamp(2.0 * target[i] - away[i], -most, most));
+  for (const double value : dense) target.values.push_back(static_cast<float>(std::clamp(value, -most, most)));
   return target;
 }
 
-std::vector<float> query_vector_of(const query_step& step) { return step.what == kind::nearest ? step.positive.front().vector : average_of(step); }
+named_vector query_vector_of(const query_step& step) { return step.what == kind::nearest ? step.positive.front().vector : average_of(step); }
+
+bool shows_distances(const query_step& step) {
+  return (step.what == kind::nearest || step.what == kind::average) && is_distance(step.target.space.layout.measure);
+}
+
+vector_query query_for(const query_step& step, const named_vector& vector) {
+  return {.vector = vector.values, .limit = step.limit, .space = step.target.named(), .indices = vector.indices, .idf_corpus = &step.idf_corpus};
+}
 
 /// As in Qdrant, a score that equals the threshold passes after a fusion or a formula, but not in a vector search.
 bool passes_threshold(const query_step& step, float score, bool distances) {
@@ -72,7 +89,7 @@ float reciprocal_rank(const query_step& step, std::size_t source, std::size_t ra
 }
 
 bool accepts(const query_step& step, const row_fields& row) {
-  return step.accept.matches_all() || step.accept.matches(row.id, row.payload, true);
+  return step.accept.matches_all() || step.accept.matches(row.id, row.payload, true, row.vectors);
 }
 
 }  // namespace
@@ -83,15 +100,19 @@ struct query_run::candidate : found_row {
 
 result<query_run::list> query_run::run(const query_step& step) {
   if (step.mmr) return diverse(step);
-  const bool distances = measure_ == metric::euclidean;
   switch (step.what) {
     case kind::nearest:
     case kind::average: {
       if (step.prefetch.empty()) return nearest(step, 0);
-      const auto vector = query_vector_of(step);
-      const prepared_query query(measure_, vector);
-      const auto score = [&](const candidate& c) -> result<float> { return shown_score(measure_, distance_to(query, c.row)); };
-      return rescored(step, score, distances);
+      auto vector = query_vector_of(step);
+      if (step.target.space.idf) vector.values = weighted_by_idf(shards_, query_for(step, vector));
+      const vector_scorer query(vector_view::of(vector));
+      const auto score = [&](const candidate& c) -> std::optional<float> {
+        const auto stored = step.target.of(c.row);
+        if (!stored || !query.overlaps(*stored)) return std::nullopt;
+        return shown_score(vector.layout, query.distance(*stored));
+      };
+      return rescored(step, score, shows_distances(step));
     }
     case kind::best_score:
     case kind::weighted_sum:
@@ -100,7 +121,11 @@ result<query_run::list> query_run::run(const query_step& step) {
     case kind::rrf:
     case kind::dbsf: return fused(step);
     case kind::formula:
-      return rescored(step, [&](const candidate& c) { return step.score->value(c.row, c.scores); }, false);
+      return rescored(step, [&](const candidate& c) -> result<std::optional<float>> {
+        const auto value = step.score->value(c.row, c.scores);
+        if (!value) return value.error();
+        return std::optional(*value);
+      }, false);
     case kind::by_id:
     case kind::order:
     case kind::sample: break;
@@ -144,13 +169,13 @@ result<query_run::list> query_run::page(const query_step& step, std::size_t offs
 }
 
 result<query_run::list> query_run::nearest(const query_step& step, std::size_t offset) {
-  const bool distances = measure_ == metric::euclidean;
+  const bool distances = shows_distances(step);
   const auto vector = query_vector_of(step);
   std::vector<std::string_view> examples;
   for (const auto* side : {&step.positive, &step.negative})
     for (const auto& e : *side)
       if (e.id && !step.lookup_from) examples.push_back(e.id->str());
-  vector_query q{.vector = vector, .limit = step.limit};
+  auto q = query_for(step, vector);
   q.offset = offset;
   q.exclude = examples;
   q.accept = &step.accept;
@@ -200,7 +225,7 @@ result<std::vector<query_run::candidate>> query_run::candidates(const query_step
   return all;
 }
 
-result<query_run::list> query_run::rescored(const query_step& step, const std::function<result<float>(const candidate&)>& score, bool distances) {
+result<query_run::list> query_run::rescored(const query_step& step, const std::function<result<std::optional<float>>(const candidate&)>& score, bool distances) {
   auto all = candidates(step);
   if (!all) return all.error();
   list found;
@@ -209,7 +234,7 @@ result<query_run::list> query_run::rescored(const query_step& step, const std::f
     if (is_example(step, c.row.id)) continue;
     const auto value = score(c);
     if (!value) return value.error();
-    found.push_back({std::move(static_cast<found_row&>(c)), *value, std::nullopt});
+    if (*value) found.push_back({std::move(static_cast<found_row&>(c)), **value, std::nullopt});
   }
   cut(found, step, distances);
   return found;
@@ -223,8 +248,7 @@ result<query_run::list> query_run::fused(const query_step& step) {
     if (!found) return found.error();
     if (step.what == kind::dbsf) {
       // The least distance is the best: as a score it is the greatest.
-      const bool distances = measure_ == metric::euclidean && (source.what == kind::nearest || source.what == kind::average);
-      if (distances)
+      if (shows_distances(source))
         for (auto& p : *found) p.score = -p.score;
       normalize(*found);
     }
@@ -252,21 +276,26 @@ result<query_run::list> query_run::diverse(const query_step& step) {
   candidates.mmr.reset();
   candidates.limit = step.mmr->candidates.value_or(step.limit);
   if (candidates.limit == 0) return list();
-  if (const auto fits = check_vectors_held("query.mmr.candidates_limit", candidates.limit, shards_.front()->dimension()); !fits) return fits.error();
+  if (const auto fits = check_vectors_held("query.mmr.candidates_limit", candidates.limit, step.target.space.layout.dimension); !fits) return fits.error();
   vectors_ = true;
   auto found = run(candidates);
   if (!found) return found;
   read_vectors(*found);
-  return pick_diverse(std::move(*found), step.positive.front().vector, measure_, step.mmr->diversity, step.limit);
+  return pick_diverse(std::move(*found), vector_view::of(step.positive.front().vector), step.target, step.mmr->diversity, step.limit);
 }
 
 result<query_run::list> query_run::by_examples(const query_step& step) {
-  const example_scorer score(step, measure_);
-  if (!step.prefetch.empty()) return rescored(step, [&](const candidate& c) -> result<float> { return score(c.row); }, false);
+  const example_scorer scorer(step);
+  const auto score = [&](const row_fields& row) -> std::optional<float> {
+    const auto stored = step.target.of(row);
+    if (!stored) return std::nullopt;
+    return scorer(*stored);
+  };
+  if (!step.prefetch.empty()) return rescored(step, [&](const candidate& c) { return score(c.row); }, false);
   list found;
   look_at_rows(step, [&](const auto& owner, const row_fields& row) {
     if (is_example(step, row.id) || !accepts(step, row)) return;
-    found.push_back({{owner, row}, score(row), std::nullopt});
+    if (const auto value = score(row)) found.push_back({{owner, row}, *value, std::nullopt});
     // Now and then what can't be among the best goes.
     if (found.size() >= 4 * step.limit + 1024) cut(found, step, false);
   });

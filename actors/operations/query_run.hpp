@@ -15,8 +15,8 @@ struct scored_point : found_row {
 class query_run {
  public:
   /// `vectors`: somebody will read those of the points.
-  query_run(shard_view::views shards, bool vectors) : shards_(shards), measure_(shards.front()->measure()), vectors_(vectors) {}
-  /// Best first: the greatest score, or the least distance. Every example has its vector.
+  query_run(shard_view::views shards, bool vectors) : shards_(shards), vectors_(vectors) {}
+  /// Best first: the greatest score, or the least distance. Every step has its target, and every example its vector.
   result<std::vector<scored_point>> run(const query_step& step);
   /// The `step.limit` points after the first `offset`. The pages of one query do not overlap.
   result<std::vector<scored_point>> page(const query_step& step, std::size_t offset);
@@ -28,7 +28,7 @@ class query_run {
   struct candidate;
 
   result<list> nearest(const query_step& step, std::size_t offset);
-  result<list> rescored(const query_step& step, const std::function<result<float>(const candidate&)>& score, bool distances);
+  result<list> rescored(const query_step& step, const std::function<result<std::optional<float>>(const candidate&)>& score, bool distances);
   result<list> fused(const query_step& step);
   result<list> diverse(const query_step& step);
   result<list> by_examples(const query_step& step);
@@ -40,7 +40,6 @@ class query_run {
   void cut(list& found, const query_step& step, bool distances) const;
 
   shard_view::views shards_;
-  const metric measure_;
   bool vectors_;
   std::uint64_t visited_nodes_ = 0;
 };

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/operations/write_support.hpp"
+#include "storage/json/vector_request.hpp"
 #include "storage/payload/filter_context.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
@@ -138,6 +139,23 @@ reply<search_hits> search_by_text(context& c, reader_ptr reader, std::string tex
   co_return co_await search_by_vector(c, *reader, *vector, options);
 }
 
+/// Checks the request's vector. Null: it is the default one.
+result<const vector_space*> space_of(vector_search& request, const collection_record& record) {
+  auto& named = request.named;
+  const auto* space = named ? record.config.vectors.find(named->name) : nullptr;
+  if (space) {
+    if (auto fits = rest::fit_vector(*space, *named, "vector"); !fits) return fits.error();
+    return space;
+  }
+  if (named) {
+    if (named->name != vector_name_in(record.notes)) return rest::unknown_vector("using", named->name, record.config.vectors);
+    if (named->layout.kind != vector_kind::dense) return failure::validation("vector", "must be an array of numbers");
+    request.vector = named->values;
+  }
+  if (auto fine = check_vector(record.config, request.vector); !fine) return fine.error();
+  return space;
+}
+
 /// Points with that file_path, or all others that pass the request's filter.
 result<filter> filter_by_file(std::string_view file_path, bool others, const json_value& also, std::string_view notes = {}) {
   std::string text;
@@ -198,13 +216,16 @@ reply<std::string> search(context& c, const std::string& name, vector_search& re
                           const encoder<search_result>& encode) {
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
-  if (auto fine = check_vector((*reader)->record().config, request.vector); !fine) co_return fine.error();
+  const auto space = space_of(request, (*reader)->record());
+  if (!space) co_return space.error();
   bind_vector_name(request.options.accept, request.options.filter_json, (*reader)->record().notes);
   auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
     const system_clock time;
     auto q = vector_query_of(request.vector, request.options);
     if (request.explain) q.time = &time;
-    return counted_search(c, (*reader)->views_to_search(), q, [&](search_hits hits) { return encode({*reader, std::move(hits)}); });
+    std::optional<metric> measure;
+    if (*space) q.space = *space, q.vector = request.named->values, q.indices = request.named->indices, measure = (*space)->layout.measure;
+    return counted_search(c, (*reader)->views_to_search(), q, [&](search_hits hits) { return encode({*reader, std::move(hits), measure}); });
   });
   co_return co_await std::move(work);
 }
@@ -221,6 +242,7 @@ reply<std::string> search_by_file(context& c, const std::string& name, const std
     const auto views = reader->views_to_search();
     const auto& config = reader->record().config;
     auto rows = shard_view::matching(views, &*own, points_of_file_max);
+    std::erase_if(rows, [](const found_row& found) { return found.row.vector.empty(); });
     if (rows.empty()) return failure(ec::vector_not_found, "No vector has the file_path '" + path + "'");
     read_vectors(rows);
     const auto vector = middle_of(rows, config);

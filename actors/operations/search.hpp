@@ -15,6 +15,7 @@ namespace waggle::ops {
 struct search_result {
   reader_ptr collection;
   search_hits hits;
+  std::optional<metric> measure = {};  ///< of a search by a named vector
   const collection_config& config() const { return collection->record().config; }
 };
 
@@ -30,6 +31,7 @@ struct vector_search {
   std::vector<float> vector;
   search_options options;
   bool explain = false;  ///< records times and the plan for each segment
+  std::optional<named_vector> named = {};  ///< instead of `vector`
 };
 reply<std::string> search(context& c, const std::string& name, vector_search& request,
                           const encoder<search_result>& encode);

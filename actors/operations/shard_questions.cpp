@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "actors/operations/query_run.hpp"
+#include "storage/vector_codec.hpp"
 #include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -45,14 +46,19 @@ void write_step(byte_writer& w, const query_step& step) {
     w.varint(examples->size());
     for (const auto& one : *examples) {
       write_id_of(w, one.id);
-      w.floats(one.vector);
+      w.floats(one.vector.values);
     }
   }
   if (step.what == query_step::kind::weighted_sum)
     for (const auto weight : step.weights) w.fixed(std::bit_cast<std::uint64_t>(weight));
+  if (step.target.is_default || !step.compares_examples()) return;
+  vector_codec::write_space(w, step.target.space);
+  for (const auto* examples : {&step.positive, &step.negative})
+    for (const auto& one : *examples)
+      for (const auto index : one.vector.indices) w.fixed(index);
 }
 
-result<query_step> read_step(byte_reader& r, std::size_t dimension) {
+result<query_step> read_step(byte_reader& r, const shard_view& shard) {
   using kind = query_step::kind;
   query_step step;
   step.what = static_cast<kind>(r.varint());
@@ -70,11 +76,18 @@ result<query_step> read_step(byte_reader& r, std::size_t dimension) {
   for (auto* examples : {&step.positive, &step.negative})
     for (auto n = r.varint(); n > 0 && r.ok(); --n) {
       auto& one = examples->emplace_back(example{read_id_of(r), {}});
-      r.floats(one.vector);
-      if (one.vector.size() != dimension) r.fail();
+      r.floats(one.vector.values);
     }
   if (step.what == kind::weighted_sum)
     while (step.weights.size() < step.positive.size()) step.weights.push_back(std::bit_cast<double>(r.fixed<std::uint64_t>()));
+  step.target = r.left() == 0 ? vector_target{{"", default_layout(shard.measure(), shard.dimension()), {}}} : vector_target{vector_codec::read_space(r), false};
+  for (auto* examples : {&step.positive, &step.negative})
+    for (auto& [id, v] : *examples) {
+      v.layout = step.target.space.layout;
+      if (v.layout.kind == vector_kind::sparse) v.indices.resize(v.values.size());
+      for (auto& index : v.indices) index = r.fixed<std::uint32_t>();
+      if (!vector_codec::is_well_formed(vector_view::of(v))) r.fail();
+    }
   if (step.what == kind::discover && step.positive.size() != step.negative.size() + 1) r.fail();
   if (step.what == kind::context && step.positive.size() != step.negative.size()) r.fail();
   const bool looks_at_all = step.what == kind::by_id || step.what == kind::order || step.what == kind::sample || step.compares_examples();
@@ -90,7 +103,7 @@ counts count_values(shard_view::views shards, const std::string& key, const filt
   if (!path) return all;
   json_parser parser;
   each_row(shards, [&](const auto&, const row_fields& row) {
-    if (row.payload.empty() || (!accept.matches_all() && !accept.matches(row.id, row.payload, true))) return;
+    if (row.payload.empty() || (!accept.matches_all() && !accept.matches(row.id, row.payload, true, row.vectors))) return;
     const auto root = parser.parse(row.payload);
     if (!root) return;
     std::vector<std::string> seen;
@@ -153,7 +166,7 @@ result<std::string> answer_for_shard(shard_view::views shards, std::string_view 
   byte_writer w(out);
   if (what == asked::candidates) {
     const bool vectors = r.varint() != 0;
-    auto step = read_step(r, shards.front()->dimension());
+    auto step = read_step(r, *shards.front());
     if (!step) return step.error();
     step->accept = accept;
     auto found = query_run(shards, vectors).run(*step);

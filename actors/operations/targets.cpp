@@ -5,6 +5,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/vector_writes.hpp"
 #include "actors/operations/write_support.hpp"
 
 namespace waggle::ops {
@@ -46,6 +47,8 @@ reply<target_points> find_points(context& c, const open_collection& in, const ta
 
 reply<std::uint64_t> upsert(context& c, const open_collection& in, std::vector<point> points) {
   if (points.empty()) co_return std::uint64_t{0};
+  if (!in.config().may_lack_default_vector() && std::ranges::any_of(points, [](const point& p) { return p.vector.empty(); }))
+    if (const auto allowed = co_await make_default_optional(c, in); !allowed) co_return allowed.error();
   std::vector<point*> all;
   for (auto& p : points) all.push_back(&p);
   const auto uuids = co_await assign_stored_ids(c, in, std::move(all));

@@ -35,7 +35,7 @@ reply<void> fill_matches(context& c, match_queue& matches, const match_queue::ro
 /// Atomic; in a distributed collection, per shard. Skips points that change meanwhile. A retried request reports what its first attempt did.
 reply<void> write_matches(context& c, const std::string& name, match_queue& matches, const match_write& write);
 
-/// These return the operation id. Vectors have passed `open_collection::check_dimension`; a filter needs views.
+/// These return the operation id. Vectors have passed `rest::fit_vector`; a filter needs views.
 reply<std::uint64_t> upsert(context& c, const open_collection& in, std::vector<point> points);
 reply<std::uint64_t> update_vectors(context& c, const open_collection& in, const std::vector<update_point_op>& asked);
 /// Reopens `in` and repeats while matching points change.

@@ -119,7 +119,7 @@ point_record join_chunks(const std::string& id, std::span<const point_record> ch
   whole.data.vector.resize(first.vector.size());
   for (const auto& chunk : chunks) {
     whole.seq = std::max(whole.seq, chunk.seq);
-    for (std::size_t i = 0; i < first.vector.size(); ++i)
+    for (std::size_t i = 0; i < std::min(first.vector.size(), chunk.data.vector.size()); ++i)
       whole.data.vector[i] += chunk.data.vector[i] / static_cast<float>(chunks.size());
   }
   json_parser parser;

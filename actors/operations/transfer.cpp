@@ -5,6 +5,7 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/points.hpp"
+#include "storage/apply/vector_rules.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -40,6 +41,7 @@ reply<points_by_id> read_points(context& c, const collection_reader& from, const
     return from.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
       if (!found || all.contains(id)) return true;
       if ((bytes += logical_bytes(found->data)) > bytes_max) return failure(ec::payload_too_large, "The points are more than 32 MiB; name fewer");
+      drop_undeclared(from.record().config.vectors, found->data);
       all.emplace(id, std::move(*found));
       return true;
     });
@@ -61,7 +63,8 @@ reply<void> remove_arrived(context& c, const transfer_wish& wish, const points_b
   for (const auto& id : ids) {
     const auto& here = read.at(id);
     const auto there = arrived->find(id);
-    if (there == arrived->end() || there->second.data.vector != here.data.vector || there->second.data.payload != here.data.payload || there->second.data.sparse != here.data.sparse) {
+    if (there == arrived->end() || there->second.data.vector != here.data.vector || there->second.data.payload != here.data.payload || there->second.data.sparse != here.data.sparse ||
+        there->second.data.named.size() != here.data.named.size()) {
       by_id[id] = ec::precondition_failed;
       continue;
     }
@@ -86,7 +89,15 @@ reply<codes> step_by_step(context& c, transfer_wish& wish) {
   auto command = command_of(c, upsert_points_op{});
   command->by_filter = true;  // a repeated move finds fewer
   std::vector<std::string> written;
+  const auto to = co_await c.db.open(c.scope, wish.destination, false);
+  if (!to) co_return to.error();
+  std::map<std::string, ec> by_id;
   for (const auto& [id, found] : *read) {
+    // Apply would leave out a vector that the destination does not declare.
+    if (!found.data.named.empty() && !holds_vectors_of((*to)->record().config, found.data)) {
+      by_id.emplace(id, ec::dimension_mismatch);
+      continue;
+    }
     auto& copy = std::get<upsert_points_op>(command->ops.front()).points.emplace_back(found.data);
     if (const auto ends_ms = std::exchange(copy.expires_ms, 0)) command->ops.emplace_back(set_expiry_op{id, static_cast<std::uint64_t>(ends_ms)});
     written.push_back(id);
@@ -95,7 +106,6 @@ reply<codes> step_by_step(context& c, transfer_wish& wish) {
   if (!done) co_return done.error();
   wish.repeated = done->repeated;
   if (!c.scope.request_key().empty()) written = done->ids;
-  std::map<std::string, ec> by_id;
   for (std::size_t i = 0; i < written.size() && i < done->items.size(); ++i) by_id.emplace(written[i], done->items[i].code);
   if (wish.remove)
     if (const auto removed = co_await remove_arrived(c, wish, *read, by_id); !removed) co_return removed.error();

@@ -7,6 +7,7 @@
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
 #include "storage/json/decoder.hpp"
+#include "storage/json/vector_request.hpp"
 
 namespace waggle::ops {
 
@@ -33,7 +34,7 @@ reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const
   auto reader = co_await c.db.open(c.scope, name, false);
   if (reader || reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader;
   auto valid = collection_name::parse(name);
-  if (!valid) co_return reader;
+  if (!valid || std::ranges::any_of(coming, [](const point* p) { return !p->named.empty(); })) co_return reader;  // they have to be declared
   auto config = default_config(c, valid->str(), coming.empty() ? c.config.collections.dimension : coming.front()->vector.size());
   if (!config) co_return config.error();
   std::erase_if(coming, [&config](const point* p) { return !check_vector(*config, p->vector); });
@@ -51,12 +52,25 @@ reply<collection_config> config_or_defaults(context& c, std::string name) {
   co_return default_config(c, name, c.config.collections.dimension);
 }
 
+result<void> check_has_default_vector(const collection_config& config) {
+  if (config.dimension != 0) return {};
+  return failure::validation("vector", "collection '" + config.name + "' has no default vector; write `named_vectors`, and search with `using`");
+}
+
+result<void> fit_point(const collection_config& config, point& p) {
+  if (auto fits = rest::fit_named_vectors(config.vectors, p.named); !fits) return fits;
+  p.stored_as = config.vectors.default_stored_as;
+  return p.vector.empty() && config.may_lack_default_vector() ? result<void>() : check_vector(config, p.vector);
+}
+
 result<void> check_vector(const collection_config& config, const std::vector<float>& vector) {
+  if (auto has = check_has_default_vector(config); !has) return has;
   if (vector.size() != config.dimension) {
     const auto expected = std::to_string(config.dimension), actual = std::to_string(vector.size());
     return failure(ec::dimension_mismatch, "Vector has dimension " + actual + ", the collection has " + expected,
                    "{\"expected\":" + expected + ",\"actual\":" + actual + "}");
   }
+  if (auto fits = rest::check_range(config.vectors.default_stored_as, vector, "vector"); !fits) return fits;
   if (config.measure != metric::cosine) return {};
   if (std::ranges::all_of(vector, [](float v) { return v == 0; })) return failure::validation("vector", "must not be all zero in a cosine collection");
   return {};
@@ -105,6 +119,7 @@ void batch_result::settle(const write_outcome& outcome) {
 }
 
 reply<std::vector<float>> embed_one(context& c, const collection_config& config, std::string text) {
+  if (auto has = check_has_default_vector(config); !has) co_return has.error();
   std::vector<std::string> texts;
   texts.push_back(std::move(text));
   auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(texts), config.dimension);

@@ -42,6 +42,10 @@ reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const
 reply<collection_config> config_or_defaults(context& c, std::string name);
 /// Dimension (400 DIMENSION_MISMATCH with details{expected,actual}) and, for cosine, a length that is not zero.
 result<void> check_vector(const collection_config& config, const std::vector<float>& vector);
+/// The same for all vectors of a point, which gets their layouts. It may lack those that are optional.
+result<void> fit_point(const collection_config& config, point& p);
+/// For a request that needs the default vector.
+result<void> check_has_default_vector(const collection_config& config);
 /// Before an atomic batch is written: refuses it if an item is invalid, or if the write could reach only some shards.
 reply<void> check_atomic(context& c, const std::string& name, const batch_result& batch);
 

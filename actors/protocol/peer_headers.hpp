@@ -12,7 +12,9 @@ namespace waggle::peer_wire {
 /// 9: collections that are spread over groups. 10: their shards get their notes.
 /// 11: payload indexes in snapshots; filters in the Qdrant dialect.
 /// 12: snapshots in steps and their deletion, and the rest that docs/internals/formats/log-entry.md lists.
-inline constexpr std::uint32_t speaks = 12;
+/// 13: named vectors, and conditional upserts.
+inline constexpr std::uint32_t named_vectors_since = 13;
+inline constexpr std::uint32_t speaks = 13;
 
 // From a client they are nothing, and are not passed on.
 /// raft | raft-chunk | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | segments | yield | moved | removed; none: a client's request

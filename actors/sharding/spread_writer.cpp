@@ -33,6 +33,7 @@ shard_terms settings_of(const node_services& node, const collection_record& reco
   terms.ttl_seconds = record.ttl_seconds;
   // They may be long: only until the shard is known to have them.
   if (shard.told.revision < terms.revision && node.all_speak(takes_notes)) terms.notes = record.notes;
+  if (terms.notes && record.config.has_new_vector_kinds()) terms.vectors = record.config.vectors;
   return terms;
 }
 

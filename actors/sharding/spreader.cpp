@@ -129,6 +129,16 @@ spreader::reply<void> spreader::found_shards(copying& work) {
   // No version that a client may remember comes again, however many are given out while the points are copied.
   spread_step found{spread_step::kind::found, {}};
   found.seq = work.last_version == 0 ? 0 : (work.last_version / shard_version_gap + 2) * shard_version_gap;
+  // The schema may have changed until the `begin` step, and stays from then on.
+  const auto current = [this, &work]() -> result<collection_record> {
+    std::string bytes;
+    const auto there = node_.kv.get(kv_family::meta, tenant_keyspace(work.who).collection_record(work.record.id), bytes);
+    if (!there || !*there) return there ? failure(ec::collection_not_found) : there.error();
+    return decode_collection(bytes);
+  };
+  const auto record = co_await run_blocking(node_.rt, current);
+  if (!record) co_return record.error();
+  work.record.config.vectors = record->config.vectors;
   found.config = work.record.config;
   found.founded_ms = node_.time.unix_ms();
   const auto replies = co_await call_shards(kind::step, work.record.owner, work.state, &found);

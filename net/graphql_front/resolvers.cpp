@@ -52,7 +52,8 @@ result<void> ask_search(const input& arguments, route_call& call) {
   const auto& in = *arguments.member("input");
   if (auto fine = check_limit(in); !fine) return fine;
   const bool by_text = given(in, "text");
-  if (by_text == (given(in, "vector") != nullptr)) return failure::validation("input", "needs exactly one of vector and text");
+  if (given(in, "namedVector") && (given(in, "vector") || !given(in, "using"))) return failure::validation("input", "namedVector needs `using`, and no vector");
+  if (by_text == (given(in, "vector") || given(in, "namedVector"))) return failure::validation("input", "needs exactly one of vector and text");
   if (by_text) call.segments.emplace_back("text");
   call.function = "search";
   return {};
@@ -62,7 +63,7 @@ result<void> ask_create_collection(const input& arguments, route_call& call) {
   const auto& in = *arguments.member("input");
   json_writer w(call.body);
   w.begin_object();
-  copy(w, in, {{"name", "name"}, {"dimension", "dimension"}, {"metric", "metric"}, {"description", "description"}});
+  copy(w, in, {{"name", "name"}, {"dimension", "dimension"}, {"metric", "metric"}, {"description", "description"}, {"namedVectors", "named_vectors"}});
   w.key("hnsw").begin_object();
   copy(w, in, {{"hnswM", "m"}, {"hnswEfConstruction", "ef_construction"}});
   w.end_object();
@@ -77,7 +78,7 @@ result<void> ask_create_collection(const input& arguments, route_call& call) {
 
 void write_point(json_writer& w, const input& from) {
   w.begin_object();
-  copy(w, from, {{"id", "id"}, {"data", "vector"}, {"payload", "payload"}});
+  copy(w, from, {{"id", "id"}, {"data", "vector"}, {"namedVectors", "named_vectors"}, {"payload", "payload"}});
   w.end_object();
 }
 
@@ -117,8 +118,10 @@ std::string stored_point(const input& in) {
   if (const auto data = parser.parse(in.member("data")->json)) static_cast<void>(read_floats(*data, "data", vector));
   const auto* payload = given(in, "payload");
   std::string out;
-  json_writer(out).begin_object().member_raw("id", in.member("id")->json).member("data", std::span<const float>(vector))
-      .member("dimension", vector.size()).member_raw("payload", payload ? std::string_view(payload->json) : "{}").end_object();
+  json_writer w(out);
+  w.begin_object().member_raw("id", in.member("id")->json).member("data", std::span<const float>(vector));
+  copy(w, in, {{"namedVectors", "named_vectors"}});
+  w.member("dimension", vector.size()).member_raw("payload", payload ? std::string_view(payload->json) : "{}").end_object();
   return out;
 }
 
@@ -136,6 +139,10 @@ answer run_scroll(handler_context& c, const std::string& collection, const input
 answer run_search(handler_context& c, const std::string& collection, const input& arguments) {
   static constexpr search_argument_names names{"limit", "scoreThreshold", "includeVectors", true};
   auto in = *arguments.member("input");
+  if (given(in, "namedVector")) {
+    std::ranges::replace(in.names, std::string("vector"), std::string("unset"));
+    std::ranges::replace(in.names, std::string("namedVector"), std::string("vector"));
+  }
   std::ranges::replace(in.names, std::string("text"), std::string("query"));  // as errors name it
   json_parser parser;
   const auto json = parser.parse(json_of(in));

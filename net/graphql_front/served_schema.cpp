@@ -8,7 +8,7 @@ constexpr std::string_view definitions = R"(
 "A moment in UTC, as RFC 3339 writes it" scalar DateTime
 
 "How near two vectors are"
-enum GqlDistanceMetric { "The angle between them" COSINE "The distance of their ends" EUCLIDEAN "Their inner product" DOT_PRODUCT }
+enum GqlDistanceMetric { "The angle between them" COSINE "The distance of their ends" EUCLIDEAN "Their inner product" DOT_PRODUCT "The sum of their differences" MANHATTAN }
 
 "The graph that finds near vectors in few steps"
 type GqlHnswConfig {
@@ -39,7 +39,7 @@ type GqlCollection {
   config: GqlCollectionConfig!
 }
 "A point: an id, its vector, and what you want to know of it"
-type GqlVector { id: String! data: [Float!]! dimension: Int! payload: JSON }
+type GqlVector { id: String! data: [Float!]! dimension: Int! namedVectors: JSON payload: JSON }
 "Some of a collection's points, by id"
 type GqlVectorPage {
   items: [GqlVector!]!
@@ -48,7 +48,7 @@ type GqlVectorPage {
   "For the next page's `cursor`" nextCursor: String
 }
 "A point that was found; the higher the score the nearer"
-type GqlSearchResult { id: String! score: Float! "Only with includeVectors" vector: [Float!] payload: JSON }
+type GqlSearchResult { id: String! score: Float! "Only with includeVectors" vector: [Float!] "Likewise" namedVectors: JSON payload: JSON }
 "Figures of what the caller can see"
 type GqlStats {
   version: String!
@@ -73,6 +73,8 @@ input VectorsInput {
 input SearchInput {
   collection: String!
   vector: [Float!]
+  "The named vector to search by" using: String
+  "Instead of vector: {indices, values}, or a list of vectors" namedVector: JSON
   text: String
   "At most 1000" limit: Int = 10
   includeVectors: Boolean = false
@@ -84,6 +86,7 @@ input CreateCollectionInput {
   name: String!
   dimension: Int!
   metric: GqlDistanceMetric = COSINE
+  "As in POST /collections; dimension may then be 0" namedVectors: JSON
   hnswM: Int
   hnswEfConstruction: Int
   "none, sq8, pq or binary" quantization: String
@@ -92,7 +95,7 @@ input CreateCollectionInput {
   "Has no effect" forceCpu: Boolean
   description: String
 }
-input VectorInput { id: String! data: [Float!]! payload: JSON "Not there yet" publicKey: String }
+input VectorInput { id: String! "May be empty beside namedVectors" data: [Float!]! namedVectors: JSON payload: JSON "Not there yet" publicKey: String }
 input UpsertVectorsInput { collection: String! vectors: [VectorInput!]! "Not there yet" publicKey: String }
 
 type Query {
@@ -117,6 +120,8 @@ type Mutation {
 
 /// Fields whose value the native routes call otherwise (rest.md §1).
 constexpr std::pair<std::string_view, std::string_view> sources[] = {
+    {"GqlVector.namedVectors", "named_vectors"},
+    {"GqlSearchResult.namedVectors", "named_vectors"},
     {"GqlHnswConfig.efConstruction", "ef_construction"},
     {"GqlHnswConfig.efSearch", "ef_search"},
     {"GqlCollectionConfig.metric", "similarity_metric"},

@@ -34,7 +34,7 @@ constexpr argument expires_at{"expires_at", is_count, "When it ends by itself, i
 
 // What searches answer.
 constexpr std::string_view are_hits = R"("type":"array","items":{"type":"object","properties":{"id":{"type":"string"},"score":{"type":"number"},"payload":{"type":"object"},"collection":{"type":"string"}},"required":["id","score","payload"]})";
-constexpr output hits{"results", are_hits, rows, "results", "id score payload vector"};
+constexpr output hits{"results", are_hits, rows, "results", "id score payload vector named_vectors"};
 constexpr output found_hits{"results", are_hits, rows, "results", "id score payload=metadata collection"};
 constexpr output total{"total", is_count};
 constexpr output found_total{"total", is_count, answer, "total_results"};
@@ -89,7 +89,8 @@ constexpr std::array contextual_in{query, collection,
 constexpr std::array create_in{
     argument{"name", is_text, "Name of the new collection", true},
     argument{"dimension", R"("type":"integer","minimum":1,"maximum":65536)", "Numbers in each vector; for texts only, 512 is a good choice", true},
-    argument{"metric", R"("type":"string","default":"cosine")", "cosine, euclidean or dot"},
+    argument{"metric", R"("type":"string","default":"cosine")", "cosine, euclidean, dot or manhattan"},
+    argument{"named_vectors", is_object, "Further vectors, by name: {type: dense, sparse or multi; dimension; metric; idf}"},
     argument{"description", is_words, "What the collection is for"},
     argument{"embedding_provider", is_words, "One of list_providers; the default if left out"},
     argument{"graph", R"("type":"object","properties":{"enabled":{"type":"boolean"}})", "Not available yet: leave it out"}};
@@ -112,7 +113,7 @@ constexpr std::array stats_out{output{"status", is_words}, output{"collection", 
 constexpr std::array database_out{output{"total_collections", is_count}, output{"total_vectors", is_count}, output{"total_size_bytes", is_count}};
 
 constexpr std::array get_vector_in{collection, argument{"vector_id", is_id, "Id of the vector", true, "id"}};
-constexpr std::array get_vector_out{output{"id", is_words}, output{"data", R"("type":"array","items":{"type":"number"})"}, output{"payload", is_object}, output{"collection", is_words}};
+constexpr std::array get_vector_out{output{"id", is_words}, output{"data", R"("type":"array","items":{"type":"number"})"}, output{"named_vectors", is_object}, output{"payload", is_object}, output{"collection", is_words}};
 
 constexpr std::array insert_text_in{argument{"collection_name", is_text, "Name of the collection", true, "collection"},
     argument{"text", is_text, "The text; a long one is kept in parts", true}, argument{"id", is_id, "A text with the same id is replaced"}, metadata, expires_at,
@@ -121,8 +122,8 @@ constexpr std::array insert_text_out{output{"status", is_words, fixed, "\"insert
     output{"vector_ids", R"("type":"array","items":{"type":"string"})"}, output{"collection", is_words}, output{"encrypted", is_flag, fixed, "false"}};
 
 constexpr std::array insert_vectors_in{collection,
-    argument{"vectors", R"("type":"array","items":{"type":"object","properties":{"id":{"type":["string","integer"]},"vector":{"type":"array","items":{"type":"number"}},"payload":{"type":"object"},"expires_at":{"type":"integer"}},"required":["vector"]},"minItems":1)",
-             "Each has a vector, and if wanted id, payload and expires_at (Unix milliseconds)", true}};
+    argument{"vectors", R"("type":"array","items":{"type":"object","properties":{"id":{"type":["string","integer"]},"vector":{"type":"array","items":{"type":"number"}},"payload":{"type":"object"},"named_vectors":{"type":"object"},"expires_at":{"type":"integer"}}},"minItems":1)",
+             "Each has a vector or named_vectors, and if wanted id, payload and expires_at (Unix milliseconds)", true}};
 
 constexpr std::array list_out{output{"collections", R"("type":"array","items":{"type":"object","properties":{"name":{"type":"string"},"dimension":{"type":"integer"},"metric":{"type":"string"},"vector_count":{"type":"integer"}}})",
     rows, "collections", "name dimension metric vector_count"}, total};
@@ -135,7 +136,8 @@ constexpr std::array many_in{query, argument{"collections", R"("type":"array","i
     argument{"max_total_results", R"("type":"integer","minimum":1,"maximum":100,"default":20)", "How many results at most"}, skipped, threshold, filter};
 
 constexpr std::array search_in{collection, argument{"query", is_text, "What to look for, in words; or give a vector"},
-    argument{"vector", is_vector, "What to look for, as a vector of the collection's dimension"},
+    argument{"vector", R"("type":["array","object"])", "What to look for: numbers; with `using` also arrays of numbers, or {indices, values}"},
+    argument{"using", is_words, "The named vector to search by"},
     argument{"limit", is_1_to_100, "How many results at most"}, skipped, threshold, filter, with_vectors};
 constexpr std::array extra_in{query, collection,
     argument{"strategies", R"("type":"array","items":{"type":"string","enum":["basic","semantic","hybrid","intelligent"]},"minItems":1,"maxItems":4,"default":["basic","semantic"])",
@@ -159,7 +161,8 @@ constexpr std::array intelligent_out{found_hits, found_total, output{"metadata",
 constexpr std::array semantic_in{query, collection, max_results, skipped, threshold, filter, with_vectors};
 
 constexpr std::array update_in{collection, argument{"vector_id", is_id, "Id of the vector", true, "id"},
-    argument{"text", is_words, "Replaces the text, and the vector with it"}, argument{"vector", is_vector, "Replaces the vector", false, "", "data"}, metadata};
+    argument{"text", is_words, "Replaces the text, and the vector with it"}, argument{"vector", is_vector, "Replaces the vector", false, "", "data"},
+    argument{"named_vectors", is_object, "Replaces these vectors, by name; null deletes one"}, metadata};
 constexpr std::array update_out{output{"status", is_words, fixed, "\"updated\""}, output{"vector_id", is_words, answer, "id"}, output{"collection", is_words}};
 
 constexpr std::string_view once = R"("compact":true)";  // payloads and vectors under one name

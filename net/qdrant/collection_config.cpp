@@ -7,6 +7,8 @@
 #include "base/text_out.hpp"
 #include "net/qdrant/members.hpp"
 #include "net/qdrant/strict_mode.hpp"
+#include "net/qdrant/vector_params.hpp"
+#include "storage/json/schema_request.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/shard_config.hpp"
 
@@ -15,38 +17,7 @@ namespace {
 
 /// Kept and shown again: they tune what works otherwise here.
 constexpr std::array<std::string_view, 4> kept = {"hnsw_config", "optimizers_config", "wal_config", "on_disk_payload"};
-constexpr std::string_view immutable = "cannot be changed; create a new collection with this value";
 
-/// `m` and `ef_construct` of an hnsw_config in the place of what `graph` has.
-result<void> read_graph(const json_value& hnsw, hnsw_params& graph) {
-  if (hnsw.missing()) return {};
-  rest::decoder d(hnsw);
-  graph.m = static_cast<std::uint32_t>(d.integer({"m"}, graph.m, 2, 128, true));
-  graph.ef_construction = static_cast<std::uint32_t>(d.integer({"ef_construct"}, graph.ef_construction, 4, 4096, true));
-  return d.failed() ? result<void>(d.fault()) : result<void>();
-}
-
-/// What a quantization_config, or "Disabled", asks for, in the place of `quantization`.
-result<void> read_quantization(const json_value& asked, std::string& quantization) {
-  if (asked.missing()) return {};
-  const auto scalar = asked["scalar"], binary = asked["binary"];
-  if (asked.is_string() && asked.as_string() == "Disabled") {
-    quantization = "none";
-  } else if (asked["product"].is_object()) {
-    quantization = "pq";
-  } else if (const auto encoding = binary["encoding"]; !encoding.missing() && (!encoding.is_string() || encoding.as_string() != "one_bit")) {
-    return unsupported("quantization_config.binary.encoding", "two_bits and one_and_half_bits are not supported; use one_bit");
-  } else if (!asked["turbo"].missing()) {
-    return failure::validation("quantization_config.turbo", "is not supported; use scalar, product or binary");
-  } else if (binary.is_object()) {
-    quantization = "binary";
-  } else if (scalar["type"].is_string() && scalar["type"].as_string() == "int8") {
-    quantization = "sq8";
-  } else {
-    return failure::validation("quantization_config", "must be {\"scalar\":{\"type\":\"int8\"}}, {\"product\":{}} or {\"binary\":{}}");
-  }
-  return {};
-}
 
 /// The settings of a collection. Clients put them at the top of the body, in `config`, or in the `params` of either.
 class collection_body {
@@ -69,10 +40,9 @@ class collection_body {
       if (!place.is_object()) continue;
       if (auto checked = check_members(place, request_kind::write); !checked) return checked;
       rest::decoder d(place);
-      for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata", "params", "strict_mode_config"}) static_cast<void>(d.object({object}));
+      for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata", "params", "strict_mode_config", "sparse_vectors"}) static_cast<void>(d.object({object}));
       static_cast<void>(d.optional_boolean({"on_disk_payload"}));
       if (d.optional_text({"sharding_method"}).value_or("auto") != "auto") d.refuse("sharding_method", "must be auto; custom sharding is not supported");
-      if (place["sparse_vectors"].size() > 0) d.refuse(unsupported("sparse_vectors", "named sparse vectors are not supported; use one dense vector"));
       if (d.failed()) return d.fault();
     }
     return {};
@@ -86,65 +56,6 @@ class collection_body {
   std::array<json_value, 4> places_;
 };
 
-/// A vector's own index settings override the collection's. float16 only trades precision for memory, so float32 serves it.
-result<void> read_vector_storage(const json_value& params, hnsw_params& graph, std::string& quantization) {
-  if (!params["multivector_config"].missing()) return failure::validation("vectors.multivector_config", "multivectors are not supported; remove it");
-  rest::decoder d(params);
-  const auto datatype = d.optional_text({"datatype"}).value_or("float32");
-  if (d.failed()) return d.fault();
-  if (datatype == "uint8") return unsupported("vectors.datatype", "uint8 is not supported; use float32 with scalar quantization");
-  if (datatype != "float32" && datatype != "float16") return failure::validation("vectors.datatype", "must be float32 or float16");
-  if (auto read = read_graph(params["hnsw_config"], graph); !read) return read;
-  return read_quantization(params["quantization_config"], quantization);
-}
-
-result<void> read_vector_change(const json_value& params, const collection_config& config, collection_change& change) {
-  if (!params.is_object()) return failure::validation("vectors", R"(must map the vector's name, or "", to an object)");
-  rest::decoder d(params);
-  if (d.optional_integer({"size"}).value_or(config.dimension) != config.dimension) d.refuse("vectors.size", immutable);
-  if (const auto distance = d.optional_text({"distance"}); distance && rest::parse_metric(*distance) != config.measure) d.refuse("vectors.distance", immutable);
-  static_cast<void>(d.optional_boolean({"on_disk"}));
-  if (d.failed()) return d.fault();
-  for (const std::string name : {"hnsw_config", "on_disk"})
-    if (!params[name].missing()) change.params["vectors." + name] = params[name];
-  return read_vector_storage(params, change.graph, change.quantization);
-}
-
-result<void> read_vector_changes(const json_value& vectors, const collection_config& config, const vector_name& name, collection_change& change) {
-  if (vectors.missing()) return {};
-  if (!vectors.is_object() || vectors["size"].is_number()) return read_vector_change(vectors, config, change);
-  for (const auto member : vectors.as_object()) {
-    if (member.key != name) return unknown_vector("vectors", member.key, name);
-    if (auto read = read_vector_change(json_value(member.value), config, change); !read) return read;
-  }
-  return {};
-}
-
-result<void> read_vector_params(const json_value& params, wanted_collection& wanted) {
-  rest::decoder d(params);
-  wanted.config.dimension = static_cast<std::uint32_t>(d.integer({"size"}, 0, 1, limits::dimension_max));
-  const auto distance = d.text({"distance"});
-  if (d.failed()) return d.fault();
-  if (wanted.config.dimension == 0) return failure::validation("vectors.size", "is required");
-  const auto measure = rest::parse_metric(distance);
-  if (!measure) return failure::validation("vectors.distance", "must be Cosine, Euclid or Dot; Manhattan is not supported");
-  wanted.config.measure = *measure;
-  if (auto read = read_vector_storage(params, wanted.config.hnsw, wanted.config.quantization); !read) return read.error();
-  for (const auto name : {"hnsw_config", "on_disk", "datatype"})
-    if (!params[name].missing()) wanted.notes.params[std::string("vectors.") + name] = params[name].to_text();
-  return {};
-}
-
-result<void> read_vector_config(const json_value& vectors, wanted_collection& wanted) {
-  if (!vectors.is_object() || vectors.size() == 0) return failure::validation("vectors", "must be an object with size and distance");
-  if (vectors["size"].present() || vectors["distance"].present()) return read_vector_params(vectors, wanted);
-  if (vectors.size() > 1) return failure(ec::not_implemented, "Several named vectors are not available: name one at most");
-  const auto only = *vectors.as_object().begin();
-  wanted.notes.vector = only.key;
-  if (!is_utf8(wanted.notes.vector)) return failure::validation("vectors", "has a name that is not UTF-8");
-  return read_vector_params(json_value(only.value), wanted);
-}
-
 /// The strict mode settings after `asked`, in which null removes a limit.
 result<std::string> merged_strict_mode(const collection_notes& notes, const json_value& asked) {
   const auto before = notes.params.find(std::string(strict_mode_member));
@@ -157,13 +68,6 @@ result<std::string> merged_strict_mode(const collection_notes& notes, const json
   return merged;
 }
 
-/// Whatever else was said, it is as clients say it.
-std::string_view shown_quantization(const collection_config& config) {
-  if (config.quantization == "sq8") return R"({"scalar":{"type":"int8"}})";
-  if (config.quantization == "pq") return R"({"product":{"compression":"x16"}})";
-  return config.quantization == "binary" ? R"({"binary":{}})" : "null";
-}
-
 /// `own` with what was asked for in its place.
 std::string with_asked(const std::string& own, const std::map<std::string, std::string>& params, const std::string& name) {
   const auto asked = params.find(name);
@@ -172,41 +76,6 @@ std::string with_asked(const std::string& own, const std::map<std::string, std::
   const auto over = parser.parse(asked->second);
   auto merged = over ? merge_patch(own, *over) : result<std::string>(own);
   return merged ? std::move(*merged) : own;
-}
-
-/// A vector's setting as it is in force. The graph may have been changed since, and release 0.1.0 noted settings that it did not apply.
-std::string shown_vector_setting(std::string_view name, const std::string& noted, const hnsw_params& graph) {
-  if (name == "datatype" && noted == R"("uint8")") return R"("float32")";
-  json_parser parser;
-  const auto root = parser.parse(noted);
-  if (name != "hnsw_config" || !root || !root->is_object()) return noted;
-  std::string out;
-  json_writer w(out);
-  w.begin_object();
-  for (const auto member : root->as_object()) {
-    if (member.key == "m" || member.key == "ef_construct")
-      w.member(member.key, member.key == "m" ? graph.m : graph.ef_construction);
-    else
-      w.member_raw(member.key, json_value(member.value).to_text());
-  }
-  w.end_object();
-  return out;
-}
-
-void write_vectors(json_writer& w, const collection_config& config, const collection_notes& notes) {
-  const auto write = [&] {
-    const auto distance = config.measure == metric::euclidean ? "Euclid" : config.measure == metric::dot ? "Dot" : "Cosine";
-    w.begin_object().member("size", config.dimension).member("distance", distance);
-    for (const auto name : {"hnsw_config", "on_disk", "datatype"})
-      if (const auto kept = notes.params.find(std::string("vectors.") + name); kept != notes.params.end())
-        w.member_raw(name, shown_vector_setting(name, kept->second, config.hnsw));
-    w.end_object();
-  };
-  w.key("vectors");
-  if (notes.vector.empty()) return write();
-  w.begin_object().key(notes.vector);
-  write();
-  w.end_object();
 }
 
 void write_config(json_writer& w, const collection_config& config, const collection_notes& notes) {
@@ -232,7 +101,7 @@ void write_config(json_writer& w, const collection_config& config, const collect
   w.member_raw("optimizer_config", with_asked(optimizer, notes.params, "optimizers_config"));
   const auto wal = notes.params.find("wal_config");
   w.member_raw("wal_config", wal == notes.params.end() ? "null" : wal->second);
-  w.member_raw("quantization_config", shown_quantization(config));
+  w.member_raw("quantization_config", shown_quantization(config.quantization));
   if (const auto strict = notes.params.find(std::string(strict_mode_member)); strict != notes.params.end())
     w.member_raw(strict_mode_member, strict->second);
   if (!notes.metadata.empty()) w.member_raw("metadata", notes.metadata);
@@ -252,7 +121,7 @@ result<wanted_collection> read_collection(json_value json, std::string name, con
   config.quantization = defaults.quantization;
   if (auto read = read_quantization(body["quantization_config"], config.quantization); !read) return read.error();
   if (auto read = read_graph(body["hnsw_config"], config.hnsw); !read) return read.error();
-  if (auto read = read_vector_config(body["vectors"], wanted); !read) return read.error();
+  if (auto read = read_vector_config(body["vectors"], body["sparse_vectors"], !body["quantization_config"].missing(), wanted); !read) return read.error();
   rest::decoder d(json);
   config.shard_count = static_cast<std::uint32_t>(body.number("shard_number", 64, d).value_or(1));
   config.replication_factor = static_cast<std::uint32_t>(body.number("replication_factor", 16, d).value_or(1));
@@ -279,7 +148,7 @@ result<collection_change> read_change(const json_value& json, const collection_c
   if (d.failed()) return d.fault();
   if (auto read = read_graph(body["hnsw_config"], change.graph); !read) return read.error();
   if (auto read = read_quantization(body["quantization_config"], change.quantization); !read) return read.error();
-  if (auto read = read_vector_changes(body["vectors"], config, notes.vector, change); !read) return read.error();
+  if (auto read = read_vector_changes(body["vectors"], body["sparse_vectors"], !body["hnsw_config"].missing() || !body["quantization_config"].missing(), config, notes, change); !read) return read.error();
   for (const auto member : kept)
     if (!body[member].missing()) change.params[std::string(member)] = body[member];
   if (const auto strict = body[strict_mode_member]; !strict.missing()) {

@@ -1,6 +1,8 @@
 // Collections.
+#include "actors/operations/vector_writes.hpp"
 #include "net/qdrant/collection_config.hpp"
 #include "net/qdrant/envelope.hpp"
+#include "net/qdrant/vector_params.hpp"
 
 namespace waggle::qdrant {
 
@@ -60,6 +62,32 @@ answer change_collection(handler_context& c) {
   if (!wanted) co_return wanted.error();
   if (const auto changed = co_await ops::change_collection(c, in->name, in->config(), *wanted); !changed) co_return changed.error();
   co_return enveloped(c.http(), "true");
+}
+
+answer create_vector(handler_context& c) {
+  auto body = co_await rest::read_body(c);
+  if (!body) co_return body.error();
+  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
+  const auto in = co_await ops::open(c, c.scope.path_value(0), false);
+  if (!in) co_return in.error();
+  auto space = read_added_vector(c.scope.path_value(1), body->root(), in->config());
+  if (!space) co_return space.error();
+  const auto done = co_await ops::declare_vector(c, *in, std::move(*space));
+  if (!done) co_return done.error();
+  co_return written(c, body->root(), *done);
+}
+
+answer delete_vector(handler_context& c) {
+  // As for a whole collection: a body with a filter must not cost the vectors of all points.
+  const auto body = co_await rest::read_body(c, true);
+  const auto options = body && body->root().is_object() ? body->root() : json_value();
+  if (auto taken = take_options(c, request_kind::write, options); !taken) co_return taken.error();
+  if (!options["points"].missing()) co_return failure::validation("points", "would be ignored; use POST points/vectors/delete");
+  const auto in = co_await ops::open(c, c.scope.path_value(0), false);
+  if (!in) co_return in.error();
+  const auto done = co_await ops::drop_vector(c, *in, c.scope.path_value(1));
+  if (!done) co_return done.error();
+  co_return written(c, options, *done);
 }
 
 answer delete_collection(handler_context& c) {

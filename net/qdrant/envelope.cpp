@@ -34,9 +34,16 @@ std::string sentence(const failure& why, const http_request& request) {
       std::uint64_t expected = 0, actual = 0;
       const auto details = parser.parse(why.details);
       if (details && (*details)["expected"].get_uint64(expected) && (*details)["actual"].get_uint64(actual))
-        return "Wrong input: Vector dimension error: expected dim: " + std::to_string(expected) + ", got " + std::to_string(actual);
+        return "Wrong input: Vector dimension error: expected dim: " + std::to_string(expected) + ", got " + std::to_string(actual) +
+               ((*details)["vector"].is_string() ? " for vector '" + std::string((*details)["vector"].as_string()) + "'" : "");
       break;
     }
+    case ec::validation_error:
+      if (message.starts_with(unprocessable_words)) return message;
+      // Which vectors there are stands in the `message` beside it.
+      if (const auto at = message.find(rest::unknown_vector_words); at != message.npos && message[at + rest::unknown_vector_words.size()] != ';')
+        return "Wrong input: " + message.substr(at, message.find("; the collection", at) - at);
+      break;
     case ec::parse_error: return "Format error in JSON body: " + message;
     default: break;
   }
@@ -73,13 +80,14 @@ reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, req
   const auto summary = co_await std::move(measuring);
   if (!summary) co_return summary.error();
   const auto& now = summary->counters;
-  co_return strict.check_size(kind, {now.points, now.points * in.config().dimension * sizeof(float), now.payload_bytes});
+  co_return strict.check_size(kind, {now.points, in.config().has_new_vector_kinds() ? now.bytes - now.payload_bytes : now.points * in.config().dimension * sizeof(float), now.payload_bytes});
 }
 
 }  // namespace
 
 http_response refusal(const failure& why, const http_request& request) {
   auto response = error_response(why, request.correlation_id);
+  if (why.code == ec::validation_error && why.message.starts_with(unprocessable_words)) response.status = 422;
   std::string body;
   json_writer w(body);
   w.begin_object().key("status").begin_object().member("error", sentence(why, request)).end_object();

@@ -117,7 +117,7 @@ result<void> example_reader::add(const json_value& json, std::string_view field,
     if (!id) return id.error();
     e.id = std::move(*id);
   } else {
-    auto vector = read_vector(json, name_, field);
+    auto vector = read_vector(json, field);
     if (!vector) return vector.error();
     e.vector = std::move(*vector);
   }

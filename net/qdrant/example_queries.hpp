@@ -6,8 +6,8 @@ namespace waggle::qdrant {
 
 class example_reader {
  public:
-  /// `name` is that of the collection's vector. Both outlive the reader.
-  example_reader(const vector_name& name, query_step& step) : name_(name), step_(step) {}
+  /// The step outlives the reader.
+  explicit example_reader(query_step& step) : step_(step) {}
 
   result<void> nearest(const json_value& json, std::string_view field);
   /// After `nearest`.
@@ -26,7 +26,6 @@ class example_reader {
   result<void> add_all(const json_value& json, std::string_view field, std::vector<example>& list);
   result<void> add_pair(const json_value& pair);
 
-  const vector_name& name_;
   query_step& step_;
 };
 

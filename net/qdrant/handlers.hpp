@@ -33,6 +33,8 @@ answer change_collection(handler_context& c);
 answer delete_collection(handler_context& c);
 answer create_index(handler_context& c);
 answer delete_index(handler_context& c);
+answer create_vector(handler_context& c);
+answer delete_vector(handler_context& c);
 
 // aliases.cpp
 answer change_aliases(handler_context& c);
@@ -68,6 +70,7 @@ answer matrix_offsets(handler_context& c);
 answer upsert(handler_context& c);
 answer delete_points(handler_context& c);
 answer update_vectors(handler_context& c);
+answer delete_vectors(handler_context& c);
 
 // payload_writes.cpp
 answer set_payload(handler_context& c);

@@ -10,10 +10,26 @@ result<matrix_request> read_matrix_request(const json_value& body, const open_co
   matrix_request request;
   request.sample = d.integer({"sample"}, request.sample, 2, points_max);
   request.neighbours = d.integer({"limit"}, request.neighbours, 1, points_max);
-  if (const auto name = d.optional_text({"using"}).value_or(""); !name.empty() && name != in.vector)
-    d.refuse(unknown_vector("using", name, in.vector));
+  const auto target = in.vectors.for_query(d.optional_text({"using"}).value_or(""), "using");
   if (d.failed()) return d.fault();
+  if (!target) return target.error();
+  request.target = **target;
   auto accept = in.read_filter(body);
+  if (accept && in.config().may_lack_default_vector()) {
+    std::string text;
+    json_writer w(text);
+    w.begin_object()
+        .key("must")
+        .begin_array()
+        .begin_object()
+        .member("has_vector", request.target.space.name)
+        .end_object();
+    if (!body["filter"].missing()) w.raw(body["filter"].to_text());
+    w.end_array().end_object();
+    json_parser parser;
+    const auto json = parser.parse(text);
+    accept = json ? filter::parse(*json, in.filters()) : json.error();
+  }
   if (!accept) return accept.error();
   request.accept = std::move(*accept);
   return request;

@@ -38,7 +38,8 @@ struct member_rule {
 std::vector<member_rule> make_member_rules() {
   using enum request_kind;
   const request_kinds searches{search, recommend, query, prefetch};
-  const request_kinds selectors{delete_points, set_payload, overwrite_payload, delete_payload, clear_payload};
+  const request_kinds selectors{delete_points,     delete_vectors, set_payload,
+                                overwrite_payload, delete_payload, clear_payload};
   const auto scans = searches | request_kinds{scroll, count, facet, matrix};
   const auto writes = selectors | request_kinds{write, upsert, update_vectors};
   const auto requests = scans | writes | request_kinds{nested, examples, retrieve};
@@ -61,10 +62,9 @@ std::vector<member_rule> make_member_rules() {
        true},
       {"update_filter",
        {},
-       {},
+       {upsert, update_vectors},
        writes,
-       "conditional updates are not supported; remove it to write unconditionally",
-       true},
+       "is supported in upserts and updates of vectors; use `filter`"},
       {"update_mode", {}, {upsert}, {}},
       {"init_from", {}, {}, {write}, "is not supported; create the collection, then upsert the points", true},
       {"dry_run",
@@ -87,7 +87,10 @@ std::vector<member_rule> make_member_rules() {
        {scroll},
        searches,
        "is not supported in this place; use it in a scroll or in `query`"},
-      {"query", {"vector", "query_vector"}, {query, prefetch}, selectors | request_kinds{scroll, count, facet, matrix}},
+      {"query",
+       {"vector", "query_vector"},
+       {query, prefetch},
+       {delete_points, set_payload, overwrite_payload, delete_payload, clear_payload, scroll, count, facet, matrix}},
       {"lookup_from", {}, searches, {}},
       {"prefetch", {"prefetches"}, searches, {}},
       {"with_lookup", {"lookup"}, searches, {}},
@@ -144,6 +147,12 @@ result<void> check_unread_member(std::string_view name, const member_rule& rule,
 failure unsupported(std::string_view member, std::string_view reason) {
   auto refused = failure::validation(member, reason);
   refused.code = ec::not_implemented;
+  return refused;
+}
+
+failure unprocessable(std::string_view member, std::string_view reason) {
+  auto refused = failure::validation(member, reason);
+  refused.message = std::string(unprocessable_words) + "[" + refused.message + "]";
   return refused;
 }
 

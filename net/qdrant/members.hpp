@@ -27,6 +27,7 @@ enum class request_kind : std::uint8_t {
   point,
   point_columns,
   delete_points,
+  delete_vectors,
   set_payload,
   overwrite_payload,
   delete_payload,
@@ -40,5 +41,9 @@ result<void> check_parameter(std::string_view name, std::string_view value, requ
 
 /// NOT_IMPLEMENTED, with the message and details of a validation error.
 failure unsupported(std::string_view member, std::string_view reason);
+
+/// A validation error that Qdrant answers with 422: a value that no collection would take.
+failure unprocessable(std::string_view member, std::string_view reason);
+inline constexpr std::string_view unprocessable_words = "Validation error in JSON body: ";
 
 }  // namespace waggle::qdrant

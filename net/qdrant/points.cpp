@@ -9,30 +9,51 @@
 namespace waggle::qdrant {
 namespace {
 
-/// Of unit length; what is of that length already stays as it was written.
-void append_unit(std::string& out, std::span<const float> vector) {
-  constexpr double near_enough = 1e-6;
-  double squares = 0;
-  for (const float v : vector) squares += static_cast<double>(v) * v;
-  if (squares == 0 || std::abs(squares - 1) <= near_enough) return append_floats(out, vector);
-  const double length = std::sqrt(squares);
-  std::vector<float> unit(vector.size());
-  std::transform(vector.begin(), vector.end(), unit.begin(), [length](float v) { return static_cast<float>(v / length); });
-  append_floats(out, unit);
+result<void> check_no_inference(const json_value& json, std::string_view field) {
+  if (!json["model"].is_string()) return {};
+  return unsupported(field, "inference from a text, image or object with a model is not supported; send an array of numbers");
 }
 
-/// Refuses the kinds of vector that Qdrant has besides an array of numbers.
-result<void> check_dense(const json_value& json, std::string_view field) {
-  if (json.is_array() && json.size() > 0 && json_value(*json.as_array().begin()).is_array())
-    return unsupported(field, "multivectors are not supported; send one array of numbers");
-  if (json["indices"].present() && json["values"].present())
-    return unsupported(field, "sparse vectors (indices, values) are not supported; send an array of numbers");
-  if (json["model"].is_string())
-    return unsupported(field, "inference from a text, image or object with a model is not supported; send an array of numbers");
+bool is_by_name(const json_value& json) { return json.is_object() && !(json["indices"].present() && json["values"].present()); }
+
+/// Qdrant refuses a malformed vector with 422, and its own place for it.
+failure in_qdrant_words(failure why, std::size_t number) {
+  const auto place = "points[" + std::to_string(number) + "].vector";
+  const std::string_view message = why.message;
+  if (message.ends_with("indices must be unique")) return unprocessable(place + ".?.indices", "Validation error: must be unique [{}]");
+  if (message.ends_with("must have the same length")) return unprocessable(place + ".?.values", "Validation error: must be the same length as indices [{}]");
+  if (const auto at = message.rfind(": all vectors must"); at != message.npos) return unprocessable(place + ".?.data", message.substr(at + 2));
+  if (message.find(": dense vector must not be empty") != message.npos) return unprocessable(place, "dense vector must not be empty");
+  return why;
+}
+
+result<void> add_vector(named_vector v, std::string_view field, const vector_catalog& vectors, point& into) {
+  const auto target = vectors.require(v.name, field);
+  if (!target) return target.error();
+  if (auto fits = rest::fit_vector((*target)->space, v, field); !fits) return fits;
+  if (!(*target)->is_default) {
+    put_by_name(into.named, std::move(v));
+    return {};
+  }
+  into.stored_as = v.layout.stored_as;
+  into.vector = std::move(v.values);
   return {};
 }
 
-result<point> read_one(const json_value& json, const vector_name& name, std::size_t payload_bytes_max) {
+/// One column of `batch.vectors`.
+result<void> add_column(const json_value& column, std::string_view name, const vector_catalog& vectors, std::vector<point>& points) {
+  if (!column.is_array() || column.size() != points.size()) return failure::validation("batch.vectors", "must be an array, as long as ids");
+  std::size_t number = 0;
+  for (const auto element : column.as_array()) {
+    auto v = read_vector(json_value(element), "batch.vectors");
+    if (!v) return in_qdrant_words(v.error(), number);
+    if (!name.empty()) v->name = name;
+    if (auto added = add_vector(std::move(*v), "batch.vectors", vectors, points[number++]); !added) return added;
+  }
+  return {};
+}
+
+result<point> read_one(const json_value& json, std::size_t number, const vector_catalog& vectors, std::size_t payload_bytes_max) {
   rest::decoder d(json);
   point p;
   auto id = d.id({"id"});
@@ -40,41 +61,32 @@ result<point> read_one(const json_value& json, const vector_name& name, std::siz
   p.payload = d.payload({"payload"}, payload_bytes_max);
   if (d.failed()) return d.fault();
   p.id = std::move(*id);
-  auto vector = read_point_vector(json, name);
-  if (!vector) return vector.error();
-  p.vector = std::move(*vector);
+  if (auto read = read_point_vectors(json, number, vectors, p); !read) return read.error();
   return p;
 }
 
 /// Columns as rows.
-result<std::vector<point>> read_batch(const json_value& batch, const vector_name& name, std::size_t payload_bytes_max) {
+result<std::vector<point>> read_batch(const json_value& batch, const vector_catalog& vectors, std::size_t payload_bytes_max) {
   rest::decoder d(batch);
   const auto ids = d.array({"ids"});
   const auto payloads = d.member({"payloads"});
   if (payloads.present() && (!payloads.is_array() || payloads.size() != ids.size())) d.refuse("batch.payloads", "must be an array, as long as ids");
   if (d.failed()) return d.fault();
   if (auto checked = check_members(batch, request_kind::point_columns); !checked) return checked.error();
-  const auto given = batch["vectors"];
-  if (given.is_array() && given.size() > 0 && !name.empty()) return unknown_vector("batch.vectors", "", name);
-  if (given.is_object())
-    for (const auto member : given.as_object())
-      if (member.key != name) return unknown_vector("batch.vectors", member.key, name);
-  const auto vectors = given.is_object() ? given[name] : given;
-  if (!vectors.is_array() || vectors.size() != ids.size()) return failure::validation("batch.vectors", "must be an array, as long as ids");
   std::vector<point> points;
   for (const auto element : ids.as_array()) {
     auto id = rest::read_id(json_value(element), "batch.ids");
     if (!id) return id.error();
     points.emplace_back().id = std::move(*id);
   }
-  std::size_t i = 0;
-  for (const auto element : vectors.as_array()) {
-    auto vector = read_vector(json_value(element), name, "batch.vectors");
-    if (!vector) return vector.error();
-    points[i++].vector = std::move(*vector);
+  if (const auto given = batch["vectors"]; !given.is_object()) {
+    if (auto added = add_column(given, "", vectors, points); !added) return added.error();
+  } else {
+    for (const auto member : given.as_object())
+      if (auto added = add_column(json_value(member.value), member.key, vectors, points); !added) return added.error();
   }
   if (!payloads.present()) return points;
-  i = 0;
+  std::size_t i = 0;
   for (const auto element : payloads.as_array()) {
     auto text = compact_payload(json_value(element), payload_bytes_max);
     if (!text) return text.error();
@@ -110,7 +122,7 @@ payload_selection read_payload_selection(rest::decoder& fields, bool otherwise) 
   return s;
 }
 
-selection read_selection(rest::decoder& fields, const vector_name& name, bool with_payload) {
+selection read_selection(rest::decoder& fields, const vector_catalog& vectors, bool with_payload) {
   selection s;
   s.payload = read_payload_selection(fields, with_payload);
   const auto vector = fields.member({"with_vector", "with_vectors"});
@@ -123,10 +135,10 @@ selection read_selection(rest::decoder& fields, const vector_name& name, bool wi
       const json_value asked(element);
       if (!asked.is_string())
         fields.refuse("with_vector", "must be true, false or a list of names");
-      else if (asked.as_string() != name)
-        fields.refuse(unknown_vector("with_vector", asked.as_string(), name));
+      else if (const auto known = vectors.require(asked.as_string(), "with_vector"); !known)
+        fields.refuse(known.error());
       if (fields.failed()) break;
-      s.vector_names->assign(1, name);
+      if (std::ranges::count(*s.vector_names, asked.as_string()) == 0) s.vector_names->emplace_back(asked.as_string());
     }
   } else if (vector.present()) {
     fields.refuse("with_vector", "must be true, false or a list of names");
@@ -134,40 +146,44 @@ selection read_selection(rest::decoder& fields, const vector_name& name, bool wi
   return s;
 }
 
-result<std::vector<float>> read_vector(const json_value& json, const vector_name& name, std::string_view field) {
-  if (auto dense = check_dense(json, field); !dense) return dense.error();
-  std::vector<float> vector;
-  if (!json.is_object()) {
-    if (!json.present()) return failure::validation(field, "is required");
-    if (auto read = read_floats(json, field, vector); !read) return read.error();
-    return vector;
-  }
-  for (const auto member : json.as_object()) {
-    if (member.key != name) return unknown_vector(field, member.key, name);
-    if (auto dense = check_dense(json_value(member.value), field); !dense) return dense.error();
-    if (auto read = read_floats(json_value(member.value), field, vector); !read) return read.error();
-  }
-  if (vector.empty()) return failure::validation(field, "is empty; a point without a vector is not supported");
-  return vector;
+result<named_vector> read_vector(const json_value& json, std::string_view field) {
+  if (auto plain = check_no_inference(json, field); !plain) return plain.error();
+  if (!is_by_name(json)) return rest::read_vector_value(json, field);
+  if (json.size() != 1) return failure::validation(field, "must be one vector");
+  const auto only = *json.as_object().begin();
+  if (auto plain = check_no_inference(json_value(only.value), field); !plain) return plain.error();
+  auto v = rest::read_vector_value(json_value(only.value), field);
+  if (v) v->name = only.key;
+  return v;
 }
 
-result<std::vector<float>> read_point_vector(const json_value& point, const vector_name& name) {
-  if (auto checked = check_members(point, request_kind::point); !checked) return checked.error();
-  const auto vector = point["vector"];
-  if (vector.is_array() && !name.empty()) return unknown_vector("vector", "", name);
-  return read_vector(vector, name, "vector");
+result<void> read_point_vectors(const json_value& json, std::size_t number, const vector_catalog& vectors, point& into) {
+  if (auto checked = check_members(json, request_kind::point); !checked) return checked;
+  const auto given = json["vector"];
+  if (!is_by_name(given) || given["model"].is_string()) {
+    auto v = read_vector(given, "vector");
+    if (!v) return in_qdrant_words(v.error(), number);
+    return add_vector(std::move(*v), "vector", vectors, into);
+  }
+  for (const auto member : given.as_object())
+    if (auto plain = check_no_inference(json_value(member.value), "vector"); !plain) return plain;
+  auto all = rest::read_named_vectors(given, "vector");
+  if (!all) return in_qdrant_words(all.error(), number);
+  for (auto& v : *all)
+    if (auto added = add_vector(std::move(v), "vector", vectors, into); !added) return added;
+  return {};
 }
 
-result<std::vector<point>> read_points(json_value root, const vector_name& name, std::size_t payload_bytes_max) {
+result<std::vector<point>> read_points(json_value root, const vector_catalog& vectors, std::size_t payload_bytes_max) {
   if (!root["batch"].missing() && root["points"].size() > 0) return failure::validation("points", "cannot be combined with `batch`; send one of them");
   rest::decoder d(root);
-  if (const auto batch = d.object({"batch"}); batch.present()) return read_batch(batch, name, payload_bytes_max);
+  if (const auto batch = d.object({"batch"}); batch.present()) return read_batch(batch, vectors, payload_bytes_max);
   const auto list = d.array({"points"});
   if (d.failed()) return d.fault();
   std::vector<point> points;
   points.reserve(list.size());
   for (const auto element : list.as_array()) {
-    auto p = read_one(json_value(element), name, payload_bytes_max);
+    auto p = read_one(json_value(element), points.size(), vectors, payload_bytes_max);
     if (!p) return p.error();
     points.push_back(std::move(*p));
   }
@@ -181,31 +197,22 @@ void write_id(json_writer& w, std::string_view id, bool integer) {
     w.value(id);
 }
 
-void write_parts(json_writer& w, const row_fields& row, metric measure, const vector_name& name, const selection& show) {
+void write_parts(json_writer& w, const row_fields& row, const vector_catalog& vectors, const selection& show) {
   if (show.payload.any()) w.member_raw("payload", select_payload(row.payload, show.payload));
   if (!show.vector) return;
-  std::string text;
-  const auto& names = show.vector_names;
-  const bool wanted = !names || std::find(names->begin(), names->end(), name) != names->end();
-  if (wanted) measure == metric::cosine ? append_unit(text, row.vector) : append_floats(text, row.vector);
+  std::vector<vector_view> shown;
+  for (const auto& target : vectors.all())
+    if (!show.vector_names || std::ranges::count(*show.vector_names, target.space.name) != 0)
+      if (const auto stored = target.of(row)) shown.push_back(*stored);
+  const auto write = [&w](const vector_view& v) { rest::write_vector_value(w, v, v.layout.measure == metric::cosine && v.layout.stored_as != datatype::uint8); };
   w.key("vector");
-  if (name.empty() && wanted) {
-    w.raw(text);
-    return;
-  }
+  if (shown.size() == 1 && shown.front().name.empty()) return write(shown.front());
   w.begin_object();
-  if (wanted) w.member_raw(name, text);
+  for (const auto& v : shown) {
+    w.key(v.name);
+    write(v);
+  }
   w.end_object();
-}
-
-row_fields row_of(const point& p, seq_no seq) {
-  row_fields row;
-  row.seq = seq;
-  row.id = p.id.str();
-  row.integer_id = p.id.integer();
-  row.payload = p.payload;
-  row.vector = p.vector;
-  return row;
 }
 
 }  // namespace waggle::qdrant

@@ -16,19 +16,18 @@ using namespace ops;  // the query model is that of the operations
 
 /// A bool, a list of keys, {include} or {exclude}.
 payload_selection read_payload_selection(rest::decoder& fields, bool otherwise);
-selection read_selection(rest::decoder& fields, const vector_name& name, bool with_payload);
+selection read_selection(rest::decoder& fields, const vector_catalog& vectors, bool with_payload);
 
-/// A vector as `[…]`, or as {"name": […]} under the collection's own name.
-result<std::vector<float>> read_vector(const json_value& json, const vector_name& name, std::string_view field);
-/// The `vector` of a point that is written. A named vector must come with its name.
-result<std::vector<float>> read_point_vector(const json_value& point, const vector_name& name);
+/// A vector of any kind, alone or as {"name": vector}.
+result<named_vector> read_vector(const json_value& json, std::string_view field);
+
+/// The `vector` of the `number`-th point that is written: an object by name, or the vector without a name alone.
+result<void> read_point_vectors(const json_value& json, std::size_t number, const vector_catalog& vectors, point& into);
+
 /// {points: […]} or {batch: {ids, vectors, payloads?}}, validated as a whole.
-result<std::vector<point>> read_points(json_value root, const vector_name& name, std::size_t payload_bytes_max);
+result<std::vector<point>> read_points(json_value root, const vector_catalog& vectors, std::size_t payload_bytes_max);
 
 void write_id(json_writer& w, std::string_view id, bool integer);
 /// Writes `payload` and `vector`, as far as they are asked for, into the open object.
-void write_parts(json_writer& w, const row_fields& row, metric measure, const vector_name& name, const selection& show);
-/// A stored point as a row.
-row_fields row_of(const point& p, seq_no seq);
-
+void write_parts(json_writer& w, const row_fields& row, const vector_catalog& vectors, const selection& show);
 }  // namespace waggle::qdrant

@@ -33,14 +33,14 @@ result<void> check_step(const query_step& step) {
 
 class reader {
  public:
-  explicit reader(const filter_context& collection) : collection_(collection), name_(collection.vector_name) {}
+  reader(const filter_context& collection, const vector_catalog& vectors) : collection_(collection), vectors_(vectors) {}
 
   result<query_request> read(const json_value& body, query_form form) {
     if (auto checked = check_members(body, kind_of(form)); !checked) return checked.error();
     query_request request;
     rest::decoder d(body);
     request.offset = d.integer({"offset"}, 0, 0, points_max);
-    request.show = read_selection(d, name_, false);
+    request.show = read_selection(d, vectors_, false);
     if (d.failed()) return d.fault();
     auto root = read_step(body, form, "", filter());
     if (root && !root->prefetch.empty()) root = without_examples(std::move(*root), body, form);
@@ -101,12 +101,24 @@ class reader {
       if (p.failed()) d.refuse(p.fault());
     }
     if (d.failed()) return d.fault();
+    if (auto corpus = read_idf(json["params"]["idf"], step); !corpus) return corpus.error();
     step.accept = inherited;
     if (auto accepted = read_filter(json["filter"], outer, step.accept); !accepted) return accepted.error();
     if (auto found = read_prefetch(json["prefetch"], outer, step); !found) return found.error();
     if (auto asked = read_question(json, form, step); !asked) return asked.error();
     if (auto checked = check_step(step); !checked) return checked.error();
     return step;
+  }
+
+  /// "global", or {corpus: filter}.
+  result<void> read_idf(const json_value& json, query_step& step) const {
+    step.asks_idf = !json.missing();
+    if (!step.asks_idf || (json.is_string() && json.as_string() == "global")) return {};
+    if (!json["corpus"].is_object()) return failure::validation("params.idf", R"(must be "global" or {"corpus": filter})");
+    auto corpus = filter::parse(json["corpus"], collection_);
+    if (!corpus) return corpus.error();
+    step.idf_corpus = std::move(*corpus);
+    return {};
   }
 
   /// What a step asks for, it asks of those inside it, too.
@@ -143,7 +155,7 @@ class reader {
   }
 
   result<void> read_question(const json_value& json, query_form form, query_step& step) {
-    example_reader examples(name_, step);
+    example_reader examples(step);
     if (form == query_form::recommend) return examples.recommend(json);
     if (form == query_form::discover) {
       if (!json["target"].missing()) return examples.discover(json);
@@ -166,7 +178,7 @@ class reader {
 
   result<void> read_named_query(const json_value& query, query_step& step) {
     if (auto single = check_single_query(query); !single) return single;
-    example_reader examples(name_, step);
+    example_reader examples(step);
     const auto mmr = query["mmr"];
     if (const auto near = query["nearest"]; !near.missing()) {
       const auto read = examples.nearest(near, "query.nearest");
@@ -222,7 +234,7 @@ class reader {
 
   static constexpr std::size_t filter_bytes_max = 16u << 20;
   const filter_context& collection_;
-  const vector_name& name_;
+  const vector_catalog& vectors_;
   std::size_t steps_ = 0;
   std::size_t filter_bytes_ = 0;
 };
@@ -234,6 +246,8 @@ request_kind kind_of(query_form form) {
   return form == query_form::search ? request_kind::search : request_kind::recommend;
 }
 
-result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection) { return reader(collection).read(body, form); }
+result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection, const vector_catalog& vectors) {
+  return reader(collection, vectors).read(body, form);
+}
 
 }  // namespace waggle::qdrant

@@ -8,6 +8,7 @@ namespace waggle::qdrant {
 /// Bodies of `…/search`, `…/recommend`, `…/discover` and `…/query`.
 enum class query_form : std::uint8_t { search, recommend, discover, query };
 request_kind kind_of(query_form form);
-result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection);
+result<query_request> read_query(const json_value& body, query_form form, const filter_context& collection,
+                                 const vector_catalog& vectors);
 
 }  // namespace waggle::qdrant

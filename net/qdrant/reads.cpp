@@ -10,7 +10,7 @@ namespace {
 void write_record(json_writer& w, const row_fields& row, const open_collection& in, const selection& show, const std::optional<std::string>& order_value = {}) {
   w.begin_object().key("id");
   write_id(w, row.id, row.integer_id);
-  write_parts(w, row, in.config().measure, in.vector, show);
+  write_parts(w, row, in.vectors, show);
   if (order_value) w.member_raw("order_value", *order_value);
   w.end_object();
 }
@@ -23,7 +23,7 @@ answer listed(handler_context& c, const open_collection& in, std::vector<std::st
   json_writer w(out);
   w.begin_array();
   const point_sink write = [&](const point_record& found) {
-    write_record(w, row_of(found.data, found.seq), in, show);
+    write_record(w, fields_of(found.seq, found.data), in, show);
     return out.size() <= answer_bytes_max ? c.scope.reserve_answer(out.size()) : result<void>(too_large());
   };
   if (const auto read = co_await ops::retrieve(c, in, ids, write); !read) co_return read.error();
@@ -36,7 +36,7 @@ result<page> read_page(const json_value& body, const open_collection& in) {
   rest::decoder d(body);
   p.limit = d.integer({"limit"}, 10, 1, points_max);
   p.offset = d.id({"offset"});
-  p.show = read_selection(d, in.vector, true);
+  p.show = read_selection(d, in.vectors, true);
   if (d.failed()) return d.fault();
   auto accept = in.read_filter(body);
   if (!accept) return accept.error();
@@ -94,7 +94,7 @@ answer retrieve(handler_context& c) {
   if (!ids) co_return ids.error();
   auto in = co_await open(c, request_kind::retrieve, body->root(), false);
   if (!in) co_return in.error();
-  auto show = read_selection(fields, in->vector, true);
+  auto show = read_selection(fields, in->vectors, true);
   if (fields.failed()) co_return fields.fault();
   co_return co_await listed(c, *in, std::move(*ids), std::move(show));
 }
@@ -129,7 +129,7 @@ answer show_point(handler_context& c) {
   auto show = selection_in_query(c.http());
   std::string out;
   json_writer w(out);
-  write_record(w, row_of((*found)->data, (*found)->seq), *in, show);
+  write_record(w, fields_of((*found)->seq, (*found)->data), *in, show);
   co_return enveloped(c.http(), out);
 }
 

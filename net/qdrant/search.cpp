@@ -11,7 +11,7 @@ void write_scored(json_writer& w, const scored_point& p, const open_collection& 
   w.begin_object().key("id");
   write_id(w, p.row.id, p.row.integer_id);
   w.member("version", p.row.seq.value).member("score", p.score);
-  write_parts(w, p.row, in.config().measure, in.vector, show);
+  write_parts(w, p.row, in.vectors, show);
   if (p.order_value) w.member_raw("order_value", *p.order_value);
   w.end_object();
 }
@@ -48,15 +48,15 @@ reply<group_lookup> open_lookup(handler_context& c, json_value json) {
   show.payload.whole = true;
   if (json.is_object()) {
     rest::decoder fields(json);
-    show = read_selection(fields, from->vector, true);
+    show = read_selection(fields, from->vectors, true);
     if (fields.failed()) co_return fields.fault();
   }
   group_lookup lookup{*from, nullptr};
-  lookup.encode = [show, measure = from->config().measure, vector = from->vector](const point_record& found) {
+  lookup.encode = [show, vectors = from->vectors](const point_record& found) {
     std::string out;
     json_writer w(out);
     write_id(w.begin_object().key("id"), found.data.id.str(), found.data.id.integer());
-    write_parts(w, row_of(found.data, found.seq), measure, vector, show);
+    write_parts(w, fields_of(found.seq, found.data), vectors, show);
     w.end_object();
     return out;
   };
@@ -68,7 +68,7 @@ database::reply<std::vector<query_request>> read_queries(handler_context& c, std
     const auto filters = in.filters();
     std::vector<query_request> queries;
     for (const auto& json : list) {
-      auto asked = read_query(json, form, filters);
+      auto asked = read_query(json, form, filters, in.vectors);
       if (!asked) return asked.error();
       queries.push_back(std::move(*asked));
     }

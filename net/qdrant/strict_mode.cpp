@@ -11,12 +11,12 @@
 namespace waggle::qdrant {
 namespace {
 
-enum class setting_type : std::uint8_t { flag, count, positive_count, number, not_enforced };
+enum class setting_type : std::uint8_t { flag, count, positive_count, number, by_vector, not_enforced };
 
 struct strict_setting {
   std::string_view name;
   setting_type type;
-  std::string_view instead = {};
+  std::string_view instead = {};  ///< what to do if it is not enforced; by vector: the member that has the limit
 };
 
 constexpr std::string_view use_rate_limits = "limit the rate of the API key or the tenant";
@@ -40,8 +40,8 @@ constexpr auto strict_settings = std::to_array<strict_setting>({
     {"read_rate_limit", setting_type::not_enforced, use_rate_limits},
     {"write_rate_limit", setting_type::not_enforced, use_rate_limits},
     {"max_resident_memory_percent", setting_type::not_enforced, "the node has one memory budget"},
-    {"multivector_config", setting_type::not_enforced, "there are no multivectors"},
-    {"sparse_config", setting_type::not_enforced, "there are no named sparse vectors"},
+    {"multivector_config", setting_type::by_vector, "max_vectors"},
+    {"sparse_config", setting_type::by_vector, "max_length"},
 });
 
 bool is_true(const json_value& value) { return value.is_bool() && value.as_bool(); }
@@ -94,6 +94,13 @@ result<void> check_setting(const strict_setting& setting, const json_value& valu
                                                   : failure::validation(field, "must be an integer from 1 on");
     case setting_type::number:
       return value.is_number() ? result<void>() : failure::validation(field, "must be a number");
+    case setting_type::by_vector:
+      if (!value.is_object()) return failure::validation(field, "must be an object, by the vector's name");
+      for (const auto member : value.as_object())
+        if (const auto most = json_value(member.value)[setting.instead];
+            !most.missing() && (!most.get_uint64(count) || count == 0))
+          return failure::validation(field, std::string(setting.instead) + " must be an integer from 1 on");
+      return {};
     case setting_type::not_enforced: break;
   }
   if (!enabled || (value.is_object() && value.size() == 0)) return {};
@@ -145,9 +152,13 @@ result<void> strict_mode::check(request_kind kind, const json_value& body) const
           if (auto fine = check(query, json_value(one)); !fine) return fine;
       return at_most("search_max_batchsize", "search batch size", size(body["searches"]));
     case upsert:
+      if (auto fine = check_written(body); !fine) return fine;
       return at_most("upsert_max_batchsize", "upsert limit", size(body["points"]) + size(body["batch"]["ids"]));
-    case update_vectors: return at_most("upsert_max_batchsize", "update limit", size(body["points"]));
+    case update_vectors:
+      if (auto fine = check_written(body); !fine) return fine;
+      return at_most("upsert_max_batchsize", "update limit", size(body["points"]));
     case delete_points:
+    case delete_vectors:
     case set_payload:
     case overwrite_payload:
     case delete_payload:
@@ -172,6 +183,36 @@ result<void> strict_mode::check(request_kind kind, const json_value& body) const
   }
 }
 
+result<void> strict_mode::check_written(const json_value& body) const {
+  if (auto fine = check_filter(body["update_filter"], "unindexed_filtering_update"); !fine) return fine;
+  if (config_["multivector_config"].size() + config_["sparse_config"].size() == 0) return {};
+  result<void> fine;
+  const auto check_vector = [&](std::string_view name, const json_value& vector) {
+    const bool sparse = vector.is_object();
+    const std::string_view setting = sparse ? "sparse_config" : "multivector_config";
+    const bool single = !sparse && (vector.size() == 0 || !json_value(*vector.as_array().begin()).is_array());
+    const auto length = single ? 1 : (sparse ? vector["indices"] : vector).size();
+    std::uint64_t most = 0;
+    if (!config_[setting][name][sparse ? "max_length" : "max_vectors"].get_uint64(most) || length <= most) return;
+    fine = forbidden_by(setting,
+                        (sparse ? "Sparse vector '" : "Multivector '") + std::string(name) + "' has a limit of " +
+                            std::to_string(most) + (sparse ? " indices, but " : " vectors, but ") +
+                            std::to_string(length) + " were provided!",
+                        "Send fewer");
+  };
+  const auto by_name = [](const json_value& json, const auto& visit) {
+    if (!json.is_object()) return visit("", json);
+    for (const auto member : json.as_object()) visit(member.key, json_value(member.value));
+  };
+  if (const auto points = body["points"]; points.is_array())
+    for (const auto one : points.as_array()) by_name(json_value(one)["vector"], check_vector);
+  by_name(body["batch"]["vectors"], [&](std::string_view name, const json_value& column) {
+    if (column.is_array())
+      for (const auto one : column.as_array()) check_vector(name, json_value(one));
+  });
+  return fine;
+}
+
 result<void> strict_mode::check_limit(const json_value& body, request_kind kind) const {
   constexpr double group_size = 3, matrix_sample = 10, matrix_neighbours = 3;
   const bool matrix = kind == request_kind::matrix;
@@ -185,6 +226,7 @@ result<void> strict_mode::check_search(const json_value& step) const {
   constexpr std::string_view unindexed = "unindexed_filtering_retrieve";
   const auto params = step["params"];
   if (auto fine = check_filter(step["filter"], unindexed); !fine) return fine;
+  if (auto fine = check_filter(params["idf"]["corpus"], unindexed); !fine) return fine;
   if (auto fine = check_exact(params["exact"]); !fine) return fine;
   if (auto fine = at_most("search_max_hnsw_ef", "hnsw_ef", number_or(params["hnsw_ef"], 0)); !fine) return fine;
   const auto oversampling = number_or(params["quantization"]["oversampling"], 0);

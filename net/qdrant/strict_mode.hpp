@@ -37,6 +37,7 @@ class strict_mode {
   result<void> check_size(request_kind kind, const collection_size& now) const;
 
  private:
+  result<void> check_written(const json_value& body) const;
   result<void> check_search(const json_value& step) const;
   result<void> check_limit(const json_value& body, request_kind kind) const;
   result<void> check_exact(const json_value& exact) const;

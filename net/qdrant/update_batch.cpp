@@ -22,7 +22,7 @@ const std::vector<operation_route>& operation_routes() {
       {"delete_payload", "POST", {"payload", "delete"}, request_kind::delete_payload},
       {"clear_payload", "POST", {"payload", "clear"}, request_kind::clear_payload},
       {"update_vectors", "PUT", {"vectors"}, request_kind::update_vectors},
-      {"delete_vectors", "POST", {"vectors", "delete"}, request_kind::write},
+      {"delete_vectors", "POST", {"vectors", "delete"}, request_kind::delete_vectors},
   };
   return routes;
 }
@@ -50,15 +50,17 @@ result<batched> read_operation(const json_value& json) {
 result<void> check(const handler_context& c, batched& one, const open_collection& in) {
   const auto fine = [](const auto& read) { return read ? result<void>() : result<void>(read.error()); };
   const auto name = one.to->name;
-  if (name == "delete_vectors") return unsupported(name, "a point without a vector is not supported; delete the point instead");
   if (auto checked = check_members(one.body, one.to->kind); !checked) return checked;
+  const auto condition = read_condition(one.body, in);
+  if (!condition) return condition.error();
   if (name == "upsert") {
     auto points = read_upsert(c, one.body, in);
-    if (points) one.points = std::move(*points);
+    if (points && condition->always()) one.points = std::move(*points);
     return fine(points);
   }
   if (name == "update_vectors") return fine(read_vectors(c, one.body, in));
   if (const auto whom = read_target(c, one.body, in); !whom) return whom.error();
+  if (name == "delete_vectors") return fine(read_vector_names(one.body, in));
   if (name == "set_payload") return fine(read_payload_part(one.body));
   if (name == "overwrite_payload") return fine(read_whole_payload(c, one.body));
   if (name == "delete_payload") return fine(read_keys(one.body["keys"], "keys"));

@@ -10,10 +10,6 @@ namespace {
 result<void> refuse_later(const json_value& body) {
   if (!body["public_key"].missing())
     return failure(ec::unsupported_provider, "Encryption of payloads is not available", R"({"requested":"public_key","available":[]})");
-  const auto mode = body["update_mode"];
-  if (mode.is_string() && mode.as_string() != "upsert")
-    return unsupported("update_mode", "insert_only and update_only are not supported; use upsert");
-  if (!mode.missing() && !mode.is_string()) return failure::validation("update_mode", "must be a string");
   return {};
 }
 
@@ -27,11 +23,7 @@ result<void> fits(const handler_context& c, std::size_t points) {
 result<std::vector<point>> read_upsert(const handler_context& c, const json_value& body, const open_collection& in) {
   if (auto fine = refuse_later(body); !fine) return fine.error();
   if (auto fine = fits(c, rest::points_in(body)); !fine) return fine.error();
-  auto points = read_points(body, in.vector, c.config.limits.payload_bytes_max);
-  if (!points) return points;
-  for (const auto& p : *points)
-    if (auto fine = in.check_dimension(p.vector); !fine) return fine.error();
-  return points;
+  return read_points(body, in.vectors, c.config.limits.payload_bytes_max);
 }
 
 result<std::vector<update_point_op>> read_vectors(const handler_context& c, const json_value& body, const open_collection& in) {
@@ -45,12 +37,41 @@ result<std::vector<update_point_op>> read_vectors(const handler_context& c, cons
     auto id = rest::read_id(one["id"], "id");
     if (!id) return id.error();
     if (one["payload"].size() > 0) return failure::validation("payload", "would be ignored in an update of vectors; upsert the point instead");
-    auto vector = read_point_vector(one, in.vector);
-    if (!vector) return vector.error();
-    if (auto fine = in.check_dimension(*vector); !fine) return fine.error();
-    ops.push_back({id->str(), std::move(*vector), std::nullopt, std::nullopt});
+    point given;
+    if (auto read = read_point_vectors(one, ops.size(), in.vectors, given); !read) return read.error();
+    if (given.vector.empty() && given.named.empty())
+      return unprocessable("points[" + std::to_string(ops.size()) + "].vector", "must specify vectors to update for point");
+    auto& op = ops.emplace_back();
+    op.id = id->str();
+    op.named = std::move(given.named);
+    if (!given.vector.empty()) op.vector = std::move(given.vector);
   }
   return ops;
+}
+
+result<write_condition> read_condition(const json_value& body, const open_collection& in) {
+  rest::decoder d(body);
+  const auto mode = d.optional_text({"update_mode"}).value_or("upsert");
+  if (mode != "upsert" && mode != "insert_only" && mode != "update_only") d.refuse("update_mode", "must be upsert, insert_only or update_only");
+  if (d.failed()) return d.fault();
+  auto accept = body["update_filter"].missing() ? result<filter>() : filter::parse(body["update_filter"], in.filters());
+  if (!accept) return accept.error();
+  return write_condition{mode != "update_only", mode != "insert_only", std::move(*accept)};
+}
+
+result<std::vector<std::string>> read_vector_names(const json_value& body, const open_collection& in) {
+  rest::decoder d(body);
+  const auto list = d.array({"vector", "vectors"});
+  if (d.failed()) return d.fault();
+  if (list.size() == 0) return unprocessable("vector", "must specify vector names to delete");
+  std::vector<std::string> names;
+  for (const auto element : list.as_array()) {
+    const json_value name(element);
+    if (!name.is_string()) return failure::validation("vector", "must be a list of names");
+    if (const auto known = in.vectors.require(name.as_string(), "vector"); !known) return known.error();
+    if (std::ranges::count(names, name.as_string()) == 0) names.emplace_back(name.as_string());
+  }
+  return names;
 }
 
 result<target> read_target(const handler_context& c, const json_value& body, const open_collection& in) {

@@ -27,7 +27,10 @@ answer upsert(handler_context& c) {
   auto reading = c.db.take_in(c.scope, [&] { return read_upsert(c, body->root(), *in); });
   auto points = co_await std::move(reading);
   if (!points) co_return points.error();
-  const auto done = co_await ops::upsert(c, *in, std::move(*points));
+  const auto condition = read_condition(body->root(), *in);
+  if (!condition) co_return condition.error();
+  auto writing = condition->always() ? ops::upsert(c, *in, std::move(*points)) : ops::upsert_if(c, *in, std::move(*points), *condition);
+  const auto done = co_await std::move(writing);
   if (!done) co_return done.error();
   co_return written(c, body->root(), *done);
 }
@@ -54,9 +57,29 @@ answer update_vectors(handler_context& c) {
   if (auto taken = take_options(c, request_kind::update_vectors, body->root()); !taken) co_return taken.error();
   auto in = co_await open(c, request_kind::update_vectors, body->root(), false);
   if (!in) co_return in.error();
-  const auto asked = read_vectors(c, body->root(), *in);
+  auto reading = c.db.take_in(c.scope, [&] { return read_vectors(c, body->root(), *in); });
+  auto asked = co_await std::move(reading);
   if (!asked) co_return asked.error();
-  const auto done = co_await ops::update_vectors(c, *in, *asked);
+  const auto condition = read_condition(body->root(), *in);
+  if (!condition) co_return condition.error();
+  auto writing = condition->accept.matches_all() ? ops::update_vectors(c, *in, *asked) : ops::update_vectors_if(c, *in, std::move(*asked), condition->accept);
+  const auto done = co_await std::move(writing);
+  if (!done) co_return done.error();
+  co_return written(c, body->root(), *done);
+}
+
+answer delete_vectors(handler_context& c) {
+  auto body = co_await rest::read_body(c);
+  if (!body) co_return body.error();
+  if (auto taken = take_options(c, request_kind::delete_vectors, body->root()); !taken) co_return taken.error();
+  const bool by_filter = !body->root()["filter"].missing();
+  auto in = co_await open(c, request_kind::delete_vectors, body->root(), by_filter);
+  if (!in) co_return in.error();
+  const auto names = read_vector_names(body->root(), *in);
+  if (!names) co_return names.error();
+  const auto wanted = read_target(c, body->root(), *in);
+  if (!wanted) co_return wanted.error();
+  const auto done = co_await ops::delete_vectors(c, *in, *wanted, *names);
   if (!done) co_return done.error();
   co_return written(c, body->root(), *done);
 }

@@ -10,7 +10,7 @@ namespace {
 #define WAGGLE_MATCHING " filter?: Filter, threshold|score_threshold|similarity_threshold?: number, params?: {ef|hnsw_ef?: integer, exact?: boolean}, exact?: boolean,"
 #define WAGGLE_SHOWING " include_vectors|include_vector|with_vector|with_vectors?: boolean, include_metadata|include_payload|with_payload?: boolean, compact?: boolean"
 #define WAGGLE_SEARCHING " limit|k|top_k?: integer, offset?: integer," WAGGLE_MATCHING WAGGLE_SHOWING
-#define WAGGLE_CHANGING " vector|data|embedding?: [number], payload?: object, metadata?: object, text?: string, sparse?: SparseVector, if_version?: integer"
+#define WAGGLE_CHANGING " vector|data|embedding?: [number], payload?: object, metadata?: object, text?: string, sparse?: SparseVector, named_vectors?: object, if_version?: integer"
 
 // clang-format off
 constexpr named_schema named[] = {
@@ -20,19 +20,22 @@ constexpr named_schema named[] = {
     {"Collection", "{name: string, full_name: string, collection_id: string, owner_id: string | null, dimension: integer, metric: string, similarity_metric: string,"
      " description: string, embedding_provider: string, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
      " normalization: {enabled: boolean, level: string}, hnsw: Hnsw, indexing_status: IndexingStatus, status: \"ready\" | \"indexing\" | \"degraded\","
-     " replication_factor: integer, write_consistency_factor: integer, created_at: string, updated_at: string}"},
+     " replication_factor: integer, write_consistency_factor: integer, created_at: string, updated_at: string,"
+     " named_vectors?: object, datatype?: string, optional_vector?: boolean}"},
     {"CollectionSize", "{total: string, total_bytes: integer, index: string, index_bytes: integer, payload: string, payload_bytes: integer}"},
     {"Hnsw", "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer}"},
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
-    {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\", description?: string, embedding_provider?: string,"
+    {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\" | \"manhattan\", description?: string, embedding_provider?: string,"
+     " named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
      " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: VectorSpace, graph?: {enabled?: boolean},"
      " quantization?: {type: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
     {"VectorSpace", "{dimension|size?: integer, metric|similarity_metric|distance?: string | integer}"},
     {"Snapshot", "{id: string, collection: string, created_at: string, size_bytes: integer, points: integer, status: string}"},
     // points
     {"Id", "string | integer"},
-    {"Vector", "{id: string, vector: [number], data: [number], payload: object | null, metadata: object | null, collection: string, version: integer, chunk_ids?: [string]}"},
-    {"NewVector", "{id?: Id, vector|data?: [number], embedding?: [number], payload|metadata?: object | null, sparse?: SparseVector, expires_at?: integer | null}"},
+    {"Vector", "{id: string, vector: [number], data: [number], payload: object | null, metadata: object | null, collection: string, version: integer, named_vectors?: object, chunk_ids?: [string]}"},
+    {"NewVector", "{id?: Id, vector|data?: [number], embedding?: [number], payload|metadata?: object | null, sparse?: SparseVector, named_vectors?: object, expires_at?: integer | null}"},
+    {"AnyVector", "[number] | [[number]] | SparseVector"},
     {"SparseVector", "{indices: [integer], values: [number]}"},
     {"NewText", "{id|client_id?: Id, text: string, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}"},
     {"ChangedVector", "{" WAGGLE_CHANGING "}"},
@@ -46,9 +49,9 @@ constexpr named_schema named[] = {
     {"ByFilter", "{scanned: integer, matched: integer, deleted?: integer, updated?: integer, results: [{id: string, status: string}]}"},
     // searches
     {"Filter", "{must?: any, should?: any, must_not?: any, min_should?: {conditions: [object], min_count: integer}}"},
-    {"Hit", "{id: string, score: number, vector?: [number], data?: [number], payload?: object | null, metadata?: object | null}"},
+    {"Hit", "{id: string, score: number, vector?: [number], data?: [number], named_vectors?: object, payload?: object | null, metadata?: object | null}"},
     {"Found", "{results: [Hit], total: integer, total_results: integer, limit: integer, collection: string, query_type: string, query?: string | null, duration_ms: number}"},
-    {"VectorSearch", "{vector|query_vector|embedding: [number]," WAGGLE_SEARCHING "}"},
+    {"VectorSearch", "{vector|query_vector|embedding: AnyVector, using?: string," WAGGLE_SEARCHING "}"},
     {"TextSearch", "{query|text: string, model?: string," WAGGLE_SEARCHING "}"},
     {"TextHit", "{id: string, score: number, content: string, metadata: object, collection: string, query_used?: string}"},
     {"TextsFound", "{results: [TextHit], total_results: integer, duration_ms: number, metadata: object, tool_metadata: {ignored_options: [string]}, api_version: string, timestamp: string}"},
@@ -171,7 +174,7 @@ constexpr route_schema schemas[] = {
     {"POST /batch_delete", "Batch", "{collection: string, ids|vector_ids: [Id], config?: BatchOptions}", ""},
     {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", "{text: string, model?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean, max_length?: integer}}", ""},
     // search
-    {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: [number]," WAGGLE_SEARCHING "}", ""},
+    {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: AnyVector, using?: string," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},
     {"POST /collections/{name}/search/text", "Found", "TextSearch", ""},
     {"POST /collections/{name}/hybrid_search", "Found", "{query|text?: string, vector?: [number], query_sparse?: SparseVector, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
@@ -328,7 +331,10 @@ constexpr route_schema schemas[] = {
     {"GET /qdrant/collections/{name}/points", "QdrantPoints", "", "ids: string, with_payload?: boolean, with_vector?: boolean"},
     {"GET /qdrant/collections/{name}/points/{id}", "{result: QdrantPoint, status: string, time: number}", "", ""},
     {"POST /qdrant/collections/{name}/points/delete", "QdrantWritten", "{points?: [Id], filter?: Filter}", "wait?: boolean"},
-    {"PUT /qdrant/collections/{name}/points/vectors", "QdrantWritten", "{points: [{id: Id, vector: any}]}", "wait?: boolean"},
+    {"PUT /qdrant/collections/{name}/points/vectors", "QdrantWritten", "{points: [{id: Id, vector: any}], update_filter?: Filter | null}", "wait?: boolean"},
+    {"POST /qdrant/collections/{name}/points/vectors/delete", "QdrantWritten", "{vector: [string], points?: [Id] | null, filter?: Filter | null}", "wait?: boolean"},
+    {"PUT /qdrant/collections/{name}/vectors/{id}", "QdrantWritten", "{dense?: object, sparse?: object}", "wait?: boolean"},
+    {"DELETE /qdrant/collections/{name}/vectors/{id}", "QdrantWritten", "", "wait?: boolean"},
     {"POST /qdrant/collections/{name}/points/payload", "QdrantWritten", "{payload: object, points?: [Id] | null, filter?: Filter | null, key?: string | null}", "wait?: boolean"},
     {"PUT /qdrant/collections/{name}/points/payload", "QdrantWritten", "{payload: object, points?: [Id] | null, filter?: Filter | null, key?: string | null}", "wait?: boolean"},
     {"POST /qdrant/collections/{name}/points/payload/delete", "QdrantWritten", "{keys: [string], points?: [Id] | null, filter?: Filter | null}", "wait?: boolean"},

@@ -3,9 +3,23 @@
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/json/vector_request.hpp"
 
 namespace waggle::rest {
 namespace {
+
+/// With `using`, a vector of any kind.
+void read_query_vector(decoder& fields, aliases names, ops::vector_search& request) {
+  const auto name = fields.optional_text({"using"});
+  if (!name) {
+    request.vector = fields.floats(names);
+    return;
+  }
+  auto vector = read_vector_value(fields.member(names), fields.used(names));
+  if (!vector) return fields.refuse(vector.error());
+  vector->name = *name;
+  request.named = std::move(*vector);
+}
 
 /// `named`: the body says which collection; else the path.
 answer search_vector(handler_context& c, bool named) {
@@ -16,7 +30,9 @@ answer search_vector(handler_context& c, bool named) {
   const auto& name = named ? *in_body : c.scope.path_value(0);
   const stopwatch watch;
   decoder fields(body->root());
-  ops::vector_search request{fields.floats({"vector", "query_vector", "embedding"}), read_search_options(fields, c.config.limits.search_limit_max)};
+  ops::vector_search request;
+  read_query_vector(fields, {"vector", "query_vector", "embedding"}, request);
+  request.options = read_search_options(fields, c.config.limits.search_limit_max);
   if (fields.failed()) co_return fields.fault();
   const ops::encoder<ops::search_result> encode = [&c, &request, &watch](const ops::search_result& found) {
     return write_search(c.scope, found, {.query_type = "vector", .limit = request.options.limit}, request.options.show, watch.us());
@@ -52,7 +68,8 @@ answer search_by_arguments(handler_context& c, const std::string& name, json_val
   decoder fields(arguments);
   ops::vector_search request;
   auto& options = request.options;
-  if (by_vector) request.vector = fields.floats({"vector"});
+  if (by_vector) read_query_vector(fields, {"vector"}, request);
+  if (!by_vector && fields.member({"using"}).present()) fields.refuse("using", "needs a vector; a text is searched by the default one");
   const auto query = by_vector ? std::string() : read_query_text(fields, {"query"});
   options = read_result_window(fields, c.config.limits.search_limit_max, {names.limit}, {names.threshold});
   options.show = {.vectors = fields.boolean({names.include_vectors}, names.vectors_by_default), .compact = true};
@@ -203,7 +220,7 @@ answer batch_search(handler_context& c) {
       else
         w.key("query").null();
       w.key("results");
-      if (auto fits = write_hits(c.scope, rows, w, *hits, q.options.show, q.vector && config.measure == metric::euclidean); !fits) return fits;
+      if (auto fits = write_hits(c.scope, rows, w, *hits, config.vectors, q.options.show, q.vector && is_distance(config.measure)); !fits) return fits;
       w.member("total_results", hits->hits.size()).member("limit", q.options.limit).member("collection", *name);
       w.member("query_type", q.vector ? "vector" : "text");
     } else {

@@ -5,6 +5,8 @@
 
 #include "base/time_slice.hpp"
 #include "storage/index/encoding.hpp"
+#include "storage/json/schema_request.hpp"
+#include "storage/json/vector_request.hpp"
 
 namespace waggle::rest {
 
@@ -12,6 +14,7 @@ std::string_view similarity_name(metric m) {
   switch (m) {
     case metric::euclidean: return "euclidean";
     case metric::dot: return "dot_product";
+    case metric::manhattan: return "manhattan";
     default: return "cosine";
   }
 }
@@ -65,6 +68,7 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   w.member("dimension", config.dimension);
   w.member("metric", metric_name(config.measure));
   w.member("similarity_metric", similarity_name(config.measure));
+  write_vector_schema(w, config);
   w.member("description", config.description);
   w.member("embedding_provider", config.embedding_provider);
   w.member("vector_count", c.counters.points);
@@ -106,7 +110,7 @@ void write_collection(json_writer& w, const collection_summary& c) {
   w.end_object();
 }
 
-void write_vector(json_writer& w, const point_record& p, std::string_view collection, const std::vector<std::string>& chunk_ids) {
+void write_vector(json_writer& w, const point_record& p, const collection_config& collection, const std::vector<std::string>& chunk_ids) {
   const std::string_view payload = p.data.payload.empty() ? "{}" : std::string_view(p.data.payload);
   std::string floats;
   append_floats(floats, p.data.vector);
@@ -118,11 +122,12 @@ void write_vector(json_writer& w, const point_record& p, std::string_view collec
     for (const auto i : p.data.sparse.indices) w.value(i);
     w.end_array().member("values", std::span<const float>(p.data.sparse.values)).end_object();
   }
+  write_named_vectors(w, point_vectors(p.data), &collection.vectors);
   if (!chunk_ids.empty()) w.member("chunk_ids", chunk_ids);
-  w.member("collection", collection).member("version", p.seq.value).end_object();
+  w.member("collection", collection.name).member("version", p.seq.value).end_object();
 }
 
-static void write_result(json_writer& w, const search_hit& hit, const ops::result_options& options, bool with_distance) {
+static void write_result(json_writer& w, const search_hit& hit, const vector_schema& schema, const ops::result_options& options, bool with_distance) {
   const auto& row = hit.row;
   w.begin_object().member("id", row.id).member("score", hit.score);
   if (options.vectors) {
@@ -131,6 +136,7 @@ static void write_result(json_writer& w, const search_hit& hit, const ops::resul
     append_floats(floats, row.vector);
     w.member_raw("vector", floats);
     if (!options.compact) w.member_raw("data", floats);
+    write_named_vectors(w, row.vectors, &schema);
   }
   if (options.metadata) {
     const std::string_view payload = row.payload.empty() ? "{}" : row.payload;
@@ -165,15 +171,15 @@ answer_size size_of_hits(const search_hits& hits, const ops::result_options& sho
   const std::size_t copies = show.compact ? 1 : 2;
   answer_size size;
   for (const auto& hit : hits.hits)
-    size.add_row(hit.row.id.size() + (show.metadata ? copies * hit.row.payload.size() : 0), show.vectors ? copies * hit.row.vector.size() : 0);
+    size.add_row(hit.row.id.size() + (show.metadata ? copies * hit.row.payload.size() : 0), show.vectors ? copies * hit.row.vector.size() + hit.row.vectors.named_bytes() / sizeof(float) : 0);
   return size;
 }
 
-result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances) {
+result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const vector_schema& schema, const ops::result_options& show, bool distances) {
   if (auto room = size_of_hits(hits, show).reserve(scope, written); !room) return room;
   w.begin_array();
   for (const auto& hit : hits.hits) {
-    write_result(w, hit, show, distances);
+    write_result(w, hit, schema, show, distances);
     if (auto fits = answer_fits(written.size()); !fits) return fits;
   }
   w.end_array();
@@ -185,8 +191,8 @@ result<std::string> write_search(call_context& scope, const ops::search_result& 
   std::string out;
   json_writer w(out);
   w.begin_object().key("results");
-  const bool distances = found.config().measure == metric::euclidean && (a.query_type == "vector" || a.query_type == "file");
-  if (auto fits = write_hits(scope, out, w, hits, show, distances); !fits) return fits.error();
+  const bool distances = is_distance(found.measure.value_or(found.config().measure)) && (a.query_type == "vector" || a.query_type == "file");
+  if (auto fits = write_hits(scope, out, w, hits, found.config().vectors, show, distances); !fits) return fits.error();
   w.member("total", hits.hits.size()).member("total_results", hits.hits.size()).member("limit", a.limit);
   w.member("collection", found.config().name).member("query_type", a.query_type);
   if (!a.query.empty()) w.member("query", a.query);

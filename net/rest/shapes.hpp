@@ -25,7 +25,7 @@ void write_collection_members(json_writer& w, const collection_summary& c);
 void write_collection(json_writer& w, const collection_summary& c);
 
 /// V. `version` is the point's sequence number.
-void write_vector(json_writer& w, const point_record& p, std::string_view collection, const std::vector<std::string>& chunk_ids = {});
+void write_vector(json_writer& w, const point_record& p, const collection_config& collection, const std::vector<std::string>& chunk_ids = {});
 
 /// The SR response body.
 struct search_answer {
@@ -55,7 +55,7 @@ answer_size size_of_hits(const search_hits& hits, const ops::result_options& sho
 /// Errors: as `answer_fits`.
 result<std::string> write_search(call_context& scope, const ops::search_result& found, const search_answer& answer, const ops::result_options& show, std::int64_t duration_us);
 /// `distances`: also the distance, for hits of a Euclidean vector search. `written` is what `w` writes to. Errors: as `answer_fits`.
-result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const ops::result_options& show, bool distances);
+result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const vector_schema& schema, const ops::result_options& show, bool distances);
 
 /// BR. `done_member`: inserted, updated or deleted. `id_member` names each item's id.
 std::string write_batch(const ops::batch_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,

@@ -59,7 +59,7 @@ answer_size size_of_page(const point_page& page, bool with_vectors) {
   answer_size size;
   for (const auto& p : page.points) {
     const auto& data = p.data;
-    size.add_row(data.id.str().size() + (with_vectors ? 2 : 1) * data.payload.size(), with_vectors ? 2 * (data.vector.size() + data.sparse.values.size()) : 0);
+    size.add_row(data.id.str().size() + (with_vectors ? 2 : 1) * data.payload.size(), with_vectors ? 2 * (data.vector.size() + data.sparse.values.size()) + point_vectors(data).named_bytes() / sizeof(float) : 0);
   }
   return size;
 }
@@ -122,7 +122,7 @@ answer scroll_points(handler_context& c, const std::string& name, page_request r
   for (; shown < page->points.size() && out.size() < written_max; ++shown) {
     const auto& p = page->points[shown];
     if (request.with_vectors)
-      write_vector(w, p, record.config.name);
+      write_vector(w, p, record.config);
     else
       write_without_vector(w, p);
   }

@@ -8,6 +8,7 @@
 #include "net/rest/handlers.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/json/point_request.hpp"
+#include "storage/json/vector_request.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -17,7 +18,7 @@ answer read_one(handler_context& c, const std::string& name, const std::string& 
   if (!found) co_return found.error();
   std::string out;
   json_writer w(out);
-  write_vector(w, found->record, name, found->chunk_ids);
+  write_vector(w, found->record, found->collection->record().config, found->chunk_ids);
   co_return json_response(std::move(out));
 }
 
@@ -36,6 +37,10 @@ ops::point_update read_update(std::string id, json_value json, std::size_t paylo
   u.op.vector = d.optional_floats({"vector", "data", "embedding"});
   if (d.member({"payload", "metadata"}).present()) u.op.payload = d.payload({"payload", "metadata"}, payload_max);
   u.op.if_version = d.optional_integer({"if_version"});
+  if (auto named = read_named_vectors(json["named_vectors"], "named_vectors", &u.op.erased))
+    u.op.named = std::move(*named);
+  else
+    d.refuse(named.error());
   u.text = d.optional_text({"text"});
   u.sparse = d.sparse({"sparse"});
   // A payload is all of it; metadata is what is kept beside the text, which stays.

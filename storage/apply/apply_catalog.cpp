@@ -9,6 +9,7 @@
 #include "storage/apply/annex.hpp"
 #include "storage/apply/reported.hpp"
 #include "storage/apply/runner.hpp"
+#include "storage/apply/vector_rules.hpp"
 
 namespace waggle {
 namespace {
@@ -122,6 +123,18 @@ result<void> state_machine::runner::operator()(const set_index_op& op) {
 result<void> state_machine::runner::operator()(const set_encoding_op& op) {
   collection_record record = *collection_;
   record.config.quantization = op.quantization;
+  change_collection(std::move(record));
+  return {};
+}
+
+result<void> state_machine::runner::operator()(const change_vectors_op& op) {
+  // Shards that are being filled have the schema of before, and would drop the new vectors.
+  const auto states = spread_states_of(tx_.overlay, entry_.owner);
+  if (!states) return states.error();
+  for (const auto& state : *states)
+    if (state.collection == collection_->id && state.now == spread_state::phase::filling) return refuse(ec::not_ready, "The collection is being resharded; retry");
+  collection_record record = *collection_;
+  if (const auto changed = change_schema(record.config.vectors, op); !changed) return refuse(changed.error().code, changed.error().message);
   change_collection(std::move(record));
   return {};
 }

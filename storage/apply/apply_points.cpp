@@ -4,6 +4,7 @@
 #include "base/time_slice.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/apply/runner.hpp"
+#include "storage/apply/vector_rules.hpp"
 
 namespace waggle {
 namespace {
@@ -146,6 +147,8 @@ result<item_outcome> state_machine::runner::copy_one(shard_writer& from, shard_w
   auto found = from.find(id, out_);
   if (!found) return found.error();
   if (!*found) return item_outcome{ec::vector_not_found, {}, false};
+  drop_undeclared(from.collection().config.vectors, (*found)->data);
+  if (!holds_vectors_of(to.collection().config, (*found)->data)) return item_outcome{ec::dimension_mismatch, {}, false};
   auto written = to.upsert(std::move((*found)->data), out_);
   if (written && written->code == ec::ok && remove)
     if (auto gone = from.erase(id, seq_no{}, out_); !gone) return gone.error();

@@ -290,6 +290,7 @@ result<void> state_machine::runner::operator()(const shard_terms_op& op) {
   record.config.quantization = terms_.quantization;
   record.ttl_seconds = terms_.ttl_seconds;
   if (terms_.notes) record.notes = *terms_.notes;
+  if (terms_.vectors) record.config.vectors = *terms_.vectors;
   if (record.ttl_seconds != 0) tenant_->expires = true;
   change_collection(std::move(record));
   return {};

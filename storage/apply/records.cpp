@@ -4,6 +4,7 @@
 #include "base/names.hpp"
 #include "base/uuid.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/vector_codec.hpp"
 
 namespace waggle {
 namespace {
@@ -13,6 +14,7 @@ constexpr std::uint8_t expiring_version = 2;  // of points that have an end, and
 constexpr std::uint8_t collection_version = 4;
 constexpr std::uint8_t collection_version_with_task = 5;
 constexpr std::uint8_t indexed_snapshot_version = 2;
+constexpr std::uint8_t point_version_with_vectors = 3;
 
 failure corrupt(const char* what) {
   failure f(ec::corrupt_data);
@@ -30,7 +32,9 @@ uuid_bytes get_uuid(byte_reader& r) {
 }  // namespace
 
 std::uint64_t logical_bytes(const point& p) {
-  return 4 * p.vector.size() + p.id.str().size() + p.payload.size() + 8 * p.sparse.indices.size();
+  auto bytes = width_of(p.stored_as) * p.vector.size() + p.id.str().size() + p.payload.size() + 8 * p.sparse.indices.size();
+  for (const auto& v : p.named) bytes += v.name.size() + width_of(v.layout.stored_as) * v.values.size() + 4 * v.indices.size();
+  return bytes;
 }
 
 std::array<std::uint8_t, 16> collection_uuid(const tenant_id& owner, std::string_view name) {
@@ -46,11 +50,16 @@ std::string encode_point(seq_no seq, const point& p) {
   std::string out;
   out.reserve(32 + p.vector.size() * 4 + p.payload.size() + p.sparse.indices.size() * 8);
   byte_writer w(out);
-  w.fixed(p.expires_ms == 0 ? version : expiring_version);
-  if (p.expires_ms != 0) w.fixed(p.expires_ms);
+  const bool extended = p.vector.empty() || !p.named.empty() || p.stored_as != datatype::float32;
+  w.fixed(extended ? point_version_with_vectors : p.expires_ms == 0 ? version : expiring_version);
+  if (extended || p.expires_ms != 0) w.fixed(p.expires_ms);
   w.fixed(seq.value);
   w.fixed(static_cast<std::uint8_t>(p.id.integer()));
-  w.floats(p.vector);
+  if (extended) {
+    vector_codec::write_named(w, p.named);
+    w.fixed(static_cast<std::uint8_t>(p.stored_as));
+  }
+  vector_codec::write_values(w, p.stored_as, p.vector);
   w.text(p.payload);
   w.varint(p.sparse.indices.size());
   for (const auto i : p.sparse.indices) w.fixed(i);
@@ -61,12 +70,18 @@ std::string encode_point(seq_no seq, const point& p) {
 result<point_record> decode_point(std::string_view id, std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found != version && found != expiring_version) return corrupt("point version");
+  if (found < version || found > point_version_with_vectors) return corrupt("point version");
   point_record record;
-  if (found == expiring_version) record.data.expires_ms = r.fixed<std::int64_t>();
+  if (found >= expiring_version) record.data.expires_ms = r.fixed<std::int64_t>();
   record.seq = seq_no(r.fixed<std::uint64_t>());
   record.data.id = point_id::trusted(std::string(id), r.fixed<std::uint8_t>() != 0);
-  r.floats(record.data.vector);
+  if (found == point_version_with_vectors) {
+    record.data.named = vector_codec::read_named(r);
+    record.data.stored_as = vector_codec::read_datatype(r);
+    record.data.vector = vector_codec::read_values(r, record.data.stored_as);
+  } else {
+    r.floats(record.data.vector);
+  }
   record.data.payload = r.text();
   const auto n = r.varint();
   if (n > r.left() / 8) return corrupt("point sparse vector");
@@ -78,7 +93,8 @@ result<point_record> decode_point(std::string_view id, std::string_view bytes) {
 
 bool has_ended(std::string_view bytes, std::int64_t now_ms) {
   byte_reader r(bytes);
-  return r.fixed<std::uint8_t>() == expiring_version && r.fixed<std::int64_t>() <= now_ms;
+  const auto expires_ms = r.fixed<std::uint8_t>() >= expiring_version ? r.fixed<std::int64_t>() : 0;
+  return expires_ms != 0 && expires_ms <= now_ms;
 }
 
 std::string encode_collection(const collection_record& record) {

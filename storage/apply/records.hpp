@@ -239,7 +239,7 @@ struct remembered_outcome {
 };
 result<remembered_outcome> decode_outcome(std::string_view bytes);
 
-/// Logical bytes of a point: 4 × dimension + id + compact payload + 8 per sparse entry.
+/// Logical bytes of a point: its id, its compact payload, the names of its vectors, 4, 2 or 1 per number and 4 per sparse index.
 std::uint64_t logical_bytes(const point& p);
 
 }  // namespace waggle

@@ -28,6 +28,7 @@ class state_machine::runner {
   result<void> operator()(const set_ttl_op& op);
   result<void> operator()(const set_index_op& op);
   result<void> operator()(const set_encoding_op& op);
+  result<void> operator()(const change_vectors_op& op);
   result<void> operator()(const delete_unchanged_op& op);
   // Built aside: apply_aside.cpp.
   result<void> operator()(const build_aside_op& op);

@@ -7,6 +7,8 @@
 #include "storage/apply/nearby_points.hpp"
 #include "storage/apply/parents.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/apply/vector_rules.hpp"
+#include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle {
@@ -126,12 +128,19 @@ void shard_writer::add_row(point&& p) {
 result<item_outcome> shard_writer::upsert(point&& p, write_outcome& out) {
   if (p.expires_ms == 0 && collection_->ttl_seconds != 0)
     p.expires_ms = now_ms_ + 1000 * static_cast<std::int64_t>(collection_->ttl_seconds);
+  adopt_layouts(collection_->config.vectors, p.named);
   return put(std::move(p), out);
 }
 
 result<item_outcome> shard_writer::put(point&& p, write_outcome& out) {
   item_outcome item;
-  if (p.vector.size() != collection_->config.dimension) {
+  const auto& config = collection_->config;
+  // A restore or a clone compares what it has built with its source.
+  if (!collection_->aside()) drop_undeclared(config.vectors, p);
+  p.stored_as = config.vectors.default_stored_as;
+  vector_codec::round_to(p.stored_as, p.vector);
+  if (!named_vectors_fit(p)) return item_outcome{ec::payload_too_large, {}, false};
+  if (!holds_default_vector_of(config, p)) {
     item.code = ec::dimension_mismatch;
     return item;
   }
@@ -182,6 +191,10 @@ result<item_outcome> shard_writer::update(const update_point_op& op, write_outco
   item_outcome item;
   auto old = find(op.id, out);
   if (!old) return old.error();
+  if (op.replacement) {
+    if (op.if_version == (*old ? (*old)->seq.value : 0)) return upsert(point(*op.replacement), out);
+    return item_outcome{ec::precondition_failed, {}, false};
+  }
   if (!*old) {
     item.code = ec::vector_not_found;
     return item;
@@ -193,6 +206,10 @@ result<item_outcome> shard_writer::update(const update_point_op& op, write_outco
   point changed = (*old)->data;
   if (op.vector) changed.vector = *op.vector;
   if (op.payload) changed.payload = *op.payload;
+  std::erase_if(changed.named, [&op](const named_vector& v) { return std::ranges::count(op.erased, v.name) != 0; });
+  auto incoming = op.named;
+  adopt_layouts(collection_->config.vectors, incoming);
+  for (auto& v : incoming) put_by_name(changed.named, std::move(v));
   return put(std::move(changed), out);
 }
 

@@ -8,6 +8,7 @@
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/log/entry_codec.hpp"
+#include "storage/vector_codec.hpp"
 
 namespace waggle {
 namespace {
@@ -220,6 +221,7 @@ shard_terms_op encode_terms(const shard_terms& t) {
       if (most) w.varint(*most);
     }
     if (t.notes) w.text(*t.notes);
+    if (t.notes && t.vectors) vector_codec::write_schema(w, *t.vectors);
   })};
 }
 
@@ -231,6 +233,7 @@ result<shard_terms> decode_terms(const shard_terms_op& op) {
     for (auto* most : {&t.points_max, &t.bytes_max})
       if (r.fixed<std::uint8_t>() != 0) *most = r.varint();
     if (!r.done()) t.notes = r.text();
+    if (!r.done()) t.vectors = vector_codec::read_schema(r);
   });
 }
 

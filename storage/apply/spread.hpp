@@ -127,6 +127,7 @@ struct shard_terms {
   std::optional<std::uint64_t> points_max, bytes_max;  ///< by that lease; none: the tenant has no such limit
   std::uint64_t void_upto = 0;
   std::optional<std::string> notes = {};  ///< of that revision, for the declared indexes in them; none: the shard keeps those that it has
+  std::optional<vector_schema> vectors = {};  ///< likewise; only with `notes`
 };
 shard_terms_op encode_terms(const shard_terms& terms);
 result<shard_terms> decode_terms(const shard_terms_op& op);

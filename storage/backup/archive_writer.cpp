@@ -2,6 +2,7 @@
 
 #include "storage/backup/canonical_json.hpp"
 #include "storage/backup/collection_settings.hpp"
+#include "storage/json/vector_request.hpp"
 
 namespace waggle {
 namespace {
@@ -18,6 +19,7 @@ void append_stored(std::string& out, const point& p) {
     for (const auto index : p.sparse.indices) w.value(index);
     w.end_array().key("values").value(std::span<const float>(p.sparse.values)).end_object();
   }
+  rest::write_named_vectors(w, point_vectors(p), nullptr);
   if (!p.payload.empty()) w.member_raw("payload", p.payload);
   if (p.expires_ms != 0) w.member("expires_at", p.expires_ms);
   w.end_object();
@@ -70,6 +72,14 @@ void content_digest::add(const point& p) {
   text_ += ",\"id\":";
   append_canonical(text_, p.id.str());
   if (p.id.integer()) text_ += ",\"integer_id\":true";
+  if (!p.named.empty()) {
+    std::string named;
+    json_writer w(named);
+    rest::write_named_vectors(w.begin_object(), point_vectors(p), nullptr);
+    w.end_object();
+    text_ += ",\"named_vectors\":";
+    if (const auto json = parser_.parse(named)) append_canonical(text_, (*json)["named_vectors"]);
+  }
   if (!p.payload.empty()) {
     text_ += ",\"payload\":";
     // Stored payloads are JSON; what is not would only make another hash.
@@ -119,7 +129,9 @@ result<void> write_archive(const tenant_view& view, const std::vector<const view
                            packed_output& out, const work_watch& watch) {
   std::string head = "{\"info\":";
   json_writer w(head);
-  write_backup(w, about);
+  auto in_file = about;
+  in_file.has_new_vector_kinds = std::ranges::any_of(what, [](const auto* one) { return one->record.config.has_new_vector_kinds(); });
+  write_backup(w, in_file);
   if (auto written = out.write(head += ",\"collections\":["); !written) return written;
   for (const auto* one : what) {
     if (one != what.front())

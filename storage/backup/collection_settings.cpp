@@ -3,6 +3,7 @@
 #include "base/names.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/decoder.hpp"
+#include "storage/json/schema_request.hpp"
 #include "storage/payload/declared_index.hpp"
 
 namespace waggle {
@@ -35,6 +36,7 @@ std::string config_json(const collection_record& record) {
     w.raw(record.notes);
   // Which those are is in the notes, with their schemas.
   w.member("payload_indexes", indexed_keys(record.notes));
+  rest::write_vector_schema(w, c);
   w.key("sharding").begin_object().member("shard_count", c.shard_count).end_object();
   w.member("replication_factor", c.replication_factor).member("write_consistency_factor", c.write_consistency_factor).end_object();
   return out;

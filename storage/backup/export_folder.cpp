@@ -11,6 +11,8 @@
 #include "base/uuid.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/json/decoder.hpp"
+#include "storage/json/schema_request.hpp"
+#include "storage/json/vector_request.hpp"
 #include "storage/kv/directory.hpp"
 
 namespace waggle {
@@ -36,7 +38,7 @@ std::vector<std::filesystem::path> entries_of(const std::filesystem::path& direc
 }
 
 /// What `wagglectl import` reads. A payload is always there: without one it would take the other members for it.
-void append_line(std::string& out, const point& p, bool with_vector) {
+void append_line(std::string& out, const point& p, bool with_vector, const vector_schema& schema) {
   json_writer w(out);
   w.begin_object().key("id");
   if (p.id.integer())
@@ -44,6 +46,7 @@ void append_line(std::string& out, const point& p, bool with_vector) {
   else
     w.value(p.id.str());
   if (with_vector) w.key("vector").value(std::span<const float>(p.vector));
+  rest::write_named_vectors(w, point_vectors(p), &schema);
   w.key("payload").raw(p.payload.empty() ? "{}" : p.payload);
   if (!p.sparse.empty()) {
     w.key("sparse").begin_object().key("indices").begin_array();
@@ -147,9 +150,11 @@ result<void> export_folder::open(const tenant_view& view, const viewed_collectio
     return {};
   };
   if (auto made = create(".jsonl"); !made) return made;
-  if (format_ != export_format::jsonl)
+  // A matrix has no way to say that a row is missing.
+  const bool matrix = format_ != export_format::jsonl && !what.record.config.may_lack_default_vector();
+  if (matrix)
     if (auto made = create(format_ == export_format::npy ? ".npy" : ".fvecs"); !made) return made;
-  if (format_ == export_format::npy) open_.back()->text = npy_head(what.points, what.record.config.dimension);
+  if (matrix && format_ == export_format::npy) open_.back()->text = npy_head(what.points, what.record.config.dimension);
   now_.reset(new collection_writer{what, point_cursor(view, what.record)});
   return {};
 }
@@ -214,7 +219,7 @@ result<bool> export_folder::write_points() {
     const point& p = **next;
     ++now_->written;
     bytes += logical_bytes(p);
-    append_line(lines.text, p, !vectors);
+    append_line(lines.text, p, !vectors, now_->what.record.config.vectors);
     if (auto written = lines.flush(); !written) return written.error();
     if (!vectors) continue;
     if (p.vector.size() != dimension) return failure::internal("a stored vector has another dimension than its collection");
@@ -235,6 +240,7 @@ std::string export_folder::manifest(std::int64_t now_ms) const {
     const auto& config = record.config;
     w.begin_object().member("name", config.name).member("vector_count", points).member("dimension", config.dimension);
     w.member("metric", rest::metric_name(config.measure)).member("description", config.description);
+    rest::write_vector_schema(w, config);
     w.member("embedding_provider", config.embedding_provider).member("aliases", record.aliases).member("files", files).end_object();
   }
   w.end_array().key("files").begin_array();

@@ -6,7 +6,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::size_t value_bytes_max = 16u << 20;  ///< a point of the largest dimension fits; its payload comes on top
+constexpr std::size_t value_bytes_max = 24u << 20;  ///< a point with the largest vectors fits; its payload comes on top
 constexpr std::size_t packed_step = 4 * 1024, plain_step = 64 * 1024;
 constexpr std::uint64_t ratio_max = 200, ratio_free_bytes = 1u << 20;
 constexpr std::size_t collections_max = 10'000, kept_bytes_max = 64u << 20;
@@ -69,7 +69,7 @@ result<void> json_archive_reader::read_info() {
   const auto info = parsed();
   if (!info) return info.error();
   std::uint64_t version = 0;
-  if ((*info)["format_version"].get_uint64(version) && version > backup_record::format_version)
+  if ((*info)["format_version"].get_uint64(version) && version > backup_record::format_version_with_vectors)
     return not_a_backup("The backup is of a later format version");
   return {};
 }
@@ -180,8 +180,9 @@ result<void> json_archive_reader::read_points(archive_part& part) {
   while (bytes < page_bytes && part.points.size() < page_points) {
     auto p = read_one_point();
     if (!p) return p.error();
-    if (!now_.seen_dimension) now_.seen_dimension = p->vector.size();
-    if (p->vector.size() != *now_.seen_dimension || (now_.dimension && p->vector.size() != *now_.dimension))
+    now_.some_lack_vector |= p->vector.empty();
+    if (!now_.seen_dimension && !p->vector.empty()) now_.seen_dimension = p->vector.size();
+    if (!p->vector.empty() && (p->vector.size() != *now_.seen_dimension || (now_.dimension && p->vector.size() != *now_.dimension)))
       return not_a_backup("Vector '" + p->id.str() + "' of collection '" + now_.name + "' has another dimension");
     if (limits_.hash) digest_.add(*p);
     const auto size = logical_bytes(*p);
@@ -227,6 +228,8 @@ result<archived_collection> json_archive_reader::finish_collection() {
   }
   const said_collection said{now_.name, now_.metric, now_.config, now_.dimension.value_or(now_.seen_dimension.value_or(0))};
   auto out = read_collection_settings(said, limits_.defaults, parser_);
+  if (now_.some_lack_vector && out.problem.empty() && !out.config.may_lack_default_vector())
+    return not_a_backup("A vector of collection '" + now_.name + "' has another dimension");
   out.points = now_.points;
   out.bytes = now_.bytes;
   out.sha256 = now_.sha256;

@@ -48,6 +48,7 @@ class json_archive_reader final : public archive_reader {
     std::string name, metric, config, sha256;
     std::optional<std::uint64_t> dimension, said_points;
     std::optional<std::size_t> seen_dimension;
+    bool some_lack_vector = false;
     std::uint64_t points = 0, bytes = 0;
   };
   head now_;

@@ -7,11 +7,12 @@
 #include "base/checksum.hpp"
 #include "storage/backup/json_pieces.hpp"
 #include "storage/log/lz4_block.hpp"
+#include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::native {
 namespace {
-enum flag : std::uint8_t { integer_id = 1, ends = 2, has_sparse = 4, is_gone = 8, known_flags = 15 };
+enum flag : std::uint8_t { integer_id = 1, ends = 2, has_sparse = 4, is_gone = 8, has_named = 16, lacks_vector = 32, known_flags = 63 };
 
 failure malformed(std::string message) { return invalid_backup("format", std::move(message)); }
 
@@ -64,7 +65,7 @@ result<std::uint32_t> read_header(std::string_view bytes) {
   const auto said = r.fixed<std::uint32_t>();
   const auto sum = r.fixed<std::uint32_t>();
   if (!r.ok() || sum != crc32c(bytes.substr(0, header_bytes - sizeof sum))) return malformed("The header of the backup is damaged");
-  if (said < first_version || said > version_with_graphs) return malformed("The backup is of a later format version");
+  if (said < first_version || said > version_with_vectors) return malformed("The backup is of a later format version");
   return said;
 }
 
@@ -104,7 +105,8 @@ void append_point(std::string& out, const point& p) {
   thread_local std::string bytes;
   bytes.clear();
   byte_writer w(bytes);
-  const int flags = (p.id.integer() ? integer_id : 0) | (p.expires_ms != 0 ? ends : 0) | (p.sparse.empty() ? 0 : has_sparse);
+  const int flags = (p.id.integer() ? integer_id : 0) | (p.expires_ms != 0 ? ends : 0) | (p.sparse.empty() ? 0 : has_sparse) |
+                    (p.named.empty() ? 0 : has_named) | (p.vector.empty() ? lacks_vector : 0);
   w.fixed(static_cast<std::uint8_t>(flags));
   w.text(p.id.str());
   if (p.expires_ms != 0) w.fixed(p.expires_ms);
@@ -114,6 +116,7 @@ void append_point(std::string& out, const point& p) {
     for (const auto index : p.sparse.indices) w.fixed(index);
     append_floats(w, p.sparse.values);
   }
+  if (!p.named.empty()) vector_codec::write_named(w, p.named);
   w.raw(p.payload);
   byte_writer(out).text(bytes);
 }
@@ -146,7 +149,7 @@ result<point> read_point(const entry& from, std::uint32_t dimension, bool foreig
   if (p.id.integer() && !is_integer(p.id.str())) return wrong("is said to have an integer for an id");
   if (flags & ends) p.expires_ms = r.fixed<std::int64_t>();
   if ((flags & ends) && (p.expires_ms <= 0 || p.expires_ms > expires_ms_max)) return wrong("has an end that is no time");
-  if (!take_floats(r, dimension, p.vector)) return wrong("has another dimension, or numbers that are not finite");
+  if (!take_floats(r, flags & lacks_vector ? 0 : dimension, p.vector)) return wrong("has another dimension, or numbers that are not finite");
   if (flags & has_sparse) {
     const auto count = r.varint();
     if (count == 0 || count > r.left() / (2 * sizeof(float))) return wrong("has a sparse vector that is none");
@@ -155,6 +158,8 @@ result<point> read_point(const entry& from, std::uint32_t dimension, bool foreig
     const bool ascend = std::ranges::adjacent_find(p.sparse.indices, std::greater_equal{}) == p.sparse.indices.end();
     if (!ascend || !take_floats(r, count, p.sparse.values)) return wrong("has a sparse vector that is none");
   }
+  if (flags & has_named) p.named = vector_codec::read_named(r);
+  if (!r.ok()) return wrong("has named vectors that are malformed");
   p.payload = r.raw(r.left());
   if (!r.done() || (foreign && !p.payload.empty() && !is_stored_payload(p.payload, payload_bytes_max)))
     return wrong("has a payload that is none, or is too large");

@@ -90,7 +90,7 @@ result<file::section> file::read_head(const std::string& text, std::uint64_t at)
   one.head_at = at;
   one.name = text_in(*json, "name");
   const auto dimension = number_in(*json, "dimension");
-  if (dimension == 0 || dimension > limits::dimension_max || one.name.size() > name_bytes_max)
+  if ((dimension == 0 && (*json)["metadata"]["config"]["named_vectors"].missing()) || dimension > limits::dimension_max || one.name.size() > name_bytes_max)
     return damaged("A collection of the backup does not say what it is");
   one.dimension = static_cast<std::uint32_t>(dimension);
   one.points = number_in((*json)["metadata"], "vector_count");

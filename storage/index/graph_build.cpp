@@ -119,7 +119,7 @@ class graph_builder {
 
   /// Walks by codes are cheaper, where codes keep the order: the rows of upper levels show it.
   void choose_codes() {
-    if (block_.dimension > vector_codes::dimension_max) return;
+    if (block_.dimension > vector_codes::dimension_max || block_.measure == metric::manhattan) return;
     if (keep_order(codes_.emplace(block_), view_, block_)) block_.codes = &*codes_;
   }
 
@@ -285,6 +285,11 @@ class graph_builder {
   float between(std::uint32_t a, std::uint32_t b) const {
     static const kernels& k = best_kernels();
     if (block_.measure == metric::euclidean) return k.l2_squared(block_.row(a), block_.row(b), block_.dimension);
+    if (block_.measure == metric::manhattan) {
+      float sum = 0;
+      k.l1_many(block_.row(a), block_.dimension, block_.data, block_.dimension, &b, 1, &sum);
+      return sum;
+    }
     const float product = k.dot(block_.row(a), block_.row(b), block_.dimension);
     if (block_.measure == metric::dot) return -product;
     if (std::isnormal(product)) return -product * block_.inverse_norms[a] * block_.inverse_norms[b];

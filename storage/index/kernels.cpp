@@ -51,6 +51,13 @@ struct l2_step {
   }
 };
 
+struct l1_step {
+  template <class V>
+  static HWY_INLINE V add(V q, V x, V sum) {
+    return hn::Add(hn::Abs(hn::Sub(q, x)), sum);
+  }
+};
+
 /// The last `left` < Lanes floats before `end`, the other lanes zero. Never reads outside [end - dimension, end).
 #if HWY_MEM_OPS_MIGHT_FAULT
 HWY_INLINE lanes load_tail(tag d, const float* end, std::size_t left) {
@@ -378,7 +385,7 @@ std::uint64_t at_most(const float* values, float bound) {
 
 const kernels* table() {
   static const kernels functions{hwy::TargetName(HWY_TARGET), pair<dot_step>, pair<l2_step>, many<dot_step>,
-                                 many<l2_step>, code_distances, bits_many, sketch_least, at_most, keys_within, insert_keys};
+                                 many<l2_step>, many<l1_step>, code_distances, bits_many, sketch_least, at_most, keys_within, insert_keys};
   return &functions;
 }
 

@@ -94,6 +94,7 @@ struct kernels {
   pair_fn l2_squared;  ///< sum (a-b)^2
   many_fn dot_many;
   many_fn l2_many;
+  many_fn l1_many;  ///< sum |a-b|
   code_fn code_distances;
   bits_fn bits_many;
   sketch_fn sketch_least;

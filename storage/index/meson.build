@@ -1,6 +1,6 @@
 # No unity build here: the search loops are tuned to the inlining that each file gets by itself.
 index_lib = static_library('waggle_index',
-  'binary_codes.cpp', 'coded_bounds.cpp', 'graph_build.cpp', 'graph_search.cpp', 'graph_view.cpp', 'kernels.cpp', 'vector_block.cpp', 'rotation.cpp', 'vector_codes.cpp',
+  'binary_codes.cpp', 'coded_bounds.cpp', 'graph_build.cpp', 'graph_search.cpp', 'graph_view.cpp', 'kernels.cpp', 'vector_block.cpp', 'rotation.cpp', 'vector_codes.cpp', 'vector_scorer.cpp',
   'graph_walk.cpp', 'packed_links.cpp', 'product_codes.cpp', 'row_sketch.cpp', 'sketch_scan.cpp', 'vnni.cpp',
   'batch_scan.cpp', 'checked_graph.cpp', 'duplicate_rows.cpp', 'graph_calibration.cpp',
   dependencies: [base_dep, faiss_dep, hwy_dep, threads_dep], include_directories: root_inc,

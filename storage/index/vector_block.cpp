@@ -74,7 +74,7 @@ constexpr float inverse_norm_max = 1e36f;
 /// The kernel's part of it.
 void products_with(const vector_block& block, const prepared_query& query, const std::uint32_t* rows, std::size_t count, float* out) {
   static const kernels& k = best_kernels();
-  const auto many = block.measure == metric::euclidean ? k.l2_many : k.dot_many;
+  const auto many = block.measure == metric::euclidean ? k.l2_many : block.measure == metric::manhattan ? k.l1_many : k.dot_many;
   if (!block.reader) return many(query.data(), block.dimension, block.data, block.dimension, rows, count, out);
   static thread_local aligned_array<float> read;
   const std::size_t at_once = std::clamp<std::size_t>(read_floats_max / block.dimension, 1, batch_rows);
@@ -100,6 +100,7 @@ void distances_to(const vector_block& block, const prepared_query& query, const 
   const auto ordered = [](float d) { return d == d ? d : std::numeric_limits<float>::infinity(); };
   switch (block.measure) {
     case metric::euclidean:
+    case metric::manhattan:
       for (std::size_t i = 0; i < count; ++i) out[i] = ordered(out[i]);
       break;
     case metric::dot:
@@ -140,6 +141,7 @@ std::unique_ptr<row_distances> fastest_distances(const vector_block& block, cons
 float score_of(metric measure, float distance) {
   switch (measure) {
     case metric::euclidean: return 1.0f / (1.0f + euclidean_distance(distance));
+    case metric::manhattan: return 1.0f / (1.0f + distance);
     case metric::cosine: return std::fmax(-1.0f, std::fmin(1.0f, -distance));
     case metric::dot: break;
   }
@@ -147,6 +149,11 @@ float score_of(metric measure, float distance) {
 }
 
 float euclidean_distance(float distance) { return std::sqrt(distance); }
+
+float shown_distance(metric measure, float distance) {
+  if (measure == metric::euclidean) return euclidean_distance(distance);
+  return measure == metric::manhattan ? distance : 0;
+}
 
 void scan(const vector_block& block, const prepared_query& query, const row_filter& accept, top_k& out) {
   assert(query.dimension() == block.dimension && query.measure() == block.measure);

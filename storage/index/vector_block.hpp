@@ -54,7 +54,7 @@ class prepared_query {
 };
 
 /// out[i] = distance (smaller is closer) from `query` to rows[i], i < count; null `rows` means rows 0..count-1. cosine:
-/// -(q·x)/(|q||x|); euclidean: squared; dot: -(q·x). A sum that overflowed to NaN counts as infinitely far.
+/// -(q·x)/(|q||x|); euclidean: squared; manhattan: the sum of |q-x|; dot: -(q·x). A sum that overflowed to NaN counts as infinitely far.
 void distances_to(const vector_block& block, const prepared_query& query, const std::uint32_t* rows, std::size_t count,
                   float* out);
 
@@ -75,10 +75,12 @@ class exact_distances final : public row_distances {
 std::unique_ptr<row_distances> fastest_distances(const vector_block& block, const prepared_query& query);
 
 /// The score that clients see, higher is better (contract rest.md): cosine = cosine similarity in [-1,1], dot = inner
-/// product, euclidean = 1/(1+distance).
+/// product, euclidean and manhattan = 1/(1+distance).
 float score_of(metric measure, float distance);
 /// Euclidean only: the distance itself, from the squared one that the search works with.
 float euclidean_distance(float distance);
+/// The distance that clients see where the metric `is_distance`, else 0.
+float shown_distance(metric measure, float distance);
 
 /// Exact search over every row that `accept` lets through; `out` gains the block's nearest rows.
 void scan(const vector_block& block, const prepared_query& query, const row_filter& accept, top_k& out);

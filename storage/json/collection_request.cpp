@@ -4,21 +4,22 @@
 
 #include "base/limits.hpp"
 #include "storage/index/encoding.hpp"
+#include "storage/json/schema_request.hpp"
 
 namespace waggle::rest {
 namespace {
 
-struct vector_space {
+struct default_space {
   std::optional<std::uint64_t> dimension;
   std::optional<metric> measure;
 };
 
 /// Adds what `object` says. In `config`, Vectorizer's Go and C# SDKs send 0 or "" for what is not set, and C# sends the metric's number.
-result<void> read_vector_space(json_value object, bool sdk_config, vector_space& space) {
+result<void> read_vector_space(json_value object, bool sdk_config, default_space& space) {
   decoder fields(object);
   if (const auto given = fields.member({"dimension", "size"}); given.present()) {
     std::uint64_t dimension = 0;
-    if (!given.get_uint64(dimension) || (dimension < 1 && !sdk_config) || dimension > limits::dimension_max)
+    if (!given.get_uint64(dimension) || (dimension < 1 && !sdk_config && object["named_vectors"].missing()) || dimension > limits::dimension_max)
       return failure(ec::invalid_dimension, "dimension must be an integer between 1 and 65536");
     if (dimension != 0 && std::exchange(space.dimension, dimension).value_or(dimension) != dimension)
       return failure::validation("dimension", "is given twice with different values; send one of them");
@@ -31,7 +32,7 @@ result<void> read_vector_space(json_value object, bool sdk_config, vector_space&
   if (fields.failed()) return fields.fault();
   if (!text || (sdk_config && text->empty())) return {};
   const auto measure = parse_metric(*text);
-  if (!measure) return failure::validation(fields.used(names), "must be cosine, euclidean or dot");
+  if (!measure) return failure::validation(fields.used(names), "must be cosine, euclidean, dot or manhattan");
   if (space.measure && space.measure != measure) return failure::validation("metric", "is given twice with different values; send one of them");
   space.measure = measure;
   return {};
@@ -66,15 +67,15 @@ result<collection_config> read_config(json_value root, const collection_default_
   if (body.failed()) return body.fault();
   if (!name) return name.error();
   config.name = name->str();
-  vector_space space;
+  default_space space;
   if (const auto vectors = body.object({"vectors"}); vectors.present()) {
     if (auto read = read_vector_space(vectors, false, space); !read) return read.error();
-    if (!space.dimension) body.refuse("vectors", "must be {size, distance}; a named vector needs PUT /qdrant/collections/{name}");
+    if (!space.dimension) body.refuse("vectors", "must be {size, distance}; declare named vectors in `named_vectors`");
   }
   if (const auto nested = body.object({"config"}); nested.present())
     if (auto read = read_vector_space(nested, true, space); !read) return read.error();
   if (auto read = read_vector_space(root, false, space); !read) return read.error();
-  config.dimension = static_cast<std::uint32_t>(space.dimension.value_or(defaults.dimension));
+  config.dimension = static_cast<std::uint32_t>(space.dimension.value_or(root["named_vectors"].missing() ? defaults.dimension : 0));
   config.measure = space.measure.value_or(parse_metric(defaults.metric).value_or(metric::cosine));
   config.description = read_description(body).value_or("");
   config.embedding_provider = body.optional_text({"embedding_provider"}).value_or(defaults.embedding_provider);
@@ -84,7 +85,7 @@ result<collection_config> read_config(json_value root, const collection_default_
     read_hnsw(h, config.hnsw);
     if (h.failed()) body.refuse(h.fault());
   }
-  config.quantization = defaults.quantization;
+  if (config.measure != metric::manhattan) config.quantization = defaults.quantization;
   if (const auto quantization = body.object({"quantization"}); quantization.present()) {
     decoder q(quantization);
     const bool on = q.boolean({"enabled"}, true);
@@ -105,6 +106,8 @@ result<collection_config> read_config(json_value root, const collection_default_
     if (g.boolean({"enabled"}, false)) return failure(ec::not_implemented, "Graph collections are not available yet");
   }
   if (body.failed()) return body.fault();
+  if (auto fine = check_quantization(config.measure, config.quantization); !fine) return fine.error();
+  if (auto read = read_vector_schema(root, config); !read) return read.error();
   return config;
 }
 

@@ -208,6 +208,7 @@ std::optional<metric> parse_metric(std::string_view text) {
   if (lower == "cosine") return metric::cosine;
   if (lower == "euclidean" || lower == "euclid" || lower == "l2") return metric::euclidean;
   if (lower == "dot" || lower == "dot_product" || lower == "dotproduct" || lower == "ip") return metric::dot;
+  if (lower == "manhattan" || lower == "l1") return metric::manhattan;
   return std::nullopt;
 }
 
@@ -215,6 +216,7 @@ std::string_view metric_name(metric m) {
   switch (m) {
     case metric::euclidean: return "Euclidean";
     case metric::dot: return "DotProduct";
+    case metric::manhattan: return "Manhattan";
     default: return "Cosine";
   }
 }

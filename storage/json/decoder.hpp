@@ -61,9 +61,9 @@ class decoder {
 /// An id in a list: string or integer. `field` names the list in the error.
 result<point_id> read_id(const json_value& value, std::string_view field);
 result<sparse_vector> read_sparse(const json_value& value, std::string_view field);
-/// Contract README §6: cosine | euclidean, euclid, l2 | dot, dot_product, dotproduct, in any case.
+/// Contract README §6: cosine | euclidean, euclid, l2 | dot, dot_product, dotproduct | manhattan, l1, in any case.
 std::optional<metric> parse_metric(std::string_view text);
-/// "Cosine" | "Euclidean" | "DotProduct".
+/// "Cosine" | "Euclidean" | "DotProduct" | "Manhattan".
 std::string_view metric_name(metric m);
 
 }  // namespace waggle::rest

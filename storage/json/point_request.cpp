@@ -2,6 +2,7 @@
 
 #include "base/time_slice.hpp"
 #include "base/uuid.hpp"
+#include "storage/json/vector_request.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::rest {
@@ -18,7 +19,12 @@ result<point> read_point(const json_value& json, std::size_t payload_bytes_max, 
     p.id = std::move(*id);
   else
     p.id = point_id::trusted(new_uuid_v4(), false);
-  p.vector = d.floats({"embedding", "vector", "data"});
+  if (auto named = read_named_vectors(json["named_vectors"], "named_vectors"))
+    p.named = std::move(*named);
+  else
+    d.refuse(named.error());
+  const aliases names{"embedding", "vector", "data"};
+  if (json["named_vectors"].missing() || d.member(names).present()) p.vector = d.floats(names);
   p.payload = d.payload({"payload", "metadata"}, payload_bytes_max);
   if (const auto sparse = d.member({"sparse"}); sparse["indices"].size() > sparse_entries_max || sparse["values"].size() > sparse_entries_max)
     d.refuse("sparse", "has more than " + std::to_string(sparse_entries_max) + " entries");

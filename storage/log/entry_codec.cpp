@@ -10,7 +10,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t format_version = 4;
+constexpr std::uint8_t format_version = 4, format_version_with_vectors = 5;
 constexpr std::uint8_t format_version_oldest = 1;
 constexpr std::uint8_t flag_lz4 = 1;
 constexpr std::size_t compress_bytes_min = 2048;  // LZ4 clears 16 KiB for each entry: most of an upsert's cost here
@@ -63,6 +63,7 @@ std::optional<T> get_optional(byte_reader& r, Get get_value) {
 struct op_writer {
   byte_writer& w;
   std::string& out;
+  std::uint8_t version;
   void operator()(const create_collection_op& op) { encode_config(out, op.config); }
   void operator()(const update_collection_op& op) {
     put_optional(w, op.description, [&](const std::string& v) { w.text(v); });
@@ -91,6 +92,16 @@ struct op_writer {
     put_optional(w, op.vector, [&](const std::vector<float>& v) { w.floats(v); });
     put_optional(w, op.payload, [&](const std::string& v) { w.text(v); });
     put_optional(w, op.if_version, [&](std::uint64_t v) { w.varint(v); });
+    if (version < format_version_with_vectors) return;
+    vector_codec::write_named(w, op.named);
+    put(w, op.erased);
+    put_optional(w, op.replacement, [&](const point& p) { put(w, p); });
+  }
+  void operator()(const change_vectors_op& op) {
+    w.varint(op.declared.size());
+    for (const auto& space : op.declared) vector_codec::write_space(w, space);
+    put(w, op.dropped);
+    w.fixed(static_cast<std::uint8_t>(op.default_optional));
   }
   void operator()(const patch_payloads_op& op) {
     put(w, op.ids);
@@ -183,7 +194,7 @@ update_collection_op get_update_collection(byte_reader& r) {
   op.replication_factor = get_optional<std::uint32_t>(r, [&] { return static_cast<std::uint32_t>(r.varint()); });
   return op;
 }
-update_point_op get_update_point(byte_reader& r) {
+update_point_op get_update_point(byte_reader& r, std::uint8_t version) {
   update_point_op op;
   op.id = r.text();
   op.vector = get_optional<std::vector<float>>(r, [&] {
@@ -193,6 +204,18 @@ update_point_op get_update_point(byte_reader& r) {
   });
   op.payload = get_optional<std::string>(r, [&] { return std::string(r.text()); });
   op.if_version = get_optional<std::uint64_t>(r, [&] { return r.varint(); });
+  if (version < format_version_with_vectors) return op;
+  op.named = vector_codec::read_named(r);
+  op.erased = get_strings(r);
+  op.replacement = get_optional<point>(r, [&] { return get_point(r); });
+  return op;
+}
+
+change_vectors_op get_change_vectors(byte_reader& r) {
+  change_vectors_op op;
+  for (auto n = get_count(r); n > 0 && r.ok(); --n) op.declared.push_back(vector_codec::read_space(r));
+  op.dropped = get_strings(r);
+  op.default_optional = r.fixed<std::uint8_t>() != 0;
   return op;
 }
 
@@ -264,7 +287,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
       auto ids = get_strings(r);
       return delete_points_op{std::move(ids), get_seqs(r)};
     }
-    case 7: return get_update_point(r);
+    case 7: return get_update_point(r, version);
     case 8: {
       auto ids = get_strings(r);
       auto versions = get_seqs(r);
@@ -314,6 +337,7 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 34: return delete_snapshot_op{std::string(r.text())};
     case 35: return trim_changes_op{r.varint(), r.varint()};
     case 36: return get_filter_write(r);
+    case 37: return get_change_vectors(r);
     default: r.fail(); return delete_collection_op{};
   }
 }
@@ -324,11 +348,11 @@ failure corrupt(const char* what) {
   return f;
 }
 
-void put_ops(byte_writer& w, std::string& out, const std::vector<operation>& ops) {
+void put_ops(byte_writer& w, std::string& out, const std::vector<operation>& ops, std::uint8_t version) {
   w.varint(ops.size());
   for (const auto& op : ops) {
     w.fixed(static_cast<std::uint8_t>(op.index()));
-    std::visit(op_writer{w, out}, op);
+    std::visit(op_writer{w, out, version}, op);
   }
 }
 std::vector<operation> get_ops(byte_reader& r, std::uint8_t version) {
@@ -353,7 +377,7 @@ struct entry_body {
 result<entry_body> body_of(std::string_view bytes) {
   byte_reader head(bytes);
   const auto version = head.fixed<std::uint8_t>();
-  if (version < format_version_oldest || version > format_version) return corrupt("unknown version");
+  if (version < format_version_oldest || version > format_version_with_vectors) return corrupt("unknown version");
   const auto flags = head.fixed<std::uint8_t>();
   const auto size = head.fixed<std::uint32_t>();
   const auto crc = head.fixed<std::uint32_t>();
@@ -374,44 +398,6 @@ result<entry_body> body_of(std::string_view bytes) {
   return entry_body{version, std::move(body)};
 }
 }  // namespace
-
-void encode_config(std::string& out, const collection_config& c) {
-  byte_writer w(out);
-  w.text(c.name);
-  w.varint(c.dimension);
-  w.fixed(static_cast<std::uint8_t>(c.measure));
-  w.text(c.description);
-  w.text(c.embedding_provider);
-  w.varint(c.hnsw.m);
-  w.varint(c.hnsw.ef_construction);
-  w.varint(c.hnsw.ef_search);
-  w.text(c.quantization);
-  w.varint(c.shard_count);
-  w.varint(c.replication_factor);
-  w.varint(c.write_consistency_factor);
-  w.fixed(static_cast<std::uint8_t>(c.graph_enabled));
-}
-
-collection_config decode_config(byte_reader& r) {
-  const auto number = [&] { return static_cast<std::uint32_t>(r.varint()); };
-  collection_config c;
-  c.name = r.text();
-  c.dimension = number();
-  const auto measure = r.fixed<std::uint8_t>();
-  if (measure > static_cast<std::uint8_t>(metric::dot)) r.fail();
-  c.measure = static_cast<metric>(measure);
-  c.description = r.text();
-  c.embedding_provider = r.text();
-  c.hnsw.m = number();
-  c.hnsw.ef_construction = number();
-  c.hnsw.ef_search = number();
-  c.quantization = r.text();
-  c.shard_count = number();
-  c.replication_factor = number();
-  c.write_consistency_factor = number();
-  c.graph_enabled = r.fixed<std::uint8_t>() != 0;
-  return c;
-}
 
 void encode_limits(byte_writer& w, const quota_limits& l) {
   for (const auto* limit : {&l.collections, &l.points, &l.bytes, &l.requests_per_month})
@@ -436,7 +422,22 @@ quota_limits decode_limits_alone(byte_reader& r) {
   return l;
 }
 
+bool needs_entry_version_5(const operation& op) {
+  const auto any_named = [](const std::vector<point>& points) {
+    return std::any_of(points.begin(), points.end(), [](const point& p) { return !p.named.empty(); });
+  };
+  if (const auto* upsert = std::get_if<upsert_points_op>(&op)) return any_named(upsert->points);
+  if (const auto* text = std::get_if<replace_text_op>(&op)) return any_named(text->points);
+  if (const auto* update = std::get_if<update_point_op>(&op)) return !update->named.empty() || !update->erased.empty() || update->replacement;
+  if (const auto* create = std::get_if<create_collection_op>(&op)) return create->config.has_new_vector_kinds();
+  if (const auto* aside = std::get_if<build_aside_op>(&op)) return aside->config.has_new_vector_kinds();
+  return std::holds_alternative<change_vectors_op>(op);
+}
+
 std::string encode_entry(const log_entry& entry) {
+  auto version = format_version;
+  for (const auto& part : entry.parts)
+    if (std::any_of(part.ops.begin(), part.ops.end(), needs_entry_version_5)) version = format_version_with_vectors;
   std::string out(head_bytes, '\0');
   byte_writer w(out);
   put(w, entry.owner);
@@ -448,7 +449,7 @@ std::string encode_entry(const log_entry& entry) {
   w.varint(entry.parts.size());
   for (const auto& part : entry.parts) {
     w.varint(part.shard.value);
-    put_ops(w, out, part.ops);
+    put_ops(w, out, part.ops, version);
   }
 
   const auto body = std::string_view(out).substr(head_bytes);
@@ -459,7 +460,7 @@ std::string encode_entry(const log_entry& entry) {
   const bool packs = !block.empty() && pays(block.size(), size);
   std::string head;
   byte_writer h(head);
-  h.fixed(format_version);
+  h.fixed(version);
   h.fixed(packs ? flag_lz4 : std::uint8_t{0});
   h.fixed(size);
   h.fixed(crc);

@@ -9,26 +9,11 @@
 #include <vector>
 
 #include "base/ids.hpp"
+#include "storage/log/collection_config.hpp"
 #include "storage/log/snapshot_operations.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
-
-/// How a collection is made. Fixed at creation except `description`, `hnsw`, `quantization`, `replication_factor`.
-struct collection_config {
-  std::string name;  ///< bare name
-  std::uint32_t dimension = 512;
-  metric measure = metric::cosine;
-  std::string description;
-  std::string embedding_provider = "bm25";
-  hnsw_params hnsw;
-  std::string quantization = "none";  ///< or "sq8", "pq", "binary": storage/index/encoding.hpp
-  std::uint32_t shard_count = 1;
-  std::uint32_t replication_factor = 1;
-  std::uint32_t write_consistency_factor = 1;
-  bool graph_enabled = false;
-  bool operator==(const collection_config&) const = default;
-};
 
 /// What a tenant may have; absent = unlimited. An entry carries it, so that every replica decides alike.
 struct quota_limits {
@@ -73,9 +58,13 @@ struct delete_points_op {
 /// Replaces the given parts of one point; absent parts stay.
 struct update_point_op {
   std::string id;
-  std::optional<std::vector<float>> vector;
+  std::optional<std::vector<float>> vector;  ///< empty: it is deleted
   std::optional<std::string> payload;
   std::optional<std::uint64_t> if_version;
+  std::vector<named_vector> named = {};  ///< sorted by name
+  std::vector<std::string> erased = {};  ///< names of vectors
+  /// A conditional upsert, instead of the parts above. Then `if_version` 0 means that the point must not exist.
+  std::optional<point> replacement = {};
 };
 /// RFC 7396 merge patch of the payloads of the listed points, each only while it still has that version.
 struct patch_payloads_op {
@@ -204,6 +193,13 @@ struct trim_changes_op {
   std::uint64_t last = 0;
 };
 
+/// Declares named vectors, changes how they are indexed, and drops them. CONFLICT for another layout under a name in use.
+struct change_vectors_op {
+  std::vector<vector_space> declared = {};
+  std::vector<std::string> dropped = {};
+  bool default_optional = false;  ///< true stays
+};
+
 using operation = std::variant<create_collection_op, update_collection_op, delete_collection_op, rename_collection_op,
                                upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op,
                                copy_points_op, create_snapshot_op, restore_snapshot_op, put_record_op, erase_record_op,
@@ -211,7 +207,7 @@ using operation = std::variant<create_collection_op, update_collection_op, delet
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
-                               filter_write_op>;
+                               filter_write_op, change_vectors_op>;
 
 template <class... Kinds>
 bool holds_one_of(const operation& op) {

@@ -4,6 +4,7 @@
 
 #include "base/codec.hpp"
 #include "storage/log/snapshot_operations.hpp"
+#include "storage/vector_codec.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -18,24 +19,30 @@ inline std::size_t get_count(byte_reader& r) {
   return n;
 }
 
+enum point_flag : std::uint8_t { integer_id_flag = 1, named_vectors_flag = 2 };
+
 inline void put(byte_writer& w, const point& p) {
   w.text(p.id.str());
-  w.fixed(static_cast<std::uint8_t>(p.id.integer()));
+  w.fixed(static_cast<std::uint8_t>((p.id.integer() ? integer_id_flag : 0) | (p.named.empty() ? 0 : named_vectors_flag)));
   w.floats(p.vector);
   w.text(p.payload);
   w.varint(p.sparse.indices.size());
   for (const auto index : p.sparse.indices) w.varint(index);
   for (const auto value : p.sparse.values) w.fixed(value);
+  if (!p.named.empty()) vector_codec::write_named(w, p.named);
 }
 inline point get_point(byte_reader& r) {
   point p;
   std::string id(r.text());
-  p.id = point_id::trusted(std::move(id), r.fixed<std::uint8_t>() != 0);
+  const auto flags = r.fixed<std::uint8_t>();
+  if (flags > (integer_id_flag | named_vectors_flag)) r.fail();
+  p.id = point_id::trusted(std::move(id), (flags & integer_id_flag) != 0);
   r.floats(p.vector);
   p.payload = r.text();
   const auto n = get_count(r);
   for (std::size_t i = 0; i < n && r.ok(); ++i) p.sparse.indices.push_back(static_cast<std::uint32_t>(r.varint()));
   for (std::size_t i = 0; i < n && r.ok(); ++i) p.sparse.values.push_back(r.fixed<float>());
+  if ((flags & named_vectors_flag) != 0) p.named = vector_codec::read_named(r);
   return p;
 }
 inline void put(byte_writer& w, const std::vector<point>& points) {

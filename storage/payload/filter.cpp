@@ -10,10 +10,12 @@ namespace waggle {
 namespace {
 
 /// The row under test, parsed when the first condition asks for its payload.
-class row {
+class tested_row {
  public:
-  row(std::string_view id, std::string_view payload, bool padded) : id_(id), text_(payload), padded_(padded) {}
+  tested_row(std::string_view id, std::string_view payload, bool padded, const point_vectors& vectors)
+      : id_(id), text_(payload), vectors_(vectors), padded_(padded) {}
   const std::string_view* id() const { return &id_; }
+  const point_vectors* vectors() const { return &vectors_; }
   const json_value& payload() {
     if (!read_) read();
     return payload_;
@@ -34,6 +36,7 @@ class row {
   }
   std::string_view id_;
   std::string_view text_;
+  const point_vectors& vectors_;
   bool padded_;
   bool read_ = false;
   bool broken_ = false;
@@ -45,6 +48,7 @@ class element {
  public:
   explicit element(const json_value& value) : value_(value) {}
   const std::string_view* id() const { return nullptr; }
+  const point_vectors* vectors() const { return nullptr; }
   const json_value& payload() const { return value_; }
 
  private:
@@ -71,7 +75,7 @@ class row_tokens {
   std::map<const char*, std::pair<const tokenizer*, std::vector<std::string>>> known_;
 };
 
-/// Asks conditions about a `row` or an `element`.
+/// Asks conditions about a `tested_row` or an `element`.
 template <class Subject>
 class question {
  public:
@@ -94,7 +98,10 @@ class question {
       if (const auto uuid = canonical_uuid(*id)) return std::binary_search(c.ids.begin(), c.ids.end(), *uuid);
     return id && std::binary_search(c.ids.begin(), c.ids.end(), *id, std::less<>{});
   }
-  bool operator()(const constant_condition& c) { return c.value && subject_.id(); }
+  bool operator()(const vector_condition& c) {
+    const auto* vectors = subject_.vectors();
+    return vectors && ((c.is_default && vectors->has_default()) || vectors->find(c.name));
+  }
   bool operator()(const value_condition& c) {
     if (const auto* words = std::get_if<has_words>(&c.test)) {
       if (!words->across_values)
@@ -201,11 +208,11 @@ result<filter> filter::of_text(std::string_view text, tokenizer tokens, analyzer
   return root ? parse(*root, context) : root.error();
 }
 
-bool filter::matches(std::string_view id, std::string_view payload, bool padded) const {
+bool filter::matches(std::string_view id, std::string_view payload, bool padded, const point_vectors& vectors) const {
   if (!clauses_) return true;
-  row subject(id, payload, padded);
+  tested_row subject(id, payload, padded, vectors);
   row_tokens tokens;
-  return question<row>(subject, tokens).holds(*clauses_) && !subject.broken();
+  return question<tested_row>(subject, tokens).holds(*clauses_) && !subject.broken();
 }
 
 const std::vector<std::string>* filter::has_id_only() const {

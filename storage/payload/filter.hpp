@@ -11,6 +11,7 @@
 #include "base/json.hpp"
 #include "storage/payload/filter_context.hpp"
 #include "storage/payload/tokenizer.hpp"
+#include "storage/point_vectors.hpp"
 
 namespace waggle {
 
@@ -22,7 +23,7 @@ class filter {
   filter() = default;
 
   /// An absent or null `json` and {} match all. Errors are VALIDATION_ERROR with details{field,reason}, `field` being
-  /// the place, e.g. "filter.must[0].range.gt". `tokens` must not be null. `vector_name` is the collection's one vector
+  /// the place, e.g. "filter.must[0].range.gt". `tokens` must not be null. `vector_name` is the collection's default vector
   /// as has_vector asks for it; "" is Qdrant's name for the unnamed vector.
   static result<filter> parse(const json_value& json, tokenizer tokens, std::string_view vector_name = {});
   /// The same in the context's dialect. The filter does not refer to the context afterwards.
@@ -37,7 +38,7 @@ class filter {
 
   /// `payload` is a compact JSON object or "". `padded` promises json_parser::padding readable bytes after it, so that
   /// it is parsed in place. A row that is not valid JSON does not match.
-  bool matches(std::string_view id, std::string_view payload, bool padded) const;
+  bool matches(std::string_view id, std::string_view payload, bool padded, const point_vectors& vectors = {}) const;
 
   /// When the filter is exactly one has_id condition in `must`: its ids, sorted and unique. Otherwise null. A point
   /// matches when its id is listed; no payload is needed.

@@ -99,7 +99,7 @@ result<void> filter_reader::read_list(const json_value& json, std::size_t depth,
   }
   // Conditions that need no payload decide first: a row they refuse is never parsed.
   std::stable_partition(out.begin(), out.end(), [](const filter_condition& c) {
-    return std::holds_alternative<id_condition>(c) || std::holds_alternative<constant_condition>(c);
+    return std::holds_alternative<id_condition>(c) || std::holds_alternative<vector_condition>(c);
   });
   return {};
 }
@@ -163,7 +163,7 @@ result<filter_condition> filter_reader::read_test(std::string_view name, const j
   if (name == "has_id") return read_ids(test);
   if (name == "nested") return read_nested(test, depth);
   if (!test.is_string()) return refuse("must be a vector's name");
-  return filter_condition(constant_condition{test.as_string() == context_.vector_name});
+  return filter_condition(vector_condition{std::string(test.as_string()), test.as_string() == context_.vector_name});
 }
 
 result<filter_condition> filter_reader::read_keyed(std::string_view name, const json_value& test,

@@ -40,10 +40,12 @@ struct id_condition {
   std::vector<std::string> ids;    ///< sorted, unique
   bool any_uuid_spelling = false;  ///< UUIDs among the ids are canonical, and match every spelling
 };
-/// Decided when the filter was read (has_vector: a collection's points all have its one vector).
-struct constant_condition {
-  bool value = false;
+/// has_vector.
+struct vector_condition {
+  std::string name;
+  bool is_default = false;  ///< that is the default vector's name
 };
+
 /// Some object in the array at the path satisfies the clauses, whose paths start at that object.
 struct element_condition {
   payload_path path;  ///< ends in []
@@ -53,7 +55,7 @@ struct group_condition {
   std::unique_ptr<const filter_clauses> clauses;
 };
 
-using filter_condition = std::variant<id_condition, constant_condition, value_condition, count_condition,
+using filter_condition = std::variant<id_condition, vector_condition, value_condition, count_condition,
                                       empty_condition, null_condition, element_condition, group_condition>;
 
 /// Holds when every `must`, no `must_not`, one of a non-empty `should` and `min_count` of `min_should` hold.

@@ -70,7 +70,6 @@ class value_index::selection {
     out.exact = words->select_words(*test, out.bits);
     return out;
   }
-  selected_rows operator()(const constant_condition& c) { return c.value ? all(true) : none(); }
   selected_rows operator()(const group_condition& c) { return of(*c.clauses); }
   /// Of others nothing is known before a row is asked.
   template <class Condition>

@@ -91,7 +91,7 @@ result<std::string> read_graph_piece(const std::string& directory, const graph_p
   const auto largest = open_largest(directory, place);
   if (!largest) return largest.error();
   if (!*largest || place.first >= (*largest)->outline.header.rows) return std::string();
-  const auto& [header, table] = (*largest)->outline;
+  const auto& [header, table, container_bytes] = (*largest)->outline;
   std::vector<std::uint32_t> list(graph_view::stride_for(place.built_with.m));
   const auto list_bytes = list.size() * sizeof(std::uint32_t);
   const auto end = static_cast<std::uint32_t>(std::min(header.rows, place.first + read_bytes_max / (header.dimension * sizeof(float) + list_bytes)));

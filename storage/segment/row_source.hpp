@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 
+#include "storage/point_vectors.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -25,10 +26,23 @@ struct row_fields {
   std::string_view id;
   bool integer_id = false;
   std::string_view payload;
-  std::span<const float> vector;
+  std::span<const float> vector;  ///< the default one; empty if the point lacks it
   float inverse_norm = 0;  ///< cosine only
   sparse_view sparse;
+  point_vectors vectors = {};
 };
+
+/// A point as a row, without its inverse norm.
+inline row_fields fields_of(seq_no seq, const point& p) {
+  return {seq, p.id.str(), p.id.integer(), p.payload, p.vector, 0, {p.sparse.indices, p.sparse.values}, point_vectors(p)};
+}
+
+/// Where some rows of a run lack the default vector, those of the others lie apart, like a named vector's. No collection has both a
+/// default vector and a space without a name.
+inline vector_layout default_layout(metric measure, std::size_t dimension) {
+  return {vector_kind::dense, measure, datatype::float32, static_cast<std::uint32_t>(dimension)};
+}
+inline bool is_default_space(std::string_view name, const vector_layout& layout) { return name.empty() && layout.kind == vector_kind::dense; }
 
 class row_source {
  public:

@@ -13,6 +13,7 @@
 #include "storage/index/graph_search.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/index/vector_codes.hpp"
+#include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/text/word_lists.hpp"
 
@@ -85,8 +86,38 @@ class segment_checker {
     return {};
   }
 
+  /// Each of a space's rows is one of the file's.
+  result<void> bind_rows_of_space() {
+    const auto all = s_.whole_->seqs();
+    s_.rows_in_whole_.reserve(rows_);
+    auto at = all.begin();
+    for (const auto seq : s_.seqs_) {
+      while (at != all.end() && *at < seq) ++at;
+      if (at == all.end() || *at != seq) return corrupt_segment("seqs", "of a space name a row that is not there");
+      s_.rows_in_whole_.push_back(static_cast<std::uint32_t>(at - all.begin()));
+    }
+    const auto& layout = s_.space_.layout;
+    const bool has_graph = layout_.find(section::graph_header).has_value();
+    if (layout.dimension != layout_.header.dimension || layout.measure != layout_.header.measure || layout_.find(section::text) ||
+        (layout.kind == vector_kind::sparse) != layout_.find(section::sparse_offsets).has_value() || (has_graph && layout.kind != vector_kind::dense))
+      return corrupt_segment("space", "differs from its container");
+    return {};
+  }
+
+  result<void> bind_multivectors() {
+    auto floats = array<float>(section::vectors, s_.floats().size() / sizeof(float));
+    if (!floats) return floats.error();
+    if (auto done = check_finite(section::vectors, *floats); !done) return done;
+    if (auto done = bind_offsets(section::vector_offsets, floats->size(), s_.vector_offsets_); !done) return done;
+    s_.multivectors_ = *floats;
+    for (std::size_t i = 0; i < rows_; ++i)
+      if (!vector_codec::is_well_formed(s_.vector_at(i))) return corrupt_segment("vector_offsets", "do not fit the dimension");
+    return {};
+  }
+
   result<void> bind_rows() {
     if (auto done = bind_seqs(); !done) return done;
+    if (s_.whole_) return bind_rows_of_space();
     auto ids = bytes_of(section::id_bytes);
     if (!ids) return ids.error();
     if (auto done = bind_offsets(section::id_offsets, ids->size(), s_.id_offsets_); !done) return done;
@@ -111,11 +142,14 @@ class segment_checker {
 
   result<void> bind_vectors() {
     const auto& h = layout_.header;
+    s_.vectors_.count = rows_;
+    if (s_.whole_ && s_.space_.layout.kind == vector_kind::multi) return bind_multivectors();
+    if (s_.whole_ ? h.dimension == 0 : h.extended && (h.dimension == 0 || !layout_.find(section::vectors)))
+      return layout_.find(section::graph_header) ? corrupt_segment("graph", "has no vectors") : result<void>();
     auto floats = array<float>(section::vectors, rows_ * h.dimension);
     if (!floats) return floats.error();
     if (auto done = check_finite(section::vectors, *floats); !done) return done;
     s_.vectors_.data = floats->data();
-    s_.vectors_.count = rows_;
     s_.vectors_.dimension = h.dimension;
     s_.vectors_.measure = h.measure;
     if (h.measure != metric::cosine) {
@@ -145,7 +179,7 @@ class segment_checker {
     s_.sparse_indices_ = *array<std::uint32_t>(section::sparse_indices, count);
     s_.sparse_values_ = *values;
     for (std::size_t i = 0; i < rows_; ++i) {
-      const auto row = s_.row(i).sparse.indices;
+      const auto row = s_.sparse_at(i).indices;
       if (std::adjacent_find(row.begin(), row.end(), std::greater_equal<>()) != row.end())
         return corrupt_segment("sparse_indices", "do not ascend within a row");
     }
@@ -190,6 +224,7 @@ class segment_checker {
 
   result<void> bind_codes() {
     auto& v = s_.vectors_;
+    if (v.measure == metric::manhattan) return {};
     const auto stored = layout_.find(section::product_codes);
     if (stored && !product_codes::fits(*stored, v)) return corrupt_segment("product_codes", "has a wrong size");
     const auto consider = [&](std::unique_ptr<row_codes> codes) {
@@ -221,25 +256,60 @@ void segment::check_graph() {
 
 void segment::leave_on_disk(const std::string& path) {
   // Without codes each search looks at too many floats to read them all.
-  if (vectors_as_ == encoding::none || !file_.shows_file() || !codes_) return;
-  vectors_.reader = &stored_.emplace(path, file_.bytes().data());
+  if (vectors_as_ == encoding::none || !file_->shows_file() || !codes_) return;
+  vectors_.reader = &stored_.emplace(path, file_->bytes().data(), static_cast<std::size_t>(layout_.container.data() - file_->bytes().data()));
   if (!locks_segments) graph_->packed = &packed_.emplace(*graph_);
   let_go();
 }
 
 result<void> segment::lock() const {
-  const auto all = file_.bytes();
-  if (!stored_) return file_.lock(all);
-  if (auto before = file_.lock({all.data(), floats().data()}); !before) return before;
-  return file_.lock({floats().end(), all.end()});
+  const auto all = layout_.container;
+  if (!stored_) return file_->lock(all);
+  if (auto before = file_->lock({all.data(), floats().data()}); !before) return before;
+  return file_->lock({floats().end(), all.end()});
 }
 
 void segment::let_go() const {
-  if (stored_) file_.release(floats());
-  if (packed_) file_.release(links());
+  if (stored_) file_->release(floats());
+  if (packed_) file_->release(links());
+  for (const auto& one : spaces_) one->let_go();
+}
+
+std::optional<std::size_t> segment::find(seq_no seq) const {
+  const auto at = std::lower_bound(seqs_.begin(), seqs_.end(), seq.value);
+  return at != seqs_.end() && *at == seq.value ? std::optional<std::size_t>(at - seqs_.begin()) : std::nullopt;
+}
+
+sparse_view segment::sparse_at(std::size_t i) const {
+  const auto first = sparse_offsets_[i], count = sparse_offsets_[i + 1] - first;
+  return {sparse_indices_.subspan(first, count), sparse_values_.subspan(first, count)};
+}
+
+vector_view segment::vector_at(std::size_t i) const {
+  vector_view v{space_.name, space_.layout, {}, {}};
+  if (v.layout.kind == vector_kind::dense) v.values = {vectors_.row(i), vectors_.dimension};
+  if (vectors_.inverse_norms) v.inverse_norm = &vectors_.inverse_norms[i];
+  if (v.layout.kind == vector_kind::multi) v.values = multivectors_.subspan(vector_offsets_[i], vector_offsets_[i + 1] - vector_offsets_[i]);
+  if (v.layout.kind == vector_kind::sparse) v.values = sparse_at(i).values, v.indices = sparse_at(i).indices;
+  return v;
+}
+
+std::optional<vector_view> segment::find_named(seq_no row, std::string_view name) const {
+  for (const auto& one : spaces_)
+    if (one.get() != default_space_ && one->space_.name == name)
+      if (const auto at = one->find(row)) return one->vector_at(*at);
+  return std::nullopt;
+}
+
+std::vector<vector_view> segment::all_named(seq_no row) const {
+  std::vector<vector_view> all;
+  for (const auto& one : spaces_)
+    if (const auto at = one.get() != default_space_ ? one->find(row) : std::nullopt) all.push_back(one->vector_at(*at));
+  return all;
 }
 
 row_fields segment::row(std::size_t i) const {
+  if (whole_) return whole_->row(rows_in_whole_[i]);
   row_fields fields;
   fields.seq = seq_no(seqs_[i]);
   fields.id = id_bytes_.substr(id_offsets_[i], id_offsets_[i + 1] - id_offsets_[i]);
@@ -247,31 +317,63 @@ row_fields segment::row(std::size_t i) const {
   fields.payload = payload_bytes_.substr(payload_offsets_[i], payload_offsets_[i + 1] - payload_offsets_[i]);
   fields.vector = {vectors_.row(i), vectors_.dimension};
   if (vectors_.inverse_norms) fields.inverse_norm = vectors_.inverse_norms[i];
-  if (!sparse_offsets_.empty()) {
-    const auto first = sparse_offsets_[i], count = sparse_offsets_[i + 1] - first;
-    fields.sparse = {sparse_indices_.subspan(first, count), sparse_values_.subspan(first, count)};
+  if (!sparse_offsets_.empty()) fields.sparse = sparse_at(i);
+  if (!layout_.header.extended) return fields;
+  if (const auto at = default_space_ ? default_space_->find(fields.seq) : std::nullopt) {
+    const auto& block = default_space_->vectors_;
+    fields.vector = {block.row(*at), block.dimension};
+    if (block.inverse_norms) fields.inverse_norm = block.inverse_norms[*at];
   }
+  fields.vectors = {!fields.vector.empty(), this, fields.seq};
   return fields;
 }
 
 std::uint64_t segment::evictable_bytes() const {
-  if (!file_.shows_file() || locks_segments) return 0;
-  return file_.bytes().size() - (stored_ ? floats().size() : 0) - (packed_ ? links().size() : 0);
+  if (!file_->shows_file() || locks_segments) return 0;
+  auto bytes = layout_.container.size() - (stored_ ? floats().size() : 0) - (packed_ ? links().size() : 0);
+  for (const auto& one : spaces_) bytes += one->evictable_bytes();
+  return bytes;
 }
 
 segment_bytes segment::bytes() const {
   segment_bytes out;
   out.vectors = stored_ ? 0 : floats().size();
   out.payload = payload_bytes_.size();
-  out.index = file_.bytes().size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + values_->bytes() +
+  out.index = layout_.container.size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + values_->bytes() +
               (text_ ? text_->notes_bytes() : 0) + (sparse_ ? sparse_->bytes() : 0);
   if (checked_) out.index += checked_->duplicates().bytes();
   if (packed_) out.index = out.index - links().size() + packed_->bytes();
+  out.index += rows_in_whole_.size() * sizeof(std::uint32_t);
+  for (const auto& one : spaces_) {
+    const auto more = one->bytes();
+    out.vectors += more.vectors;
+    out.index += more.index;
+  }
   return out;
 }
 
+encoding encoding_for(const vector_space& stored, encoding of_default, std::span<const vector_space> declared) {
+  if (is_default_space(stored.name, stored.layout)) return of_default;
+  for (const auto& one : declared)
+    if (one.name == stored.name && one.layout == stored.layout) return encoding_of(one.quantization).value_or(encoding::none);
+  return encoding::none;
+}
+
+result<void> segment::load(const std::string& path) {
+  if (auto sound = segment_checker(*this).run(); !sound) return sound;
+  // As much as the payloads take on disk, and room for a few keys with a value of its own in each row.
+  constexpr std::size_t values_per_row_bytes = 128;
+  values_.emplace(static_cast<std::uint32_t>(rows()), [this](std::uint32_t number) { return row(number).payload; },
+                  (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes);
+  check_graph();
+  leave_on_disk(path);
+  if (const auto locked = locks_segments ? lock() : result<void>(); !locked)
+    log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});
+  return {};
+}
+
 result<std::shared_ptr<segment>> open_segment(const std::string& path, const shard_key& expected, metric measure,
-                                              std::uint32_t dimension, encoding vectors_as) {
+                                              std::uint32_t dimension, encoding vectors_as, std::span<const vector_space> declared) {
   auto file = mapped_file::open(path);
   if (!file) return file.error();
   auto layout = read_layout(file->bytes());
@@ -280,17 +382,24 @@ result<std::shared_ptr<segment>> open_segment(const std::string& path, const sha
   if (h.key != expected) return corrupt_segment("header", "belongs to another tenant, collection or shard");
   if (h.measure != measure) return corrupt_segment("header", "has another metric");
   if (h.dimension != dimension) return corrupt_segment("header", "has another dimension");
-  std::shared_ptr<segment> opened(new segment(std::move(*file), std::move(*layout), vectors_as));
-  if (auto sound = segment_checker(*opened).run(); !sound) return sound.error();
-  // As much as the payloads take on disk, and room for a few keys with a value of its own in each row.
-  constexpr std::size_t values_per_row_bytes = 128;
-  opened->values_.emplace(static_cast<std::uint32_t>(opened->rows()),
-                          [s = opened.get()](std::uint32_t row) { return s->row(row).payload; },
-                          opened->payload_bytes_.size() + opened->rows() * values_per_row_bytes);
-  opened->check_graph();
-  opened->leave_on_disk(path);
-  if (const auto locked = locks_segments ? opened->lock() : result<void>(); !locked)
-    log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});
+  const auto spaces = read_space_layouts(file->bytes(), *layout);
+  if (!spaces) return spaces.error();
+  const auto mapping = std::make_shared<const mapped_file>(std::move(*file));
+  std::shared_ptr<segment> opened(new segment(mapping, std::move(*layout), vectors_as));
+  if (auto loaded = opened->load(path); !loaded) return loaded.error();
+  for (const auto& part : *spaces) {
+    byte_reader r(part.find(section::space).value_or(std::string_view()));
+    auto space = vector_codec::read_space(r);
+    const bool is_default = is_default_space(space.name, space.layout);
+    if (!r.done() || (is_default && (opened->has_default_column() || space.layout != default_layout(measure, dimension))))
+      return corrupt_segment("space", "is malformed");
+    std::unique_ptr<segment> one(new segment(mapping, part, encoding_for(space, vectors_as, declared)));
+    one->whole_ = opened.get();
+    one->space_ = std::move(space);
+    if (auto loaded = one->load(path); !loaded) return loaded.error();
+    if (is_default) opened->default_space_ = one.get();
+    opened->spaces_.push_back(std::move(one));
+  }
   return opened;
 }
 

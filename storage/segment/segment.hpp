@@ -31,8 +31,21 @@ struct segment_bytes {
   std::uint64_t index = 0;  ///< everything else: ids, seqs, norms, postings, sparse vectors, graph, codes, values, what is made of them in memory
 };
 
-class segment final : public row_source {
+/// How the vectors of a space are to be in memory; `of_default` is the default vector's.
+encoding encoding_for(const vector_space& stored, encoding of_default, std::span<const vector_space> declared);
+
+/// The rows that have a vector of one space are a segment of their own inside the file's. Its `row` is the whole point, as the file's
+/// segment has it; its `vectors`, `graph` and `sparse` are the space's.
+class segment final : public row_source, private named_vector_source {
  public:
+  const std::vector<std::unique_ptr<segment>>& spaces() const { return spaces_; }
+  /// Of one of `spaces`: with the parameters that its graph was built with.
+  const vector_space& space() const { return space_; }
+  /// False: `vectors` is empty, and the default vectors that there are lie in one of `spaces`.
+  bool has_default_column() const { return vectors_.data != nullptr || (rows() == 0 && !header().extended); }
+  std::optional<std::size_t> find(seq_no seq) const;
+  /// Of one of `spaces`.
+  vector_view vector_at(std::size_t number) const;
   const segment_header& header() const { return layout_.header; }
   std::size_t rows() const { return static_cast<std::size_t>(layout_.header.rows); }
   std::span<const std::uint64_t> seqs() const { return seqs_; }
@@ -57,23 +70,29 @@ class segment final : public row_source {
   /// After many rows' `vector` or `level0_list` was looked at: where those are on disk, they are in memory no longer.
   void let_go() const;
   /// False: it has to be written again for that. Opened all the same, it is so as `sq8`.
-  bool opens_as(encoding how) const { return how != encoding::pq || !graph_ || layout_.find(section::product_codes); }
+  bool opens_as(encoding how) const { return how != encoding::pq || !graph_ || vectors_.measure == metric::manhattan || layout_.find(section::product_codes); }
   /// As it was opened.
   encoding vectors_as() const { return vectors_as_; }
 
  private:
-  friend result<std::shared_ptr<segment>> open_segment(const std::string&, const shard_key&, metric, std::uint32_t, encoding);
+  friend result<std::shared_ptr<segment>> open_segment(const std::string&, const shard_key&, metric, std::uint32_t, encoding,
+                                                       std::span<const vector_space>);
   friend class segment_checker;
-  segment(mapped_file file, segment_layout layout, encoding vectors_as)
+  segment(std::shared_ptr<const mapped_file> file, segment_layout layout, encoding vectors_as)
       : file_(std::move(file)), layout_(std::move(layout)), vectors_as_(vectors_as) {}
+  /// Checks its container and makes what is kept in memory.
+  result<void> load(const std::string& path);
+  std::optional<vector_view> find_named(seq_no row, std::string_view name) const override;
+  std::vector<vector_view> all_named(seq_no row) const override;
+  sparse_view sparse_at(std::size_t number) const;
   void check_graph();
   void leave_on_disk(const std::string& path);
   /// All but the vectors that are left on disk.
   result<void> lock() const;
-  std::string_view floats() const { return *layout_.find(section::vectors); }
+  std::string_view floats() const { return layout_.find(section::vectors).value_or(std::string_view()); }
   std::string_view links() const { return *layout_.find(section::graph_level0); }
 
-  mapped_file file_;
+  std::shared_ptr<const mapped_file> file_;
   segment_layout layout_;
   std::span<const std::uint64_t> seqs_, id_offsets_, payload_offsets_, sparse_offsets_;
   std::span<const std::uint8_t> id_flags_;
@@ -90,6 +109,13 @@ class segment final : public row_source {
   std::shared_ptr<const checked_graph> checked_;
   encoding vectors_as_;
   std::optional<stored_rows> stored_;  ///< of vectors that are not to be in memory
+  std::vector<std::unique_ptr<segment>> spaces_;
+  const segment* default_space_ = nullptr;  ///< among them
+  const segment* whole_ = nullptr;          ///< of a space: the file's segment
+  std::vector<std::uint32_t> rows_in_whole_;
+  vector_space space_;
+  std::span<const std::uint64_t> vector_offsets_;
+  std::span<const float> multivectors_;
 };
 
 /// Maps the file and checks owner, collection, shard, metric, dimension, every checksum, every bound and every float.
@@ -97,7 +123,8 @@ class segment final : public row_source {
 /// Reads the whole file once: for a background thread. Where the codes of `vectors_as` lose the order of near rows, the next finer
 /// ones are taken, and at last the floats. Those of a sealed file are in memory always.
 result<std::shared_ptr<segment>> open_segment(const std::string& path, const shard_key& expected, metric measure,
-                                              std::uint32_t dimension, encoding vectors_as = encoding::none);
+                                              std::uint32_t dimension, encoding vectors_as = encoding::none,
+                                              std::span<const vector_space> declared = {});
 /// From now on, in this process: what is opened stays resident. Where the system refuses that, a warning is logged. Any thread.
 void lock_segments_in_memory();
 

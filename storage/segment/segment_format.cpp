@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t crc_offset = 92;
 constexpr std::size_t table_offset = 96;
 constexpr std::size_t entry_bytes = 24;
-static_assert(table_offset + section_kinds * entry_bytes <= segment_header_bytes);
+static_assert(table_offset + sections_max * entry_bytes <= segment_header_bytes);
 
 std::uint32_t header_crc(std::string_view header) {
   std::string bytes(header);
@@ -29,15 +29,17 @@ bool all_zero(std::string_view bytes) {
 result<segment_header> read_fields(std::string_view bytes, std::uint32_t& section_count, std::uint64_t& file_bytes) {
   byte_reader in(bytes);
   if (in.raw(segment_magic.size()) != segment_magic) return corrupt_segment("header", "not a segment file");
-  if (in.fixed<std::uint32_t>() != segment_version) return corrupt_segment("header", "unknown version");
+  const auto version = in.fixed<std::uint32_t>();
+  if (version != segment_version && version != segment_version_with_spaces) return corrupt_segment("header", "unknown version");
   if (in.fixed<std::uint32_t>() != segment_header_bytes) return corrupt_segment("header", "wrong header size");
   segment_header h;
+  h.extended = version == segment_version_with_spaces;
   const auto owner = in.raw(h.key.owner.bytes.size());
   std::copy(owner.begin(), owner.end(), h.key.owner.bytes.begin());
   h.key.collection = collection_id(in.fixed<std::uint64_t>());
   h.key.shard = shard_id(in.fixed<std::uint32_t>());
   const auto measure = in.fixed<std::uint32_t>();
-  if (measure > static_cast<std::uint32_t>(metric::dot)) return corrupt_segment("header", "unknown metric");
+  if (measure > static_cast<std::uint32_t>(h.extended ? metric::manhattan : metric::dot)) return corrupt_segment("header", "unknown metric");
   h.measure = static_cast<metric>(measure);
   h.dimension = in.fixed<std::uint32_t>();
   section_count = in.fixed<std::uint32_t>();
@@ -45,8 +47,9 @@ result<segment_header> read_fields(std::string_view bytes, std::uint32_t& sectio
   h.range.first = seq_no(in.fixed<std::uint64_t>());
   h.range.last = seq_no(in.fixed<std::uint64_t>());
   file_bytes = in.fixed<std::uint64_t>();
-  if (in.fixed<std::uint32_t>() != 0) return corrupt_segment("header", "reserved field is set");
-  if (h.dimension == 0 || h.dimension > limits::dimension_max) return corrupt_segment("header", "impossible dimension");
+  h.spaces = in.fixed<std::uint32_t>();
+  if (h.spaces != 0 && !h.extended) return corrupt_segment("header", "reserved field is set");
+  if ((h.dimension == 0 && !h.extended) || h.dimension > limits::dimension_max) return corrupt_segment("header", "impossible dimension");
   // Row numbers are 32-bit in graphs and postings.
   if (h.rows > std::numeric_limits<std::int32_t>::max()) return corrupt_segment("header", "impossible row count");
   if (h.range.first > h.range.last) return corrupt_segment("header", "seq range runs backwards");
@@ -95,7 +98,9 @@ std::string_view name_of(section kind) {
                                                                   "graph_level0",
                                                                   "graph_upper_offsets",
                                                                   "graph_upper",
-                                                                  "product_codes"};
+                                                                  "product_codes",
+                                                                  "space",
+                                                                  "vector_offsets"};
   return names[static_cast<std::size_t>(kind)];
 }
 
@@ -139,7 +144,7 @@ std::string encode_header(const segment_header& h, const section_table& table, s
   std::string bytes;
   byte_writer out(bytes);
   out.raw(segment_magic);
-  out.fixed(segment_version);
+  out.fixed(h.extended ? segment_version_with_spaces : segment_version);
   out.fixed(static_cast<std::uint32_t>(segment_header_bytes));
   out.raw({reinterpret_cast<const char*>(h.key.owner.bytes.data()), h.key.owner.bytes.size()});
   out.fixed(h.key.collection.value);
@@ -151,7 +156,7 @@ std::string encode_header(const segment_header& h, const section_table& table, s
   out.fixed(h.range.first.value);
   out.fixed(h.range.last.value);
   out.fixed(file_bytes);
-  out.fixed(std::uint32_t{0});  // reserved
+  out.fixed(h.spaces);
   out.fixed(std::uint32_t{0});  // the checksum's own place
   for (std::uint32_t i = 0; i < table.count; ++i) {
     const auto& e = table.entries[i];
@@ -186,17 +191,17 @@ result<segment_outline> read_outline(std::string_view first_bytes, std::uint64_t
   if (!fields) return fields.error();
   byte_reader crc(header.substr(crc_offset));
   if (crc.fixed<std::uint32_t>() != header_crc(header)) return corrupt_segment("header", "checksum differs");
-  if (said_bytes != file_bytes) return corrupt_segment("header", "file size differs");
-  if (section_count > section_kinds) return corrupt_segment("header", "too many sections");
-  segment_outline outline{*fields, {}};
-  if (auto done = read_table(header, section_count, file_bytes, outline.table); !done) return done.error();
+  if (fields->extended ? said_bytes > file_bytes : said_bytes != file_bytes) return corrupt_segment("header", "file size differs");
+  if (section_count > sections_max) return corrupt_segment("header", "too many sections");
+  segment_outline outline{*fields, {}, said_bytes};
+  if (auto done = read_table(header, section_count, said_bytes, outline.table); !done) return done.error();
   return outline;
 }
 
 result<segment_layout> read_layout(std::string_view file) {
   const auto outline = read_outline(file, file.size());
   if (!outline) return outline.error();
-  segment_layout layout{outline->header, {}};
+  segment_layout layout{outline->header, file.substr(0, outline->bytes), {}};
   std::uint64_t at = segment_header_bytes;
   for (std::uint32_t i = 0; i < outline->table.count; ++i) {
     const auto& [kind, crc, offset, size] = outline->table.entries[i];
@@ -207,6 +212,24 @@ result<segment_layout> read_layout(std::string_view file) {
     at = offset + size;
   }
   return layout;
+}
+
+result<std::vector<segment_layout>> read_space_layouts(std::string_view file, const segment_layout& first) {
+  std::vector<segment_layout> all;
+  auto end = first.container.size();
+  while (all.size() < first.header.spaces) {
+    const auto begin = (end + segment_alignment - 1) / segment_alignment * segment_alignment;
+    if (begin > file.size() || !all_zero(file.substr(end, begin - end))) return corrupt_segment("space", "is not where the one before ends");
+    auto next = read_layout(file.substr(begin));
+    if (!next) return next.error();
+    const auto& h = next->header;
+    if (!h.extended || h.spaces != 0 || h.key != first.header.key || h.range != first.header.range)
+      return corrupt_segment("space", "belongs to another file");
+    end = begin + next->container.size();
+    all.push_back(*next);
+  }
+  if (end != file.size()) return corrupt_segment("header", "file size differs");
+  return all;
 }
 
 }  // namespace waggle

@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of a segment file, version 1 (docs/internals/formats/segment.md): a header with its own checksum, a table of
+// The bytes of a segment file, versions 1 and 2 (docs/internals/formats/segment.md): a header with its own checksum, a table of
 // sections, and the sections. This file knows the container; what a section means is `segment`'s business.
 // Little-endian. Pure values; any thread.
 #include <array>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/error.hpp"
 #include "storage/types.hpp"
@@ -14,7 +15,7 @@
 namespace waggle {
 
 inline constexpr std::string_view segment_magic{"WGLSEG\r\n", 8};
-inline constexpr std::uint32_t segment_version = 1;
+inline constexpr std::uint32_t segment_version = 1, segment_version_with_spaces = 2;
 inline constexpr std::size_t segment_header_bytes = 512;    ///< fixed; the first section begins here
 inline constexpr std::size_t segment_alignment = 64;        ///< every section begins at a multiple of this
 inline constexpr std::size_t segment_payload_padding = 64;  ///< zero bytes after the last payload, for in-place parsers
@@ -38,8 +39,11 @@ enum class section : std::uint32_t {
   graph_upper_offsets = 15,
   graph_upper = 16,
   product_codes = 17,  ///< storage/index; only beside a graph, in collections that have asked for them
+  space = 18,           ///< of a container that follows the first: its vector space (storage/vector_codec.hpp)
+  vector_offsets = 19,  ///< u64 × (rows + 1) into `vectors`; multivectors only
 };
-inline constexpr std::uint32_t section_kinds = 17;
+inline constexpr std::uint32_t section_kinds = 19;
+inline constexpr std::uint32_t sections_max = 17;  ///< of one container
 std::string_view name_of(section kind);
 
 /// The seqs that a segment answers for: every row of its shard with a seq in [first, last] that was live when the file
@@ -57,6 +61,9 @@ struct segment_header {
   std::uint32_t dimension = 0;
   std::uint64_t rows = 0;
   seq_range range;
+  /// Version 2: the file goes on with so many containers, one for each vector space, and `vectors` may be missing.
+  bool extended = false;
+  std::uint32_t spaces = 0;
 };
 
 struct section_entry {
@@ -68,7 +75,7 @@ struct section_entry {
 
 /// At most one entry per kind, in the order of the file.
 struct section_table {
-  std::array<section_entry, section_kinds> entries;
+  std::array<section_entry, sections_max> entries;
   std::uint32_t count = 0;
   /// Null: there is none.
   const section_entry* find(section kind) const;
@@ -94,6 +101,7 @@ std::string encode_header(const segment_header& header, const section_table& tab
 struct segment_outline {
   segment_header header;
   section_table table;
+  std::uint64_t bytes = 0;  ///< of this container
 };
 /// Errors: corrupt_data.
 result<segment_outline> read_outline(std::string_view first_bytes, std::uint64_t file_bytes);
@@ -104,11 +112,14 @@ std::string segment_ending(const hnsw_params& graph);
 /// The sections of a file whose header, bounds, padding and every checksum hold.
 struct segment_layout {
   segment_header header;
+  std::string_view container;
   std::array<std::optional<std::string_view>, section_kinds + 1> sections;
   std::optional<std::string_view> find(section kind) const { return sections[static_cast<std::size_t>(kind)]; }
 };
 /// Views into `file`. Anything that does not hold is corrupt_data, with the part's name in log_text.
 result<segment_layout> read_layout(std::string_view file);
+/// The containers that follow `first` in `file`.
+result<std::vector<segment_layout>> read_space_layouts(std::string_view file, const segment_layout& first);
 
 /// corrupt_data; `part` names the section or header field.
 failure corrupt_segment(std::string_view part, std::string_view why);

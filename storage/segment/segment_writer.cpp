@@ -3,8 +3,10 @@
 #include "base/time_slice.hpp"
 #include "storage/index/graph_build.hpp"
 #include "storage/index/product_codes.hpp"
+#include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/segment/file_io.hpp"
+#include "storage/segment/space_rows.hpp"
 #include "storage/text/document_terms.hpp"
 #include "storage/text/postings.hpp"
 #include "storage/text/word_lists.hpp"
@@ -30,24 +32,73 @@ class writer {
   }
 
   result<void> run() {
+    const auto has_vector = [](const picked_row& r) { return !r.source->row(r.number).vector.empty(); };
+    const bool column = plan_.dimension != 0 && std::all_of(rows_.begin(), rows_.end(), has_vector);
+    const auto spaces = rows_by_space(plan_, rows_, !column);
     write_keys();
     write_payloads();
-    write_vectors();
+    if (column) write_vectors();
     write_sparse();
     write_text();
-    if (auto done = write_graph(); !done) return done;
-    if (cancel_) return failure(ec::shutting_down);
     segment_header header{plan_.key, plan_.measure, plan_.dimension, rows_.size(), plan_.range};
-    file_.overwrite(0, encode_header(header, table_, file_.size()));
+    header.extended = !column || !spaces.empty() || plan_.measure == metric::manhattan;
+    header.spaces = static_cast<std::uint32_t>(spaces.size());
+    if (column && plan_.graph)
+      if (auto done = write_graph(header, *plan_.graph, plan_.earlier, plan_.product_codes); !done) return done;
+    end_container(header);
+    for (const auto& space : spaces)
+      if (auto done = write_space(space); !done) return done;
+    if (cancel_) return failure(ec::shutting_down);
     return file_.commit();
   }
 
  private:
+  void end_container(const segment_header& header) {
+    file_.overwrite(container_at_, encode_header(header, table_, file_.size() - container_at_));
+  }
+
+  result<void> write_space(const space_rows& rows) {
+    using entry = space_rows::entry;
+    const auto& layout = rows.space.layout;
+    const auto each = [&](section kind, auto write) {
+      write_section(kind, [&](auto&& out) {
+        for (const entry& e : rows.entries) write(out, e);
+      });
+    };
+    file_.align(segment_alignment);
+    container_at_ = file_.size();
+    table_ = {};
+    file_.append(std::string(segment_header_bytes, '\0'));
+    std::string declaration;
+    byte_writer w(declaration);
+    vector_codec::write_space(w, rows.space);
+    write_section(section::space, [&](auto&& out) { out(declaration); });
+    each(section::seqs, [](auto&& out, const entry& e) { out(bytes_of(e.seq)); });
+    const bool sparse = layout.kind == vector_kind::sparse;
+    if (layout.kind != vector_kind::dense)
+      write_section(sparse ? section::sparse_offsets : section::vector_offsets, [&](auto&& out) {
+        std::uint64_t at = 0;
+        out(bytes_of(at));
+        for (const entry& e : rows.entries) out(bytes_of(at += e.values.size()));
+      });
+    if (sparse) each(section::sparse_indices, [](auto&& out, const entry& e) { out(bytes_of(e.indices)); });
+    each(sparse ? section::sparse_values : section::vectors, [](auto&& out, const entry& e) { out(bytes_of(e.values)); });
+    if (layout.kind == vector_kind::dense && layout.measure == metric::cosine)
+      each(section::inverse_norms, [](auto&& out, const entry& e) { out(bytes_of(inverse_norm(e.values))); });
+    const segment_header header{plan_.key, layout.measure, layout.dimension, rows.entries.size(), plan_.range, true};
+    if (rows.has_graph) {
+      const auto earlier = graph_to_continue(plan_, rows);
+      if (auto done = write_graph(header, rows.space.hnsw, earlier ? &*earlier : nullptr, rows.space.quantization == "pq"); !done) return done;
+    }
+    end_container(header);
+    return {};
+  }
+
   /// One section: `fill` is called with a sink for its bytes.
   template <class Fill>
   void write_section(section kind, Fill&& fill) {
     file_.align(segment_alignment);
-    section_entry entry{kind, 0, file_.size(), 0};
+    section_entry entry{kind, 0, file_.size() - container_at_, 0};
     section_checksum crc;
     fill([&](std::string_view bytes) {
       constexpr std::size_t at_once = 256 * 1024;
@@ -57,7 +108,7 @@ class writer {
         file_.append(bytes.substr(0, at_once));
       }
     });
-    entry.size = file_.size() - entry.offset;
+    entry.size = file_.size() - container_at_ - entry.offset;
     entry.crc = crc.value();
     table_.entries[table_.count++] = entry;
   }
@@ -139,29 +190,29 @@ class writer {
   }
 
   /// Builds over the vectors where they already lie in the file, so that a large merge needs no second copy in memory.
-  result<void> write_graph() {
-    if (!plan_.graph || rows_.empty()) return {};
+  result<void> write_graph(const segment_header& of, const hnsw_params& params, const earlier_graph* earlier, bool with_codes) {
+    if (of.rows == 0) return {};
     if (auto done = file_.flush(); !done) return done;
     auto written = mapped_file::open(file_.temp_path());
     if (!written) return written.error();
     const auto at = [&](section kind) -> const float* {
       const auto* entry = table_.find(kind);
-      return entry ? reinterpret_cast<const float*>(written->bytes().data() + entry->offset) : nullptr;
+      return entry ? reinterpret_cast<const float*>(written->bytes().data() + container_at_ + entry->offset) : nullptr;
     };
     vector_block block;
     block.data = at(section::vectors);
     block.inverse_norms = at(section::inverse_norms);
-    block.count = rows_.size();
-    block.dimension = plan_.dimension;
-    block.measure = plan_.measure;
-    auto graph = build_graph(block, *plan_.graph, cancel_, plan_.earlier);
+    block.count = of.rows;
+    block.dimension = of.dimension;
+    block.measure = of.measure;
+    auto graph = build_graph(block, params, cancel_, earlier);
     if (!graph) return graph.error();
     const auto parts = graph->sections();
     write_section(section::graph_header, [&](auto&& out) { out(bytes_of(parts.header)); });
     write_section(section::graph_level0, [&](auto&& out) { out(bytes_of(parts.level0)); });
     write_section(section::graph_upper_offsets, [&](auto&& out) { out(bytes_of(parts.upper_offsets)); });
     write_section(section::graph_upper, [&](auto&& out) { out(bytes_of(parts.upper)); });
-    if (!plan_.product_codes) return {};
+    if (!with_codes || of.measure == metric::manhattan) return {};
     const auto codes = product_codes::encode(block, cancel_);
     if (!codes) return codes.error();
     write_section(section::product_codes, [&](auto&& out) { out(*codes); });
@@ -172,7 +223,8 @@ class writer {
   const segment_plan& plan_;
   std::span<const picked_row> rows_;
   const std::atomic<bool>& cancel_;
-  section_table table_;
+  std::uint64_t container_at_ = 0;
+  section_table table_;  ///< of that container
   static constexpr std::size_t pieces_between_slices = 16;
   std::size_t pieces_ = 0;
 };

@@ -13,6 +13,7 @@
 namespace waggle {
 
 struct earlier_graph;
+class segment;
 
 /// A row to be written. The source outlives the call.
 struct picked_row {
@@ -28,9 +29,13 @@ struct segment_plan {
   std::optional<hnsw_params> graph;  ///< absent: no graph
   const earlier_graph* earlier = nullptr;  ///< of some of the rows
   bool product_codes = false;              ///< beside the graph
+  /// Those that are dense get a graph, if they have `graph_rows_min` rows. Without a name: the default vector, where some rows lack it.
+  std::span<const vector_space> indexed = {};
+  std::size_t graph_rows_min = 0;
+  std::span<const segment* const> sources = {};  ///< files with some of the rows: a space's graph begins with one of theirs
 };
 
-/// Rows by ascending seq, all of one dimension and metric. The file appears under `path` whole and durable, or not at
+/// Rows by ascending seq, whose default vectors have one dimension and metric. The file appears under `path` whole and durable, or not at
 /// all. The same rows and plan give the same bytes. Errors: storage_full, io_error, shutting_down (cancelled).
 result<void> write_segment(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,
                            const std::atomic<bool>& cancel);

@@ -46,17 +46,19 @@ void read_all(int fd, char* to, std::size_t size, off_t offset) {
 }
 
 /// A name may be given again, after a shard was replaced by a copy. The header holds the checksums of all that follows.
-bool is_mapped(int fd, const char* mapping) {
+bool is_mapped(int fd, const char* mapping, std::size_t header_at) {
   char header[segment_header_bytes];
   read_all(fd, header, sizeof header, 0);
-  return std::memcmp(header, mapping, sizeof header) == 0;
+  if (std::memcmp(header, mapping, sizeof header) != 0) return false;
+  return header_at == 0 || (::pread(fd, header, sizeof header, static_cast<off_t>(header_at)) == static_cast<ssize_t>(sizeof header) &&
+                            std::memcmp(header, mapping + header_at, sizeof header) == 0);
 }
 
 }  // namespace
 
 void stored_rows::read(const vector_block& block, const std::uint32_t* rows, std::size_t count, float* out) const {
   const open_file file(path_);
-  const bool readable = file.get() >= 0 && is_mapped(file.get(), mapping_);
+  const bool readable = file.get() >= 0 && is_mapped(file.get(), mapping_, header_at_);
   // Rows that lie together are read together.
   const std::size_t parts = rows ? count : 1, floats = (rows ? 1 : count) * block.dimension, bytes = floats * sizeof(float);
   const auto data_of = [&](std::size_t i) { return reinterpret_cast<const char*>(block.row(rows ? rows[i] : 0)); };

@@ -6,6 +6,7 @@
 #include "base/work_limit.hpp"
 #include "storage/segment/carried_graph.hpp"
 #include "storage/segment/segment_writer.hpp"
+#include "storage/shard/space_indexes.hpp"
 
 namespace waggle {
 namespace {
@@ -23,6 +24,7 @@ std::size_t build_job::rows() const {
 result<bool> build_job::write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const {
   std::vector<picked_row> rows;
   std::optional<earlier_graph> earlier;
+  std::vector<const segment*> files;
   for (const auto& source : sources_) {
     end_slice_if_over();
     const std::size_t first = rows.size();
@@ -32,7 +34,8 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
         if (s.deleted_at(i) == 0)
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
-    if (!source.keeps_links) continue;
+    if (const auto* file = source.run->file()) files.push_back(file);
+    if (!source.keeps_links || !source.run->file()->graph()) continue;
     earlier = earlier_graph{*source.run->file()->graph(), std::vector(source.rows, no_row)};
     for (std::size_t i = first; i < rows.size(); ++i) earlier->rows[rows[i].number] = static_cast<std::uint32_t>(i);
   }
@@ -46,6 +49,10 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   }
   segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt, earlier ? &*earlier : nullptr, config_.vectors_as == encoding::pq};
   if (rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
+  const auto indexed = indexed_spaces(config_);
+  plan.indexed = indexed;
+  plan.graph_rows_min = config_.bounds.graph_rows_min;
+  plan.sources = files;
   const auto written = write_segment(path, plan, rows, cancel);
   for (const auto& source : sources_)
     if (const auto* file = source.run->file()) file->let_go();
@@ -65,7 +72,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
     if (!*any) return built;
   }
   if (kind_ != job_kind::index) {
-    auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as);
+    auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces);
     if (!opened) return opened.error();
     built.file = std::move(*opened);
   }
@@ -74,9 +81,13 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
     // Otherwise the first sparse search after each merge would wait for them.
     const work_limit until_cancelled(work_limit::time_point::max(), cancel);
     if (const auto* lists = file.sparse()) lists->complete();
+    for (const auto& space : file.spaces())
+      if (const auto* lists = space->sparse()) lists->complete();
   } catch (const work_stopped&) {
     return failure(ec::shutting_down);
   }
+  for (const auto& space : file.spaces())
+    if (!space->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   if (!file.values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   return built;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <utility>
 
 #include "storage/payload/payload.hpp"
 
@@ -13,7 +14,7 @@ constexpr std::size_t chunk_rows_min = 8;
 constexpr std::size_t chunk_vector_bytes = 64 * 1024;
 
 std::size_t rows_per_chunk(std::size_t dimension, std::size_t rows_max) {
-  const auto fitting = chunk_vector_bytes / (dimension * sizeof(float));
+  const auto fitting = chunk_vector_bytes / (std::max<std::size_t>(dimension, 1) * sizeof(float));
   return std::min(std::clamp(fitting, chunk_rows_min, chunk_rows_max), rows_max);
 }
 }  // namespace
@@ -23,7 +24,8 @@ struct mutable_segment::chunk {
     std::string_view id;
     std::string_view payload;
     bool integer_id = false;
-    sparse_vector sparse;
+    std::uint32_t row_in_whole = 0;  ///< in a space
+    sparse_vector sparse;            ///< in a space of multivectors, only its values
     document_terms terms;
   };
   chunk(std::size_t rows, std::size_t dimension, bool norms)
@@ -44,41 +46,102 @@ struct mutable_segment::chunk {
   std::unique_ptr<entry[]> entries;
 };
 
-mutable_segment::mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max)
-    : measure_(measure),
-      dimension_(dimension),
+mutable_segment::mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max, bool default_column)
+    : measure_(default_column && dimension != 0 ? measure : metric::dot),
+      dimension_(default_column ? dimension : 0),
       rows_max_(std::max<std::size_t>(1, rows_max)),
-      chunk_rows_(rows_per_chunk(dimension, rows_max_)),
-      chunks_((rows_max_ + chunk_rows_ - 1) / chunk_rows_) {}
+      chunk_rows_(rows_per_chunk(dimension_, rows_max_)),
+      chunks_((rows_max_ + chunk_rows_ - 1) / chunk_rows_),
+      layout_(default_layout(measure, dimension)) {}
 
 mutable_segment::~mutable_segment() = default;
 
-void mutable_segment::append(waggle::row&& r) {
-  assert(!full() && r.data.vector.size() == dimension_);
-  auto& slot = chunks_[rows_ / chunk_rows_];
+mutable_segment::chunk& mutable_segment::begin_row(seq_no seq, std::span<const float> vector) {
+  assert(!full() && vector.size() == dimension_);
+  const auto number = rows();
+  auto& slot = chunks_[number / chunk_rows_];
   if (!slot) {
     slot = std::make_unique<chunk>(chunk_rows_, dimension_, measure_ == metric::cosine);
-    if (coded_bounds::suits(dimension_)) {
+    if (dimension_ != 0 && measure_ != metric::manhattan && coded_bounds::suits(dimension_)) {
       lists_.bounds.resize(chunks_.size());  // once: readers look at those they know meanwhile
-      lists_.bounds[rows_ / chunk_rows_] = std::make_unique<coded_bounds>(chunk_rows_, dimension_);
+      lists_.bounds[number / chunk_rows_] = std::make_unique<coded_bounds>(chunk_rows_, dimension_);
     }
   }
   chunk& c = *slot;
-  const auto i = rows_ % chunk_rows_;
-  std::copy(r.data.vector.begin(), r.data.vector.end(), c.vectors.get() + i * dimension_);
-  if (measure_ == metric::cosine) c.inverse_norms[i] = inverse_norm(r.data.vector);
+  const auto i = number % chunk_rows_;
+  std::copy(vector.begin(), vector.end(), c.vectors.get() + i * dimension_);
+  if (measure_ == metric::cosine) c.inverse_norms[i] = inverse_norm(vector);
   if (!lists_.bounds.empty()) {
-    auto& bounds = *lists_.bounds[rows_ / chunk_rows_];
+    auto& bounds = *lists_.bounds[number / chunk_rows_];
     bounds.set(i, c.vectors.get() + i * dimension_, measure_ == metric::cosine ? c.inverse_norms[i] : 1.0f);
     bytes_.index += bounds.row_bytes();
   }
-  c.seqs[i] = r.seq.value;
+  c.seqs[i] = seq.value;
+  return c;
+}
+
+void mutable_segment::append_to_space(seq_no seq, std::size_t number, named_vector&& v) {
+  const bool dense = v.layout.kind == vector_kind::dense;
+  auto at = std::find_if(spaces_.begin(), spaces_.end(), [&v](const auto& one) { return one->name_ == v.name && one->layout_ == v.layout; });
+  if (at == spaces_.end()) {
+    auto made = std::make_unique<mutable_segment>(v.layout.measure, v.layout.dimension, rows_max_, dense);
+    made->whole_ = this;
+    made->name_ = v.name;
+    made->layout_ = v.layout;
+    (spaces_.empty() ? next_ : spaces_.back()->next_).store(made.get(), std::memory_order_release);
+    at = spaces_.insert(at, std::move(made));
+  }
+  auto& space = **at;
+  const auto own = space.rows();
+  auto& e = space.begin_row(seq, dense ? std::span<const float>(v.values) : std::span<const float>()).entries[own % space.chunk_rows_];
+  e.row_in_whole = static_cast<std::uint32_t>(number);
+  space.bytes_.vectors += v.values.size() * sizeof(float);
+  space.bytes_.index += sizeof(chunk::entry) + 2 * sizeof(std::uint64_t) + v.indices.size() * sizeof(std::uint32_t);
+  for (std::size_t n = 0; n < v.indices.size(); ++n) space.lists_.sparse.add(v.indices[n], static_cast<std::uint32_t>(own), v.values[n]);
+  if (!dense) e.sparse = {std::move(v.indices), std::move(v.values)};
+  space.rows_.store(own + 1, std::memory_order_release);
+}
+
+std::vector<row_run::space_run> mutable_segment::spaces() const {
+  std::vector<space_run> all;
+  for (const auto& one : spaces_) all.push_back({one->name_, one->layout_, one.get(), one->rows()});
+  return all;
+}
+
+std::optional<vector_view> mutable_segment::vector_of(seq_no row) const {
+  const auto number = find(row, rows());
+  if (!number) return std::nullopt;
+  const chunk& c = chunk_for(*number);
+  const auto i = *number % chunk_rows_;
+  if (dimension_ != 0) return vector_view{name_, layout_, {c.vectors.get() + i * dimension_, dimension_}, {}, c.inverse_norms.empty() ? nullptr : &c.inverse_norms[i]};
+  return vector_view{name_, layout_, c.entries[i].sparse.values, c.entries[i].sparse.indices};
+}
+
+std::optional<vector_view> mutable_segment::find_named(seq_no row, std::string_view name) const {
+  for (const auto* space = next(); space; space = space->next())
+    if (space->name_ == name && !is_default_space(space->name_, space->layout_))
+      if (auto found = space->vector_of(row)) return found;
+  return std::nullopt;
+}
+
+std::vector<vector_view> mutable_segment::all_named(seq_no row) const {
+  std::vector<vector_view> all;
+  for (const auto* space = next(); space; space = space->next())
+    if (const auto found = is_default_space(space->name_, space->layout_) ? std::nullopt : space->vector_of(row)) all.push_back(*found);
+  return all;
+}
+
+void mutable_segment::append(waggle::row&& r) {
+  const auto number = static_cast<std::uint32_t>(rows());
+  if (!has_default_column() && !r.data.vector.empty()) append_to_space(r.seq, number, {"", layout_, std::exchange(r.data.vector, {}), {}});
+  for (auto& v : r.data.named) append_to_space(r.seq, number, std::move(v));
+  chunk& c = begin_row(r.seq, r.data.vector);
+  const auto i = number % chunk_rows_;
   auto& e = c.entries[i];
   e.id = texts_.store(r.data.id.str());
   e.integer_id = r.data.id.integer();
   e.payload = texts_.store(r.data.payload, segment_payload_padding);
   e.sparse = std::move(r.data.sparse);
-  const auto number = static_cast<std::uint32_t>(rows_);
   const auto keep = [&](std::string_view word, std::uint64_t hash) { lists_.as_written.add(number, word, hash); };
   if (const auto content = text_content(e.payload); content && *content) e.terms = analyze_document(**content, keep);
   add_document(lists_.words, number, e.terms);
@@ -90,13 +153,14 @@ void mutable_segment::append(waggle::row&& r) {
   bytes_.index += sizeof(chunk::entry) + 2 * sizeof(std::uint64_t) + e.id.size() + sizeof(float) +
                   segment_payload_padding + e.sparse.indices.size() * (sizeof(std::uint32_t) + sizeof(float)) +
                   e.terms.terms.size() * sizeof(term_frequency);
-  ++rows_;
+  rows_.store(number + 1, std::memory_order_release);
 }
 
 row_fields mutable_segment::row(std::size_t number) const {
   const chunk& c = chunk_for(number);
   const auto i = number % chunk_rows_;
   const auto& e = c.entries[i];
+  if (whole_) return whole_->row(e.row_in_whole);
   row_fields fields;
   fields.seq = seq_no(c.seqs[i]);
   fields.id = e.id;
@@ -105,6 +169,14 @@ row_fields mutable_segment::row(std::size_t number) const {
   fields.vector = {c.vectors.get() + i * dimension_, dimension_};
   if (measure_ == metric::cosine) fields.inverse_norm = c.inverse_norms[i];
   fields.sparse = {e.sparse.indices, e.sparse.values};
+  for (const auto* space = has_default_column() ? nullptr : next(); space; space = space->next()) {
+    const auto at = is_default_space(space->name_, space->layout_) ? space->find(fields.seq, space->rows()) : std::nullopt;
+    if (!at) continue;
+    const auto s = space->stretch_at(*at);
+    fields.vector = {s.block.row(*at - s.first), s.block.dimension};
+    if (s.block.inverse_norms) fields.inverse_norm = s.block.inverse_norms[*at - s.first];
+  }
+  fields.vectors = {!fields.vector.empty(), next() ? static_cast<const named_vector_source*>(this) : nullptr, fields.seq};
   return fields;
 }
 
@@ -126,6 +198,7 @@ row_run::stretch mutable_segment::stretch_at(std::size_t row) const {
 run_bytes mutable_segment::bytes() const {
   auto bytes = bytes_;
   bytes.index += lists_.bytes();
+  for (const auto& space : spaces_) bytes += space->bytes();
   return bytes;
 }
 
@@ -133,6 +206,9 @@ std::uint32_t mutable_segment::text_length(std::size_t row) const { return terms
 
 void mutable_segment::store_deleted(std::size_t row, std::uint64_t at) {
   chunk_for(row).deleted_at[row % chunk_rows_].store(at, std::memory_order_relaxed);
+  const seq_no seq(chunk_for(row).seqs[row % chunk_rows_]);
+  for (const auto& space : spaces_)
+    if (const auto number = space->find(seq, space->rows())) space->mark_deleted(*number, at);
 }
 
 }  // namespace waggle

@@ -12,15 +12,18 @@
 
 namespace waggle {
 
-class mutable_segment final : public row_run {
+class mutable_segment final : public row_run, private named_vector_source {
  public:
-  mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max);
+  /// Without `default_column` it also takes rows that lack the default vector.
+  mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max, bool default_column = true);
   ~mutable_segment() override;
 
-  /// `r.seq` is greater than every seq before; the vector has `dimension` floats; not full().
+  /// `r.seq` is greater than every seq before; the vector has `dimension` floats, or none; not full().
   void append(waggle::row&& r);
-  std::size_t rows() const { return rows_; }
-  bool full() const { return rows_ == rows_max_; }
+  std::size_t rows() const { return rows_.load(std::memory_order_acquire); }
+  bool full() const { return rows() == rows_max_; }
+  std::vector<space_run> spaces() const override;
+  bool has_default_column() const override { return dimension_ != 0; }
 
   row_fields row(std::size_t number) const override;
   const document_terms* terms(std::size_t number) const override;
@@ -33,19 +36,33 @@ class mutable_segment final : public row_run {
 
  private:
   struct chunk;
+  /// Gives the next row its seq and its vector of `dimension_` floats. It counts once `rows_` has grown.
+  chunk& begin_row(seq_no seq, std::span<const float> vector);
+  void append_to_space(seq_no seq, std::size_t number, named_vector&& v);
+  /// Of a space.
+  std::optional<vector_view> vector_of(seq_no row) const;
+  mutable_segment* next() const { return next_.load(std::memory_order_acquire); }
+  std::optional<vector_view> find_named(seq_no row, std::string_view name) const override;
+  std::vector<vector_view> all_named(seq_no row) const override;
   void store_deleted(std::size_t row, std::uint64_t at) override;
   chunk& chunk_for(std::size_t row) const { return *chunks_[row / chunk_rows_]; }
 
   metric measure_;
-  std::size_t dimension_;
+  std::size_t dimension_;  ///< of the vectors in its chunks, or 0
   std::size_t rows_max_;
   std::size_t chunk_rows_;
-  std::size_t rows_ = 0;
+  std::atomic<std::size_t> rows_{0};
   // As long from the start as it can get: readers look at the slots they know while the writer fills the next one.
   std::vector<std::unique_ptr<chunk>> chunks_;
   byte_arena texts_;
   memory_lists lists_;
   run_bytes bytes_;
+  // Its spaces are a list that only grows: readers follow `next_` from here while the writer appends.
+  std::atomic<mutable_segment*> next_{nullptr};
+  std::vector<std::unique_ptr<mutable_segment>> spaces_;  ///< owns them; the writer's
+  const mutable_segment* whole_ = nullptr;                ///< of a space
+  std::string name_;                                      ///< likewise
+  vector_layout layout_;                                  ///< of a space; else of the default vector
 };
 
 }  // namespace waggle

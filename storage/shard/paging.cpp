@@ -11,6 +11,7 @@
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/recall_sampler.hpp"
 #include "storage/shard/scatter.hpp"
+#include "storage/shard/space_search.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/stable_hash.hpp"
 
@@ -115,6 +116,12 @@ result<search_hits> cut_page(shard_view::views shards, const vector_query& query
 result<search_hits> search_unpaged(shard_view::views shards, const vector_query& query, std::size_t automatic_ef) {
   if (shards.empty()) return search_hits{};
   if (const auto* line = shard_view::line_of(shards)) return scatter::search(*line, query);
+  if (const auto views = views_in_space(shards, query.space)) {
+    if (query.space != nullptr && query.space->layout.kind != vector_kind::dense) return search_exactly(*views, query);
+    vector_query dense = query;
+    dense.space = nullptr;
+    return search_unpaged(*views, dense, automatic_ef);
+  }
   vector_query pinned = query;
   if (query.ef == 0 && shards.front()->choice()) pinned.ef = automatic_ef;
   auto hits = shard_view::search_alone(shards, pinned);
@@ -124,6 +131,17 @@ result<search_hits> search_unpaged(shard_view::views shards, const vector_query&
 
 result<search_hits> search_page(shard_view::views shards, const vector_query& query) {
   if (query.limit == 0) return search_unpaged(shards, query);
+  vector_query changed = query;
+  if (query.space != nullptr && query.space->layout.kind != vector_kind::dense) {
+    const auto weighted = query.space->idf ? weighted_by_idf(shards, query) : std::vector<float>();
+    if (query.space->idf) changed.vector = weighted;
+    changed.exact = true;
+    return cut_page(shards, changed, query.offset + query.limit, 0);
+  }
+  if (const auto views = shard_view::line_of(shards) ? std::nullopt : views_in_space(shards, query.space)) {
+    changed.space = nullptr;
+    return search_page(*views, changed);
+  }
   std::size_t depth = query.offset + query.limit, automatic_ef = 0;
   // A trace is to show the search that was asked for, whatever came before it.
   const bool traced = query.time != nullptr && query.offset == 0;

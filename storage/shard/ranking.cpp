@@ -20,6 +20,7 @@ float farthest_tie(metric measure, float worst) {
       const double reach = d + (1 + d) * 0x1p-21;
       return static_cast<float>(reach * reach * (1 + 0x1p-21));
     }
+    case metric::manhattan: return static_cast<float>(worst + (1.0 + worst) * 0x1p-21);
     case metric::cosine:
       // Similarities are cut to [-1, 1].
       return worst >= 1 ? infinity : std::max(worst, -1.0f);
@@ -81,7 +82,7 @@ std::vector<search_hit> ranking::take(bool vectors) {
     __builtin_prefetch(hit.row.id.data());
     __builtin_prefetch(hit.row.payload.data());
     hit.score = e.score;
-    if (measure_ == metric::euclidean) hit.distance = euclidean_distance(e.distance);
+    if (is_distance(measure_)) hit.distance = shown_distance(measure_, e.distance);
   }
   // Apart: counting an owner waits for all that is on its way from memory.
   for (std::size_t i = 0; i < hits.size(); ++i) hits[i].owner = parts_[heap_[i].part].part->rows;
@@ -97,6 +98,7 @@ result<search_hits> shard_view::nearest_of(views shards, std::span<const search_
   const auto measure = shards.front()->measure();
   const prepared_query prepared(measure, vector);
   out.hits.assign(found.begin(), found.end());
+  std::erase_if(out.hits, [](const search_hit& hit) { return hit.row.vector.empty(); });
   read_vectors(out.hits);
   for (auto& hit : out.hits) {
     vector_block one{.data = hit.row.vector.data(), .count = 1, .dimension = vector.size(), .measure = measure};
@@ -104,7 +106,7 @@ result<search_hits> shard_view::nearest_of(views shards, std::span<const search_
     float distance = 0;
     distances_to(one, prepared, nullptr, 1, &distance);
     hit.score = ranking::score(measure, distance);
-    hit.distance = measure == metric::euclidean ? euclidean_distance(distance) : 0;
+    hit.distance = shown_distance(measure, distance);
   }
   out.explain.distances = out.hits.size();
   std::ranges::sort(out.hits, hit_precedes);

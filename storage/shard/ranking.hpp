@@ -57,7 +57,7 @@ class row_acceptor {
     ++evaluations_;
     work_limit::check();
     const auto fields = part.rows().row(row);
-    return filter_->matches(fields.id, fields.payload, true);
+    return filter_->matches(fields.id, fields.payload, true, fields.vectors);
   }
 
  private:

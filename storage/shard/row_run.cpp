@@ -75,7 +75,15 @@ value_order_cache& sealed_run::value_orders() const { return listing_->by_value;
 match_cache& sealed_run::matches() const { return listing_->filters; }
 
 sealed_run::sealed_run(std::shared_ptr<const segment> file)
-    : file_(std::move(file)), excerpts_(std::make_unique<sketch_excerpts>(file_->rows())), listing_(std::make_unique<listing_caches>(*file_)) {}
+    : file_(std::move(file)), excerpts_(std::make_unique<sketch_excerpts>(file_->rows())), listing_(std::make_unique<listing_caches>(*file_)) {
+  for (const auto& space : file_->spaces()) spaces_.push_back(std::make_unique<sealed_run>(std::shared_ptr<const segment>(file_, space.get())));
+}
+
+std::vector<row_run::space_run> sealed_run::spaces() const {
+  std::vector<space_run> all;
+  for (const auto& one : spaces_) all.push_back({one->file_->space().name, one->file_->space().layout, one.get(), one->file_->rows()});
+  return all;
+}
 
 sealed_run::~sealed_run() = default;
 
@@ -94,12 +102,20 @@ void sealed_run::store_deleted(std::size_t row, std::uint64_t at) {
     shown_tombstones_.store(tombstones_.get(), std::memory_order_release);
   }
   tombstones_[row].store(at, std::memory_order_relaxed);
+  for (const auto& space : spaces_)
+    if (const auto number = space->file_->find(seq_no(file_->seqs()[row]))) space->mark_deleted(*number, at);
+}
+
+std::uint64_t sealed_run::own_bytes() const {
+  auto bytes = (stretch_at(0).tombstones ? file_->rows() * sizeof(std::uint64_t) : 0) + excerpts_->bytes();
+  bytes += listing_->by_bytes.bytes() + listing_->integers_first.bytes() + listing_->by_value.bytes() + listing_->filters.bytes();
+  for (const auto& space : spaces_) bytes += space->own_bytes();
+  return bytes;
 }
 
 run_bytes sealed_run::bytes() const {
   auto bytes = file_->bytes();
-  bytes.index += (stretch_at(0).tombstones ? file_->rows() * sizeof(std::uint64_t) : 0) + excerpts_->bytes();
-  bytes.index += listing_->by_bytes.bytes() + listing_->integers_first.bytes() + listing_->by_value.bytes() + listing_->filters.bytes();
+  bytes.index += own_bytes();
   return {bytes.vectors, bytes.payload, bytes.index};
 }
 

@@ -55,7 +55,23 @@ class row_run : public row_source {
   virtual std::uint32_t text_length(std::size_t row) const = 0;
   /// Writer only, once per row. `at` is not 0.
   void mark_deleted(std::size_t row, std::uint64_t at);
+  /// Those of its spaces included.
   virtual run_bytes bytes() const = 0;
+
+  /// The rows that have a vector of one space, as a run of their own that lives as long as this one. Its `row` is the whole point; its
+  /// stretches, file and lists have the space's vectors. Deletes reach it through this run.
+  struct space_run {
+    std::string_view name;
+    vector_layout layout;
+    const row_run* rows = nullptr;
+    std::size_t count = 0;
+  };
+  /// Writer only.
+  virtual std::vector<space_run> spaces() const = 0;
+  /// False: its stretches have no vectors, and the default vectors are in one of `spaces`.
+  virtual bool has_default_column() const = 0;
+  /// Writer only.
+  std::size_t deleted_count() const { return marked_.size(); }
   /// Words and sparse vectors of rows that are in memory only, else null.
   virtual const memory_lists* lists() const = 0;
   /// Of rows in a file, else null.
@@ -92,6 +108,8 @@ class sealed_run final : public row_run {
   sketch_excerpts* excerpts() const override { return excerpts_.get(); }
   const sealed_run* as_sealed() const override { return this; }
   id_order& sorted_by(id_collation by) const;
+  std::vector<space_run> spaces() const override;
+  bool has_default_column() const override { return file_->has_default_column(); }
   match_cache& matches() const;
   value_order_cache& value_orders() const;
   std::uint32_t text_length(std::size_t row) const override;
@@ -99,6 +117,8 @@ class sealed_run final : public row_run {
 
  private:
   void store_deleted(std::size_t row, std::uint64_t at) override;
+  /// Beside the file's.
+  std::uint64_t own_bytes() const;
 
   std::shared_ptr<const segment> file_;
   std::unique_ptr<std::atomic<std::uint64_t>[]> tombstones_;  ///< the writer's
@@ -106,6 +126,7 @@ class sealed_run final : public row_run {
   std::unique_ptr<sketch_excerpts> excerpts_;
   struct listing_caches;
   std::unique_ptr<listing_caches> listing_;
+  std::vector<std::unique_ptr<sealed_run>> spaces_;
 };
 
 /// Calls f(stretch, rows of it) for the first `count` rows of `run`, in order.

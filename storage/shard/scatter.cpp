@@ -3,15 +3,18 @@
 #include <algorithm>
 
 #include "base/work_limit.hpp"
+#include "storage/vector_codec.hpp"
 #include "storage/shard/paging.hpp"
 #include "storage/shard/ranking.hpp"
+#include "storage/shard/space_search.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
 
 namespace waggle::scatter {
 namespace {
-enum class asked : std::uint8_t { vector, statistics, text, sparse, count, matching, files };
+enum class asked : std::uint8_t { vector, statistics, text, sparse, count, matching, files, in_space, sparse_statistics };
+enum row_flag : std::uint8_t { has_integer_id = 1, lacks_default = 2, has_named = 4, has_numbers = 8 };
 constexpr std::string_view plans[] = {"scan", "walk", "walk_matches", "walk_then_scan"};
 
 /// What every question begins with; a kind that has no use for one of them leaves it empty.
@@ -107,6 +110,22 @@ search_hits best_of(const shard_line& line, const std::string& text, std::size_t
   return all;
 }
 
+/// What a query by a named vector has beside its values.
+struct named_query {
+  vector_space space;
+  std::vector<std::uint32_t> indices;
+
+  static void write(byte_writer& w, const vector_query& q) {
+    vector_codec::write_space(w, *q.space);
+    write_numbers(w, q.indices);
+  }
+  bool read(byte_reader& r, std::span<const float> values) {
+    space = vector_codec::read_space(r);
+    indices = read_numbers<std::uint32_t>(r);
+    return r.ok() && vector_codec::is_well_formed({space.name, space.layout, values, indices});
+  }
+};
+
 result<search_hits> search_here(shard_view::views shards, const question& q, byte_reader& r) {
   if (q.what == asked::text) {
     const auto whole = read_statistics(r);
@@ -119,9 +138,13 @@ result<search_hits> search_here(shard_view::views shards, const question& q, byt
     if (sparse.indices.size() != sparse.values.size()) return failure(ec::bad_request);
     return shard_view::search_sparse(shards, sparse, q.limit, &q.accept);
   }
+  std::optional<named_query> named;
+  if (q.what == asked::in_space && !named.emplace().read(r, values)) return failure(ec::bad_request);
   const system_clock time;
   const auto* accept = q.accept.matches_all() ? nullptr : &q.accept;
-  return search_unpaged(shards, {values, q.limit, q.threshold, accept, r.varint(), r.varint() != 0, r.varint() != 0 ? &time : nullptr, q.vectors});
+  vector_query query{values, q.limit, q.threshold, accept, r.varint(), r.varint() != 0, r.varint() != 0 ? &time : nullptr, q.vectors};
+  if (named) query.space = &named->space, query.indices = named->indices;
+  return search_unpaged(shards, query);
 }
 }  // namespace
 
@@ -142,7 +165,10 @@ std::optional<float> read_optional(byte_reader& r) { return r.fixed<std::uint8_t
 void write_row(byte_writer& w, const row_fields& row, bool vector) {
   w.varint(row.seq.value);
   w.text(row.id);
-  w.fixed(static_cast<std::uint8_t>(row.integer_id));
+  const bool named = !row.vectors.named().empty();
+  w.fixed(static_cast<std::uint8_t>((row.integer_id ? has_integer_id : 0) | (row.vectors.has_default() ? 0 : lacks_default) |
+                                    (named ? has_named : 0) | (named && vector ? has_numbers : 0)));
+  if (named) vector_codec::write_named(w, row.vectors, vector);
   w.text(row.payload);
   w.floats(vector ? row.vector : std::span<const float>());
   w.fixed(row.inverse_norm);
@@ -155,12 +181,16 @@ found_row read_row(byte_reader& r) {
     std::string id, payload;
     std::vector<float> vector;
     sparse_vector sparse;
+    std::vector<named_vector> named;
   };
   const auto kept = std::make_shared<kept_row>();
   row_fields row;
   row.seq = seq_no(r.varint());
   row.id = kept->id = r.text();
-  row.integer_id = r.fixed<std::uint8_t>() != 0;
+  const auto flags = r.fixed<std::uint8_t>();
+  row.integer_id = (flags & has_integer_id) != 0;
+  if ((flags & has_named) != 0) kept->named = vector_codec::read_named(r, (flags & has_numbers) != 0);
+  row.vectors = {(flags & lacks_default) == 0, kept->named};
   const auto payload = r.text();
   kept->payload.reserve(payload.size() + json_parser::padding);
   kept->payload.append(payload).append(json_parser::padding, ' ');
@@ -177,9 +207,25 @@ found_row read_row(byte_reader& r) {
 search_hits search(const shard_line& line, const vector_query& q) {
   const auto rest = [&q](byte_writer& w) {
     w.floats(q.vector);
+    if (q.space) named_query::write(w, q);
     for (const auto n : {q.ef, std::size_t{q.exact}, std::size_t{q.time != nullptr}}) w.varint(n);
   };
-  return best_of(line, written({asked::vector, or_all(q.accept), q.limit, q.threshold, q.vectors}, rest), q.limit);
+  return best_of(line, written({q.space ? asked::in_space : asked::vector, or_all(q.accept), q.limit, q.threshold, q.vectors}, rest), q.limit);
+}
+
+text_statistics sparse_statistics(const shard_line& line, const vector_query& q) {
+  const auto rest = [&q](byte_writer& w) {
+    w.floats(q.vector);
+    named_query::write(w, q);
+  };
+  text_statistics whole{0, 0, std::vector<std::uint64_t>(q.indices.size())};
+  gather(line, shard_topic::rows, written({asked::sparse_statistics, or_all(q.idf_corpus)}, rest), [&whole](byte_reader& r) {
+    const auto one = read_statistics(r);
+    if (one.with_term.size() != whole.with_term.size()) return r.fail();
+    whole.documents += one.documents;
+    for (std::size_t t = 0; t < one.with_term.size(); ++t) whole.with_term[t] += one.with_term[t];
+  });
+  return whole;
 }
 
 search_hits search_text(const shard_line& line, const text_query& q) {
@@ -232,13 +278,19 @@ file_figures files(const shard_line& line) {
 result<std::string> answer(shard_view::views shards, std::string_view text, std::size_t bytes_max) {
   byte_reader r(text);
   const auto q = read_question(r);
-  if (!r.ok() || q.what > asked::files) return failure(ec::bad_request);
+  if (!r.ok() || q.what > asked::sparse_statistics) return failure(ec::bad_request);
   std::string out;
   byte_writer w(out);
   if (q.what == asked::count) {
     w.varint(shard_view::count(shards, &q.accept));
   } else if (q.what == asked::statistics) {
     write_statistics(w, shard_view::statistics(shards, q.text));
+  } else if (q.what == asked::sparse_statistics) {
+    std::vector<float> values;
+    r.floats(values);
+    named_query named;
+    if (!named.read(r, values) || named.space.layout.kind != vector_kind::sparse) return failure(ec::bad_request);
+    write_statistics(w, waggle::sparse_statistics(shards, {.vector = values, .space = &named.space, .indices = named.indices, .idf_corpus = &q.accept}));
   } else if (q.what == asked::files) {
     const auto all = shard_view::files(shards);
     for (const auto n : {all.runs, all.rows_in_graphs, all.graphs, all.encodings}) w.varint(n);

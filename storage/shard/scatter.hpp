@@ -10,6 +10,8 @@ namespace waggle::scatter {
 search_hits search(const shard_line& line, const vector_query& query);
 search_hits search_text(const shard_line& line, const text_query& query);
 search_hits search_sparse(const shard_line& line, const sparse_vector& query, std::size_t limit, const filter* accept);
+/// As in space_search.hpp.
+text_statistics sparse_statistics(const shard_line& line, const vector_query& query);
 std::size_t count(const shard_line& line, const filter* accept);
 std::vector<found_row> matching(const shard_line& line, const filter* accept, std::size_t limit, std::string_view after_id, bool vectors);
 file_figures files(const shard_line& line);
@@ -31,14 +33,14 @@ void gather(const shard_line& line, shard_topic topic, const std::string& questi
 }
 void write_filter(byte_writer& w, const filter* accept);
 filter read_filter(byte_reader& r);
-/// `vector`: with it, which is in memory.
+/// `vector`: with the numbers of its vectors, which are in memory.
 void write_row(byte_writer& w, const row_fields& row, bool vector);
 /// Weighs rows before `write_row` copies them.
 template <class Found>
 result<void> rows_fit(const std::vector<Found>& rows, bool vectors, std::size_t bytes_max) {
   std::size_t bytes = 0;
   for (const auto& one : rows)
-    bytes += one.row.id.size() + one.row.payload.size() + (vectors ? one.row.vector.size_bytes() : 0) + 8 * one.row.sparse.values.size();
+    bytes += one.row.id.size() + one.row.payload.size() + (vectors ? one.row.vector.size_bytes() + one.row.vectors.named_bytes() : 0) + 8 * one.row.sparse.values.size();
   if (bytes <= bytes_max) return {};
   return failure(ec::payload_too_large, "A shard's part of the answer is larger than " + std::to_string(bytes_max >> 20) + " MiB; ask for fewer points");
 }

@@ -43,6 +43,7 @@ struct shard_config {
   build_bounds bounds;
   recall_sampler* sampler = nullptr;  ///< of the node; outlives the shard's views. Without one an automatic ef stays what it begins with
   std::vector<declared_index> indexes = {};
+  std::vector<vector_space> spaces = {};  ///< how named vectors are indexed; rows may have others
 };
 
 /// A segment file that the owner has on record. `file` is a name inside the shard's directory.

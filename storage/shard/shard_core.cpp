@@ -10,6 +10,7 @@
 #include "storage/shard/build_plan.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/recall_sampler.hpp"
+#include "storage/shard/space_indexes.hpp"
 #include "storage/shard/spill.hpp"
 
 namespace waggle {
@@ -35,7 +36,7 @@ std::uint64_t file_number(std::string_view name) {
 
 std::uint64_t row_bytes(const row_fields& r) {
   return r.id.size() + r.payload.size() + r.vector.size_bytes() + r.sparse.indices.size_bytes() +
-         r.sparse.values.size_bytes();
+         r.sparse.values.size_bytes() + r.vectors.named_bytes();
 }
 
 bool is_dead(const row_run& run, std::size_t row) {
@@ -51,8 +52,12 @@ shard_core::shard_core(shard_config config)
   start_active();
 }
 
+std::shared_ptr<mutable_segment> shard_core::new_run() const {
+  return std::make_shared<mutable_segment>(config_.measure, config_.dimension, config_.bounds.seal_rows, default_column_);
+}
+
 void shard_core::start_active() {
-  active_ = std::make_shared<mutable_segment>(config_.measure, config_.dimension, config_.bounds.seal_rows);
+  active_ = new_run();
   const seq_no first(last_row_.value + 1);
   active_unit_ = unit{active_, {}, {first, first}, 0, 0};
 }
@@ -71,7 +76,7 @@ shard_core::opened shard_core::open(shard_config config, std::vector<segment_ref
     const auto& c = core.config_;
     auto file = [&]() -> result<std::shared_ptr<const segment>> {
       if (opener) return opener(ref);
-      auto read = open_segment(c.directory + "/" + ref.file, c.key, c.measure, c.dimension, c.vectors_as);
+      auto read = open_segment(c.directory + "/" + ref.file, c.key, c.measure, c.dimension, c.vectors_as, c.spaces);
       if (!read) return read.error();
       return std::shared_ptr<const segment>(std::move(*read));
     }();
@@ -126,8 +131,13 @@ void shard_core::count_row(const row_run& run, std::size_t row, bool added) {
 }
 
 result<void> shard_core::insert(row&& r) {
-  if (r.data.vector.size() != config_.dimension) return failure(ec::dimension_mismatch);
+  if (!r.data.vector.empty() && r.data.vector.size() != config_.dimension) return failure(ec::dimension_mismatch);
   if (r.seq <= last_row_ || r.seq <= published_) return failure::internal("insert: seq does not ascend");
+  if (r.data.vector.empty() && active_->has_default_column()) {
+    default_column_ = false;
+    freeze();
+    start_active();
+  }
   last_row_ = r.seq;
   last_seq_ = std::max(last_seq_, r.seq);
   if (r.data.expires_ms != 0) note_end(r.seq, r.data.expires_ms);
@@ -215,7 +225,8 @@ result<void> shard_core::restore_rows(seq_range range, std::vector<row>&& rows) 
     if (overlap(u.range, range)) return refuse("range overlaps rows that are there");
   seq_no before(range.first.value - 1);
   for (const auto& r : rows) {
-    if (r.data.vector.size() != config_.dimension) return failure(ec::dimension_mismatch);
+    if (!r.data.vector.empty() && r.data.vector.size() != config_.dimension) return failure(ec::dimension_mismatch);
+    if (r.data.vector.empty()) default_column_ = false;
     if (r.seq <= before || r.seq > range.last) return refuse("rows do not ascend within the range");
     before = r.seq;
   }
@@ -225,7 +236,7 @@ result<void> shard_core::restore_rows(seq_range range, std::vector<row>&& rows) 
   for (auto& r : rows) {
     if (!run || run->full() || run->bytes().total() >= config_.bounds.seal_bytes) {
       const auto first = restored.empty() ? range.first : seq_no(restored.back().range.last.value + 1);
-      run = std::make_shared<mutable_segment>(config_.measure, config_.dimension, config_.bounds.seal_rows);
+      run = new_run();
       restored.push_back({run, {}, {first, first}, 0, 0});
     }
     auto& u = restored.back();
@@ -283,6 +294,7 @@ std::int64_t shard_core::next_end_ms() const {
 }
 
 bool shard_core::is_outdated(const unit& u) const {
+  if (!u.file.empty() && state_of_spaces(*u.run->file(), config_).outdated) return true;
   const auto* graph = u.file.empty() ? nullptr : u.run->file()->graph();
   if (!graph) return is_spill(u.file);
   // Files of earlier versions don't say it in their names.
@@ -290,7 +302,50 @@ bool shard_core::is_outdated(const unit& u) const {
 }
 
 bool shard_core::is_opened_otherwise(const unit& u) const {
-  return !u.file.empty() && u.run->file()->vectors_as() != config_.vectors_as;
+  return !u.file.empty() && (u.run->file()->vectors_as() != config_.vectors_as || state_of_spaces(*u.run->file(), config_).opened_otherwise);
+}
+
+bool shard_core::opens_as_wanted(const segment& file) const { return file.opens_as(config_.vectors_as) && !state_of_spaces(file, config_).lacks_codes; }
+
+shard_view::space_views shard_core::views_of_spaces(const std::vector<shard_view::part>& parts) {
+  struct collected {
+    std::string_view name;
+    vector_layout layout;
+    std::vector<shard_view::part> parts;
+  };
+  std::vector<collected> all;
+  const auto of = [&all](std::string_view name, const vector_layout& layout) -> std::vector<shard_view::part>& {
+    const auto at = std::find_if(all.begin(), all.end(), [&](const collected& one) { return one.name == name && one.layout == layout; });
+    return at != all.end() ? at->parts : all.emplace_back(collected{name, layout, {}}).parts;
+  };
+  const bool columns = std::all_of(parts.begin(), parts.end(), [](const auto& part) { return part.rows->has_default_column(); });
+  for (const auto& part : parts) {
+    if (!columns) {
+      auto& with_default = of("", default_layout(config_.measure, config_.dimension));
+      if (part.rows->has_default_column()) with_default.push_back(part);
+    }
+    for (const auto& space : part.rows->spaces())
+      of(space.name, space.layout).push_back({{part.rows, space.rows}, space.count, space.count - space.rows->deleted_count(), part.outdated});
+  }
+  shard_view::space_views views;
+  for (auto& [name, layout, own] : all) {
+    auto ef_search = config_.hnsw.ef_search;
+    for (const auto& declared : config_.spaces)
+      if (declared.name == name) ef_search = declared.hnsw.ef_search;
+    walk_lessons lessons{nullptr, config_.sampler};
+    if (ef_search == 0 && is_default_space(name, layout)) {
+      lessons.choice = choice_;
+    } else if (ef_search == 0) {
+      auto& choice = space_choices_[std::string(name)];
+      if (!choice) choice = std::make_shared<ef_choice>(config_.sampler ? config_.sampler->target() : 0);
+      lessons.choice = choice;
+    }
+    shard_view::totals live;
+    for (const auto& part : own) live.rows += part.live;
+    views.push_back({std::string(name), layout,
+                     std::make_shared<const shard_view>(layout.measure, layout.dimension, ef_search, last_seq_, std::move(own), live, run_bytes{}, std::move(lessons))});
+  }
+  return views;
 }
 
 std::shared_ptr<const shard_view> shard_core::publish() {
@@ -300,8 +355,9 @@ std::shared_ptr<const shard_view> shard_core::publish() {
   if (active_unit_.rows != 0) parts.push_back({active_, active_unit_.rows, active_unit_.live()});
   published_ = last_seq_;
   walk_lessons lessons{config_.hnsw.ef_search == 0 ? choice_ : nullptr, config_.sampler};
+  auto spaces = views_of_spaces(parts);
   return std::make_shared<const shard_view>(config_.measure, config_.dimension, config_.hnsw.ef_search, last_seq_,
-                                            std::move(parts), live_, memory(), std::move(lessons));
+                                            std::move(parts), live_, memory(), std::move(lessons), std::move(spaces));
 }
 
 std::optional<build_job> shard_core::next_job(bool new_files) {
@@ -312,7 +368,7 @@ std::optional<build_job> shard_core::next_job(bool new_files) {
     const auto lacks_indexes = [this](const unit& u) { return !u.file.empty() && !u.run->file()->values().has_declared(config_.indexes); };
     const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) {
       // A file that lacks its codes has to be built again; reopening it would never end.
-      return (is_opened_otherwise(one) || lacks_indexes(one)) && one.run->file()->opens_as(config_.vectors_as);
+      return (is_opened_otherwise(one) || lacks_indexes(one)) && opens_as_wanted(*one.run->file());
     });
     if (u != units_.end()) job = build_job(is_opened_otherwise(*u) ? job_kind::reopen : job_kind::index, config_, {u->file, u->range}, {{u->run, u->rows}});
   }
@@ -324,8 +380,8 @@ std::optional<build_job> shard_core::next_build() {
   std::vector<planned_run> runs;
   for (const auto& u : units_) {
     const auto* file = u.run->file();
-    const bool outdated = is_outdated(u);
-    runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || (file && !file->opens_as(config_.vectors_as)), file && file->graph() && !outdated});
+    const bool outdated = is_outdated(u), linked = file && (file->graph() || state_of_spaces(*file, config_).any_graph);
+    runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || (file && !opens_as_wanted(*file)), linked && !outdated});
   }
   auto bounds = config_.bounds;
   if (carried_) bounds.step_rows = bounds.segment_rows_max;  // a carried graph is of use only as a whole

@@ -42,6 +42,8 @@ class shard_core {
   void set_hnsw(const hnsw_params& params) { config_.hnsw = params; }
   /// Takes effect with the next build; files that were opened otherwise are due to be opened again.
   void set_encoding(encoding vectors_as) { config_.vectors_as = vectors_as; }
+  /// As `set_hnsw` and `set_encoding`, for the named vectors.
+  void set_spaces(std::vector<vector_space> spaces) { config_.spaces = std::move(spaces); }
   /// Files that have others are due to get these.
   void set_indexes(std::vector<declared_index> indexes) { config_.indexes = std::move(indexes); }
 
@@ -102,6 +104,9 @@ class shard_core {
     std::size_t live() const { return rows - dead; }
   };
   void start_active();
+  std::shared_ptr<mutable_segment> new_run() const;
+  bool opens_as_wanted(const segment& file) const;
+  shard_view::space_views views_of_spaces(const std::vector<shard_view::part>& parts);
   bool active_is_full() const;
   unit* unit_holding(seq_no seq);
   bool remove(seq_no victim, seq_no at);
@@ -132,6 +137,8 @@ class shard_core {
   bool job_out_ = false;
   build_job::graph_pieces carried_;
   std::shared_ptr<ef_choice> choice_;  ///< used while `hnsw.ef_search` is 0
+  std::map<std::string, std::shared_ptr<ef_choice>, std::less<>> space_choices_;  ///< likewise, by name
+  bool default_column_ = true;  ///< no row has lacked the default vector yet
 };
 
 struct shard_core::opened {

@@ -14,7 +14,8 @@ file_figures shard_view::files(views shards) {
       ++all.runs;
       const auto* file = part.rows->file();
       if (file) all.encodings |= std::uint64_t{1} << static_cast<unsigned>(file->vectors_as());
-      if (!file || !file->graph()) continue;
+      const auto has_graph = [](const auto& space) { return space->graph() != nullptr; };
+      if (!file || !(file->graph() || std::ranges::any_of(file->spaces(), has_graph))) continue;
       ++all.graphs;
       all.rows_in_graphs += part.live;
     }

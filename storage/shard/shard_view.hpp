@@ -31,7 +31,7 @@ struct found_row {
 
 struct search_hit : found_row {
   float score = 0;     ///< finite, higher is better; for vectors as in contract rest.md §1
-  float distance = 0;  ///< Euclidean vector search only, else 0
+  float distance = 0;  ///< vector search under a metric that `is_distance`, else 0
 };
 
 /// How one run of rows was searched.
@@ -80,6 +80,9 @@ struct vector_query {
   bool vectors = true;             ///< somebody will look at those of the hits: false saves reading them where they are on disk. Over a line they come now, or never
   std::size_t offset = 0;          ///< hits that earlier pages have returned (paging.hpp)
   std::span<const std::string_view> exclude = {};  ///< ids that are no hits, and count for neither offset nor limit
+  const vector_space* space = nullptr;             ///< null: the default vector. `vector` and `indices` are well-formed for it
+  std::span<const std::uint32_t> indices = {};     ///< of a sparse query
+  const filter* idf_corpus = nullptr;              ///< the rows that count for IDF; null: all
 };
 
 /// What BM25 needs to know of all documents, for one query.
@@ -144,8 +147,16 @@ class shard_view {
     std::uint64_t text_length = 0;  ///< their words
     std::uint64_t bytes = 0;        ///< vectors, payloads, sparse vectors and ids of live rows
   };
+  /// The rows that have a vector of one space, as a shard of their own. The default vector has one only while some run lacks its column.
+  struct space_view {
+    std::string name;
+    vector_layout layout;
+    view_ptr rows;
+  };
+  using space_views = std::vector<space_view>;
+
   shard_view(metric measure, std::size_t dimension, std::size_t ef_search, seq_no as_of, std::vector<part> parts,
-             totals live, run_bytes memory, walk_lessons lessons)
+             totals live, run_bytes memory, walk_lessons lessons, space_views spaces = {})
       : measure_(measure),
         dimension_(dimension),
         ef_search_(ef_search),
@@ -153,7 +164,8 @@ class shard_view {
         parts_(std::move(parts)),
         live_(live),
         memory_(memory),
-        lessons_(std::move(lessons)) {}
+        lessons_(std::move(lessons)),
+        spaces_(std::move(spaces)) {}
   shard_view(metric measure, std::size_t dimension, std::shared_ptr<const shard_line> line)
       : measure_(measure), dimension_(dimension), ef_search_(0), line_(std::move(line)) {}
 
@@ -172,10 +184,11 @@ class shard_view {
   /// Everything the view holds on to, dead rows and mapped files included.
   const run_bytes& memory() const { return memory_; }
   const std::vector<part>& parts() const { return parts_; }
+  const space_views& spaces() const { return spaces_; }
 
   /// Nearest rows. With or without a filter and however many rows are deleted: exactly min(limit, matches) hits.
   /// Which rows: approximate where a segment has a graph, unless the query is `exact`; order and scores are exact always.
-  /// Only the first form takes `offset` and `exclude`. Errors: dimension_mismatch.
+  /// Only the first form takes `offset`, `exclude` and `space`. Errors: dimension_mismatch.
   static result<search_hits> search(views shards, const vector_query& query);
   result<search_hits> search(const vector_query& query) const;
   /// The same for each of `queries`, which have no filter, offset or excluded ids, by one pass over all rows: exact.
@@ -226,6 +239,7 @@ class shard_view {
   run_bytes memory_;
   walk_lessons lessons_;
   std::shared_ptr<const shard_line> line_;
+  space_views spaces_;
 };
 
 }  // namespace waggle

@@ -21,15 +21,14 @@ result<segment_ref> write_spill(const shard_config& config, seq_range range, std
   source.fields.reserve(rows.size());
   picked.reserve(rows.size());
   for (auto& [seq, p] : rows) {
-    if (p.vector.size() != config.dimension) return failure(ec::dimension_mismatch);
+    if (!p.vector.empty() && p.vector.size() != config.dimension) return failure(ec::dimension_mismatch);
     // `reserve` on the payload itself would double its capacity.
     std::string padded;
     padded.reserve(p.payload.size() + segment_payload_padding);
     padded.append(p.payload).swap(p.payload);
     const float norm = config.measure == metric::cosine ? inverse_norm(p.vector) : 0;
     picked.push_back({&source, static_cast<std::uint32_t>(picked.size())});
-    source.fields.push_back(
-        {seq, p.id.str(), p.id.integer(), p.payload, p.vector, norm, {p.sparse.indices, p.sparse.values}});
+    source.fields.emplace_back(fields_of(seq, p)).inverse_norm = norm;
   }
   char name[40];
   std::snprintf(name, sizeof name, "%016" PRIx64 "-%016" PRIx64 "-0", range.first.value, range.last.value);

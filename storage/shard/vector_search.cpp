@@ -80,7 +80,7 @@ class vector_search {
         ranking_(shards.front()->measure(), query.limit, query.threshold, parts_),
         asked_ef_(std::min(query.ef != 0 ? query.ef : shards.front()->ef_search(), limits::ef_search_max)),
         tuned_(query.ef != 0 || shards.front()->choice() || asked_ef_ < hnsw_params{}.ef_search),
-        exact_(query.exact || (prepared_.measure() != metric::euclidean && std::ranges::all_of(query.vector, [](float v) { return v == 0; }))) {}
+        exact_(query.exact || (!is_distance(prepared_.measure()) && std::ranges::all_of(query.vector, [](float v) { return v == 0; }))) {}
 
   search_hits run() {
     const stopwatch total(query_.time);
@@ -466,6 +466,7 @@ std::size_t shard_view::together_max(views shards) {
   std::size_t floats = 1;
   for (const auto& view : shards) {
     for (const auto& part : view->parts()) {
+      if (!part.rows->has_default_column()) return 1;
       if (const auto* file = part.rows->file(); file && file->graph()) return 1;
       floats += part.count * view->dimension();
     }

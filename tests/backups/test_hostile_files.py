@@ -66,7 +66,7 @@ def set_to(**members):
 HOSTILE = {
     "no collections": lambda d, c: d.pop("collections"),
     "none of them": lambda d, c: d.update(collections=[]),
-    "a later version": lambda d, c: d["info"].update(format_version=2),
+    "a later version": lambda d, c: d["info"].update(format_version=3),
     "another dimension": set_to(dimension=4),
     "two dimensions": lambda d, c: c["vectors"][1].update(data=[1, 2]),
     "a text for a number": lambda d, c: c["vectors"][1].update(data=[1, 2, "3"]),
@@ -130,7 +130,7 @@ def test_the_checksum_that_is_said_counts(client):
 def test_what_can_not_be_had_is_that_collections_error(client):
     document = vectorizer_file()
     other = copy.deepcopy(document["collections"][0])
-    other.update(name="strange", metric="Manhattan")
+    other.update(name="strange", metric="Hamming")
     twice = copy.deepcopy(document["collections"][0])
     twice.update(name="twice", vectors=[twice["vectors"][0], twice["vectors"][0]])
     document["collections"] += [other, twice]

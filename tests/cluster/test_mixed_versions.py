@@ -112,6 +112,25 @@ def test_added_groups_and_resharding_wait_for_the_last_old_node(company):
     assert len(points_of(client)) == 2100
 
 
+def test_named_vectors_wait_for_the_last_old_node(company):
+    world = company(program=pathlib.Path(BEFORE))
+    cluster = world.cluster
+    cluster.rebalance()
+    world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    for node in cluster.nodes[:2]:
+        replace(node)
+    operator, client = cluster.any(), world.client("acme")
+    cluster.wait_until(lambda: operator.post("/cluster/nodes/3/drain").json().get("status") == "removable")
+    asked = [("PUT", "/qdrant/collections/words", {"sparse_vectors": {"s": {}}}),
+             ("PUT", "/qdrant/collections/docs/points", {"points": [{"id": 1, "vector": [1, 2]}], "update_mode": "insert_only"}),
+             ("PUT", "/qdrant/collections/docs/points", {"points": [{"id": 2, "vector": {}}]}),
+             ("PUT", "/qdrant/collections/docs/vectors/s", {"sparse": {}})]
+    assert [client.request(*one).code for one in asked] == ["CONFLICT"] * len(asked)
+    replace(cluster.nodes[2])
+    for one in asked:
+        cluster.wait_until(lambda one=one: client.request(*one).status == 200)
+
+
 def test_a_cluster_is_upgraded_and_nobody_notices(company):
     world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": SHARDS,
                                                      **{f"rate_limiting.default_requests_per_{t}": "1000000" for t in ("minute", "hour", "day")}})

@@ -48,8 +48,19 @@ void check_payload_changes(const json_value& root) {
   if (const auto set = ops::set_payload(sample, key, root["payload"], payload_bytes_max); set && !set->empty()) check_object(*set);
 }
 
+/// A default vector of that name, and one vector of each kind.
+ops::vector_catalog catalog_with(const std::string& name) {
+  collection_config config;
+  config.dimension = 2;
+  config.vectors.named = {{"d", {vector_kind::dense, metric::manhattan, datatype::uint8, 2}, {}},
+                          {"m", {vector_kind::multi, metric::cosine, datatype::float16, 2}, {}},
+                          {"s", {vector_kind::sparse}, {}}};
+  return {config, name};
+}
+
 void check_points(const json_value& root, const std::string& name) {
-  const auto points = qdrant::read_points(root, name, payload_bytes_max);
+  const auto vectors = catalog_with(name);
+  const auto points = qdrant::read_points(root, vectors, payload_bytes_max);
   if (!points) return;
   for (const auto& p : *points) {
     require(point_id::parse(p.id.str()).has_value(), "a decoded id is valid");
@@ -60,7 +71,7 @@ void check_points(const json_value& root, const std::string& name) {
     json_writer w(out);
     w.begin_object().key("id");
     qdrant::write_id(w, p.id.str(), p.id.integer());
-    qdrant::write_parts(w, qdrant::row_of(p, seq_no(1)), metric::cosine, name, show);
+    qdrant::write_parts(w, fields_of(seq_no(1), p), vectors, show);
     w.end_object();
     check_object(out);
   }
@@ -73,19 +84,20 @@ void check_query(const json_value& root, qdrant::query_form form, const std::str
   require(allowed || allowed.error().code == ec::validation_error, "strict mode refuses with 400");
   auto collection = qdrant::qdrant_filter_context("");
   collection.vector_name = name;
-  auto request = qdrant::read_query(root, form, collection);
+  auto request = qdrant::read_query(root, form, collection, catalog_with(name));
   if (!request) return;
   std::size_t steps = 0;
   const point sampled{point_id::from_integer(7), {1, 2}, std::string(sample), {}};
-  const auto row = qdrant::row_of(sampled, seq_no(1));
+  const auto row = fields_of(seq_no(1), sampled);
   qdrant::each_step(request->root, [&](qdrant::query_step& step) {
     ++steps;
     require(step.limit >= 1 && step.limit <= qdrant::points_max, "limits are bounded");
     require(!step.needs_vectors() || step.what == qdrant::query_step::kind::context || !step.positive.empty() || !step.negative.empty(), "there is something to look near");
     step.accept.matches(row.id, row.payload, false);
-    const auto fits = [](const qdrant::example& e) { return e.vector.size() == 2; };
+    const auto layout = default_layout(metric::dot, 2);
+    const auto fits = [&layout](const qdrant::example& e) { return e.vector.layout == layout; };
     if (step.compares_examples() && std::ranges::all_of(step.positive, fits) && std::ranges::all_of(step.negative, fits))
-      require(std::isfinite(ops::example_scorer(step, metric::dot)(row)), "a score against examples is a number");
+      require(std::isfinite(ops::example_scorer(step)({"", layout, row.vector, {}})), "a score against examples is a number");
     const std::optional<float> scores[] = {0.5f, std::nullopt};
     if (step.score)
       if (const auto score = step.score->value(row, scores)) require(std::isfinite(*score), "a formula's score is a number");

@@ -35,11 +35,12 @@ WORKS = {
 
 @pytest.fixture
 def filled(mcp):
-    for name, dimension in (("docs", 64), ("vectors", 2), ("old", 4), ("empty1", 4)):
+    for name, dimension in (("docs", 64), ("old", 4), ("empty1", 4)):
         mcp.use("create_collection", name=name, dimension=dimension)
+    mcp.use("create_collection", name="vectors", dimension=2, named_vectors={"image": {"dimension": 1}})
     mcp.use("insert_text", collection_name="docs", id="t1", text="Bees make honey in a hive.", metadata={"kind": "bee"})
     mcp.use("insert_text", collection_name="docs", id="t2", text="Bears like honey.", metadata={"kind": "bear"})
-    mcp.use("insert_vectors", collection="vectors", vectors=[{"id": "v1", "vector": [1, 0]}, {"id": "v2", "vector": [0, 1]}])
+    mcp.use("insert_vectors", collection="vectors", vectors=[{"id": "v1", "vector": [1, 0], "named_vectors": {"image": [3]}}, {"id": "v2", "vector": [0, 1]}])
     return mcp
 
 
@@ -93,7 +94,7 @@ def test_tools_find_what_tools_have_written(filled):
     assert by_vector[0]["id"] == "v1" and by_vector[0]["vector"] == [1, 0]
     assert filled.use("update_vector", collection="vectors", vector_id="v1", vector=[0, 1], metadata={"n": 1})["vector_id"] == "v1"
     shown = filled.use("get_vector", collection="vectors", vector_id="v1")
-    assert shown == {"id": "v1", "data": [0, 1], "payload": {"n": 1}, "collection": "vectors"}
+    assert shown == {"id": "v1", "data": [0, 1], "payload": {"n": 1}, "named_vectors": {"image": [3]}, "collection": "vectors"}
     assert filled.use("delete_vector", collection="vectors", vector_id="v1") == {"status": "deleted", "collection": "vectors", "count": 1}
     assert filled.use("get_collection_stats", collection="vectors")["vector_count"] == 1
     assert filled.use("get_collection_stats", collection="old")["is_empty"] is True

@@ -19,9 +19,9 @@ def references(text):
     found = []
     for in_map, name, in_array in re.findall(r'(string\]: \(*)?components\["schemas"\]\["(\w+)"\](\)?\[\])?', text):
 
-        def wrap(value, in_map=in_map, in_array=in_array):
+        def wrap(value, in_map=in_map, in_array=in_array, key="words" if name == "SparseVectorParams" else ""):
             value = [value] if in_array else value
-            return {"": value} if in_map else value
+            return {key: value} if in_map else value
 
         found.append((name, wrap))
     return found

@@ -11,6 +11,7 @@ BOUNDS = ("lt", "lte", "gt", "gte")
 ALIAS = {"alias_name": "now", "collection_name": "docs"}
 RENAME = {"old_alias_name": "then", "new_alias_name": "now"}
 SET_PAYLOAD = {"payload": {"n": 7}, "points": [1]}
+DELETE_VECTORS = {"points": [1], "vector": [""]}
 PAIR = {"positive": 1, "negative": 2}
 NAIVE = {"a": 1, "b": 1, "c": 1}
 FEEDBACK = {"target": 1, "feedback": [{"example": 2, "score": 1}], "strategy": {"naive": NAIVE}}
@@ -22,7 +23,13 @@ INDEX_TYPES = ("keyword", "integer", "float", "geo", "text", "bool", "datetime",
 EXAMPLES = {
     "CreateCollection": {"vectors": {"size": 2, "distance": "Dot"}},
     "VectorParams": {"size": 2, "distance": "Dot"},
+    "MultiVectorConfig": {"comparator": "max_sim"},
+    "DenseVectorNameConfig": {"dense": {"size": 2, "distance": "Dot"}},
+    "DenseVectorConfig": {"size": 2, "distance": "Dot"},
+    "SparseVectorNameConfig": {"sparse": {}},
     "StrictModeConfig": {"enabled": True},
+    "StrictModeMultivector": {"max_vectors": 2},
+    "StrictModeSparse": {"max_length": 2},
     "ScalarQuantization": {"scalar": {"type": "int8"}},
     "ScalarQuantizationConfig": {"type": "int8"},
     "ProductQuantization": {"product": {}},
@@ -47,6 +54,7 @@ EXAMPLES = {
     "FilterSelector": {"filter": {}},
     "UpdateVectors": {"points": [POINT]},
     "PointVectors": POINT,
+    "DeleteVectors": DELETE_VECTORS,
     "SetPayload": SET_PAYLOAD,
     "DeletePayload": {"keys": ["n"], "points": [1]},
     "UpdateOperations": {"operations": []},
@@ -57,6 +65,7 @@ EXAMPLES = {
     "DeletePayloadOperation": {"delete_payload": {"keys": ["n"], "points": [1]}},
     "ClearPayloadOperation": {"clear_payload": {"points": [1]}},
     "UpdateVectorsOperation": {"update_vectors": {"points": [POINT]}},
+    "DeleteVectorsOperation": {"delete_vectors": DELETE_VECTORS},
     "PointRequest": {"ids": [1]},
     "PayloadSelectorInclude": {"include": ["n"]},
     "PayloadSelectorExclude": {"exclude": ["n"]},
@@ -135,17 +144,23 @@ EXAMPLES = {
 # The other members and enum values that work.
 WORKS = {
     "CreateCollection": "shard_number sharding_method write_consistency_factor hnsw_config "
-    "quantization_config metadata strict_mode_config",
-    "UpdateCollection": "vectors params hnsw_config quantization_config metadata strict_mode_config",
+    "quantization_config metadata strict_mode_config sparse_vectors",
+    "UpdateCollection": "vectors sparse_vectors params hnsw_config quantization_config metadata strict_mode_config",
     "StrictModeConfig": "max_query_limit max_timeout unindexed_filtering_retrieve unindexed_filtering_update "
     "search_max_hnsw_ef search_allow_exact search_max_oversampling upsert_max_batchsize search_max_batchsize "
     "max_collection_vector_size_bytes max_collection_payload_size_bytes max_points_count filter_max_conditions "
-    "condition_max_size max_payload_index_count",
-    "VectorParams": "hnsw_config quantization_config datatype",
+    "condition_max_size max_payload_index_count multivector_config sparse_config",
+    "VectorParams": "hnsw_config quantization_config datatype multivector_config",
+    "DenseVectorConfig": "datatype multivector_config",
+    "MultiVectorComparator": "max_sim",
+    "SparseVectorParams": "index modifier",
+    "SparseVectorConfig": "modifier",
+    "Modifier": "none idf",
+    "VectorStorageDatatype": "float32 float16 uint8",
     "VectorParamsDiff": "hnsw_config quantization_config",
     "HnswConfigDiff": "m ef_construct",
-    "Distance": "Cosine Euclid Dot",
-    "Datatype": "float32",
+    "Distance": "Cosine Euclid Dot Manhattan",
+    "Datatype": "float32 float16 uint8",
     "ShardingMethod": "auto",
     "ScalarType": "int8",
     "Disabled": "Disabled",
@@ -160,11 +175,13 @@ WORKS = {
     "portuguese romanian russian spanish swedish tamil turkish",
     "SnapshotRecover": "priority",
     "SnapshotPriority": "snapshot",
-    "PointsList": "update_mode",
-    "PointsBatch": "update_mode",
-    "UpdateMode": "upsert",
+    "PointsList": "update_mode update_filter",
+    "PointsBatch": "update_mode update_filter",
+    "UpdateVectors": "update_filter",
+    "UpdateMode": "upsert insert_only update_only",
     "SetPayload": "filter key",
     "DeletePayload": "filter",
+    "DeleteVectors": "filter",
     "PointRequest": "with_payload with_vector",
     "ScrollRequest": "offset limit filter with_payload with_vector order_by",
     "CountRequest": "filter",
@@ -190,24 +207,19 @@ WORKS = {
 # With a value to send. A name without a type stands for that member of every type.
 REFUSED = {
     "shard_key": "eu",
-    "update_filter": {"must": [CONDITION]},
-    "sparse_vectors": {"words": {}},
     **{
         f"StrictModeConfig.{name}": 50
         for name in ("read_rate_limit", "write_rate_limit", "max_resident_memory_percent")
     },
-    "StrictModeConfig.multivector_config": {"": {"max_vectors": 1}},
-    "StrictModeConfig.sparse_config": {"words": {"max_length": 1}},
-    "VectorParams.multivector_config": {"comparator": "max_sim"},
     "CollectionParamsDiff.write_consistency_factor": 2,
     "StopwordsSet.languages": ["english"],
     "SnapshotRecover.checksum": "0" * 64,
-    **dict.fromkeys(("Distance.Manhattan", "Datatype.uint8", "ShardingMethod.custom", "SnapshotPriority.replica")),
+    **dict.fromkeys(("ShardingMethod.custom", "SnapshotPriority.replica")),
     **dict.fromkeys(("BinaryQuantizationEncoding.two_bits", "BinaryQuantizationEncoding.one_and_half_bits")),
-    **dict.fromkeys(("UpdateMode.insert_only", "UpdateMode.update_only")),
 }
 
-# Types that are refused as a whole: a value, and what the error must name.
+# Types that are refused as a whole: a value, and what the error must name. A sparse vector is refused where the
+# collection's vector is dense, as it is here.
 REFUSED_TYPES = {
     "SparseVector": (SPARSE, "sparse"),
     "NamedSparseVector": ({"name": "", "vector": SPARSE}, "sparse"),
@@ -216,7 +228,6 @@ REFUSED_TYPES = {
     "InferenceObject": ({"object": "bees", "model": "m"}, "model"),
     "Language": ("english", "stopwords"),
     "TurboQuantization": ({"turbo": {}}, "turbo"),
-    "DeleteVectorsOperation": ({"delete_vectors": {"points": [1], "vector": [""]}}, "delete_vectors"),
 }
 
 
@@ -232,6 +243,8 @@ HINTS = {
     "wal_config": {},
     **members("HnswConfigDiff", "full_scan_threshold max_indexing_threads payload_m", 10),
     "HnswConfigDiff.inline_storage": True,
+    "SparseIndexParams.full_scan_threshold": 10,
+    **dict.fromkeys(("SparseIndexParams.datatype", "SparseVectorConfig.datatype"), "float16"),
     **members("WalConfigDiff", "wal_capacity_mb wal_segments_ahead wal_retain_closed", 2),
     **members("OptimizersConfigDiff", "vacuum_min_vector_number default_segment_number max_segment_size", 100),
     **members("OptimizersConfigDiff", "memmap_threshold indexing_threshold flush_interval_sec", 100),
@@ -239,7 +252,6 @@ HINTS = {
     "OptimizersConfigDiff.prevent_unoptimized": True,
     **members("MaxOptimizationThreadsSetting", "auto"),
     **members("CollectionParamsDiff", "read_fan_out_factor read_fan_out_delay_ms", 1),
-    **members("Datatype", "float16"),
     "ScalarQuantizationConfig.quantile": 0.9,
     "ProductQuantizationConfig.compression": "x4",
     **members("CompressionRatio", "x4 x8 x16 x32 x64"),

@@ -87,7 +87,8 @@ class Sender:
         self.qdrant.ok("DELETE", "/collections/docs")
         if self.creates:
             return
-        self.qdrant.collection(distance="Dot")
+        sparse = {"sparse_vectors": {"words": {}}} if self.operation.method == "PATCH" else {}
+        self.qdrant.collection(distance="Dot", **sparse)
         self.fill()
         if self.path.endswith("/snapshots/recover"):
             self.snapshot = self.qdrant.ok("POST", "/collections/docs/snapshots")["name"]
@@ -110,7 +111,7 @@ class Sender:
         if response.status == 200 and self.creates:
             self.fill()
         left = self.points()
-        if left != self.original or self.path == "/collections/aliases":
+        if left != self.original or self.path in ("/collections/aliases", "/collections/docs/vectors/1"):
             self.reset()
         return response, left
 

@@ -45,11 +45,11 @@ def test_forms_of_a_creation(qdrant):
 
 @pytest.mark.parametrize("body, status, code", [
     ({}, 400, "VALIDATION_ERROR"),
-    ({"vectors": {"size": 2, "distance": "Manhattan"}}, 400, "VALIDATION_ERROR"),
-    ({"vectors": {"size": 0, "distance": "Dot"}}, 400, "VALIDATION_ERROR"),
+    ({"vectors": {"size": 2, "distance": "Hamming"}}, 400, "VALIDATION_ERROR"),
+    ({"vectors": {"size": 0, "distance": "Dot"}}, 422, "VALIDATION_ERROR"),
     ({"vectors": {"distance": "Dot"}}, 400, "VALIDATION_ERROR"),
-    ({"vectors": {"a": {"size": 2, "distance": "Dot"}, "b": {"size": 2, "distance": "Dot"}}}, 501, "NOT_IMPLEMENTED"),
-    ({"vectors": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}}}, 400, "VALIDATION_ERROR"),
+    ({"vectors": {"a": {"size": 2, "distance": "Dot"}, "b": {"size": 2, "distance": "Dot"}}, "sparse_vectors": {"a": {}}}, 400, "VALIDATION_ERROR"),
+    ({"vectors": {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "mean"}}}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "sharding_method": "custom"}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "metadata": []}, 400, "VALIDATION_ERROR"),
     ({"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"binary": {"encoding": "two_bits"}}}, 501, "NOT_IMPLEMENTED"),
@@ -93,7 +93,6 @@ def test_a_collection_is_there_or_not(node, qdrant):
 
 
 @pytest.mark.parametrize("method, path", [
-    ("POST", "/collections/docs/points/vectors/delete"),
     ("GET", "/snapshots"), ("POST", "/collections/docs/shards/delete"), ("GET", "/collections/docs/snapshots/x")])
 def test_what_comes_later_says_so(qdrant, method, path):
     qdrant.refused(method, path, {} if method != "GET" else None, 501, "NOT_IMPLEMENTED")

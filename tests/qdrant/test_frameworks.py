@@ -1,4 +1,4 @@
-"""The Qdrant integrations of LangChain, LlamaIndex and Haystack, unmodified, with dense vectors and a tenant's key."""
+"""The Qdrant integrations of LangChain, LlamaIndex, Haystack and mem0, unmodified, with a tenant's key."""
 
 import json
 import os
@@ -12,10 +12,17 @@ from python_clients import installed
 from test_qdrant_tenants import of
 
 SESSIONS = Path(__file__).resolve().with_name("frameworks")
-NO_TELEMETRY = {"HAYSTACK_TELEMETRY_ENABLED": "False", "LANGSMITH_TRACING": "false", "DO_NOT_TRACK": "1"}
+NO_TELEMETRY = {
+    "HAYSTACK_TELEMETRY_ENABLED": "False",
+    "LANGSMITH_TRACING": "false",
+    "DO_NOT_TRACK": "1",
+    "MEM0_TELEMETRY": "False",
+}
 
 
-@pytest.mark.parametrize("framework, collection", [("langchain", "lc"), ("llama_index", "li"), ("haystack", "hs")])
+@pytest.mark.parametrize(
+    "framework, collection", [("langchain", "lc"), ("llama_index", "li"), ("haystack", "hs"), ("mem0", "m0")]
+)
 def test_a_session(world, tmp_path, framework, collection):
     connection = {
         "url": f"http://127.0.0.1:{world.node.port}",

@@ -51,7 +51,7 @@ def test_one_bad_point_and_none_is_written(docs, body):
 def test_what_an_upsert_does_not_do(docs):
     points = [{"id": 1, "vector": [1, 0]}]
     docs.refused("PUT", "/collections/docs/points", {"points": points, "public_key": "k"}, 400, "UNSUPPORTED_PROVIDER")
-    docs.refused("PUT", "/collections/docs/points", {"points": points, "update_mode": "insert_only"}, 501, "NOT_IMPLEMENTED")
+    docs.refused("PUT", "/collections/docs/points", {"points": points, "update_mode": "insert"})
     docs.refused("PUT", "/collections/docs/points", {"points": [{"id": 1, "vector": [1, 0, 0]}]}, 400, "DIMENSION_MISMATCH",
                  "Wrong input: Vector dimension error: expected dim: 2, got 3")
     docs.refused("PUT", "/collections/none/points", {"points": points}, 404, "COLLECTION_NOT_FOUND",
@@ -124,7 +124,7 @@ def test_vectors_change(docs):
     assert docs.ok("GET", "/collections/docs/points/1") == {"id": 1, "payload": {"a": 1}, "vector": [0, 1]}
     docs.refused("PUT", "/collections/docs/points/vectors", {"points": [{"id": 2, "vector": [0, 5]}]}, 404, "VECTOR_NOT_FOUND")
     docs.refused("PUT", "/collections/docs/points/vectors", {"points": [{"id": 1, "vector": [5]}]}, 400, "DIMENSION_MISMATCH")
-    docs.refused("POST", "/collections/docs/points/vectors/delete", {"points": [1], "vector": [""]}, 501, "NOT_IMPLEMENTED")
+    docs.refused("POST", "/collections/docs/points/vectors/delete", {"points": [2], "vector": [""]}, 404, "VECTOR_NOT_FOUND")
 
 
 def test_a_batch_is_looked_at_before_it_begins(docs):

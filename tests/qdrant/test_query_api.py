@@ -204,8 +204,11 @@ def test_a_matrix_is_of_a_sample(fan):
     samples = {tuple(fan.ok("POST", f"{POINTS}/search/matrix/offsets", {"sample": 3})["ids"]) for _ in range(20)}
     assert len(samples) > 1 and {len(ids) for ids in samples} == {3}
     assert fan.ok("POST", f"{POINTS}/search/matrix/pairs", {"filter": {"must": [{"has_id": [5]}]}}) == {"pairs": []}
-    for body in ({"sample": 1}, {"limit": 0}, {"using": "other"}, {"offset": 2}, {"sample_size": 3}):
+    for body in ({"sample": 1}, {"limit": 0}, {"offset": 2}, {"sample_size": 3}):
         assert next(iter(body)) in fan.refused("POST", f"{POINTS}/search/matrix/pairs", body)["status"]["error"]
+    unknown = fan.refused("POST", f"{POINTS}/search/matrix/pairs", {"using": "other"})
+    assert unknown["status"]["error"] == "Wrong input: Not existing vector name error: other"
+    assert unknown["details"]["field"] == "using"
     fan.upsert(*((n, at(n)) for n in range(1002)))
     assert (
         "1,000,000" in fan.refused("POST", f"{POINTS}/search/matrix/pairs", {"sample": 1002, "limit": 1000})["message"]

@@ -78,7 +78,7 @@ REFUSALS = [
     ("PATCH ", {"hnsw_config": {"m": 32}, "vectors": {"nope": {}}}, "nope"),
     ("PATCH ", {"vectors": {"a": {"size": 3}}}, "size"),
     ("PUT _new", {"vectors": VECTORS, "init_from": {"collection": "docs"}}, "init_from"),
-    ("PUT _other", {"config": {"params": {"vectors": VECTORS, "sparse_vectors": {"s": {}}}}}, "sparse_vectors"),
+    ("PUT _other", {"config": {"params": {"vectors": VECTORS, "sparse_vectors": {"": {}}}}}, "sparse_vectors"),
 ]
 
 

@@ -145,7 +145,7 @@ def test_batches(plane):
     ({}, 400, "VALIDATION_ERROR"), ({"vector": "a"}, 400, "VALIDATION_ERROR"), ({"vector": [1]}, 400, "DIMENSION_MISMATCH"),
     ({"vector": [1, 0], "limit": 0}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "limit": 10001}, 400, "VALIDATION_ERROR"),
     ({"vector": [1, 0], "filter": {"may": []}}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "with_payload": 1}, 400, "VALIDATION_ERROR"),
-    ({"vector": {"indices": [1], "values": [1]}}, 501, "NOT_IMPLEMENTED"), ("[", 400, "PARSE_ERROR"), ("", 400, "PARSE_ERROR"),
+    ({"vector": {"indices": [1], "values": [1]}}, 400, "VALIDATION_ERROR"), ("[", 400, "PARSE_ERROR"), ("", 400, "PARSE_ERROR"),
     ({"vector": [1, 0], "timeout": "soon"}, 400, "VALIDATION_ERROR"),
 ])
 def test_bad_searches(plane, body, status, code):
@@ -154,8 +154,8 @@ def test_bad_searches(plane, body, status, code):
 
 @pytest.mark.parametrize("query, status, code", [
     ({"fly": 1}, 400, "VALIDATION_ERROR"), ({"discover": {}}, 400, "VALIDATION_ERROR"), ({"context": 1}, 400, "VALIDATION_ERROR"),
-    ({"nearest": [1, 0], "mmr": 1}, 400, "VALIDATION_ERROR"), ({"indices": [1], "values": [1]}, 501, "NOT_IMPLEMENTED"),
-    ([[1, 0], [0, 1]], 501, "NOT_IMPLEMENTED"), (True, 400, "VALIDATION_ERROR"), ({"formula": "$score"}, 400, "VALIDATION_ERROR"),
+    ({"nearest": [1, 0], "mmr": 1}, 400, "VALIDATION_ERROR"), ({"indices": [1], "values": [1]}, 400, "VALIDATION_ERROR"),
+    ([[1, 0], [0, 1]], 400, "VALIDATION_ERROR"), (True, 400, "VALIDATION_ERROR"), ({"formula": "$score"}, 400, "VALIDATION_ERROR"),
 ])
 def test_bad_queries(plane, query, status, code):
     plane.refused("POST", "/collections/docs/points/query", {"query": query}, status, code)

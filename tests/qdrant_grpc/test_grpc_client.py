@@ -116,8 +116,6 @@ READS = {
 # Only a translation that keeps them lets the route refuse them.
 REFUSED = {
     "shard key": lambda c: c.count("docs", shard_key_selector="a"),
-    "condition": lambda c: c.upsert("docs", points(1), update_filter=only("z")),
-    "update mode": lambda c: c.upsert("docs", points(1), update_mode=m.UpdateMode.INSERT_ONLY),
     "sparse": lambda c: c.query_points("docs", m.SparseVector(indices=[1], values=[1]), using="words"),
 }
 ERRORS = {

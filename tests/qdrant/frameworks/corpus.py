@@ -15,3 +15,9 @@ TEXTS = {
 
 def embed(text):
     return [text.split().count(word) + 0.01 for word in VOCABULARY]
+
+
+def word_counts(text):
+    """A sparse embedding: its indices and values."""
+    indices = [index for index, word in enumerate(VOCABULARY) if word in text.split()]
+    return indices, [float(text.split().count(VOCABULARY[index])) for index in indices]

@@ -1,8 +1,8 @@
 from langchain_core.embeddings import Embeddings
-from langchain_qdrant import QdrantVectorStore
+from langchain_qdrant import QdrantVectorStore, RetrievalMode, SparseEmbeddings, SparseVector
 from qdrant_client import models
 
-from corpus import CONNECTION, TEXTS, embed
+from corpus import CONNECTION, TEXTS, embed, word_counts
 
 
 class Counts(Embeddings):
@@ -11,6 +11,15 @@ class Counts(Embeddings):
 
     def embed_query(self, text):
         return embed(text)
+
+
+class Words(SparseEmbeddings):
+    def embed_documents(self, texts):
+        return [self.embed_query(text) for text in texts]
+
+    def embed_query(self, text):
+        indices, values = word_counts(text)
+        return SparseVector(indices=indices, values=values)
 
 
 def texts(documents):
@@ -27,3 +36,10 @@ assert ant.metadata["year"] == 2023 and texts(store.get_by_ids([ant.metadata["_i
 store.delete([ant.metadata["_id"]])
 reopened = QdrantVectorStore.from_existing_collection("lc", Counts(), **CONNECTION)
 assert len(reopened.similarity_search("ants", k=9)) == 3
+
+for mode, dense, hits in ((RetrievalMode.SPARSE, None, 1), (RetrievalMode.HYBRID, Counts(), 4)):
+    store = QdrantVectorStore.from_texts(
+        list(TEXTS), dense, sparse_embedding=Words(), retrieval_mode=mode, collection_name=mode.value, **CONNECTION
+    )
+    found = texts(store.similarity_search("wax", k=9))
+    assert (found[0], len(found)) == ("bees make wax", hits), found

@@ -209,7 +209,7 @@ TEST_CASE("damage is named by its section") {
   auto s = make_sample(metric::cosine, 24, true);
   s.plan.product_codes = true;
   const auto good = written(s, directory.path() + "/good");
-  for (std::uint32_t kind = 1; kind <= section_kinds; ++kind) {
+  for (std::uint32_t kind = 1; kind < static_cast<std::uint32_t>(section::space); ++kind) {  // the rest: test_vector_formats.cpp
     const auto name = name_of(static_cast<section>(kind));
     CAPTURE(name);
     auto bad = good;

@@ -68,7 +68,7 @@ read_event jsonl_reader::convert(json_value object, import_record& out) {
   if (!payload.missing() && !payload.is_object()) return reject("its payload is no object");
   const bool explicit_payload = payload.is_object();
   out.payload = collect_payload(explicit_payload ? payload : object, explicit_payload, vector_name);
-  for (const std::string_view name : {"expires_at", "sparse"})
+  for (const std::string_view name : {"expires_at", "sparse", "named_vectors"})
     if (const auto member = object[name]; explicit_payload && !member.missing())
       out.more.append(",\"").append(name).append("\":").append(member.to_text());
   return read_event::record;

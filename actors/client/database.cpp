@@ -90,12 +90,20 @@ database::reply<Reply> database::ask_tenant(call_context& scope, Request request
   // ends, has seen it, and this was its answer.
   constexpr std::int64_t patience_us = 64'000;
   auto& exits = *node_.exits;
-  for (const auto until_us = system_clock().steady_us() + patience_us;;) {
+  int successors_left = 3;  // each may fall asleep in turn before it is asked
+  for (auto until_us = system_clock().steady_us() + patience_us;;) {
     const std::uint64_t seen = exits.count;
     known_tenants().erase(scope.who().tenant());
     auto next = co_await tenant(scope);
     if (!next) co_return next.error();
-    if (*next != *to) co_return co_await ask<Reply>(rt_, *next, std::move(request), deadline_ms);
+    if (*next != *to) {
+      to = std::move(next);
+      Request again(request);
+      reply = co_await ask<Reply>(rt_, *to, std::move(again), deadline_ms);
+      if (reply || reply.error().code != ec::tenant_unavailable || --successors_left == 0) co_return reply;
+      until_us = system_clock().steady_us() + patience_us;
+      continue;
+    }
     const wait_time left(until_us - system_clock().steady_us());
     if (left.count() <= 0) co_return reply;
     auto waiting = exits.changed.wait([&exits, seen] { return exits.count != seen; }, left);

@@ -64,12 +64,17 @@ result<std::vector<std::string>> read_vector_names(const json_value& body, const
   const auto list = d.array({"vector", "vectors"});
   if (d.failed()) return d.fault();
   if (list.size() == 0) return unprocessable("vector", "must specify vector names to delete");
+  // The operation of every point repeats them.
+  constexpr std::size_t bytes_max = 4096, bytes_around_name = 32;
+  std::size_t bytes = 0;
   std::vector<std::string> names;
   for (const auto element : list.as_array()) {
     const json_value name(element);
     if (!name.is_string()) return failure::validation("vector", "must be a list of names");
     if (const auto known = in.vectors.require(name.as_string(), "vector"); !known) return known.error();
-    if (std::ranges::count(names, name.as_string()) == 0) names.emplace_back(name.as_string());
+    if (std::ranges::count(names, name.as_string()) != 0) continue;
+    bytes += names.emplace_back(name.as_string()).size() + bytes_around_name;
+    if (bytes > bytes_max) return failure::validation("vector", "has too many names; delete them in several requests");
   }
   return names;
 }

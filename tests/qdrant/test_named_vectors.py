@@ -89,6 +89,18 @@ def test_one_vector_is_updated_or_deleted_and_the_others_stay(api):
     check_searches(api, points)
 
 
+def test_a_deletion_with_too_many_names_is_refused_whole(api):
+    names = [f"{n:0200}" for n in range(18)]
+    api.ok("PUT", "/collections/docs", {"sparse_vectors": {name: {} for name in names}})
+    sparse = {"indices": [3], "values": [2.0]}
+    api.ok("PUT", POINTS, {"points": [{"id": 1, "vector": dict.fromkeys(names, sparse)}]})
+    for target in ({"points": [1]}, {"filter": {}}):
+        refused = api.refused("POST", POINTS + "/vectors/delete", {"vector": names, **target})
+        assert "too many names" in refused["status"]["error"]
+    api.ok("POST", POINTS + "/vectors/delete", {"vector": names[1:], "points": [1]})
+    assert api.ok("GET", POINTS + "/1")["vector"] == {names[0]: sparse}
+
+
 def test_a_dropped_name_starts_empty_when_it_is_declared_again(api):
     load(api)
     before = api.client.ok("GET", "/collections/docs")["size"]

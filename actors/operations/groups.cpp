@@ -61,7 +61,9 @@ result<std::vector<point_group>> find_groups(shard_view::views shards, query_ste
     if (query.limit == 0) return groups;
     auto found = query_run(shards, vectors).run(query);
     if (!found) return found.error();
-    if (fill(groups, *found, wanted, groups_max) || found->size() < query.limit || query.limit == all) return groups;
+    const bool full = fill(groups, *found, wanted, groups_max);
+    if (const auto few = check_points_found("limit", groups.size()); !few) return few.error();
+    if (full || found->size() < query.limit || query.limit == all) return groups;
   }
 }
 

@@ -77,8 +77,10 @@ result<void> collection_change::merge_into(collection_notes& notes) const {
     noted = std::move(*merged);
     return {};
   };
-  for (const auto& [name, patch] : params)
+  for (const auto& [name, patch] : params) {
+    if (name.ends_with("quantization_config")) notes.params.erase(name);  // one kind replaces another
     if (auto merged = merge(notes.params[name], patch); !merged) return merged;
+  }
   return metadata.missing() ? result<void>() : merge(notes.metadata, metadata);
 }
 

@@ -26,8 +26,9 @@ void scale_to_unit_length(std::span<float> vector) {
 }
 
 /// Vectors of the points that the examples name, from one collection. Qdrant stores those of a cosine collection with
-/// unit length, and leaves the vectors of a request as they are; an average shows the difference.
-result<void> look_up(const collection_reader& reader, const vector_target& from,
+/// unit length, and leaves the vectors of a request as they are; an average shows the difference. As there, an unknown
+/// point is reported before an unknown vector.
+result<void> look_up(const collection_reader& reader, const result<const vector_target*>& target,
                      const std::vector<example*>& examples) {
   std::vector<std::string> ids;
   ids.reserve(examples.size());
@@ -44,6 +45,8 @@ result<void> look_up(const collection_reader& reader, const vector_target& from,
       found = std::move(*text);
     }
     if (!found) return failure(ec::vector_not_found, "No point with id " + id + " found");
+    if (!target) return target.error();
+    const auto& from = **target;
     const auto row = fields_of(found->seq, found->data);
     const auto stored_vector = from.of(row);
     if (!stored_vector)
@@ -109,6 +112,7 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
         step.lookup_from.reset();
       }
       const auto& name = step.lookup_name.empty() && !step.lookup_from ? step.using_name : step.lookup_name;
+      if (step.lookup_from) named.try_emplace({*step.lookup_from, name});  // it must exist, even if no id is of it
       for (auto* list : {&step.positive, &step.negative})
         for (auto& e : *list) {
           floats += std::max<std::size_t>(e.vector.values.size(), step.target.space.layout.dimension);
@@ -124,9 +128,9 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
     result<open_collection> from = in;
     if (!entry.first.first.empty()) from = co_await open(c, entry.first.first, false);
     if (!from) co_return from.error();
+    if (entry.second.empty()) continue;
     const auto target = from->vectors.for_query(entry.first.second, "lookup_from.vector");
-    if (!target) co_return target.error();
-    auto work = c.db.read_disk(c.scope, [&] { return look_up(*from->reader, **target, entry.second); });
+    auto work = c.db.read_disk(c.scope, [&] { return look_up(*from->reader, target, entry.second); });
     auto done = co_await std::move(work);
     if (!done) co_return done.error();
   }
@@ -304,6 +308,7 @@ reply<std::vector<std::string>> query(context& c, const open_collection& in, std
       query_run run(views, q.show.vector);
       auto found = run.page(q.root, q.offset);
       if (!found) return found.error();
+      if (const auto few = check_points_found("limit", found->size()); !few) return few.error();
       const auto bytes = answered + weight_of(*found, in, q.show);
       if (bytes > answer_bytes_max) return too_large();
       if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
@@ -390,6 +395,7 @@ reply<std::string> scroll(context& c, const open_collection& in, page& p, const 
     auto rows = query_run(views, p.show.vector).run(step);
     if (!rows) return rows.error();
     if (p.order) *rows = once_per_value(*rows, *p.order, p.limit);
+    if (const auto few = check_points_found("limit", std::min(rows->size(), p.limit)); !few) return few.error();
     return encode(*rows);
   });
   co_return co_await std::move(work);

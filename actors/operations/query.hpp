@@ -21,6 +21,13 @@ constexpr std::size_t query_examples_max = 1000;
 constexpr std::size_t mmr_candidates_max = 16384;
 constexpr std::size_t held_floats_max = 16u << 20;
 
+/// A request may ask for any number of points. It runs with one more than an answer holds, and fails if it finds as many.
+constexpr std::size_t limit_to_run(std::uint64_t asked) { return asked > points_max ? points_max + 1 : asked; }
+inline result<void> check_points_found(std::string_view field, std::size_t count) {
+  if (count <= points_max) return {};
+  return failure::validation(field, "selects more than 10000 results; lower it, or page with `offset`");
+}
+
 /// For a request that keeps the vectors of `count` points in memory at once.
 inline result<void> check_vectors_held(std::string_view field, std::size_t count, std::size_t dimension) {
   if (count * dimension <= held_floats_max) return {};

@@ -215,6 +215,7 @@ result<std::vector<query_run::candidate>> query_run::candidates(const query_step
   for (std::size_t source = 0; source < step.prefetch.size(); ++source) {
     auto found = run(step.prefetch[source]);
     if (!found) return found.error();
+    if (const auto few = check_points_found("prefetch.limit", found->size()); !few) return few.error();
     for (auto& p : *found) {
       const auto [place, fresh] = places.emplace(p.row.id, all.size());
       if (fresh) all.push_back({std::move(static_cast<found_row&>(p)), std::vector<std::optional<float>>(step.prefetch.size())});
@@ -246,6 +247,7 @@ result<query_run::list> query_run::fused(const query_step& step) {
     const auto& source = step.prefetch[place];
     auto found = run(source);
     if (!found) return found.error();
+    if (const auto few = check_points_found("prefetch.limit", found->size()); !few) return few.error();
     if (step.what == kind::dbsf) {
       // The least distance is the best: as a score it is the greatest.
       if (shows_distances(source))

@@ -5,6 +5,7 @@
 
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
+#include "net/qdrant/index_params.hpp"
 #include "net/qdrant/members.hpp"
 #include "net/qdrant/strict_mode.hpp"
 #include "net/qdrant/vector_params.hpp"
@@ -16,8 +17,7 @@ namespace waggle::qdrant {
 namespace {
 
 /// Kept and shown again: they tune what works otherwise here.
-constexpr std::array<std::string_view, 4> kept = {"hnsw_config", "optimizers_config", "wal_config", "on_disk_payload"};
-
+constexpr std::array<std::string_view, 6> kept = {"hnsw_config", "quantization_config", "optimizers_config", "wal_config", "on_disk_payload", "payload"};
 
 /// The settings of a collection. Clients put them at the top of the body, in `config`, or in the `params` of either.
 class collection_body {
@@ -28,6 +28,7 @@ class collection_body {
   /// Faults go to `faults`.
   std::optional<std::uint64_t> number(std::string_view name, std::uint64_t most, rest::decoder& faults) const {
     if ((*this)[name].missing()) return std::nullopt;
+    if (std::uint64_t given = 0; (*this)[name].get_uint64(given) && given == 0) faults.refuse(unprocessable(name, "must be at least 1"));
     rest::decoder d(place_of(name));
     const auto value = d.optional_integer({name}, 1, most);
     if (d.failed()) faults.refuse(d.fault());
@@ -78,10 +79,13 @@ std::string with_asked(const std::string& own, const std::map<std::string, std::
   return merged ? std::move(*merged) : own;
 }
 
-void write_config(json_writer& w, const collection_config& config, const collection_notes& notes) {
+void write_config(json_writer& w, const collection_config& config, const collection_config& inherited, const collection_notes& notes) {
+  json_parser parser;
   const auto on_disk = notes.params.find("on_disk_payload");
   w.key("config").begin_object().key("params").begin_object();
   write_vectors(w, config, notes);
+  if (const auto memory = noted_json(parser, notes, "payload")["memory"]; memory.is_string())
+    w.key("payload").begin_object().member("memory", memory.as_string()).end_object();
   w.member("shard_number", config.shard_count).member("replication_factor", config.replication_factor);
   w.member("write_consistency_factor", config.write_consistency_factor);
   w.member_raw("on_disk_payload", on_disk == notes.params.end() ? "true" : on_disk->second).end_object();
@@ -92,16 +96,15 @@ void write_config(json_writer& w, const collection_config& config, const collect
       .member("default_segment_number", 0).member("indexing_threshold", limits::graph_rows_min).member("flush_interval_sec", 0).end_object();
   // What graphs are built with is the collection's own, however it was asked for.
   std::string built;
-  json_writer(built).begin_object().member("m", config.hnsw.m).member("ef_construct", config.hnsw.ef_construction).end_object();
+  json_writer(built).begin_object().member("m", inherited.hnsw.m).member("ef_construct", inherited.hnsw.ef_construction).end_object();
   graph = with_asked(graph, notes.params, "hnsw_config");
-  json_parser parser;
   const auto in_force = parser.parse(built);
   const auto shown = in_force ? merge_patch(graph, *in_force) : result<std::string>(graph);
   w.member_raw("hnsw_config", shown ? *shown : graph);
   w.member_raw("optimizer_config", with_asked(optimizer, notes.params, "optimizers_config"));
   const auto wal = notes.params.find("wal_config");
   w.member_raw("wal_config", wal == notes.params.end() ? "null" : wal->second);
-  w.member_raw("quantization_config", shown_quantization(config.quantization));
+  w.member_raw("quantization_config", shown_quantization(inherited.quantization, noted_json(parser, notes, "quantization_config")));
   if (const auto strict = notes.params.find(std::string(strict_mode_member)); strict != notes.params.end())
     w.member_raw(strict_mode_member, strict->second);
   if (!notes.metadata.empty()) w.member_raw("metadata", notes.metadata);
@@ -146,9 +149,8 @@ result<collection_change> read_change(const json_value& json, const collection_c
   if (const auto factor = body.number("write_consistency_factor", 16, d); factor && *factor != config.write_consistency_factor)
     d.refuse(unsupported("params.write_consistency_factor", "cannot be changed; pass write_concern with each write"));
   if (d.failed()) return d.fault();
-  if (auto read = read_graph(body["hnsw_config"], change.graph); !read) return read.error();
-  if (auto read = read_quantization(body["quantization_config"], change.quantization); !read) return read.error();
-  if (auto read = read_vector_changes(body["vectors"], body["sparse_vectors"], !body["hnsw_config"].missing() || !body["quantization_config"].missing(), config, notes, change); !read) return read.error();
+  const index_changes indexes{body["hnsw_config"], body["quantization_config"], body["vectors"], body["sparse_vectors"]};
+  if (auto read = read_vector_changes(indexes, config, notes, change); !read) return read.error();
   for (const auto member : kept)
     if (!body[member].missing()) change.params[std::string(member)] = body[member];
   if (const auto strict = body[strict_mode_member]; !strict.missing()) {
@@ -158,7 +160,8 @@ result<collection_change> read_change(const json_value& json, const collection_c
   return change;
 }
 
-std::string write_collection_info(const collection_summary& summary, const collection_notes& notes, const collection_state& state) {
+std::string write_collection_info(const collection_summary& summary, const collection_notes& notes, const collection_state& state,
+                                  const collection_default_settings& defaults) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("status", summary.degraded ? "red" : summary.indexing ? "yellow" : "green").key("optimizer_status");
@@ -168,7 +171,9 @@ std::string write_collection_info(const collection_summary& summary, const colle
     w.value("ok");
   w.member("indexed_vectors_count", state.indexed_points).member("points_count", summary.counters.points);
   w.member("segments_count", state.segments);
-  write_config(w, summary.record.config, notes);
+  const auto& config = summary.record.config;
+  write_warnings(w, config, notes);
+  write_config(w, config, as_inherited(config, notes, defaults), notes);
   w.key("payload_schema").begin_object();
   for (const auto& [key, schema] : notes.indexes) {
     json_parser parser;

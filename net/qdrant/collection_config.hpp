@@ -14,6 +14,7 @@ result<wanted_collection> read_collection(json_value body, std::string name, con
 /// Validates the whole body, as it is or below `config`. The result refers to it.
 result<collection_change> read_change(const json_value& body, const collection_config& config, const collection_notes& notes);
 
-std::string write_collection_info(const collection_summary& summary, const collection_notes& notes, const collection_state& state);
+std::string write_collection_info(const collection_summary& summary, const collection_notes& notes, const collection_state& state,
+                                  const collection_default_settings& defaults);
 
 }  // namespace waggle::qdrant

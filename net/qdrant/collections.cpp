@@ -40,7 +40,7 @@ answer show_collection(handler_context& c) {
   if (!summary) co_return summary.error();
   const auto state = co_await ops::inspect_collection(c, **reader, *notes);
   if (!state) co_return state.error();
-  co_return enveloped(c.http(), write_collection_info(*summary, *notes, *state));
+  co_return enveloped(c.http(), write_collection_info(*summary, *notes, *state, c.config.collections));
 }
 
 answer collection_exists(handler_context& c) {
@@ -70,7 +70,9 @@ answer create_vector(handler_context& c) {
   if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
   const auto in = co_await ops::open(c, c.scope.path_value(0), false);
   if (!in) co_return in.error();
-  auto space = read_added_vector(c.scope.path_value(1), body->root(), in->config());
+  const auto notes = notes_of(in->reader->record());
+  if (!notes) co_return notes.error();
+  auto space = read_added_vector(c.scope.path_value(1), body->root(), as_inherited(in->config(), *notes, c.config.collections));
   if (!space) co_return space.error();
   const auto done = co_await ops::declare_vector(c, *in, std::move(*space));
   if (!done) co_return done.error();

@@ -5,6 +5,7 @@
 
 #include "base/clock.hpp"
 #include "net/http/error_body.hpp"
+#include "net/qdrant/request_cost.hpp"
 #include "net/qdrant/strict_mode.hpp"
 
 namespace waggle::qdrant {
@@ -22,12 +23,19 @@ std::string collection_of(std::string_view message, const http_request& request)
   return request.segments.size() > 2 ? request.segments[2] : std::string();
 }
 
+/// How the filter's reader, which the native routes share, ends two refusals that have status 422 here.
+constexpr std::string_view no_test_words = "asks nothing: one of match, range, … is required", slice_index_words = "must be less than total";
+
 /// The sentence that Qdrant has for it; its clients show it, and some look for words in it.
 std::string sentence(const failure& why, const http_request& request) {
   const auto& row = info(why.code);
   const auto message = why.message.empty() || row.http_status == 500 ? std::string(row.text) : why.message;
   switch (why.code) {
-    case ec::collection_not_found: return "Not found: Collection `" + collection_of(message, request) + "` doesn't exist!";
+    case ec::collection_not_found: {
+      const auto name = collection_of(message, request);
+      const bool looked_up = request.segments.size() > 4 && request.segments[3] == "points" && !request.segments[2].ends_with(name);
+      return "Not found: Collection " + (looked_up ? name + " not found" : "`" + name + "` doesn't exist!");
+    }
     case ec::collection_already_exists: return "Wrong input: Collection `" + collection_of({}, request) + "` already exists!";
     case ec::dimension_mismatch: {
       json_parser parser;
@@ -40,6 +48,10 @@ std::string sentence(const failure& why, const http_request& request) {
     }
     case ec::validation_error:
       if (message.starts_with(unprocessable_words)) return message;
+      if (message.ends_with(beyond_capacity_words)) return "Rate limiting exceeded: " + message;
+      if (message.ends_with(no_test_words))
+        return std::string(unprocessable_words) + "[At least one field condition must be specified: " + message + "]";
+      if (message.ends_with(slice_index_words)) return std::string(unprocessable_words) + "[" + message + "]";
       // Which vectors there are stands in the `message` beside it.
       if (const auto at = message.find(rest::unknown_vector_words); at != message.npos && message[at + rest::unknown_vector_words.size()] != ';')
         return "Wrong input: " + message.substr(at, message.find("; the collection", at) - at);
@@ -62,8 +74,9 @@ result<std::uint64_t> timeout_of(const http_request& request, const json_value& 
   std::uint64_t seconds = 0;
   if (const auto text = request.parameter("timeout")) {
     const auto [at, error] = std::from_chars(text->data(), text->data() + text->size(), seconds);
-    if (error != std::errc{} || at != text->data() + text->size() || seconds == 0)
+    if (error != std::errc{} || at != text->data() + text->size())
       return failure::validation("timeout", "must be a number of seconds, from 1 on");
+    if (seconds == 0) return unprocessable("timeout", "value 0 invalid, must be a number of seconds, from 1 on");
   } else if (const auto given = body["timeout"]; !given.missing() && (!given.get_uint64(seconds) || seconds == 0)) {
     return failure::validation("timeout", "must be a number of seconds, from 1 on");
   }
@@ -73,9 +86,18 @@ result<std::uint64_t> timeout_of(const http_request& request, const json_value& 
 reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, request_kind kind, json_value body, const open_collection& in) {
   if (const auto seconds = timeout_of(c.http(), body))
     if (auto fine = strict.check_timeout(*seconds); !fine) co_return fine;
-  auto checking = c.db.take_in(c.scope, [&] { return strict.check(kind, body); });
+  auto checking = c.db.take_in(c.scope, [&] {
+    const auto allowed = strict.check(kind, body);
+    return allowed && !changes_points(kind) ? strict.check_graph_use(body, in.vectors) : allowed;
+  });
   const auto allowed = co_await std::move(checking);
-  if (!allowed || !strict.limits_growth(kind)) co_return allowed;
+  if (!allowed) co_return allowed;
+  if (const auto rate = strict.rate_for(kind)) {
+    const auto& record = in.reader->record();
+    const auto taken = c.rates->take({record.owner, record.id}, *rate, request_cost(kind, body), system_clock().steady_us());
+    if (!taken) co_return taken;
+  }
+  if (!strict.limits_growth(kind)) co_return allowed;
   auto measuring = c.db.summarize(c.scope, in.reader);
   const auto summary = co_await std::move(measuring);
   if (!summary) co_return summary.error();
@@ -87,10 +109,16 @@ reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, req
 
 http_response refusal(const failure& why, const http_request& request) {
   auto response = error_response(why, request.correlation_id);
-  if (why.code == ec::validation_error && why.message.starts_with(unprocessable_words)) response.status = 422;
+  const auto told = sentence(why, request);
+  // Qdrant has three statuses for a request that can never succeed.
+  if (why.code == ec::validation_error && !told.starts_with("Wrong input")) {
+    response.status = told.starts_with(unprocessable_words) ? 422 : 429;
+    constexpr std::string_view member = "\"status_code\":";
+    response.body.replace(response.body.find(member) + member.size(), 3, std::to_string(response.status));
+  }
   std::string body;
   json_writer w(body);
-  w.begin_object().key("status").begin_object().member("error", sentence(why, request)).end_object();
+  w.begin_object().key("status").begin_object().member("error", told).end_object();
   w.member("time", seconds_since(request));
   // What any other route would say stands beside it.
   body.append(",").append(response.body, 1);

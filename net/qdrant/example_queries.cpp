@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "actors/operations/known_members.hpp"
+#include "net/qdrant/members.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -62,7 +63,7 @@ result<void> example_reader::recommend(const json_value& json) {
   if (auto added = add_all(json["positive"], "positive", step_.positive); !added) return added;
   if (auto added = add_all(json["negative"], "negative", step_.negative); !added) return added;
   if (step_.positive.empty() && (step_.what == step_kind::average || step_.negative.empty()))
-    return failure::validation("positive", "must not be empty");
+    return unprocessable("positive", "must not be empty");
   if (step_.what != step_kind::weighted_sum) return {};
   step_.weights.assign(step_.positive.size(), 1);
   std::ranges::move(std::exchange(step_.negative, {}), std::back_inserter(step_.positive));

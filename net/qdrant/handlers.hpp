@@ -1,12 +1,17 @@
 #pragma once
 // The routes below /qdrant, for Qdrant's own clients (contract qdrant.md).
+#include "net/qdrant/collection_rates.hpp"
 #include "net/rest/node_state.hpp"
 #include "net/rest/routes.hpp"
 
 namespace waggle::qdrant {
 
 using rest::answer;
-using rest::handler_context;
+
+struct collection_services {
+  std::shared_ptr<collection_rates> rates;
+};
+using handler_context = rest::context_with<collection_services>;
 
 struct node_facts {
   const rest::node_state& node;

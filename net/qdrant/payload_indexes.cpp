@@ -29,7 +29,7 @@ result<std::string> read_schema(const json_value& schema) {
                                  "applies only to a text index; remove it or set type to text");
   const auto disabled = [&](std::string_view option) { return schema[option].is_bool() && !schema[option].as_bool(); };
   if (type == "integer" && disabled("lookup") && disabled("range"))
-    return failure::validation("field_schema.lookup", "cannot be false when range is false too");
+    return unprocessable("field_schema.lookup", "cannot be false when range is false too");
   return schema.to_text();
 }
 

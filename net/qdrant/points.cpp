@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/limits.hpp"
 #include "net/qdrant/members.hpp"
 #include "storage/payload/payload.hpp"
 
@@ -30,6 +31,7 @@ failure in_qdrant_words(failure why, std::size_t number) {
 result<void> add_vector(named_vector v, std::string_view field, const vector_catalog& vectors, point& into) {
   const auto target = vectors.require(v.name, field);
   if (!target) return target.error();
+  if ((*target)->space.layout.kind == vector_kind::multi && v.values.empty()) return unprocessable(field, "multivector must not be empty");
   if (auto fits = rest::fit_vector((*target)->space, v, field); !fits) return fits;
   if (!(*target)->is_default) {
     put_by_name(into.named, std::move(v));
@@ -213,6 +215,13 @@ void write_parts(json_writer& w, const row_fields& row, const vector_catalog& ve
     write(v);
   }
   w.end_object();
+}
+
+std::size_t read_limit(rest::decoder& d) {
+  std::uint64_t limit = limits::search_limit_default;
+  if (const auto asked = d.member({"limit"}); asked.present() && (!asked.get_uint64(limit) || limit == 0))
+    d.refuse("limit", "must be a positive integer");
+  return limit_to_run(limit);
 }
 
 }  // namespace waggle::qdrant

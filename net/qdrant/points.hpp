@@ -30,4 +30,7 @@ result<std::vector<point>> read_points(json_value root, const vector_catalog& ve
 void write_id(json_writer& w, std::string_view id, bool integer);
 /// Writes `payload` and `vector`, as far as they are asked for, into the open object.
 void write_parts(json_writer& w, const row_fields& row, const vector_catalog& vectors, const selection& show);
+/// The member `limit`, as it is to run (`limit_to_run`).
+std::size_t read_limit(rest::decoder& d);
+
 }  // namespace waggle::qdrant

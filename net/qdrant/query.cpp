@@ -85,7 +85,7 @@ class reader {
     if (auto known = only_members(query["discover"], "query.discover", {"target", "context"}); !known) return known.error();
     rest::decoder d(json);
     query_step step;
-    step.limit = d.integer({"limit"}, limits::search_limit_default, 1, points_max);
+    step.limit = read_limit(d);
     if (const auto t = d.optional_number({"score_threshold"})) step.threshold = static_cast<float>(*t);
     step.using_name = d.optional_text({"using"}).value_or("");
     if (const auto from = d.object({"lookup_from"}); from.present()) {

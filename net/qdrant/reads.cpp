@@ -34,7 +34,7 @@ answer listed(handler_context& c, const open_collection& in, std::vector<std::st
 result<page> read_page(const json_value& body, const open_collection& in) {
   page p;
   rest::decoder d(body);
-  p.limit = d.integer({"limit"}, 10, 1, points_max);
+  p.limit = read_limit(d);
   p.offset = d.id({"offset"});
   p.show = read_selection(d, in.vectors, true);
   if (d.failed()) return d.fault();
@@ -173,14 +173,15 @@ answer facet(handler_context& c) {
   if (auto taken = take_options(c, request_kind::facet, body->root()); !taken) co_return taken.error();
   rest::decoder fields(body->root());
   const auto name = fields.text({"key"});
-  const auto limit = fields.integer({"limit"}, 10, 1, points_max);
+  const auto limit = read_limit(fields);
   if (fields.failed()) co_return fields.fault();
   if (const auto key = payload_path::parse(name, "key"); !key) co_return key.error();
   auto in = co_await open(c, request_kind::facet, body->root(), true);
   if (!in) co_return in.error();
   const auto accept = in->read_filter(body->root());
   if (!accept) co_return accept.error();
-  const encoder<std::vector<const facet_hit*>> encode = [&](const std::vector<const facet_hit*>& hits) {
+  const encoder<std::vector<const facet_hit*>> encode = [&](const std::vector<const facet_hit*>& hits) -> result<std::string> {
+    if (const auto few = check_points_found("limit", std::min(limit, hits.size())); !few) return few.error();
     std::string out;
     json_writer w(out);
     w.begin_object().key("hits").begin_array();

@@ -116,7 +116,7 @@ constinit const route_group<handler_context> collection_routes = {
 
 void add_routes(rest::route_table& table, const rest::node_state& node) {
   table.add(service_routes, {node});
-  table.add(collection_routes);
+  table.add(collection_routes, {std::make_shared<collection_rates>()});
   table.set_error_writer("qdrant", refusal);
 }
 

@@ -19,7 +19,6 @@ struct strict_setting {
   std::string_view instead = {};  ///< what to do if it is not enforced; by vector: the member that has the limit
 };
 
-constexpr std::string_view use_rate_limits = "limit the rate of the API key or the tenant";
 constexpr auto strict_settings = std::to_array<strict_setting>({
     {"enabled", setting_type::flag},
     {"unindexed_filtering_retrieve", setting_type::flag},
@@ -37,8 +36,8 @@ constexpr auto strict_settings = std::to_array<strict_setting>({
     {"condition_max_size", setting_type::count},
     {"max_payload_index_count", setting_type::count},
     {"search_max_oversampling", setting_type::number},
-    {"read_rate_limit", setting_type::not_enforced, use_rate_limits},
-    {"write_rate_limit", setting_type::not_enforced, use_rate_limits},
+    {"read_rate_limit", setting_type::positive_count},
+    {"write_rate_limit", setting_type::positive_count},
     {"max_resident_memory_percent", setting_type::not_enforced, "the node has one memory budget"},
     {"multivector_config", setting_type::by_vector, "max_vectors"},
     {"sparse_config", setting_type::by_vector, "max_length"},
@@ -133,7 +132,8 @@ std::optional<strict_mode> strict_mode::of(std::string_view notes) {
   mode.parser_ = std::make_shared<json_parser>();
   const auto root = mode.parser_->parse(notes);
   if (!root) return std::nullopt;
-  mode.config_ = (*root)["params"][strict_mode_member];
+  mode.params_ = (*root)["params"];
+  mode.config_ = mode.params_[strict_mode_member];
   if (!is_true(mode.config_["enabled"])) return std::nullopt;
   if (const auto indexes = (*root)["indexes"]; indexes.is_object())
     for (const auto index : indexes.as_object())
@@ -252,6 +252,34 @@ result<void> strict_mode::check_search(const json_value& step) const {
   return {};
 }
 
+result<void> strict_mode::check_graph_use(const json_value& search, const ops::vector_catalog& vectors) const {
+  if (!forbids("search_allow_exact")) return {};
+  const auto inner = search["searches"].is_array() ? search["searches"] : search["prefetch"];
+  if (inner.is_object()) return check_graph_use(inner, vectors);
+  if (inner.is_array() && inner.size() > 0) {
+    for (const auto one : inner.as_array())
+      if (auto fine = check_graph_use(json_value(one), vectors); !fine) return fine;
+    return {};
+  }
+  const auto query = search["query"];
+  const auto has = [&search](std::string_view member) { return !search[member].missing(); };
+  if (std::ranges::none_of(std::array{"query", "vector", "positive", "negative", "target", "context"}, has)) return {};
+  if (!query["order_by"].missing() || !query["sample"].missing()) return {};
+  const auto name = has("using") ? search["using"] : search["vector"]["name"];
+  const auto target = vectors.for_query(name.is_string() ? name.as_string() : "", "using");
+  if (!target || (*target)->space.layout.kind == vector_kind::sparse) return {};
+  const auto& space = (*target)->space;
+  const auto own = params_[(*target)->is_default ? "vectors.hnsw_config" : "named." + space.name + ".hnsw_config"];
+  const auto setting = [&](std::string_view member, double otherwise) {
+    return number_or(own[member], number_or(params_["hnsw_config"][member], otherwise));
+  };
+  if (setting("m", 1) != 0) return {};
+  const auto indexed = [this](const index_need& need) { return check_indexes({need}, "", "").has_value(); };
+  if (setting("payload_m", 0) > 0 && std::ranges::any_of(profile_filter(search["filter"]).needs, indexed)) return {};
+  return forbidden_by("search_allow_exact", "Request is forbidden on '" + space.name + "', whose hnsw_config.m is 0",
+                      "Raise m, or set payload_m and filter by an indexed key");
+}
+
 result<void> strict_mode::check_exact(const json_value& exact) const {
   if (!is_true(exact) || !forbids("search_allow_exact")) return {};
   return forbidden_by("search_allow_exact", "Exact search disabled", "Set exact=false");
@@ -297,6 +325,13 @@ result<void> strict_mode::check_new_index(const payload_path& key) const {
   return forbidden_by(setting,
                       "Collection already has the maximum number of payload indices (" + std::to_string(most) + ")",
                       "Delete an index first");
+}
+
+std::optional<rate_limit> strict_mode::rate_for(request_kind kind) const {
+  if (kind == request_kind::write) return std::nullopt;  // a batch: each of its operations counts
+  rate_limit limit{changes_points(kind)};
+  const auto setting = config_[limit.of_writes ? "write_rate_limit" : "read_rate_limit"];
+  return setting.get_uint64(limit.per_minute) && limit.per_minute > 0 ? std::optional(limit) : std::nullopt;
 }
 
 bool strict_mode::limits_growth(request_kind kind) const {

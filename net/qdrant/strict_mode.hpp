@@ -4,6 +4,8 @@
 #include <memory>
 #include <optional>
 
+#include "actors/operations/vector_catalog.hpp"
+#include "net/qdrant/collection_rates.hpp"
 #include "net/qdrant/index_needs.hpp"
 #include "net/qdrant/members.hpp"
 #include "storage/payload/path.hpp"
@@ -28,9 +30,15 @@ class strict_mode {
 
   /// A body, or one operation of a batch of writes. What is malformed passes, and is refused by its decoder.
   result<void> check(request_kind kind, const json_value& body) const;
+  /// Where `hnsw_config.m` is 0, Qdrant has graphs only for the values of indexed keys. Users rely on its refusal of other
+  /// searches to catch a forgotten tenant filter. `search` is a body, a batch or a prefetch.
+  result<void> check_graph_use(const json_value& search, const ops::vector_catalog& vectors) const;
   result<void> check_timeout(std::uint64_t seconds) const;
   /// Before an index on `key` is declared.
   result<void> check_new_index(const payload_path& key) const;
+
+  /// The limit that such a request counts against, if there is one.
+  std::optional<rate_limit> rate_for(request_kind kind) const;
 
   /// Whether such a request has to pass `check_size`.
   bool limits_growth(request_kind kind) const;
@@ -48,7 +56,7 @@ class strict_mode {
   bool forbids(std::string_view setting) const;
 
   std::shared_ptr<json_parser> parser_;  ///< owns the values below
-  json_value config_;
+  json_value config_, params_;
   std::map<std::string, json_value> indexes_;  ///< schemas, by one spelling of their paths
 };
 

@@ -1,6 +1,8 @@
 // Several writes in one request: each is its own route's work, as that route's caller, once all of them are well-formed.
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
+#include "base/clock.hpp"
+#include "net/qdrant/request_cost.hpp"
 #include "net/qdrant/strict_mode.hpp"
 #include "net/qdrant/write_bodies.hpp"
 #include "net/rest/route_caller.hpp"
@@ -107,6 +109,13 @@ answer update_batch(handler_context& c) {
   // Nothing is done of what the key may not do whole.
   for (const auto& one : operations)
     if (auto may = c.routes.admit(*c.who, *c.routes.table().match(one.to->method, segments_of(one)).found); !may) co_return may.error();
+  if (const auto rate = strict ? strict->rate_for(request_kind::upsert) : std::nullopt) {
+    // Each operation takes its own tokens, but none should start unless there are enough for all.
+    std::uint64_t cost = 0;
+    for (const auto& one : operations) cost += request_cost(one.to->kind, one.body);
+    const auto& record = in->reader->record();
+    if (auto enough = c.rates->check({record.owner, record.id}, *rate, cost, system_clock().steady_us()); !enough) co_return enough.error();
+  }
   const auto first = first_points(operations);
   if (const auto assigned = co_await assign_stored_ids(c, *in, first); !assigned) co_return assigned.error();
   std::vector<const point*> coming(first.begin(), first.end());

@@ -1,6 +1,7 @@
 #include "net/qdrant/vector_params.hpp"
 
 #include "base/limits.hpp"
+#include "net/qdrant/index_params.hpp"
 #include "net/qdrant/members.hpp"
 #include "storage/json/schema_request.hpp"
 
@@ -121,6 +122,21 @@ result<void> change_one(vector_target& target, const json_value& params, collect
   return read_space_settings(params, target.space);
 }
 
+/// What is asked of the collection reaches a dense vector in each setting that it does not have itself.
+void inherit_changes(const index_changes& asked, const collection_change& change, const collection_notes& notes,
+                     vector_target& target) {
+  auto& space = target.space;
+  if (space.layout.kind == vector_kind::sparse) return;
+  json_parser parser;
+  const auto own = noted_json(parser, notes, noted_as(target, "hnsw_config"));
+  if (asked.hnsw["m"].is_number() && asked.hnsw["m"].as_double() != 0 && own["m"].missing()) space.hnsw.m = change.graph.m;
+  if (!asked.hnsw["ef_construct"].missing() && own["ef_construct"].missing())
+    space.hnsw.ef_construction = change.graph.ef_construction;
+  if (!asked.quantization.missing() && space.layout.kind == vector_kind::dense &&
+      !noted_json(parser, notes, noted_as(target, "quantization_config")).is_object())
+    space.quantization = change.quantization;
+}
+
 /// A vector's setting as it is in force. The graph may have been changed since, and release 0.1.0 noted settings that
 /// it did not apply.
 std::string shown_vector_setting(std::string_view name, const std::string& noted, const hnsw_params& graph) {
@@ -161,7 +177,8 @@ void write_params(json_writer& w, const vector_target& target, const collection_
     if (setting != "quantization_config") {
       w.member_raw(setting, shown_vector_setting(setting, noted->second, space.hnsw));
     } else if (space.quantization != "none") {
-      w.member_raw(setting, shown_quantization(space.quantization));
+      json_parser parser;
+      w.member_raw(setting, shown_quantization(space.quantization, noted_json(parser, notes, noted->first)));
     }
   }
   w.end_object();
@@ -169,42 +186,26 @@ void write_params(json_writer& w, const vector_target& target, const collection_
 
 }  // namespace
 
-result<void> read_graph(const json_value& hnsw, hnsw_params& graph) {
-  if (hnsw.missing()) return {};
-  rest::decoder d(hnsw);
-  graph.m = static_cast<std::uint32_t>(d.integer({"m"}, graph.m, 2, 128, true));
-  graph.ef_construction = static_cast<std::uint32_t>(d.integer({"ef_construct"}, graph.ef_construction, 4, 4096, true));
-  return d.failed() ? result<void>(d.fault()) : result<void>();
+json_value noted_json(json_parser& parser, const collection_notes& notes, const std::string& key) {
+  const auto noted = notes.params.find(key);
+  if (noted == notes.params.end()) return {};
+  const auto root = parser.parse(noted->second);
+  return root ? *root : json_value();
 }
 
-result<void> read_quantization(const json_value& asked, std::string& quantization) {
-  if (asked.missing()) return {};
-  const auto scalar = asked["scalar"], binary = asked["binary"];
-  if (asked.is_string() && asked.as_string() == "Disabled") {
-    quantization = "none";
-  } else if (asked["product"].is_object()) {
-    quantization = "pq";
-  } else if (const auto encoding = binary["encoding"];
-             !encoding.missing() && (!encoding.is_string() || encoding.as_string() != "one_bit")) {
-    return unsupported("quantization_config.binary.encoding",
-                       "two_bits and one_and_half_bits are not supported; use one_bit");
-  } else if (!asked["turbo"].missing()) {
-    return failure::validation("quantization_config.turbo", "is not supported; use scalar, product or binary");
-  } else if (binary.is_object()) {
-    quantization = "binary";
-  } else if (scalar["type"].is_string() && scalar["type"].as_string() == "int8") {
-    quantization = "sq8";
-  } else {
-    return failure::validation("quantization_config",
-                               "must be {\"scalar\":{\"type\":\"int8\"}}, {\"product\":{}} or {\"binary\":{}}");
+collection_config as_inherited(collection_config config, const collection_notes& notes,
+                               const collection_default_settings& defaults) {
+  json_parser own_parser, parser;
+  hnsw_params graph{defaults.hnsw_m, defaults.hnsw_ef_construction};
+  if (read_graph(noted_json(parser, notes, "hnsw_config"), graph)) {
+    const auto own = noted_json(own_parser, notes, "vectors.hnsw_config");
+    if (!own["m"].missing()) config.hnsw.m = graph.m;
+    if (!own["ef_construct"].missing()) config.hnsw.ef_construction = graph.ef_construction;
   }
-  return {};
-}
-
-std::string_view shown_quantization(std::string_view quantization) {
-  if (quantization == "sq8") return R"({"scalar":{"type":"int8"}})";
-  if (quantization == "pq") return R"({"product":{"compression":"x16"}})";
-  return quantization == "binary" ? R"({"binary":{}})" : "null";
+  // A setting that can't be read leaves what is in force.
+  if (notes.params.contains("vectors.quantization_config"))
+    static_cast<void>(read_quantization(noted_json(parser, notes, "quantization_config"), config.quantization));
+  return config;
 }
 
 result<void> read_vector_config(const json_value& vectors, const json_value& sparse, bool quantized,
@@ -233,20 +234,14 @@ result<void> read_vector_config(const json_value& vectors, const json_value& spa
   return {};
 }
 
-result<void> read_vector_changes(const json_value& vectors, const json_value& sparse, bool inherit,
-                                 const collection_config& config, const collection_notes& notes,
-                                 collection_change& change) {
+result<void> read_vector_changes(const index_changes& asked_for, const collection_config& config,
+                                 const collection_notes& notes, collection_change& change) {
+  const auto& [hnsw, quantization, vectors, sparse] = asked_for;
+  if (auto read = read_graph(hnsw, change.graph); !read) return read;
+  if (auto read = read_quantization(quantization, change.quantization); !read) return read;
   const auto before = catalog_of(config, notes);
   auto after = before.all();
-  for (auto& target : after) {
-    auto& space = target.space;
-    const auto takes = [&](std::string_view setting) {
-      return target.is_default ||
-             (inherit && space.layout.kind == vector_kind::dense && !notes.params.contains(noted_as(target, setting)));
-    };
-    if (takes("hnsw_config")) space.hnsw = change.graph;
-    if (takes("quantization_config")) space.quantization = change.quantization;
-  }
+  for (auto& target : after) inherit_changes(asked_for, change, notes, target);
   for (const bool is_sparse : {false, true}) {
     const auto field = is_sparse ? "sparse_vectors" : "vectors";
     const auto asked = members_of(is_sparse ? sparse : vectors, field, !is_sparse);
@@ -278,6 +273,25 @@ result<vector_space> read_added_vector(const std::string& name, const json_value
   const auto dense = body["dense"], sparse = body["sparse"];
   if (dense.missing() == sparse.missing()) return failure::validation("body", "must have either `dense` or `sparse`");
   return dense.missing() ? read_sparse_params(name, sparse) : read_dense_params(name, dense, of, false);
+}
+
+void write_warnings(json_writer& w, const collection_config& config, const collection_notes& notes) {
+  json_parser own_parser, parser;
+  const auto inherited = noted_json(parser, notes, "hnsw_config")["inline_storage"];
+  const auto catalog = catalog_of(config, notes);
+  bool any = false;
+  for (const auto& target : catalog.all()) {
+    const auto& space = target.space;
+    const auto own = noted_json(own_parser, notes, noted_as(target, "hnsw_config"))["inline_storage"];
+    const auto asked = own.missing() ? inherited : own;
+    const bool multi = space.layout.kind == vector_kind::multi;
+    if (!asked.is_bool() || !asked.as_bool() || space.layout.kind == vector_kind::sparse) continue;
+    if (!multi && space.quantization != "none") continue;
+    if (!std::exchange(any, true)) w.key("warnings").begin_array();
+    const auto cause = multi ? "a multivector has no graph" : "the vector has no quantization";
+    w.begin_object().member("message", "hnsw_config.inline_storage of vector '" + space.name + "' is ignored: " + cause).end_object();
+  }
+  if (any) w.end_array();
 }
 
 void write_vectors(json_writer& w, const collection_config& config, const collection_notes& notes) {

@@ -1,29 +1,37 @@
 #pragma once
 // `vectors` and `sparse_vectors` of a collection, as Qdrant's clients declare, change and see them. Pure; any thread.
 #include "actors/operations/collections.hpp"
+#include "config/settings.hpp"
 #include "net/qdrant/points.hpp"
 
 namespace waggle::qdrant {
 
-/// `m` and `ef_construct` of an hnsw_config in the place of what `graph` has.
-result<void> read_graph(const json_value& hnsw, hnsw_params& graph);
-/// What a quantization_config, or "Disabled", asks for, in the place of `quantization`.
-result<void> read_quantization(const json_value& asked, std::string& quantization);
-std::string_view shown_quantization(std::string_view quantization);
+/// The JSON that is noted under `key`, if any. It lives until `parser` is used again.
+json_value noted_json(json_parser& parser, const collection_notes& notes, const std::string& key);
+
+/// A collection's configuration holds the index settings of its default vector. This replaces those that the vector has
+/// itself with the collection's.
+collection_config as_inherited(collection_config config, const collection_notes& notes,
+                               const collection_default_settings& defaults);
 
 /// `wanted` has the collection's own index settings; `quantized`: the request has named its quantization. The dense
 /// vector without a name, or else the only dense one, becomes the default vector, which the native routes search.
 result<void> read_vector_config(const json_value& vectors, const json_value& sparse, bool quantized,
                                 wanted_collection& wanted);
 
-/// `change` has the collection's new index settings. With `inherit`, they also reach each named vector that has none of
-/// its own.
-result<void> read_vector_changes(const json_value& vectors, const json_value& sparse, bool inherit,
-                                 const collection_config& config, const collection_notes& notes,
-                                 collection_change& change);
+/// The members of an update that concern indexes.
+struct index_changes {
+  json_value hnsw, quantization, vectors, sparse;
+};
+/// `change` has the settings that are in force.
+result<void> read_vector_changes(const index_changes& asked_for, const collection_config& config,
+                                 const collection_notes& notes, collection_change& change);
 
 /// {dense: …} or {sparse: …}.
 result<vector_space> read_added_vector(const std::string& name, const json_value& body, const collection_config& of);
+
+/// `warnings`, into the open object, if some vector's settings contradict each other.
+void write_warnings(json_writer& w, const collection_config& config, const collection_notes& notes);
 
 /// Both members, into the open object.
 void write_vectors(json_writer& w, const collection_config& config, const collection_notes& notes);

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "storage/payload/filter_reader.hpp"
+#include "storage/payload/id_hash.hpp"
 #include "storage/payload/uuid.hpp"
 
 namespace waggle {
@@ -98,6 +99,7 @@ class question {
       if (const auto uuid = canonical_uuid(*id)) return std::binary_search(c.ids.begin(), c.ids.end(), *uuid);
     return id && std::binary_search(c.ids.begin(), c.ids.end(), *id, std::less<>{});
   }
+  bool operator()(const slice_condition& c) { return subject_.id() && slice_hash(*subject_.id()) % c.total == c.index; }
   bool operator()(const vector_condition& c) {
     const auto* vectors = subject_.vectors();
     return vectors && ((c.is_default && vectors->has_default()) || vectors->find(c.name));

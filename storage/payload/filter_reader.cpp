@@ -8,9 +8,9 @@ namespace {
 
 constexpr std::array<std::string_view, 4> clause_names{"must", "should", "must_not", "min_should"};
 /// Members of a condition of which exactly one says what is asked.
-constexpr std::array<std::string_view, 13> test_names{
+constexpr std::array<std::string_view, 14> test_names{
     "match",   "range",  "geo_bounding_box", "geo_radius", "geo_polygon", "values_count", "is_empty",
-    "is_null", "has_id", "has_vector",       "nested",     "filter",      "match_value"};
+    "is_null", "has_id", "has_vector",       "nested",     "filter",      "match_value",  "slice"};
 constexpr std::string_view vectorizer_group_key = "__nested__";
 
 bool is_group(const json_value& json) {
@@ -99,7 +99,8 @@ result<void> filter_reader::read_list(const json_value& json, std::size_t depth,
   }
   // Conditions that need no payload decide first: a row they refuse is never parsed.
   std::stable_partition(out.begin(), out.end(), [](const filter_condition& c) {
-    return std::holds_alternative<id_condition>(c) || std::holds_alternative<vector_condition>(c);
+    return std::holds_alternative<id_condition>(c) || std::holds_alternative<slice_condition>(c) ||
+           std::holds_alternative<vector_condition>(c);
   });
   return {};
 }
@@ -124,7 +125,7 @@ result<filter_condition> filter_reader::read_condition(const json_value& json, s
   }
   if (auto known = expect_members(
           json, {"key", "type", "match", "range", "geo_bounding_box", "geo_radius", "geo_polygon", "values_count",
-                 "is_empty", "is_null", "has_id", "has_vector", "nested", "filter", "match_value"});
+                 "is_empty", "is_null", "has_id", "has_vector", "nested", "filter", "match_value", "slice"});
       !known)
     return known.error();
   std::string_view test;
@@ -156,11 +157,12 @@ result<filter_condition> filter_reader::read_test(std::string_view name, const j
   const auto test = json[name], key = json["key"];
   if (name == "filter") return read_group(test, key, depth);
   if (name == "is_empty" || name == "is_null") return read_emptiness(name, test, key);
-  if (name != "has_id" && name != "has_vector" && name != "nested") return read_keyed(name, test, key);
+  if (name != "has_id" && name != "has_vector" && name != "nested" && name != "slice") return read_keyed(name, test, key);
 
   if (!key.missing()) return refuse("key", "does not belong to this condition");
   const place here(*this, name);
   if (name == "has_id") return read_ids(test);
+  if (name == "slice") return read_slice(test);
   if (name == "nested") return read_nested(test, depth);
   if (!test.is_string()) return refuse("must be a vector's name");
   return filter_condition(vector_condition{std::string(test.as_string()), test.as_string() == context_.vector_name});
@@ -239,6 +241,15 @@ result<filter_condition> filter_reader::read_ids(const json_value& json) {
   std::sort(out.ids.begin(), out.ids.end());
   out.ids.erase(std::unique(out.ids.begin(), out.ids.end()), out.ids.end());
   return filter_condition(std::move(out));
+}
+
+result<filter_condition> filter_reader::read_slice(const json_value& json) const {
+  if (auto known = expect_members(json, {"total", "index"}); !known) return known.error();
+  slice_condition out;
+  if (!json["total"].get_uint64(out.total) || out.total == 0) return refuse("total", "must be a positive integer");
+  if (!json["index"].get_uint64(out.index)) return refuse("index", "must be an integer from 0 on");
+  if (out.index >= out.total) return refuse("index", "must be less than total");
+  return filter_condition(out);
 }
 
 result<payload_path> filter_reader::read_key(const json_value& key) {

@@ -69,6 +69,7 @@ class filter_reader {
   result<filter_condition> read_group(const json_value& json, const json_value& key, std::size_t depth);
   result<filter_condition> read_emptiness(std::string_view name, const json_value& test, const json_value& key);
   result<filter_condition> read_ids(const json_value& json);
+  result<filter_condition> read_slice(const json_value& json) const;
   result<payload_path> read_key(const json_value& key);
 
   // Predicates: predicate_reader.cpp

@@ -40,6 +40,10 @@ struct id_condition {
   std::vector<std::string> ids;    ///< sorted, unique
   bool any_uuid_spelling = false;  ///< UUIDs among the ids are canonical, and match every spelling
 };
+/// The point's id hashes to part `index` of `total`.
+struct slice_condition {
+  std::uint64_t total = 1, index = 0;
+};
 /// has_vector.
 struct vector_condition {
   std::string name;
@@ -55,7 +59,7 @@ struct group_condition {
   std::unique_ptr<const filter_clauses> clauses;
 };
 
-using filter_condition = std::variant<id_condition, vector_condition, value_condition, count_condition,
+using filter_condition = std::variant<id_condition, slice_condition, vector_condition, value_condition, count_condition,
                                       empty_condition, null_condition, element_condition, group_condition>;
 
 /// Holds when every `must`, no `must_not`, one of a non-empty `should` and `min_count` of `min_should` hold.

@@ -6,6 +6,7 @@
 
 #include "base/json.hpp"
 #include "storage/text/analyzer.hpp"
+#include "storage/text/stopwords.hpp"
 #include "storage/text/token_steps.hpp"
 
 namespace waggle {
@@ -66,14 +67,34 @@ result<void> read_token_lengths(const json_value& schema, analyzer_options& out)
   return {};
 }
 
-result<void> read_stopwords(const json_value& schema, analyzer_options& out) {
-  const auto stopwords = schema["stopwords"], languages = stopwords["languages"], custom = stopwords["custom"];
-  if (stopwords.missing()) return {};
-  const bool no_languages = languages.missing() || (languages.is_array() && languages.size() == 0);
-  if (stopwords.is_string() || !no_languages)
-    return unsupported_option("stopwords",
-                              "there are no built-in lists for languages; list the words in stopwords.custom");
-  if (!stopwords.is_object()) return invalid_option("stopwords", R"(must be an object such as {"custom": ["the"]})");
+result<void> add_stopwords_of(const json_value& language, analyzer_options& out) {
+  if (!language.is_string()) return invalid_option("stopwords.languages", "must be an array of names");
+  const auto lists = stopword_lists();
+  const auto found = std::ranges::find(lists, language.as_string(), &stopword_list::language);
+  if (found == lists.end()) {
+    constexpr std::size_t name_bytes_max = 32;
+    const auto name = language.as_string();
+    std::string reason = "there is no list for " + std::string(name.size() > name_bytes_max ? "that language" : name) + "; use one of";
+    for (const auto& list : lists) reason.append(" ").append(list.language).append(",");
+    return unsupported_option("stopwords", reason + " or give the words in stopwords.custom");
+  }
+  auto add = [&out](std::string_view word) {
+    auto& token = out.stopwords.emplace_back(word);
+    if (out.ascii_folding) fold_token_to_ascii(token);
+  };
+  split_text(found->words, token_separator::whitespace, add);
+  return {};
+}
+
+result<void> add_stopword_set(const json_value& set, analyzer_options& out) {
+  const auto languages = set["languages"], custom = set["custom"];
+  if (!set.is_object()) return invalid_option("stopwords", R"(must be a language, or an object such as {"custom": ["the"]})");
+  if (!languages.missing()) {
+    if (!languages.is_array() || languages.size() > stopword_lists().size())
+      return invalid_option("stopwords.languages", "must be an array that names each language once");
+    for (const auto language : languages.as_array())
+      if (auto added = add_stopwords_of(json_value(language), out); !added) return added;
+  }
   if (custom.missing()) return {};
   if (!custom.is_array()) return invalid_option("stopwords.custom", "must be an array of strings");
   for (const auto item : custom.as_array()) {
@@ -82,8 +103,15 @@ result<void> read_stopwords(const json_value& schema, analyzer_options& out) {
     out.stopwords.emplace_back(word.as_string());
     if (out.lowercase) lowercase_token(out.stopwords.back());
   }
-  std::ranges::sort(out.stopwords);
   return {};
+}
+
+result<void> read_stopwords(const json_value& schema, analyzer_options& out) {
+  const auto stopwords = schema["stopwords"];
+  if (stopwords.missing()) return {};
+  auto added = stopwords.is_string() ? add_stopwords_of(stopwords, out) : add_stopword_set(stopwords, out);
+  std::ranges::sort(out.stopwords);
+  return added;
 }
 
 result<void> read_stemmer(const json_value& schema, analyzer_options& out) {

@@ -1,7 +1,10 @@
-text_lib = static_library('waggle_text',
+# Debian's own interpreter, which finds Debian's modules.
+stopword_lists = custom_target(input: 'stopword_lists.py', output: 'stopword_lists.inc', capture: true,
+  command: [find_program('/usr/bin/python3'), '-I', '@INPUT@'])
+text_lib = static_library('waggle_text', stopword_lists,
   custom_target(kwargs: core_unit, output: 'text.unity.cpp', input: [
     'analyzer.cpp', 'begun_lists.cpp', 'bm25.cpp', 'bm25_ranking.cpp', 'chunking.cpp', 'document_terms.cpp',
     'embedding.cpp', 'icu_words.cpp', 'phrases.cpp', 'postings.cpp', 'sealed_scorer.cpp', 'sparse_lists.cpp',
-    'field_analyzer.cpp', 'stemmer.cpp', 'token_steps.cpp', 'word_lists.cpp']),
+    'field_analyzer.cpp', 'stemmer.cpp', 'stopwords.cpp', 'token_steps.cpp', 'word_lists.cpp']),
   dependencies: [icu_dep, stemmer_dep, base_dep], include_directories: root_inc)
 text_dep = declare_dependency(link_with: text_lib, dependencies: [icu_dep, stemmer_dep, base_dep])

@@ -8,6 +8,7 @@
 #include "actors/operations/payload_parts.hpp"
 #include "fuzz.hpp"
 #include "net/qdrant/query.hpp"
+#include "net/qdrant/request_cost.hpp"
 #include "net/qdrant/strict_mode.hpp"
 #include "storage/payload/payload.hpp"
 
@@ -79,9 +80,13 @@ void check_points(const json_value& root, const std::string& name) {
 
 void check_query(const json_value& root, qdrant::query_form form, const std::string& name) {
   static const auto strict = qdrant::strict_mode::of(
-      R"({"indexes":{"n":"integer"},"params":{"strict_mode_config":{"enabled":true,"unindexed_filtering_retrieve":false,"max_query_limit":9}}})");
+      R"({"indexes":{"n":"integer"},"params":{"hnsw_config":{"m":0,"payload_m":8},)"
+      R"("strict_mode_config":{"enabled":true,"search_allow_exact":false,"unindexed_filtering_retrieve":false,"max_query_limit":9}}})");
   const auto allowed = strict->check(qdrant::kind_of(form), root);
   require(allowed || allowed.error().code == ec::validation_error, "strict mode refuses with 400");
+  const auto indexed = strict->check_graph_use(root, catalog_with(name));
+  require(indexed || indexed.error().code == ec::validation_error, "strict mode refuses with 400");
+  require(qdrant::request_cost(qdrant::kind_of(form), root) >= 1, "no request is free");
   auto collection = qdrant::qdrant_filter_context("");
   collection.vector_name = name;
   auto request = qdrant::read_query(root, form, collection, catalog_with(name));
@@ -91,7 +96,7 @@ void check_query(const json_value& root, qdrant::query_form form, const std::str
   const auto row = fields_of(seq_no(1), sampled);
   qdrant::each_step(request->root, [&](qdrant::query_step& step) {
     ++steps;
-    require(step.limit >= 1 && step.limit <= qdrant::points_max, "limits are bounded");
+    require(step.limit >= 1 && step.limit <= qdrant::points_max + 1, "limits are bounded");
     require(!step.needs_vectors() || step.what == qdrant::query_step::kind::context || !step.positive.empty() || !step.negative.empty(), "there is something to look near");
     step.accept.matches(row.id, row.payload, false);
     const auto layout = default_layout(metric::dot, 2);

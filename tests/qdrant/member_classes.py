@@ -149,7 +149,7 @@ WORKS = {
     "StrictModeConfig": "max_query_limit max_timeout unindexed_filtering_retrieve unindexed_filtering_update "
     "search_max_hnsw_ef search_allow_exact search_max_oversampling upsert_max_batchsize search_max_batchsize "
     "max_collection_vector_size_bytes max_collection_payload_size_bytes max_points_count filter_max_conditions "
-    "condition_max_size max_payload_index_count multivector_config sparse_config",
+    "condition_max_size max_payload_index_count multivector_config sparse_config read_rate_limit write_rate_limit",
     "VectorParams": "hnsw_config quantization_config datatype multivector_config",
     "DenseVectorConfig": "datatype multivector_config",
     "MultiVectorComparator": "max_sim",
@@ -170,6 +170,9 @@ WORKS = {
     **{f"{kind.title()}IndexType": kind for kind in INDEX_TYPES},
     "TextIndexParams": "tokenizer min_token_len max_token_len lowercase ascii_folding stopwords stemmer",
     "TokenizerType": "prefix whitespace word multilingual",
+    "StopwordsSet": "languages",
+    "Language": "danish dutch english finnish french german hungarian italian norwegian portuguese russian spanish "
+    "swedish turkish",
     "Snowball": "snowball",
     "SnowballLanguage": "arabic armenian danish dutch english finnish french german greek hungarian italian norwegian "
     "portuguese romanian russian spanish swedish tamil turkish",
@@ -207,13 +210,14 @@ WORKS = {
 # With a value to send. A name without a type stands for that member of every type.
 REFUSED = {
     "shard_key": "eu",
-    **{
-        f"StrictModeConfig.{name}": 50
-        for name in ("read_rate_limit", "write_rate_limit", "max_resident_memory_percent")
-    },
+    "StrictModeConfig.max_resident_memory_percent": 50,
     "CollectionParamsDiff.write_consistency_factor": 2,
-    "StopwordsSet.languages": ["english"],
     "SnapshotRecover.checksum": "0" * 64,
+    **{
+        f"Language.{name}": None
+        for name in "arabic azerbaijani basque bengali catalan chinese greek hebrew hinglish indonesian japanese "
+        "kazakh nepali romanian slovene tajik".split()
+    },
     **dict.fromkeys(("ShardingMethod.custom", "SnapshotPriority.replica")),
     **dict.fromkeys(("BinaryQuantizationEncoding.two_bits", "BinaryQuantizationEncoding.one_and_half_bits")),
 }
@@ -226,7 +230,6 @@ REFUSED_TYPES = {
     "Document": ({"text": "bees", "model": "m"}, "model"),
     "Image": ({"image": "bees", "model": "m"}, "model"),
     "InferenceObject": ({"object": "bees", "model": "m"}, "model"),
-    "Language": ("english", "stopwords"),
     "TurboQuantization": ({"turbo": {}}, "turbo"),
 }
 

@@ -63,6 +63,7 @@ class RandomRequests:
             {"is_empty": {"key": rng.choice(["tags", "note"])}},
             {"is_null": {"key": "note"}},
             {"has_id": rng.sample(self.ids, 30)},
+            {"slice": {"total": 3, "index": rng.randrange(3)}},
         ]
         return self.filter(depth + 1) if depth < 2 and rng.random() < 0.15 else rng.choice(choices)
 

@@ -68,9 +68,9 @@ def test_quantization(node, qdrant):
 
     int8 = {"scalar": {"type": "int8"}}
     qdrant.ok("PUT", "/collections/docs", {"vectors": {"size": 2, "distance": "Dot"}, "quantization_config": {"scalar": {"type": "int8", "always_ram": True}}})
-    assert shown() == (int8, "sq8")
+    assert shown() == ({"scalar": {"type": "int8", "always_ram": True}}, "sq8")
     qdrant.ok("PATCH", "/collections/docs", {"quantization_config": {"binary": {"always_ram": True}}})
-    assert shown() == ({"binary": {}}, "binary")
+    assert shown() == ({"binary": {"always_ram": True}}, "binary")
     qdrant.refused("PATCH", "/collections/docs", {"quantization_config": {"scalar": {}}, "hnsw_config": {"m": 99}})
     assert qdrant.ok("GET", "/collections/docs")["config"]["hnsw_config"]["m"] == 16
     qdrant.ok("PATCH", "/collections/docs", {"quantization_config": "Disabled"})

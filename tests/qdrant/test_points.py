@@ -113,8 +113,9 @@ def test_delete(docs):
     docs.ok("POST", "/collections/docs/points/delete", {"points": [0, 1, 77]})
     docs.ok("POST", "/collections/docs/points/delete", {"filter": {"must": [{"key": "even", "match": {"value": True}}]}})
     assert docs.ids("scroll", {}) == [3, 5, 7, 9]
-    for body in ({}, {"points": 3}, {"points": [3], "filter": {}}, {"filter": {"must": [{"key": "a"}]}}):
+    for body in ({}, {"points": 3}, {"points": [3], "filter": {}}):
         docs.refused("POST", "/collections/docs/points/delete", body)
+    docs.refused("POST", "/collections/docs/points/delete", {"filter": {"must": [{"key": "a"}]}}, 422)
     assert docs.ok("POST", "/collections/docs/points/count", {}) == {"count": 4}
 
 
@@ -157,7 +158,7 @@ def test_scroll(docs):
     assert docs.ids("scroll", {"order_by": {"key": "t", "direction": "desc", "start_from": "2026-01-10"}, "limit": 2}) == [10, 9]
     page = docs.ok("POST", "/collections/docs/points/scroll", {"order_by": "n", "limit": 1})
     assert page["points"][0]["order_value"] == -20 and page["next_page_offset"] is None
-    for body in ({"limit": 0}, {"limit": 10001}, {"offset": 1, "order_by": "n"}, {"order_by": {"key": "n", "direction": "up"}}, {"filter": {"all": []}}):
+    for body in ({"limit": 0}, {"limit": -1}, {"offset": 1, "order_by": "n"}, {"order_by": {"key": "n", "direction": "up"}}, {"filter": {"all": []}}):
         docs.refused("POST", "/collections/docs/points/scroll", body)
 
 

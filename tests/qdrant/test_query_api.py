@@ -132,7 +132,8 @@ def feedback(items, strategy=NAIVE):
     ],
 )
 def test_a_bad_query_is_refused_by_name(fan, body, named):
-    assert named in fan.refused("POST", f"{POINTS}/query", body)["status"]["error"]
+    status = 422 if named == "positive" and "recommend" in body["query"] else 400
+    assert named in fan.refused("POST", f"{POINTS}/query", body, status)["status"]["error"]
 
 
 def test_examples_have_to_exist_and_fit(fan):

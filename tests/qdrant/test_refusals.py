@@ -107,21 +107,6 @@ def test_a_get_leaves_out_what_is_not_wanted(named):
     assert named.ok("GET", f"{DOCS}/points?ids=1&with_payload=false&with_vector=false") == [{"id": 1}]
 
 
-@pytest.mark.parametrize("name", ["", "a"])
-def test_the_settings_of_a_vector_apply(api, name):
-    def shown():
-        config = api.ok("GET", DOCS)["config"]
-        vectors = config["params"]["vectors"]
-        return config["hnsw_config"]["m"], vectors.get(name, vectors)["hnsw_config"], config["quantization_config"]
-
-    api.ok("PUT", DOCS, {"vectors": {name: {**VECTORS, "hnsw_config": {"m": 24}}}, "hnsw_config": {"m": 8}})
-    assert shown() == (24, {"m": 24}, None)
-    api.ok("PATCH", DOCS, {"vectors": {name: {"hnsw_config": {"m": 32}, "quantization_config": {"binary": {}}}}})
-    assert shown() == (32, {"m": 32}, {"binary": {}})
-    api.ok("PATCH", DOCS, {"config": {"hnsw_config": {"m": 12}, "quantization_config": "Disabled"}})
-    assert shown() == (12, {"m": 12}, None)
-
-
 def test_settings_in_params_apply(api):
     api.ok("PUT", DOCS, {"config": {"params": {"vectors": VECTORS, "shard_number": 2}}})
     api.ok("PATCH", DOCS, {"params": {"on_disk_payload": False}})

@@ -57,7 +57,8 @@ def test_vectors_of_another_collection(plane):
     plane.upsert((2, [5, 0]), name="other")
     near(scores(plane, "query", {"query": 2, "lookup_from": {"collection": "other"}, "limit": 2}), {5: 0, 4: 1})
     plane.refused("POST", "/collections/docs/points/query", {"query": 2, "lookup_from": {"collection": "none"}}, 404,
-                  "COLLECTION_NOT_FOUND", "Not found: Collection `none` doesn't exist!")
+                  "COLLECTION_NOT_FOUND", "Not found: Collection none not found")
+    plane.refused("POST", "/collections/docs/points/query", {"query": [1, 0], "lookup_from": {"collection": "none"}}, 404, "COLLECTION_NOT_FOUND")
 
 
 def test_recommend(plane):
@@ -66,7 +67,7 @@ def test_recommend(plane):
     best = scores(plane, "recommend", {"positive": [0], "negative": [5], "strategy": "best_score"})
     assert list(best) == [1, 2, "far", 3, 4]
     assert best[1] > 0 > best[4]
-    plane.refused("POST", "/collections/docs/points/recommend", {"positive": []})
+    plane.refused("POST", "/collections/docs/points/recommend", {"positive": []}, 422)
     plane.refused("POST", "/collections/docs/points/recommend", {"positive": [1], "strategy": "worst"})
 
 
@@ -143,7 +144,7 @@ def test_batches(plane):
 
 @pytest.mark.parametrize("body, status, code", [
     ({}, 400, "VALIDATION_ERROR"), ({"vector": "a"}, 400, "VALIDATION_ERROR"), ({"vector": [1]}, 400, "DIMENSION_MISMATCH"),
-    ({"vector": [1, 0], "limit": 0}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "limit": 10001}, 400, "VALIDATION_ERROR"),
+    ({"vector": [1, 0], "limit": 0}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "offset": 10001}, 400, "VALIDATION_ERROR"),
     ({"vector": [1, 0], "filter": {"may": []}}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "with_payload": 1}, 400, "VALIDATION_ERROR"),
     ({"vector": {"indices": [1], "values": [1]}}, 400, "VALIDATION_ERROR"), ("[", 400, "PARSE_ERROR"), ("", 400, "PARSE_ERROR"),
     ({"vector": [1, 0], "timeout": "soon"}, 400, "VALIDATION_ERROR"),

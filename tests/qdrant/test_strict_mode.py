@@ -177,6 +177,22 @@ def test_a_limit_that_would_not_hold_is_refused(docs):
 
     for bad in ({"max_query_limit": 0}, {"max_timeout": "5"}, {"search_allow_exact": 0}, {"max_query_limits": 1}):
         assert next(iter(bad)) in docs.refused(*change(enabled=True, **bad))["status"]["error"]
-    docs.ok(*change(read_rate_limit=10))
-    assert "read_rate_limit" in docs.refused(*change(enabled=True), 501, "NOT_IMPLEMENTED")["status"]["error"]
-    assert shown(docs) == {"read_rate_limit": 10}
+    docs.ok(*change(max_resident_memory_percent=10))
+    told = docs.refused(*change(enabled=True), 501, "NOT_IMPLEMENTED")
+    assert "max_resident_memory_percent" in told["status"]["error"]
+    assert shown(docs) == {"max_resident_memory_percent": 10}
+
+
+def test_a_search_needs_a_filter_where_the_collection_asks_for_no_global_graph(docs):
+    query = f"{POINTS}/query"
+    docs.ok("PATCH", DOCS, {"hnsw_config": {"m": 0, "payload_m": 16}})
+    restrict(docs, search_allow_exact=False)
+    for body in (NEAR, {**NEAR, **must(RED)}, {"prefetch": NEAR, "query": {"fusion": "rrf"}}):
+        assert refusing_setting(docs, "POST", query, body) == "search_allow_exact"
+    assert refusing_setting(docs, "POST", f"{query}/batch", {"searches": [NEAR]}) == "search_allow_exact"
+    assert docs.ids("query", {}) == docs.ids("scroll", {}) == [0, 1, 2]
+    docs.ok("PUT", f"{DOCS}/index", {"field_name": "colour", "field_schema": "keyword"})
+    assert len(docs.ids("query", {**NEAR, **must(RED)})) == 3
+    assert refusing_setting(docs, "POST", query, NEAR) == "search_allow_exact"
+    docs.ok("PATCH", DOCS, {"hnsw_config": {"m": 16}})
+    assert len(docs.ids("query", NEAR)) == 3

@@ -4,6 +4,7 @@
 #include "actors/backup/backup_restore.hpp"
 #include "actors/backup/backup_schedules.hpp"
 #include "actors/backup/backup_upkeep.hpp"
+#include "actors/backup/snapshot_files.hpp"
 
 namespace waggle {
 
@@ -30,6 +31,7 @@ class backup_service {
   backup_creator creator{with_, catalog, files, journal, publisher, replicas_.get()};
   backup_uploads uploads{with_, catalog, files, journal, publisher};
   backup_restorer restorer{with_, catalog, files, journal};
+  snapshot_files snapshots{with_, journal};
   backup_schedules schedules{with_, catalog, journal, creator, retention};
   backup_upkeep upkeep{with_, catalog, files, journal, retention, uploads};
 };

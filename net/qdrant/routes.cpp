@@ -1,5 +1,6 @@
 // The routes for Qdrant's clients.
 #include "net/qdrant/handlers.hpp"
+#include "net/qdrant/snapshots.hpp"
 
 namespace waggle::qdrant {
 
@@ -90,7 +91,6 @@ constinit const route_group<handler_context> collection_routes = {
      R"({"location":"55555555-5555-4555-8555-555555555555"})"},
     {"POST", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Bring a snapshot back",
      R"({"location":"55555555-5555-4555-8555-555555555555"})"},
-    {"GET", "/qdrant/collections/{name}/snapshots/{id}", needs::read, "list_snapshots", not_implemented, "A snapshot as a file", ""},
     {"DELETE", "/qdrant/collections/{name}/snapshots/{id}", needs::manage, "delete_snapshot", delete_snapshot, "Delete a snapshot", ""},
     {"PUT", "/qdrant/collections/{name}/vectors/{id}", needs::manage, "update_collection", create_vector, "Declare a named vector",
      R"({"sparse":{"modifier":"idf"}})"},
@@ -109,10 +109,15 @@ constinit const route_group<handler_context> collection_routes = {
     {"DELETE", "/qdrant/issues", needs::node_operator, "admin.runtime", not_implemented, "Forget them", ""},
     {"GET", "/qdrant/quotas", needs::node_operator, "tenant.quota", not_implemented, "Limits of the node", ""},
 };
-// clang-format on
-// NOLINTEND(bugprone-throwing-static-initialization)
 
 }  // namespace
+
+constinit const route_group<snapshot_file_context> snapshot_file_routes = {
+    {"GET", "/qdrant/collections/{name}/snapshots/{id}", needs::read, "backup.download", download_snapshot, "A snapshot as a file", ""},
+    {"POST", "/qdrant/collections/{name}/snapshots/upload", needs::manage, "upload_snapshot", upload_snapshot, "Create or replace a collection from such a file", ""},
+};
+// clang-format on
+// NOLINTEND(bugprone-throwing-static-initialization)
 
 void add_routes(rest::route_table& table, const rest::node_state& node) {
   table.add(service_routes, {node});

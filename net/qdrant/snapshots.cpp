@@ -1,4 +1,7 @@
 // Snapshots, as the native routes make them and bring them back.
+#include "net/qdrant/snapshots.hpp"
+
+#include "base/clock.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/rest/route_caller.hpp"
 
@@ -32,6 +35,26 @@ void write_snapshot(json_writer& w, const json_value& native) {
 
 }  // namespace
 
+result<void> take_snapshot_options(handler_context& c, const json_value& body) {
+  if (const auto wait = c.http().parameter("wait"); wait && wait != "true" && wait != "false")
+    return failure::validation("wait", "must be true or false");
+  return take_options(c, request_kind::write, body);
+}
+
+result<void> check_snapshot_priority(std::optional<std::string_view> priority) {
+  if (!priority || priority == "snapshot" || priority == "no_sync") return {};
+  if (priority != "replica") return failure::validation("priority", "must be snapshot or no_sync");
+  return unsupported("priority", "`replica` is not supported: a snapshot replaces the data of every replica; use `snapshot`");
+}
+
+http_response snapshot_work_done(const http_request& request, std::string_view result) {
+  if (request.parameter("wait") != "false") return enveloped(request, result);
+  const auto seconds = static_cast<double>(system_clock().steady_us() - request.arrived_steady_us) / 1e6;
+  std::string out;
+  json_writer(out).begin_object().member("status", "accepted").member("time", seconds).end_object();
+  return rest::json_response(std::move(out), 202);
+}
+
 answer list_snapshots(handler_context& c) {
   std::vector<std::string> below{"snapshots"};
   const auto native = co_await ask_native(c, "GET", std::move(below));
@@ -45,39 +68,43 @@ answer list_snapshots(handler_context& c) {
 }
 
 answer create_snapshot(handler_context& c) {
-  if (auto taken = take_options(c, request_kind::write); !taken) co_return taken.error();
+  // The route takes no body, but a client that asks for a name would not find its snapshot again.
+  const auto body = co_await rest::read_body(c, true);
+  const auto options = body && body->root().is_object() ? body->root() : json_value();
+  if (auto taken = take_snapshot_options(c, options); !taken) co_return taken.error();
+  if (!options["name"].missing() || c.http().parameter("name"))
+    co_return failure::validation("name", "can't be chosen; remove it, and use the name in the response");
   std::vector<std::string> below{"snapshot"};
   const auto native = co_await ask_native(c, "POST", std::move(below));
   if (!native) co_return native.error();
   std::string out;
   json_writer w(out);
   write_snapshot(w, native->root);
-  co_return enveloped(c.http(), out);
+  co_return snapshot_work_done(c.http(), out);
 }
 
 answer delete_snapshot(handler_context& c) {
-  if (auto taken = take_options(c, request_kind::write); !taken) co_return taken.error();
+  if (auto taken = take_snapshot_options(c); !taken) co_return taken.error();
   std::vector<std::string> below{"snapshots", c.scope.path_value(1)};
   const auto native = co_await ask_native(c, "DELETE", std::move(below));
   if (!native) co_return native.error();
-  co_return enveloped(c.http(), "true");
+  co_return snapshot_work_done(c.http(), "true");
 }
 
 answer recover_snapshot(handler_context& c) {
   auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
-  if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
+  if (auto taken = take_snapshot_options(c, body->root()); !taken) co_return taken.error();
   rest::decoder fields(body->root());
   auto location = fields.text({"location"});
   if (location.find_first_of("/\\:") != location.npos) fields.refuse("location", "must be the name of a snapshot of this collection");
-  if (!body->root()["checksum"].missing()) fields.refuse("checksum", "can't be compared: snapshots here have none");
-  if (fields.optional_text({"priority"}) == "replica")
-    fields.refuse(unsupported("priority", "`replica` is not supported: a snapshot replaces the data of every replica; use `snapshot`"));
+  if (!body->root()["checksum"].missing()) fields.refuse("checksum", "can't be compared: only an uploaded file has one");
+  if (const auto known = check_snapshot_priority(fields.optional_text({"priority"})); !known) fields.refuse(known.error());
   if (fields.failed()) co_return fields.fault();
   std::vector<std::string> below{"snapshots", std::move(location), "restore"};
   const auto native = co_await ask_native(c, "POST", std::move(below));
   if (!native) co_return native.error();
-  co_return enveloped(c.http(), "true");
+  co_return snapshot_work_done(c.http(), "true");
 }
 
 }  // namespace waggle::qdrant

@@ -12,7 +12,7 @@
 
 namespace waggle::rest {
 namespace {
-constexpr std::string_view accepted = "202 ", no_content = "204";
+constexpr std::string_view accepted = "202 ", no_content = "204", form_prefix = "form ";
 
 /// Others answer that they come later.
 bool is_delivered(const route& r) { return r.handler != not_implemented; }
@@ -88,7 +88,9 @@ void write_parameters(json_writer& w, const route& r, const route_schema& schema
 }
 
 void write_content(json_writer& w, std::string_view type, std::string_view example) {
-  w.key("content").begin_object().key("application/json").begin_object().member_raw("schema", schema_text(type));
+  const bool is_form = type.starts_with(form_prefix);
+  if (is_form) type.remove_prefix(form_prefix.size());
+  w.key("content").begin_object().key(is_form ? "multipart/form-data" : "application/json").begin_object().member_raw("schema", schema_text(type));
   if (!example.empty()) w.member_raw("example", example);
   w.end_object().end_object();
 }
@@ -125,7 +127,8 @@ void write_operation(json_writer& w, const route& r) {
   if (schema.answer != "text" && !silent) write_content(w, schema.answer.substr(begun ? accepted.size() : 0), "");
   w.end_object();
   if (!schema.begun.empty()) {
-    w.key("202").begin_object().member("description", "Begun: the answer to Prefer: respond-async");
+    const std::string_view when = r.path.starts_with("/qdrant") ? "The answer to wait=false" : "Begun: the answer to Prefer: respond-async";
+    w.key("202").begin_object().member("description", when);
     write_content(w, schema.begun, "");
     w.end_object();
   }

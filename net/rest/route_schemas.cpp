@@ -95,6 +95,7 @@ constexpr named_schema named[] = {
     {"QdrantLists", "{result: [[QdrantHit]], status: string, time: number}"},
     {"QdrantQueried", "{result: {points: [QdrantHit]}, status: string, time: number}"},
     {"QdrantGroups", "{result: {groups: [{id: any, hits: [QdrantHit], lookup?: QdrantPoint}]}, status: string, time: number}"},
+    {"QdrantAccepted", "{status: string, time: number}"},
     {"QdrantSnapshot", "{name: string, creation_time: string | null, size: integer, checksum?: string | null}"},
     // nodes
     {"Node", "{id: string, name: string, address: string, grpc_port: integer, status: string, role: string, shard_count: integer, lag_operations: integer, metadata: {version: string, capabilities: [string]},"
@@ -359,10 +360,12 @@ constexpr route_schema schemas[] = {
     {"POST /qdrant/collections/{name}/points/search/matrix/offsets", "{result: {offsets_row: [integer], offsets_col: [integer], scores: [number], ids: [Id]}, status: string, time: number}",
      "{sample?: integer | null, limit?: integer | null, filter?: Filter | null, using?: string | null}", ""},
     {"GET /qdrant/collections/{name}/snapshots", "{result: [QdrantSnapshot], status: string, time: number}", "", ""},
-    {"POST /qdrant/collections/{name}/snapshots", "{result: QdrantSnapshot, status: string, time: number}", "", ""},
-    {"DELETE /qdrant/collections/{name}/snapshots/{id}", "QdrantTrue", "", ""},
-    {"PUT /qdrant/collections/{name}/snapshots/recover", "QdrantTrue", "{location: string, checksum?: string | null}", ""},
-    {"POST /qdrant/collections/{name}/snapshots/recover", "QdrantTrue", "{location: string, checksum?: string | null}", ""},
+    {"POST /qdrant/collections/{name}/snapshots", "{result: QdrantSnapshot, status: string, time: number}", "", "wait?: boolean", "QdrantAccepted"},
+    {"GET /qdrant/collections/{name}/snapshots/{id}", "text", "", ""},
+    {"DELETE /qdrant/collections/{name}/snapshots/{id}", "QdrantTrue", "", "wait?: boolean", "QdrantAccepted"},
+    {"POST /qdrant/collections/{name}/snapshots/upload", "QdrantTrue", "form {snapshot: string}", "wait?: boolean, priority?: string, checksum?: string", "QdrantAccepted"},
+    {"PUT /qdrant/collections/{name}/snapshots/recover", "QdrantTrue", "{location: string, checksum?: string | null}", "wait?: boolean", "QdrantAccepted"},
+    {"POST /qdrant/collections/{name}/snapshots/recover", "QdrantTrue", "{location: string, checksum?: string | null}", "wait?: boolean", "QdrantAccepted"},
 };
 // clang-format on
 #undef WAGGLE_MATCHING

@@ -16,9 +16,9 @@ struct named_schema {
 struct route_schema {
   std::string_view route;       ///< "POST /search"
   std::string_view answer;      ///< a type, or "text": no JSON, or "204": nothing; "202 " before it: the work has only begun
-  std::string_view request;     ///< "" = no body; "?" behind it: it may be missing
+  std::string_view request;     ///< "" = no body; "?" behind it: it may be missing; "form " before it: multipart/form-data
   std::string_view parameters;  ///< of the query, as members of an object
-  std::string_view begun = {};  ///< what `Prefer: respond-async` is answered, with 202; "" = it makes no difference
+  std::string_view begun = {};  ///< what `Prefer: respond-async`, or Qdrant's `wait=false`, is answered, with 202; "" = it makes no difference
 };
 
 std::span<const named_schema> named_schemas();

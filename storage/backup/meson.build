@@ -9,7 +9,7 @@ backup_files_lib = static_library('waggle_backup_files',
   custom_target(kwargs: core_unit, output: 'native_archives.unity.cpp', input: [
     'backup_record.cpp', 'cluster_folder.cpp', 'cluster_job.cpp', 'cluster_manifest.cpp', 'native_archive_reader.cpp',
     'native_changes.cpp', 'native_join.cpp', 'native_output.cpp', 'native_writer.cpp', 'past_reader.cpp',
-    'reading_pace.cpp', 'restore_points.cpp']),
+    'reading_pace.cpp', 'restore_points.cpp', 'snapshot_file.cpp']),
   custom_target(kwargs: core_unit, output: 'archives.unity.cpp', input: [
     'archive_reader.cpp', 'archive_writer.cpp', 'backup_file.cpp', 'backup_job.cpp', 'backup_schedule.cpp',
     'canonical_json.cpp', 'collection_settings.cpp', 'export_file.cpp', 'json_archive_reader.cpp',

@@ -10,11 +10,11 @@ void append(byte_writer& w, const merkle_root::hash& root) { w.raw({reinterpret_
 result<void> native_output::put(native::frame_kind kind, const std::string& content) {
   if (watch_.stopped()) return failure(ec::shutting_down);
   if (kind != native::frame_kind::entries) (kind == native::frame_kind::graph ? graphs_ : parts_).add(merkle_root::of_leaf(content));
-  return out_.write(native::pack_frame(kind, content));
+  return out_(native::pack_frame(kind, content));
 }
 
 result<void> native_output::begin(std::uint32_t version, const std::string& about) {
-  if (auto written = out_.write(native::header(version)); !written) return written;
+  if (auto written = out_(native::header(version)); !written) return written;
   return put(native::frame_kind::about, about);
 }
 

@@ -2,6 +2,8 @@
 // Writes the frames of a native backup (docs/internals/formats/backup.md) in their order. Memory is bounded by one of them. Blocking; one thread.
 //
 //   begin ─▶ (begin_collection ─▶ add… ─▶ add_graph… ─▶ end_collection)… ─▶ end
+#include <functional>
+
 #include "storage/backup/backup_file.hpp"
 #include "storage/backup/native_codec.hpp"
 #include "storage/backup/native_merkle.hpp"
@@ -12,7 +14,11 @@ namespace waggle {
 class native_output {
  public:
   /// Both outlive it. SHUTTING_DOWN once `watch` says so; it hears of each point twice, as of one that is written as JSON.
-  native_output(packed_output& out, const work_watch& watch) : out_(out), watch_(watch) {}
+  native_output(packed_output& out, const work_watch& watch)
+      : native_output([&out](std::string_view bytes) { return out.write(bytes); }, watch) {}
+  /// The same for bytes that go into no file.
+  using sink = std::function<result<void>(std::string_view)>;
+  native_output(sink out, const work_watch& watch) : out_(std::move(out)), watch_(watch) {}
 
   /// `about`, `head`: JSON.
   result<void> begin(std::uint32_t version, const std::string& about);
@@ -31,7 +37,7 @@ class native_output {
   result<void> take_entry(std::size_t at);
   result<void> put_page();
 
-  packed_output& out_;
+  const sink out_;
   const work_watch& watch_;
   std::string page_;
   merkle_root root_;   ///< of the collection's entries

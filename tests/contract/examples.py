@@ -6,6 +6,8 @@ from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
 from identity_world import IdentityWorld
 from mock_hub import MockHub, bearer
+from qdrant_routes import Qdrant
+from snapshot_files import FORM, file_of, form
 
 METHODS = {"get", "post", "put", "patch", "delete"}
 ACME, ACME_KEY = "11111111-1111-4111-8111-111111111111", "hh_test_00000000000000000000000000000001"  # of the mock hub's example.yml
@@ -21,14 +23,16 @@ class Example:
         self.method, self.path, self.function = method, path, operation["x-waggle-function"]
         self.parameters = operation.get("parameters", [])
         self.takes = operation.get("requestBody")
-        self.body = self.takes["content"]["application/json"].get("example") if self.takes else None
+        as_json = self.takes and self.takes["content"].get("application/json")
+        self.body = as_json.get("example") if as_json else None
+        self.takes_file = bool(self.takes) and not as_json  # a snapshot of `docs`, which no document can show
         self.never = operation["summary"].startswith("Not here")  # it only says where else to look
 
     @property
     def missing(self):
         """What has to be said and has no example."""
         wanted = [p["name"] for p in self.parameters if p["required"] and "example" not in p]
-        return wanted + (["body"] if self.takes and self.body is None and not self.never else [])
+        return wanted + (["body"] if self.takes and self.body is None and not self.never and not self.takes_file else [])
 
     def target(self):
         path = self.path
@@ -43,6 +47,8 @@ class Example:
         target, body = self.target(), json.dumps(self.body) if self.body is not None else None
         for said, meant in real.items():
             target, body = target.replace(said, urllib.parse.quote(meant)), body and body.replace(said, meant)
+        if self.takes_file:
+            body, headers = form(("snapshot", file_of(Qdrant(client)))), FORM
         return target, client.request(self.method, target, body, {"Content-Type": "application/json", **(headers or {})})
 
     def is_(self, method, path):
@@ -79,8 +85,10 @@ class Alone:
         client.delete("/collections/papers")
         if example.function == "create_collection":
             client.ok("DELETE", "/collections/docs")
-        if example.function in ("restore_snapshot", "delete_snapshot"):
+        if example.function in ("restore_snapshot", "delete_snapshot", "backup.download"):
             real[SNAPSHOT] = client.ok("POST", "/collections/docs/snapshot")["id"]
+        if example.takes_file:
+            real["docs"] = "uploaded"
         if example.is_("DELETE", "/mcp"):
             begin = {"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {
                 "protocolVersion": "2025-11-25", "capabilities": {}, "clientInfo": {"name": "test", "version": "1"}}}

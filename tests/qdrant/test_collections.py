@@ -93,7 +93,7 @@ def test_a_collection_is_there_or_not(node, qdrant):
 
 
 @pytest.mark.parametrize("method, path", [
-    ("GET", "/snapshots"), ("POST", "/collections/docs/shards/delete"), ("GET", "/collections/docs/snapshots/x")])
+    ("GET", "/snapshots"), ("POST", "/collections/docs/shards/delete")])
 def test_what_comes_later_says_so(qdrant, method, path):
     qdrant.refused(method, path, {} if method != "GET" else None, 501, "NOT_IMPLEMENTED")
 

@@ -17,6 +17,7 @@
 #include "net/identity/hub_authenticator.hpp"
 #include "net/identity/local_authenticator.hpp"
 #include "net/qdrant/handlers.hpp"
+#include "net/qdrant/snapshots.hpp"
 #include "net/rest/handlers.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -381,6 +382,7 @@ rest::route_table node::routes() {
   table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_);
+  table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
   rest::add_graphql_routes(table);
   return table;

@@ -8,6 +8,7 @@
 #include "net/graphql_front/resolvers.hpp"
 #include "net/mcp/desk.hpp"
 #include "net/qdrant/handlers.hpp"
+#include "net/qdrant/snapshots.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/openapi.hpp"
 #include "net/rest/route_schemas.hpp"
@@ -34,7 +35,8 @@ const route_table& whole_table() {
     qdrant::add_routes(table, node);
     add_graphql_routes(table);
     add_unbound(table, identity_routes, audit_routes, usage_routes, tenant_admin_routes, transfer_routes, backup_routes,
-                cluster_backup_routes, cluster_routes, replication_routes, store_routes, server_routes, mcp::endpoint_routes);
+                cluster_backup_routes, cluster_routes, replication_routes, store_routes, server_routes, mcp::endpoint_routes,
+                qdrant::snapshot_file_routes);
     table.add(data_routes);
     return table;
   }();

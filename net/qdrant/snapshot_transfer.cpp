@@ -1,0 +1,127 @@
+// Downloads and uploads snapshots as files.
+#include <algorithm>
+#include <cctype>
+
+#include "actors/backup/snapshot_files.hpp"
+#include "actors/operations/collections.hpp"
+#include "net/qdrant/envelope.hpp"
+#include "net/qdrant/form_data.hpp"
+#include "net/qdrant/snapshots.hpp"
+#include "net/rest/open_stream.hpp"
+#include "net/rest/route_caller.hpp"
+
+namespace waggle::qdrant {
+namespace {
+
+failure snapshot_files_off() { return failure(ec::backup_disabled, "No snapshot files: `backup.enabled` is off"); }
+
+/// Streams `head` and all pieces but the last, which it returns.
+reply<std::string> stream_snapshot(handler_context& c, snapshot_download& file, http_response head) {
+  constexpr std::int64_t check_key_us = 1'000'000;
+  const auto stream = rest::open_stream::begin(c, std::move(head), std::nullopt, {});
+  if (!stream) co_return stream.error();
+  for (auto checked_us = system_clock().steady_us(); !c.http().head;) {
+    if (const bool taken = co_await (*stream)->taken(); !taken)
+      co_return failure(ec::request_timeout, "The client has gone");
+    // A slow download may outlast its key.
+    if (system_clock().steady_us() - checked_us > check_key_us) {
+      const auto who = co_await c.routes.who_now(c);
+      if (!who && info(who.error().code).http_status < 500) co_return who.error();
+      checked_us = system_clock().steady_us();
+    }
+    auto piece = co_await file.next_piece();
+    if (!piece || file.finished()) co_return piece;
+    (*stream)->send(*piece);
+  }
+  co_return std::string();
+}
+
+/// In lower case; "" if the request has none.
+result<std::string> wanted_checksum(const http_request& request) {
+  constexpr std::size_t sha256_digits = 64;
+  const auto given = request.parameter("checksum");
+  if (!given) return std::string();
+  if (given->size() != sha256_digits || given->find_first_not_of("0123456789abcdefABCDEF") != std::string_view::npos)
+    return unprocessable("checksum", "must be the file's SHA-256, as 64 hex digits");
+  std::string checksum(*given);
+  std::ranges::transform(checksum, checksum.begin(), [](unsigned char digit) { return std::tolower(digit); });
+  return checksum;
+}
+
+/// Takes the body from the request, together with the memory that is reserved for it.
+result<snapshot_upload> take_upload(handler_context& c) {
+  auto& http = c.http();
+  if (auto taken = take_snapshot_options(c); !taken) return taken.error();
+  if (auto known = check_snapshot_priority(http.parameter("priority")); !known) return known.error();
+  auto checksum = wanted_checksum(http);
+  if (!checksum) return checksum.error();
+  if (!c.scope.request_key().empty()) c.scope.fingerprint();  // it covers the body
+  const auto held = std::make_shared<const std::pair<std::shared_ptr<request_memory>, std::string>>(
+      http.memory, std::exchange(http.body, {}));
+  const auto file = only_form_part(http.header("Content-Type").value_or(""), held->second, "snapshot");
+  if (!file) return file.error();
+  return snapshot_upload{*file, held, std::move(*checksum), {}, {}, {}};
+}
+
+/// Only the path and the caller's key decide where a file lands.
+reply<void> find_upload_target(handler_context& c, snapshot_upload& upload) {
+  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) {
+    if (reader.error().code != ec::collection_not_found) co_return reader.error();
+    const auto name = collection_name::parse(c.scope.bare_name(c.scope.path_value(0)));
+    if (!name) co_return name.error();
+    upload.name = name->str();
+    co_return c.scope.may_use(upload.name);
+  }
+  auto stored = co_await ops::list_snapshots(c, **reader);
+  if (!stored) co_return stored.error();
+  upload.replaced = (*reader)->record();
+  upload.name = upload.replaced->config.name;
+  upload.stored = std::move(*stored);
+  co_return result<void>();
+}
+
+}  // namespace
+
+answer download_snapshot(snapshot_file_context& c) {
+  if (c.files == nullptr) co_return snapshot_files_off();
+  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) co_return reader.error();
+  const auto stored = co_await ops::list_snapshots(c, **reader);
+  if (!stored) co_return stored.error();
+  const auto snapshot = std::ranges::find(*stored, c.scope.path_value(1), &snapshot_record::id);
+  if (snapshot == stored->end()) co_return failure(ec::snapshot_not_found);
+  const auto& record = (*reader)->record();
+  if (record.task && record.task->kind == task_kind::snapshot && record.task->snapshot == snapshot->id)
+    co_return failure(ec::not_ready, "The snapshot is still being made; retry");
+  const auto file = c.files->download(c.scope.who(), record, *snapshot);
+  auto piece = co_await file->next_piece();
+  if (!piece) co_return piece.error();
+  auto response = rest::text_response(std::move(*piece), 200, "application/octet-stream");
+  response.headers.push_back({"Content-Disposition", "attachment; filename=\"" + snapshot->id + ".snapshot\""});
+  if (file->finished()) co_return response;
+  piece = co_await stream_snapshot(c, *file, std::move(response));
+  if (!piece) co_return piece.error();
+  http_response last;
+  last.body = std::move(*piece);
+  co_return last;
+}
+
+answer upload_snapshot(snapshot_file_context& c) {
+  constexpr int answer_ms = 100;
+  if (c.files == nullptr) co_return snapshot_files_off();
+  auto taking = c.db.take_in(c.scope, [&c] { return take_upload(c); });
+  auto upload = co_await std::move(taking);
+  if (!upload) co_return upload.error();
+  if (const auto found = co_await find_upload_target(c, *upload); !found) co_return found.error();
+  const auto name = upload->name;
+  auto uploading = c.files->upload(c.scope.who(), std::move(*upload), c.scope.deadline_ms() - answer_ms);
+  const auto stored = co_await std::move(uploading);
+  if (!stored) co_return stored.error();
+  if (!stored->empty())
+    if (const auto restored = co_await ops::restore_snapshot(c, name, *stored); !restored) co_return restored.error();
+  c.scope.saw_collection(name);
+  co_return snapshot_work_done(c.http(), "true");
+}
+
+}  // namespace waggle::qdrant

@@ -136,6 +136,8 @@ def test_no_member_of_the_client_is_ignored(qdrant, types):
     for name, operation in sorted(types.operations.items(), key=lambda one: "consistency" not in one[1].parameters):
         if not operation.types and not operation.parameters:
             continue
+        if name == "recover_from_uploaded_snapshot":
+            continue  # it takes a form; test_snapshot_files.py covers its parameters
         sender, cases = Sender(qdrant, operation), list(cases_of(types, operation))
         plain = cases[0].body if cases else None
         response, outcome = sender.send(plain)

@@ -264,8 +264,8 @@ def test_a_key_reaches_only_the_collections_of_its_scopes(make_node):
     small(root, 1)
     small(root, 2, name="secret")
     file, snapshot = file_of(root), root.ok("POST", "/collections/secret/snapshots")["name"]
-    scopes = [{"collection": "copy", "permissions": ["read", "write"]}, {"collection": "docs", "permissions": ["read"]}]
-    limited = Qdrant(world.key_client(permissions=["read", "write"], scopes=scopes))
+    scopes = [{"collection": "copy", "permissions": ["READ_WRITE"]}, {"collection": "docs", "permissions": ["read"]}]
+    limited = Qdrant(world.key_client(permissions=["READ_WRITE"], scopes=scopes))
     assert limited.request("GET", f"/collections/secret/snapshots/{snapshot}").status == 404
     assert [upload(limited, file, name).status for name in ("secret", "absent", "docs")] == [404, 404, 403]
     restore(limited, file, "copy")

@@ -134,7 +134,7 @@ http_response enveloped(const http_request& request, std::string_view result) {
   return response;
 }
 
-result<void> take_options(handler_context& c, request_kind kind, const json_value& body) {
+result<void> take_options(rest::handler_context& c, request_kind kind, const json_value& body) {
   if (body.present() && !body.is_object()) return failure::validation("body", "must be a JSON object");
   if (auto checked = check_members(body, kind); !checked) return checked;
   for (const auto& [name, value] : c.http().parameters)

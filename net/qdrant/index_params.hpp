@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/json.hpp"
-#include "storage/log/collection_config.hpp"
+#include "storage/vector_space.hpp"
 
 namespace waggle::qdrant {
 

@@ -1,8 +1,8 @@
 # Reading what Qdrant's clients send needs no node: a library of its own, for tests and fuzzers.
 qdrant_requests_lib = static_library('waggle_qdrant_requests',
   custom_target(kwargs: core_unit, output: 'qdrant_requests.unity.cpp', input: [
-    'collection_rates.cpp', 'example_queries.cpp', 'index_needs.cpp', 'index_params.cpp', 'members.cpp', 'points.cpp',
-    'query.cpp', 'request_cost.cpp', 'strict_mode.cpp']),
+    'collection_rates.cpp', 'example_queries.cpp', 'form_data.cpp', 'index_needs.cpp', 'index_params.cpp',
+    'members.cpp', 'points.cpp', 'query.cpp', 'request_cost.cpp', 'strict_mode.cpp']),
   include_directories: root_inc, dependencies: [rest_requests_dep, query_dep])
 qdrant_requests_dep = declare_dependency(link_with: qdrant_requests_lib, dependencies: [rest_requests_dep, query_dep])
 qdrant_lib = static_library('waggle_qdrant',
@@ -10,7 +10,6 @@ qdrant_lib = static_library('waggle_qdrant',
     'aliases.cpp', 'collection_config.cpp', 'collections.cpp', 'envelope.cpp', 'matrix.cpp', 'payload_indexes.cpp',
     'reads.cpp', 'routes.cpp', 'search.cpp', 'service.cpp', 'snapshots.cpp', 'update_batch.cpp', 'vector_params.cpp',
     'write_bodies.cpp', 'writes.cpp']),
-  custom_target(kwargs: async_unit, output: 'snapshot_transfer.unity.cpp', input: [
-    'form_data.cpp', 'snapshot_transfer.cpp']),
+  custom_target(kwargs: async_unit, output: 'snapshot_transfer.unity.cpp', input: ['snapshot_transfer.cpp']),
   include_directories: root_inc, dependencies: [qdrant_requests_dep, rest_dep])
 qdrant_dep = declare_dependency(link_with: qdrant_lib, dependencies: [qdrant_requests_dep, rest_dep, backups_dep])

@@ -16,7 +16,7 @@ namespace {
 failure snapshot_files_off() { return failure(ec::backup_disabled, "No snapshot files: `backup.enabled` is off"); }
 
 /// Streams `head` and all pieces but the last, which it returns.
-reply<std::string> stream_snapshot(handler_context& c, snapshot_download& file, http_response head) {
+reply<std::string> stream_snapshot(rest::handler_context& c, snapshot_download& file, http_response head) {
   constexpr std::int64_t check_key_us = 1'000'000;
   const auto stream = rest::open_stream::begin(c, std::move(head), std::nullopt, {});
   if (!stream) co_return stream.error();
@@ -49,7 +49,7 @@ result<std::string> wanted_checksum(const http_request& request) {
 }
 
 /// Takes the body from the request, together with the memory that is reserved for it.
-result<snapshot_upload> take_upload(handler_context& c) {
+result<snapshot_upload> take_upload(rest::handler_context& c) {
   auto& http = c.http();
   if (auto taken = take_snapshot_options(c); !taken) return taken.error();
   if (auto known = check_snapshot_priority(http.parameter("priority")); !known) return known.error();
@@ -64,7 +64,7 @@ result<snapshot_upload> take_upload(handler_context& c) {
 }
 
 /// Only the path and the caller's key decide where a file lands.
-reply<void> find_upload_target(handler_context& c, snapshot_upload& upload) {
+reply<void> find_upload_target(rest::handler_context& c, snapshot_upload& upload) {
   const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) {
     if (reader.error().code != ec::collection_not_found) co_return reader.error();

@@ -35,7 +35,7 @@ void write_snapshot(json_writer& w, const json_value& native) {
 
 }  // namespace
 
-result<void> take_snapshot_options(handler_context& c, const json_value& body) {
+result<void> take_snapshot_options(rest::handler_context& c, const json_value& body) {
   if (const auto wait = c.http().parameter("wait"); wait && wait != "true" && wait != "false")
     return failure::validation("wait", "must be true or false");
   return take_options(c, request_kind::write, body);
@@ -51,7 +51,7 @@ http_response snapshot_work_done(const http_request& request, std::string_view r
   if (request.parameter("wait") != "false") return enveloped(request, result);
   const auto seconds = static_cast<double>(system_clock().steady_us() - request.arrived_steady_us) / 1e6;
   std::string out;
-  json_writer(out).begin_object().member("status", "accepted").member("time", seconds).end_object();
+  json_writer(out).begin_object().member_raw("result", result).member("status", "accepted").member("time", seconds).end_object();
   return rest::json_response(std::move(out), 202);
 }
 

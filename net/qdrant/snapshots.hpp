@@ -21,7 +21,7 @@ rest::answer upload_snapshot(snapshot_file_context& c);
 /// `take_options`, and a check of `wait`.
 result<void> take_snapshot_options(rest::handler_context& c, const json_value& body = {});
 result<void> check_snapshot_priority(std::optional<std::string_view> priority);
-/// The envelope of `result`, or 202 for `wait=false`. The work is done in either case.
+/// The envelope of `result`, with 202 for `wait=false`. The work is done in either case.
 http_response snapshot_work_done(const http_request& request, std::string_view result);
 
 }  // namespace waggle::qdrant

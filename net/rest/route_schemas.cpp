@@ -95,7 +95,7 @@ constexpr named_schema named[] = {
     {"QdrantLists", "{result: [[QdrantHit]], status: string, time: number}"},
     {"QdrantQueried", "{result: {points: [QdrantHit]}, status: string, time: number}"},
     {"QdrantGroups", "{result: {groups: [{id: any, hits: [QdrantHit], lookup?: QdrantPoint}]}, status: string, time: number}"},
-    {"QdrantAccepted", "{status: string, time: number}"},
+    {"QdrantAccepted", "{result: any, status: string, time: number}"},
     {"QdrantSnapshot", "{name: string, creation_time: string | null, size: integer, checksum?: string | null}"},
     // nodes
     {"Node", "{id: string, name: string, address: string, grpc_port: integer, status: string, role: string, shard_count: integer, lag_operations: integer, metadata: {version: string, capabilities: [string]},"

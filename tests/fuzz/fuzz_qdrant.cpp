@@ -7,6 +7,7 @@
 #include "actors/operations/filter_dialect.hpp"
 #include "actors/operations/payload_parts.hpp"
 #include "fuzz.hpp"
+#include "net/qdrant/form_data.hpp"
 #include "net/qdrant/query.hpp"
 #include "net/qdrant/request_cost.hpp"
 #include "net/qdrant/strict_mode.hpp"
@@ -117,6 +118,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   auto input = fuzz::view(data, size);
   const auto choice = fuzz::take_choice(input);
   const std::string name = choice & 8 ? "text" : "";
+  if (const auto part = qdrant::only_form_part("multipart/form-data; boundary=x", input, "snapshot"))
+    require(part->begin() >= input.begin() && part->end() <= input.end(), "a part lies within its form");
   json_parser parser;
   const auto root = parser.parse(input);
   if (!root) return 0;

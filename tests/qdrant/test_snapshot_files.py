@@ -211,7 +211,7 @@ def test_a_snapshot_file_is_a_native_backup(qdrant):
 
 def test_without_waiting_the_answer_is_accepted(qdrant):
     def accepted(answer):
-        assert answer.status == 202 and answer.json().keys() == {"status", "time"}, answer
+        assert answer.status == 202 and answer.json().keys() == {"result", "status", "time"}, answer
         assert answer.json()["status"] == "accepted"
 
     small(qdrant, 1)

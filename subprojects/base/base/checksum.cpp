@@ -3,7 +3,10 @@
 #include <cryptopp/crc.h>
 #include <cryptopp/sha.h>
 
+#include <cryptopp/siphash.h>
 #include <cstring>
+
+#include "base/siphash.hpp"
 
 namespace waggle {
 
@@ -26,6 +29,14 @@ std::uint64_t content_hash(std::string_view bytes) {
   std::uint64_t value;
   std::memcpy(&value, digest.data(), sizeof value);
   return value;
+}
+
+std::uint64_t unkeyed_siphash(std::string_view bytes) {
+  constexpr CryptoPP::byte key[16] = {};
+  std::uint64_t digest = 0;
+  CryptoPP::SipHash<2, 4>(key, sizeof key)
+      .CalculateDigest(reinterpret_cast<CryptoPP::byte*>(&digest), reinterpret_cast<const CryptoPP::byte*>(bytes.data()), bytes.size());
+  return digest;
 }
 
 }  // namespace waggle

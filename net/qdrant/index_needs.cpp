@@ -35,7 +35,8 @@ class filter_walk {
       return clauses(nested["filter"], prefix + std::string(key) + (key.ends_with("[]") ? "." : "[]."));
     }
     const auto key = first_present({json["key"], json["is_empty"]["key"], json["is_null"]["key"]});
-    if (!key.is_string() && json["has_id"].missing() && json["has_vector"].missing() && json["slice"].missing()) return clauses(json, prefix);
+    if (!key.is_string() && json["has_id"].missing() && json["has_vector"].missing() && json["slice"].missing())
+      return clauses(json, prefix);
     ++out_.conditions;
     const auto match = json["match"];
     out_.longest_list =

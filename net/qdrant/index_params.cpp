@@ -19,8 +19,8 @@ bool is_one_of(const json_value& value, std::initializer_list<std::string_view> 
 result<void> read_graph(const json_value& hnsw, hnsw_params& graph) {
   if (hnsw.missing()) return {};
   rest::decoder d(hnsw);
-  // Qdrant's users turn the graph off with 0, for a bulk upload or for one graph per payload value. Here one graph serves
-  // both, and the nearest valid value would ruin its recall.
+  // Qdrant's users turn the graph off with 0, for a bulk upload or for one graph per payload value. Here one graph
+  // serves both, and the nearest valid value would ruin its recall.
   if (std::uint64_t m = 0; !hnsw["m"].get_uint64(m) || m != 0)
     graph.m = static_cast<std::uint32_t>(d.integer({"m"}, graph.m, 2, 128, true));
   graph.ef_construction = static_cast<std::uint32_t>(d.integer({"ef_construct"}, graph.ef_construction, 4, 4096, true));

@@ -28,8 +28,8 @@ std::uint64_t examples_cost(const json_value& json) {
   const auto pair = [](const json_value& one) { return example_cost(one["positive"]) + example_cost(one["negative"]); };
   const auto rated = [](const json_value& one) { return example_cost(one["example"]); };
   return example_cost(json["vector"]) + example_cost(json["nearest"]) + example_cost(json["target"]) +
-         summed(json["positive"], example_cost) + summed(json["negative"], example_cost) + summed(json["context"], pair) +
-         summed(json["feedback"], rated);
+         summed(json["positive"], example_cost) + summed(json["negative"], example_cost) +
+         summed(json["context"], pair) + summed(json["feedback"], rated);
 }
 
 std::uint64_t step_cost(const json_value& step) {

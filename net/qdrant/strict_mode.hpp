@@ -30,8 +30,8 @@ class strict_mode {
 
   /// A body, or one operation of a batch of writes. What is malformed passes, and is refused by its decoder.
   result<void> check(request_kind kind, const json_value& body) const;
-  /// Where `hnsw_config.m` is 0, Qdrant has graphs only for the values of indexed keys. Users rely on its refusal of other
-  /// searches to catch a forgotten tenant filter. `search` is a body, a batch or a prefetch.
+  /// Where `hnsw_config.m` is 0, Qdrant has graphs only for the values of indexed keys. Users rely on its refusal of
+  /// other searches to catch a forgotten tenant filter. `search` is a body, a batch or a prefetch.
   result<void> check_graph_use(const json_value& search, const ops::vector_catalog& vectors) const;
   result<void> check_timeout(std::uint64_t seconds) const;
   /// Before an index on `key` is declared.

@@ -129,7 +129,8 @@ void inherit_changes(const index_changes& asked, const collection_change& change
   if (space.layout.kind == vector_kind::sparse) return;
   json_parser parser;
   const auto own = noted_json(parser, notes, noted_as(target, "hnsw_config"));
-  if (asked.hnsw["m"].is_number() && asked.hnsw["m"].as_double() != 0 && own["m"].missing()) space.hnsw.m = change.graph.m;
+  if (asked.hnsw["m"].is_number() && asked.hnsw["m"].as_double() != 0 && own["m"].missing())
+    space.hnsw.m = change.graph.m;
   if (!asked.hnsw["ef_construct"].missing() && own["ef_construct"].missing())
     space.hnsw.ef_construction = change.graph.ef_construction;
   if (!asked.quantization.missing() && space.layout.kind == vector_kind::dense &&
@@ -289,7 +290,9 @@ void write_warnings(json_writer& w, const collection_config& config, const colle
     if (!multi && space.quantization != "none") continue;
     if (!std::exchange(any, true)) w.key("warnings").begin_array();
     const auto cause = multi ? "a multivector has no graph" : "the vector has no quantization";
-    w.begin_object().member("message", "hnsw_config.inline_storage of vector '" + space.name + "' is ignored: " + cause).end_object();
+    w.begin_object()
+        .member("message", "hnsw_config.inline_storage of vector '" + space.name + "' is ignored: " + cause)
+        .end_object();
   }
   if (any) w.end_array();
 }

@@ -74,7 +74,8 @@ result<void> add_stopwords_of(const json_value& language, analyzer_options& out)
   if (found == lists.end()) {
     constexpr std::size_t name_bytes_max = 32;
     const auto name = language.as_string();
-    std::string reason = "there is no list for " + std::string(name.size() > name_bytes_max ? "that language" : name) + "; use one of";
+    std::string reason =
+        "there is no list for " + std::string(name.size() > name_bytes_max ? "that language" : name) + "; use one of";
     for (const auto& list : lists) reason.append(" ").append(list.language).append(",");
     return unsupported_option("stopwords", reason + " or give the words in stopwords.custom");
   }
@@ -88,7 +89,8 @@ result<void> add_stopwords_of(const json_value& language, analyzer_options& out)
 
 result<void> add_stopword_set(const json_value& set, analyzer_options& out) {
   const auto languages = set["languages"], custom = set["custom"];
-  if (!set.is_object()) return invalid_option("stopwords", R"(must be a language, or an object such as {"custom": ["the"]})");
+  if (!set.is_object())
+    return invalid_option("stopwords", R"(must be a language, or an object such as {"custom": ["the"]})");
   if (!languages.missing()) {
     if (!languages.is_array() || languages.size() > stopword_lists().size())
       return invalid_option("stopwords.languages", "must be an array that names each language once");

@@ -18,6 +18,10 @@ FEEDBACK = {"target": 1, "feedback": [{"example": 2, "score": 1}], "strategy": {
 DEFAULTS = {"place": PLACE, "time": "2026-01-01"}
 SEARCH = "filter params limit with_payload with_vector score_threshold"
 INDEX_TYPES = ("keyword", "integer", "float", "geo", "text", "bool", "datetime", "uuid")
+NO_STOPWORDS = (
+    "arabic azerbaijani basque bengali catalan chinese greek hebrew hinglish indonesian japanese kazakh nepali "
+    "romanian slovene tajik"
+)
 
 # A valid value of each object type. Its members work.
 EXAMPLES = {
@@ -213,11 +217,7 @@ REFUSED = {
     "StrictModeConfig.max_resident_memory_percent": 50,
     "CollectionParamsDiff.write_consistency_factor": 2,
     "SnapshotRecover.checksum": "0" * 64,
-    **{
-        f"Language.{name}": None
-        for name in "arabic azerbaijani basque bengali catalan chinese greek hebrew hinglish indonesian japanese "
-        "kazakh nepali romanian slovene tajik".split()
-    },
+    **dict.fromkeys(f"Language.{name}" for name in NO_STOPWORDS.split()),
     **dict.fromkeys(("ShardingMethod.custom", "SnapshotPriority.replica")),
     **dict.fromkeys(("BinaryQuantizationEncoding.two_bits", "BinaryQuantizationEncoding.one_and_half_bits")),
 }

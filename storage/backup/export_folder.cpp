@@ -46,7 +46,10 @@ void append_line(std::string& out, const point& p, bool with_vector, const vecto
   else
     w.value(p.id.str());
   if (with_vector) w.key("vector").value(std::span<const float>(p.vector));
+  const auto before_named = out.size();
   rest::write_named_vectors(w, point_vectors(p), &schema);
+  // This tells a point that has no vector at all from a line that has lost its own.
+  if (p.vector.empty() && out.size() == before_named) w.member_raw("named_vectors", "{}");
   w.key("payload").raw(p.payload.empty() ? "{}" : p.payload);
   if (!p.sparse.empty()) {
     w.key("sparse").begin_object().key("indices").begin_array();

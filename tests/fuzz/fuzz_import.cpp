@@ -18,7 +18,7 @@ namespace {
 
 void check(const import_record& r) {
   require(point_id::parse(r.id).has_value(), "a record's id is valid");
-  require(r.has_text || !r.vector.empty(), "a record has a vector or a text");
+  require(r.has_text || r.has_vectors(), "a record has a vector or a text");
   require(r.vector.size() <= limits::dimension_max, "a record's dimension is bounded");
   for (const float v : r.vector) require(std::isfinite(v), "a record's vector is finite");
   require(is_utf8(r.text), "a record's text is UTF-8");

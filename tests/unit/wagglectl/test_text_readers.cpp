@@ -66,6 +66,20 @@ TEST_CASE("jsonl: each bad line is rejected alone and with its number") {
   CHECK_FALSE(r.failed);
 }
 
+TEST_CASE("jsonl: named vectors stand in for the default one, and are no payload") {
+  const auto r = jsonl(
+      "{\"id\":1,\"vector\":[],\"named_vectors\":{},\"payload\":{}}\n"
+      "{\"id\":\"2\",\"named_vectors\":{\"a\":[1]},\"n\":2}\n"
+      "{\"named_vectors\":5}\n"
+      "{\"vector\":[],\"payload\":{}}\n");
+  REQUIRE(r.records.size() == 2);
+  CHECK(r.records[0].integer_id);
+  CHECK_FALSE(r.records[1].integer_id);
+  CHECK(r.records[1].more == ",\"named_vectors\":{\"a\":[1]}");
+  CHECK(r.records[1].payload == "{\"n\":2}");
+  CHECK(r.rejects.size() == 2);
+}
+
 TEST_CASE("jsonl: field names and payload fields can be chosen") {
   reader_options o;
   o.id_field = "key";

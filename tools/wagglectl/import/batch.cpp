@@ -10,7 +10,7 @@
 namespace waggle::ctl {
 namespace {
 import_batch::kind kind_of(const import_record& r) {
-  return r.vector.empty() ? import_batch::kind::texts : import_batch::kind::vectors;
+  return r.has_vectors() ? import_batch::kind::vectors : import_batch::kind::texts;
 }
 /// A payload that has its own `content` keeps it.
 bool has_content(const std::string& payload) {
@@ -64,10 +64,15 @@ void batch_builder::add(const import_record& r) {
     body += ',';
   }
   body += "{\"id\":";
-  append_json_string(body, r.id);
+  if (r.integer_id)
+    body += r.id;
+  else
+    append_json_string(body, r.id);
   if (batch_.what == import_batch::kind::vectors) {
-    body += ",\"vector\":";
-    append_floats(body, r.vector);
+    if (!r.vector.empty()) {
+      body += ",\"vector\":";
+      append_floats(body, r.vector);
+    }
     const bool with_text = r.has_text && !has_content(r.payload);
     if (with_text || !r.payload.empty()) {
       body += ",\"payload\":";

@@ -2,7 +2,10 @@
 
 #include <chrono>
 #include <csignal>
+#include <filesystem>
+#include <fstream>
 #include <iostream>
+#include <sstream>
 #include <thread>
 
 #include "base/text_out.hpp"
@@ -19,6 +22,29 @@ std::int64_t ms_since(std::chrono::steady_clock::time_point began) {
 }
 /// Its id does not tell: one that is made again under the same name has the same.
 std::string target_of(const json_value& collection) { return std::string(text_of(collection["created_at"])); }
+
+/// If `source` is a file of an export and its collection has a vector schema: the members that declare such a
+/// collection, from the manifest beside it. The points do not tell the metrics and types of their vectors.
+std::optional<std::string> exported_schema(const std::filesystem::path& source) {
+  std::ifstream in(source.parent_path() / "manifest.json", std::ios::binary);
+  std::ostringstream text;
+  text << in.rdbuf();
+  json_parser parser;
+  const auto manifest = parser.parse(text.str());
+  if (!manifest || !(*manifest)["collections"].is_array()) return std::nullopt;
+  for (const auto element : (*manifest)["collections"].as_array()) {
+    const json_value collection(element);
+    const auto files = collection["files"];
+    if (!collection["named_vectors"].is_object() || !files.is_array() || files.size() == 0) continue;
+    if (text_of(json_value(*files.as_array().begin())) != source.filename().string()) continue;
+    std::string members;
+    for (const std::string_view name : {"dimension", "metric", "datatype", "optional_vector", "named_vectors"})
+      if (const auto member = collection[name]; !member.missing())
+        members.append(",\"").append(name).append("\":").append(member.to_text());
+    return members;
+  }
+  return std::nullopt;
+}
 }  // namespace
 
 outcome<void> importer::open_source() {
@@ -77,10 +103,18 @@ void importer::check_target(import_state& start) {
 }
 
 outcome<void> importer::create_collection() {
+  const auto schema = from_stdin_ ? std::nullopt : exported_schema(options_.source);
+  if (!schema && options_.reader.dimension == 0)
+    if (auto known = preview_dimension(); !known) return known.error();
   std::string body;
   json_writer w(body);
-  w.begin_object().member("name", options_.collection).member("metric", options_.metric);
-  if (options_.reader.dimension) w.member("dimension", options_.reader.dimension);
+  w.begin_object().member("name", options_.collection);
+  if (schema) {
+    body += *schema;
+  } else {
+    w.member("metric", options_.metric);
+    if (options_.reader.dimension) w.member("dimension", options_.reader.dimension);
+  }
   w.end_object();
   node_api api(http_client(where_, client_));
   auto made = api.post("/collections", std::move(body));
@@ -90,8 +124,7 @@ outcome<void> importer::create_collection() {
 }
 
 /// Sets the dimension that every record must have: the collection's. A missing collection is made, if the user said so,
-/// with
-/// --dimension or else that of the first record with a vector.
+/// as its export declares it, or with --dimension, or else that of the first record with a vector.
 outcome<void> importer::agree_on_collection() {
   node_api api(http_client(where_, client_));
   auto found = api.get("/collections/" + encode_segment(options_.collection));
@@ -110,8 +143,6 @@ outcome<void> importer::agree_on_collection() {
     if (dimension) options_.reader.dimension = dimension;
     return {};
   }
-  if (options_.reader.dimension == 0)
-    if (auto known = preview_dimension(); !known) return known.error();
   return create_collection();
 }
 
@@ -141,6 +172,9 @@ outcome<void> importer::preview_dimension() {
     return usage("No record of " + options_.source + " can be imported: " + reader->reason(),
                  "say where they have it with --text-field or --vector-field");
   }
+  if (record.has_named_vectors)
+    return usage("The named vectors of '" + options_.collection + "' cannot be told from the source",
+                 "create the collection first, or import the file from its export's directory");
   // Text only: the node's default dimension.
   options_.reader.dimension = reader->dimension();
   return {};

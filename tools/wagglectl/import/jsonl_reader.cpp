@@ -28,9 +28,10 @@ read_event jsonl_reader::read(import_record& out) {
 bool jsonl_reader::read_id(json_value member, import_record& out) {
   std::uint64_t number = 0;
   if (member.missing()) return true;
+  out.integer_id = member.get_uint64(number);
   if (member.is_string())
     out.id = member.as_string();
-  else if (member.get_uint64(number))
+  else if (out.integer_id)
     out.id = std::to_string(number);
   else {
     reason_ = "its id is neither a string nor an integer from 0";
@@ -52,11 +53,12 @@ std::pair<std::string, json_value> jsonl_reader::vector_member(json_value object
 
 read_event jsonl_reader::convert(json_value object, import_record& out) {
   if (!read_id(object[options_.id_field], out)) return read_event::reject;
+  out.has_named_vectors = object["named_vectors"].is_object();
   const auto [vector_name, vector] = vector_member(object);
   if (!vector.missing()) {
     if (auto floats = read_floats(vector, vector_name, out.vector); !floats)
       return reject("its vector is not valid: " + floats.error().message);
-    if (out.vector.empty()) return reject("its vector is empty");
+    if (!out.has_vectors()) return reject("its vector is empty");
   }
   if (const auto text = object[options_.text_field]; !text.missing()) {
     if (!text.is_string()) return reject("its text is no string");
@@ -69,7 +71,8 @@ read_event jsonl_reader::convert(json_value object, import_record& out) {
   const bool explicit_payload = payload.is_object();
   out.payload = collect_payload(explicit_payload ? payload : object, explicit_payload, vector_name);
   for (const std::string_view name : {"expires_at", "sparse", "named_vectors"})
-    if (const auto member = object[name]; explicit_payload && !member.missing())
+    if (const auto member = object[name];
+        explicit_payload ? !member.missing() : name == "named_vectors" && out.has_named_vectors)
       out.more.append(",\"").append(name).append("\":").append(member.to_text());
   return read_event::record;
 }
@@ -82,7 +85,8 @@ std::string jsonl_reader::collect_payload(json_value object, bool explicit_paylo
   bool any = false;
   for (const auto member : object.as_object()) {
     const bool taken = member.key == options_.id_field || member.key == vector_name ||
-                       member.key == options_.text_field || member.key == "payload" || member.key == "metadata";
+                       member.key == options_.text_field || member.key == "payload" || member.key == "metadata" ||
+                       (member.key == "named_vectors" && member.value.is_object());
     if ((taken && !explicit_payload) || !payload_wanted(member.key)) continue;
     writer.key(member.key).raw(json_value(member.value).to_text());
     any = true;

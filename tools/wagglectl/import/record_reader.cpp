@@ -34,6 +34,8 @@ read_event record_reader::next(import_record& out) {
   out.has_text = false;
   out.payload.clear();
   out.more.clear();
+  out.integer_id = false;
+  out.has_named_vectors = false;
   auto event = read(out);
   if (event == read_event::record) event = check(out);
   if (event == read_event::end || event == read_event::failed) over_ = true;
@@ -43,7 +45,7 @@ read_event record_reader::next(import_record& out) {
 /// What every format must hold: the same limits that the node enforces, so that a bad record is named by its line here.
 read_event record_reader::check(import_record& out) {
   out.position = position_;
-  if (out.vector.empty() && !out.has_text) return reject("it has neither a vector nor a text");
+  if (!out.has_vectors() && !out.has_text) return reject("it has neither a vector nor a text");
   if (out.vector.size() > limits::dimension_max)
     return reject("its vector has more than " + std::to_string(limits::dimension_max) + " components");
   for (const float v : out.vector)

@@ -5,8 +5,10 @@
 #include <set>
 
 #include "actors/operations/write_support.hpp"
+#include "storage/index/vector_scorer.hpp"
 #include "storage/json/vector_request.hpp"
 #include "storage/payload/filter_context.hpp"
+#include "storage/shard/ranking.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/phrases.hpp"
@@ -17,6 +19,14 @@ namespace {
 vector_query vector_query_of(std::span<const float> vector, const search_options& options) {
   return {.vector = vector, .limit = options.limit, .threshold = options.threshold, .accept = options.accept ? &*options.accept : nullptr,
           .ef = options.ef, .exact = options.exact, .vectors = options.show.vectors, .offset = options.offset};
+}
+
+/// `q` as a search by `named`, which fits `space`.
+vector_query in_space(vector_query q, const vector_space& space, const named_vector& named) {
+  q.space = &space;
+  q.vector = named.values;
+  q.indices = named.indices;
+  return q;
 }
 
 /// A vector search that counts as one query of the call. It counts last, because an interrupted job runs again.
@@ -31,9 +41,9 @@ std::invoke_result_t<Finish, search_hits> counted_search(context& c, shard_view:
   return finished;
 }
 
-reply<search_hits> search_by_vector(context& c, const collection_reader& reader, const std::vector<float>& vector, const search_options& options) {
-  return c.db.compute(c.scope, [&] {
-    return counted_search(c, reader.views_to_search(), vector_query_of(vector, options), [](result<search_hits> hits) { return hits; });
+reply<search_hits> search_by_vector(context& c, const collection_reader& reader, const vector_query& q) {
+  return c.db.compute(c.scope, [&c, &reader, q] {
+    return counted_search(c, reader.views_to_search(), q, [](result<search_hits> hits) { return hits; });
   });
 }
 
@@ -44,30 +54,62 @@ struct hybrid_lists {
   search_hits dense, sparse;
 };
 
-result<hybrid_lists> search_both(shard_view::views views, const hybrid_query& q, std::size_t depth) {
+/// A hybrid query whose vectors have been checked. A null space means the default vector, or the point's own `sparse`.
+struct hybrid_plan {
+  const hybrid_query& query;
+  const vector_space* dense_space = nullptr;
+  const vector_space* sparse_space = nullptr;
+};
+
+/// The nearest of `found`, by the vector that `near` asks for.
+result<search_hits> nearest_among(shard_view::views views, std::span<const search_hit> found, const vector_query& near) {
+  if (near.space == nullptr) return shard_view::nearest_of(views, found, near.vector, near.limit);
+  const auto& space = *near.space;
+  const vector_scorer scorer({space.name, space.layout, near.vector, {}});
+  search_hits nearest;
+  for (const auto& hit : found) {
+    work_limit::check();
+    if (const auto stored = hit.row.vectors.find(space))
+      nearest.hits.emplace_back(hit).score = ranking::score(scoring_metric(space.layout), scorer.distance(*stored));
+  }
+  std::ranges::sort(nearest.hits, hit_precedes);
+  if (nearest.hits.size() > near.limit) nearest.hits.resize(near.limit);
+  return nearest;
+}
+
+result<hybrid_lists> search_both(shard_view::views views, const hybrid_plan& plan, std::size_t depth) {
+  const auto& q = plan.query;
   const auto dense_k = q.dense_k != 0 ? q.dense_k : depth, sparse_k = q.sparse_k != 0 ? q.sparse_k : depth;
   const auto* accept = q.options.accept ? &*q.options.accept : nullptr;
   const bool now_or_never = shard_view::line_of(views) != nullptr;
-  const vector_query near{.vector = *q.vector, .limit = dense_k, .accept = accept, .ef = q.options.ef, .exact = q.options.exact, .vectors = now_or_never};
+  vector_query near{.limit = dense_k, .accept = accept, .ef = q.options.ef, .exact = q.options.exact, .vectors = now_or_never};
+  if (plan.dense_space)
+    near = in_space(near, *plan.dense_space, *q.named);
+  else
+    near.vector = *q.vector;
   if (!q.sparse.empty()) {
     auto dense = shard_view::search(views, near);
     if (!dense) return dense.error();
-    return hybrid_lists{std::move(*dense), shard_view::search_sparse(views, q.sparse, sparse_k, accept)};
+    if (!plan.sparse_space) return hybrid_lists{std::move(*dense), shard_view::search_sparse(views, q.sparse, sparse_k, accept)};
+    auto sparse = shard_view::search(views, {.vector = q.sparse.values, .limit = sparse_k, .accept = accept, .vectors = now_or_never,
+                                             .space = plan.sparse_space, .indices = q.sparse.indices});
+    if (!sparse) return sparse.error();
+    return hybrid_lists{std::move(*dense), std::move(*sparse)};
   }
   const auto phrases = phrases_in(q.text);
   const auto limit = phrases.empty() ? sparse_k : std::max(sparse_k, phrase_rows_max);
   auto words = shard_view::search_text(views, {.text = q.text, .limit = limit, .accept = accept, .vectors = now_or_never});
   // A phrase is asked of every result, also of those that are near.
-  auto dense = phrases.empty() ? shard_view::search(views, near)
-                                : shard_view::nearest_of(views, words.hits, *q.vector, dense_k);
+  auto dense = phrases.empty() ? shard_view::search(views, near) : nearest_among(views, words.hits, near);
   if (!dense) return dense.error();
   if (words.hits.size() > sparse_k) words.hits.resize(sparse_k);
   return hybrid_lists{std::move(*dense), std::move(words)};
 }
 
 /// The best `count` of the two lists, each searched to `depth`.
-result<search_hits> fuse_to_depth(shard_view::views views, const hybrid_query& q, std::size_t depth, std::size_t count) {
-  const auto lists = search_both(views, q, depth);
+result<search_hits> fuse_to_depth(shard_view::views views, const hybrid_plan& plan, std::size_t depth, std::size_t count) {
+  const auto& q = plan.query;
+  const auto lists = search_both(views, plan, depth);
   if (!lists) return lists.error();
   // Ids point into rows that the hits keep alive.
   std::map<std::string_view, const search_hit*> rows;
@@ -94,16 +136,17 @@ result<search_hits> fuse_to_depth(shard_view::views views, const hybrid_query& q
 
 // Deeper lists fuse into another order, so pages cut from lists of their own depth would overlap. All pages of one size are cut from one
 // sequence instead: the best of the first depth, then what each doubling of the depth adds.
-result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_query& q) {
+result<search_hits> search_hybrid_views(shard_view::views views, const hybrid_plan& plan) {
   constexpr std::size_t depth_min = 20;
+  const auto& q = plan.query;
   const auto end = q.options.offset + q.options.limit;
   auto depth = std::max(depth_min, q.options.limit);
-  auto page = fuse_to_depth(views, q, depth, std::min(depth, end));
+  auto page = fuse_to_depth(views, plan, depth, std::min(depth, end));
   if (!page) return page;
   auto& hits = page->hits;
   while (hits.size() == depth && depth < end) {
     depth *= 2;
-    auto deeper = fuse_to_depth(views, q, depth, depth);
+    auto deeper = fuse_to_depth(views, plan, depth, depth);
     if (!deeper) return deeper;
     std::set<std::string_view> taken;
     for (const auto& hit : hits) taken.insert(hit.row.id);
@@ -136,12 +179,11 @@ reply<search_hits> search_by_text(context& c, reader_ptr reader, std::string tex
   }
   const auto vector = co_await embed_one(c, config, std::move(text));
   if (!vector) co_return vector.error();
-  co_return co_await search_by_vector(c, *reader, *vector, options);
+  co_return co_await search_by_vector(c, *reader, vector_query_of(*vector, options));
 }
 
-/// Checks the request's vector. Null: it is the default one.
-result<const vector_space*> space_of(vector_search& request, const collection_record& record) {
-  auto& named = request.named;
+/// Checks `named`, or else `vector`. Null: the search is by the default vector, and the query is in `vector`.
+result<const vector_space*> space_of(std::optional<named_vector>& named, std::vector<float>& vector, const collection_record& record) {
   const auto* space = named ? record.config.vectors.find(named->name) : nullptr;
   if (space) {
     if (auto fits = rest::fit_vector(*space, *named, "vector"); !fits) return fits.error();
@@ -150,10 +192,43 @@ result<const vector_space*> space_of(vector_search& request, const collection_re
   if (named) {
     if (named->name != vector_name_in(record.notes)) return rest::unknown_vector("using", named->name, record.config.vectors);
     if (named->layout.kind != vector_kind::dense) return failure::validation("vector", "must be an array of numbers");
-    request.vector = named->values;
+    vector = named->values;
   }
-  if (auto fine = check_vector(record.config, request.vector); !fine) return fine.error();
+  if (auto fine = check_vector(record.config, vector); !fine) return fine.error();
   return space;
+}
+
+/// The same for a query whose `vector` is optional. Afterwards it has a `vector` if and only if the space is null.
+result<const vector_space*> space_of(std::optional<named_vector>& named, std::optional<std::vector<float>>& vector, const collection_record& record) {
+  if (!vector) vector.emplace();
+  auto space = space_of(named, *vector, record);
+  if (space && *space) vector.reset();
+  return space;
+}
+
+/// Checks the vectors that the query gives.
+result<hybrid_plan> plan_hybrid(hybrid_query& q, const collection_record& record) {
+  const auto& schema = record.config.vectors;
+  hybrid_plan plan{q};
+  if (const auto* space = q.named ? schema.find(q.named->name) : nullptr; space && space->layout.kind == vector_kind::sparse)
+    return failure::validation("using", "names a sparse vector; give that as query_sparse, and its name as sparse_using");
+  if (q.vector || q.named) {
+    const auto space = space_of(q.named, q.vector, record);
+    if (!space) return space.error();
+    plan.dense_space = *space;
+  }
+  if (!q.sparse_name) return plan;
+  plan.sparse_space = schema.find(*q.sparse_name);
+  if (!plan.sparse_space) return rest::unknown_vector("sparse_using", *q.sparse_name, schema);
+  if (plan.sparse_space->layout.kind != vector_kind::sparse) return failure::validation("sparse_using", "must name a sparse vector");
+  return plan;
+}
+
+/// About how many numbers the vectors of the hits have.
+std::size_t floats_in(const search_hits& found, const collection_config& config) {
+  std::size_t floats = 0;
+  for (const auto& hit : found.hits) floats += config.dimension + hit.row.vectors.named_bytes() / sizeof(float);
+  return floats;
 }
 
 /// Points with that file_path, or all others that pass the request's filter.
@@ -216,7 +291,7 @@ reply<std::string> search(context& c, const std::string& name, vector_search& re
                           const encoder<search_result>& encode) {
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
-  const auto space = space_of(request, (*reader)->record());
+  const auto space = space_of(request.named, request.vector, (*reader)->record());
   if (!space) co_return space.error();
   bind_vector_name(request.options.accept, request.options.filter_json, (*reader)->record().notes);
   auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
@@ -224,7 +299,10 @@ reply<std::string> search(context& c, const std::string& name, vector_search& re
     auto q = vector_query_of(request.vector, request.options);
     if (request.explain) q.time = &time;
     std::optional<metric> measure;
-    if (*space) q.space = *space, q.vector = request.named->values, q.indices = request.named->indices, measure = (*space)->layout.measure;
+    if (*space) {
+      q = in_space(q, **space, *request.named);
+      measure = (*space)->layout.measure;
+    }
     return counted_search(c, (*reader)->views_to_search(), q, [&](search_hits hits) { return encode({*reader, std::move(hits), measure}); });
   });
   co_return co_await std::move(work);
@@ -271,14 +349,14 @@ reply<search_result> search_hybrid(context& c, const std::string& name, hybrid_q
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
   bind_vector_name(q.options.accept, q.options.filter_json, record.notes);
-  if (q.vector) {
-    if (auto fine = check_vector(record.config, *q.vector); !fine) co_return fine.error();
-  } else {
+  const auto plan = plan_hybrid(q, record);
+  if (!plan) co_return plan.error();
+  if (!q.vector && !q.named) {
     auto vector = co_await embed_one(c, record.config, q.text);
     if (!vector) co_return vector.error();
     q.vector = std::move(*vector);
   }
-  auto work = c.db.compute(c.scope, [&] { return search_hybrid_views((*reader)->views_to_search(), q); });
+  auto work = c.db.compute(c.scope, [&] { return search_hybrid_views((*reader)->views_to_search(), *plan); });
   auto hits = co_await std::move(work);
   if (!hits) co_return hits.error();
   c.scope.asked_for(q.options.limit);
@@ -290,22 +368,27 @@ reply<void> search_batch(context& c, const std::string& name, std::vector<batch_
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
-  for (auto& q : batch)
-    if (!q.hits && q.vector)
-      if (auto fine = check_vector(record.config, *q.vector); !fine) q.hits = fine.error();
+  for (auto& q : batch) {
+    if (q.hits || !q.by_vector()) continue;
+    if (const auto space = space_of(q.named, q.vector, record))
+      q.space = *space;
+    else
+      q.hits = space.error();
+  }
   for (std::size_t index = 0; index < batch.size(); ++index) {
     auto& q = batch[index];
     if (auto go_on = c.scope.reached(index, batch.size()); !go_on) co_return go_on;
     bind_vector_name(q.options.accept, q.options.filter_json, record.notes);
     if (q.may_share()) co_await search_together(c, *reader, std::span(batch).subspan(index));
     if (!q.hits) {
-      auto alone = q.vector ? search_by_vector(c, **reader, *q.vector, q.options)
-                            : search_by_text(c, *reader, *q.text, q.options);
+      auto alone = q.space    ? search_by_vector(c, **reader, in_space(vector_query_of({}, q.options), *q.space, *q.named))
+                   : q.vector ? search_by_vector(c, **reader, vector_query_of(*q.vector, q.options))
+                              : search_by_text(c, *reader, *q.text, q.options);
       q.hits = co_await std::move(alone);
     }
     // A small body can ask for hundreds of megabytes, before anything says that this handler is costly.
     constexpr std::size_t floats_on_worker_max = 1u << 16, floats_per_job_min = 1u << 12;
-    const std::size_t floats = *q.hits && q.options.show.vectors ? (*q.hits)->hits.size() * record.config.dimension : 0;
+    const std::size_t floats = *q.hits && q.options.show.vectors ? floats_in(**q.hits, record.config) : 0;
     result<void> taken;
     if (floats >= floats_per_job_min && floats * batch.size() > floats_on_worker_max) {
       auto write = [&] { return sink(record.config, q); };

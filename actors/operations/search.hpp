@@ -50,6 +50,8 @@ struct hybrid_query {
   fusion_algorithm algorithm = fusion_algorithm::rrf;
   std::size_t dense_k = 0, sparse_k = 0;  ///< 0 = as deep as the page needs
   search_options options;
+  std::optional<named_vector> named;       ///< instead of `vector`; dense or multi
+  std::optional<std::string> sparse_name;  ///< the named vector that `sparse` is compared with
 };
 /// Dense and sparse lists, fused by id.
 reply<search_result> search_hybrid(context& c, const std::string& name, hybrid_query& q);
@@ -59,7 +61,10 @@ struct batch_query {
   std::optional<std::string> text = std::nullopt;
   search_options options = {};
   std::optional<result<search_hits>> hits = std::nullopt;  ///< a query that could not be decoded has its error here
+  std::optional<named_vector> named = std::nullopt;        ///< instead of `vector`
+  const vector_space* space = nullptr;                     ///< of `named`; set by the search, valid in the sink
 
+  bool by_vector() const { return vector || named; }
   bool may_share() const { return !hits && vector && !options.accept && options.offset == 0; }
 };
 

@@ -66,8 +66,8 @@ constexpr std::array texts_in{
     auto_chunk, chunk_size, chunk_overlap};
 
 constexpr std::array batch_search_in{collection,
-    argument{"queries", R"("type":"array","items":{"type":"object","properties":{"query":{"type":"string"},"vector":{"type":"array","items":{"type":"number"}},"limit":{"type":"integer"},"filter":{"type":"object"}}},"minItems":1,"maxItems":100)",
-             "Each has a query or a vector, and if wanted limit, similarity_threshold and filter", true, "", "", R"("include_vectors":false,"compact":true)"}};
+    argument{"queries", R"("type":"array","items":{"type":"object","properties":{"query":{"type":"string"},"vector":{"type":["array","object"]},"using":{"type":"string"},"limit":{"type":"integer"},"filter":{"type":"object"}}},"minItems":1,"maxItems":100)",
+             "Each has a query or a vector, and if wanted using (the named vector to search by), limit, similarity_threshold and filter", true, "", "", R"("include_vectors":false,"compact":true)"}};
 constexpr std::array batch_search_out{
     output{"collection", is_words}, output{"success", is_flag}, output{"count", is_count}, output{"succeeded", is_count}, output{"failed", is_count},
     output{"errors", R"("type":"array","items":{"type":"string"})"},
@@ -88,7 +88,7 @@ constexpr std::array contextual_in{query, collection,
 
 constexpr std::array create_in{
     argument{"name", is_text, "Name of the new collection", true},
-    argument{"dimension", R"("type":"integer","minimum":1,"maximum":65536)", "Numbers in each vector; for texts only, 512 is a good choice", true},
+    argument{"dimension", R"("type":"integer","minimum":0,"maximum":65536)", "Numbers in each vector; for texts only, 512 is a good choice; 0 for only named_vectors", true},
     argument{"metric", R"("type":"string","default":"cosine")", "cosine, euclidean, dot or manhattan"},
     argument{"named_vectors", is_object, "Further vectors, by name: {type: dense, sparse or multi; dimension; metric; idf}"},
     argument{"description", is_words, "What the collection is for"},
@@ -144,8 +144,11 @@ constexpr std::array extra_in{query, collection,
              "Ways to search whose results are merged"},
     argument{"max_results", is_1_to_100, "How many results at most"}, threshold, filter};
 
-constexpr std::array hybrid_in{query, collection,
+constexpr std::array hybrid_in{argument{"query", is_text, "What to look for, in words; optional beside vector and query_sparse"}, collection,
+    argument{"vector", R"("type":"array")", "Numbers instead of the query's vector; with `using` also arrays of numbers"},
+    argument{"using", is_words, "The named vector that `vector` is compared with"},
     argument{"query_sparse", R"("type":"object","properties":{"indices":{"type":"array"},"values":{"type":"array"}},"required":["indices","values"])", "A sparse vector instead of the query's words"},
+    argument{"sparse_using", is_words, "The named sparse vector that query_sparse is compared with"},
     argument{"alpha", R"("type":"number","minimum":0,"maximum":1)", "Weight of the vector search; the word search has the rest"},
     argument{"algorithm", R"("type":"string","enum":["rrf","weighted","alpha"])", "How the two lists become one; weighted if alpha is given, else rrf"},
     argument{"dense_k", R"("type":"integer","minimum":1,"maximum":1000)", "Results of the vector search to look at; enough for final_k if left out"},

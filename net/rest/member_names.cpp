@@ -31,7 +31,8 @@ std::vector<member_meaning> all_meanings() {
       {{"collections", "collection_names", "include_collections"}, "RWDCTO", "this operation takes no list of collections (an API key takes scopes)"},
       {{"tenants", "tenant_ids"}, "O", "this operation takes no list of tenants"},
       {{"namespace", "partition", "partition_name", "partition_names", "shard_key"}, "RWDCi", "use a collection, or a payload field and filter"},
-      {{"using", "vector_name"}, "RWD", "only a search by vector takes it; a write takes named_vectors"},
+      {{"using", "vector_name"}, "RWD", "only search, hybrid search and each query of a batch take it, beside a vector; a write takes named_vectors"},
+      {{"sparse_using"}, "R", "only hybrid search takes it; other searches take using"},
       // Which results are returned.
       {{"limit", "max_results", "max_total_results", "final_k", "k", "top_k", "top", "top_n", "n_results", "num_results", "page_size", "per_page"}, "RWD",
        "only the body of a search, each query of a batch and paged lists take a limit"},

@@ -177,13 +177,13 @@ constexpr route_schema schemas[] = {
     {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: AnyVector, using?: string," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},
     {"POST /collections/{name}/search/text", "Found", "TextSearch", ""},
-    {"POST /collections/{name}/hybrid_search", "Found", "{query|text?: string, vector?: [number], query_sparse?: SparseVector, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
+    {"POST /collections/{name}/hybrid_search", "Found", "{query|text?: string, vector?: AnyVector, using?: string, query_sparse?: SparseVector, sparse_using?: string, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
      " dense_k?: integer, sparse_k?: integer, final_k?: integer," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search/file", "Found", "{file_path: string, within_file?: boolean," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/explain", "{collection: string, k: integer, results: [Hit], trace: {visited_nodes: integer, ef_search: integer, total_ms: number}}", "{vector: [number]," WAGGLE_MATCHING " k|limit|top_k?: integer, offset?: integer}", ""},
     {"POST /batch_search", "{collection: string, success: boolean, count: integer, succeeded: integer, failed: integer, total_queries: integer, successful_queries: integer, failed_queries: integer,"
      " duration_ms: number, errors: [string], results: [{index: integer, status: string, query?: string | null, results?: [Hit], total_results?: integer, error?: string}]}",
-     "{collection: string, queries: [{query?: string, vector?: [number]," WAGGLE_SEARCHING "}]}", ""},
+     "{collection: string, queries: [{query?: string, vector?: AnyVector, using?: string," WAGGLE_SEARCHING "}]}", ""},
     {"POST /multi_collection_search", "TextsFound", "{query: string, collections: [string], max_per_collection?: integer," WAGGLE_MATCHING
      " max_total_results|limit|k|top_k?: integer, offset?: integer}", ""},
     {"POST /intelligent_search", "TextsFound", "{query: string, collections?: [string], max_results|limit|k|top_k?: integer," WAGGLE_MATCHING

@@ -8,17 +8,32 @@
 namespace waggle::rest {
 namespace {
 
+constexpr const char* using_needs_vector = "needs a vector; a text is searched by the default one";
+
 /// With `using`, a vector of any kind.
-void read_query_vector(decoder& fields, aliases names, ops::vector_search& request) {
+std::optional<named_vector> read_named_query(decoder& fields, aliases names) {
   const auto name = fields.optional_text({"using"});
-  if (!name) {
-    request.vector = fields.floats(names);
-    return;
-  }
+  if (!name) return std::nullopt;
   auto vector = read_vector_value(fields.member(names), fields.used(names));
-  if (!vector) return fields.refuse(vector.error());
+  if (!vector) {
+    fields.refuse(vector.error());
+    return std::nullopt;
+  }
   vector->name = *name;
-  request.named = std::move(*vector);
+  return std::move(*vector);
+}
+
+void read_query_vector(decoder& fields, aliases names, ops::vector_search& request) {
+  request.named = read_named_query(fields, names);
+  if (!request.named) request.vector = fields.floats(names);
+}
+
+/// For a query that may have a text instead.
+template <class Query>
+void read_optional_vector(decoder& fields, Query& q) {
+  if (fields.member({"using"}).present() && !fields.member({"vector"}).present()) return fields.refuse("using", using_needs_vector);
+  q.named = read_named_query(fields, {"vector"});
+  if (!q.named) q.vector = fields.optional_floats({"vector"});
 }
 
 /// `named`: the body says which collection; else the path.
@@ -69,7 +84,7 @@ answer search_by_arguments(handler_context& c, const std::string& name, json_val
   ops::vector_search request;
   auto& options = request.options;
   if (by_vector) read_query_vector(fields, {"vector"}, request);
-  if (!by_vector && fields.member({"using"}).present()) fields.refuse("using", "needs a vector; a text is searched by the default one");
+  if (!by_vector && fields.member({"using"}).present()) fields.refuse("using", using_needs_vector);
   const auto query = by_vector ? std::string() : read_query_text(fields, {"query"});
   options = read_result_window(fields, c.config.limits.search_limit_max, {names.limit}, {names.threshold});
   options.show = {.vectors = fields.boolean({names.include_vectors}, names.vectors_by_default), .compact = true};
@@ -111,9 +126,11 @@ answer search_hybrid(handler_context& c) {
   decoder fields(body->root());
   ops::hybrid_query q;
   const auto limit_max = c.config.limits.search_limit_max;
-  q.vector = fields.optional_floats({"vector"});
+  read_optional_vector(fields, q);
   q.sparse = read_query_sparse(fields);
-  q.text = read_query_text(fields, {"query", "text"}, !q.vector || q.sparse.empty());
+  q.sparse_name = fields.optional_text({"sparse_using"});
+  if (q.sparse_name && q.sparse.empty()) fields.refuse("sparse_using", "needs a query_sparse with at least one index");
+  q.text = read_query_text(fields, {"query", "text"}, !(q.vector || q.named) || q.sparse.empty());
   const auto alpha = fields.optional_number({"alpha"});
   q.alpha = alpha.value_or(0.7);
   if (!(q.alpha >= 0 && q.alpha <= 1)) fields.refuse("alpha", "must be between 0 and 1");
@@ -150,10 +167,10 @@ namespace {
 ops::batch_query read_batch_query(json_value element, std::size_t limit_max) {
   decoder d(element);
   ops::batch_query q;
-  q.vector = d.optional_floats({"vector"});
+  read_optional_vector(d, q);
   if (d.member({"query"}).present()) q.text = read_query_text(d, {"query"});
   q.options = read_search_options(d, limit_max);
-  if (!q.vector && !q.text) d.refuse("query", "needs a text or a vector");
+  if (!q.by_vector() && !q.text) d.refuse("query", "needs a text or a vector");
   if (d.failed()) q.hits = d.fault();
   return q;
 }
@@ -220,9 +237,10 @@ answer batch_search(handler_context& c) {
       else
         w.key("query").null();
       w.key("results");
-      if (auto fits = write_hits(c.scope, rows, w, *hits, config.vectors, q.options.show, q.vector && is_distance(config.measure)); !fits) return fits;
+      const bool distances = q.by_vector() && is_distance(q.space ? q.space->layout.measure : config.measure);
+      if (auto fits = write_hits(c.scope, rows, w, *hits, config.vectors, q.options.show, distances); !fits) return fits;
       w.member("total_results", hits->hits.size()).member("limit", q.options.limit).member("collection", *name);
-      w.member("query_type", q.vector ? "vector" : "text");
+      w.member("query_type", q.by_vector() ? "vector" : "text");
     } else {
       errors.push_back(hits.error().message);
       w.member("error", hits.error().message);

@@ -7,7 +7,16 @@ from qdrant_routes import Qdrant
 from spread_collections import groups_of
 from test_placement import on_two_of_three
 from test_tenants_together import FAST
-from vector_oracle import COLLECTION, check_searches, check_stored, random_points, random_vector
+from vector_oracle import (
+    COLLECTION,
+    check_native_batch,
+    check_native_hybrid,
+    check_searches,
+    check_stored,
+    random_points,
+    random_vector,
+    with_texts,
+)
 
 POINTS = "/collections/docs/points"
 
@@ -16,7 +25,7 @@ def test_every_node_answers_as_one_collection_would(company):
     world = on_two_of_three(company, **FAST)
     apis = [Qdrant(node.client(headers=bearer(world.keys["acme"]))) for node in world.cluster.nodes]
     api, rng = apis[0], np.random.default_rng(4)
-    points = random_points(rng, range(150))
+    points = with_texts(random_points(rng, range(150)))
     api.ok("DELETE", "/collections/docs")
     for name, shards in (("docs", 5), ("twin", 1)):
         api.ok("PUT", f"/collections/{name}", COLLECTION | {"shard_number": shards})
@@ -25,6 +34,8 @@ def test_every_node_answers_as_one_collection_would(company):
     for other in apis:
         check_searches(other, points)
         check_stored(other, points)
+        check_native_batch(other.client, points)
+        check_native_hybrid(other.client, points)
 
     def found(collection, body):
         hits = api.ok("POST", f"/collections/{collection}/points/query", body)["points"]

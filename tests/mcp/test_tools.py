@@ -79,6 +79,22 @@ def test_wrong_arguments_are_named(filled, name):
         assert "must be" in fault["message"]
 
 
+def test_batch_and_hybrid_search_by_named_vectors(mcp):
+    spaces = {"image": {"dimension": 1, "metric": "dot"}, "words": {"type": "sparse"}}
+    words = {"indices": [7], "values": [2]}
+    assert mcp.fault("create_collection", name="named", dimension=0)["code"] == "INVALID_DIMENSION"
+    mcp.use("create_collection", name="named", dimension=0, named_vectors=spaces)
+    vectors = {"a": {"image": [3]}, "b": {"image": [2], "words": words}}
+    mcp.use("insert_vectors", collection="named", vectors=[{"id": id, "named_vectors": named} for id, named in vectors.items()])
+    queries = [{"using": "image", "vector": [1]}, {"using": "words", "vector": words}]
+    answers = mcp.use("batch_search", collection="named", queries=queries)["results"]
+    assert [[(hit["id"], hit["score"]) for hit in one["results"]] for one in answers] == [[("a", 3), ("b", 2)], [("b", 4)]]
+    both = mcp.use("search_hybrid", collection="named", using="image", vector=[1], sparse_using="words", query_sparse=words)
+    assert [hit["id"] for hit in both["results"]] == ["b", "a"]
+    assert mcp.fault("search_hybrid", collection="named", using="image", query="honey")["details"]["field"] == "using"
+    assert mcp.fault("search_hybrid", collection="named")["details"]["field"] == "query"
+
+
 def test_tools_find_what_tools_have_written(filled):
     found = filled.use("search", collection="docs", query="honey", limit=5)
     assert [hit["id"] for hit in found["results"]] and found["total"] == 2

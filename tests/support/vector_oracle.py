@@ -89,6 +89,48 @@ def check_stored(api, points, collection="docs"):
             np.testing.assert_allclose(vector, expected, rtol=1e-6)
 
 
+def with_texts(points):
+    """One in eight has the phrase "sweet honey", and the others its words in the other order."""
+    return [
+        p | {"payload": p["payload"] | {"content": "honey sweet" if p["id"] % 8 else "sweet honey"}} for p in points
+    ]
+
+
+def check_native_batch(client, points):
+    """Searches by each name, between searches by the default vector, which may share a pass."""
+    rng, names = np.random.default_rng(2), [*NAMES, ""]
+    queries = [{"vector": random_vector(rng, n), "limit": 7} | ({"using": n} if n else {}) for n in names]
+    answers = client.ok("POST", "/batch_search", {"collection": "docs", "queries": queries})["results"]
+    for name, query, answer in zip(names, queries, answers, strict=True):
+        shown = [hit["distance" if name in ("half", "bytes") else "score"] for hit in answer["results"]]
+        assert shown == pytest.approx(best_scores(scores(points, name, query["vector"]), name, 7), rel=1e-4), name
+
+
+def check_native_hybrid(client, points):
+    """`points` come from `with_texts`."""
+    rng = np.random.default_rng(3)
+
+    def ranked(among, name, query):
+        found, sign = scores(among, name, query), 1 if name == "half" else -1
+        return sorted(found, key=lambda i: sign * found[i])[:5]
+
+    def check(body, *lists):
+        hits = client.ok("POST", "/collections/docs/hybrid_search", body | {"dense_k": 5, "limit": 30})["results"]
+        fused = {i: sum(1 / (61 + ids.index(i)) for ids in lists if i in ids) for ids in lists for i in ids}
+        assert {int(hit["id"]): hit["score"] for hit in hits} == pytest.approx(fused, rel=1e-5), body
+
+    with_phrase = [p for p in points if p["id"] % 8 == 0]
+    # Equal texts are ranked by the bytes of their ids.
+    by_text = sorted((p["id"] for p in with_phrase), key=str)
+    for name, sparse_name in (("half", "words"), ("tokens", "plain"), ("", "words")):
+        vector, sparse = random_vector(rng, name), random_vector(rng, sparse_name)
+        dense = {"vector": vector} | ({"using": name} if name else {})
+        both = dense | {"query_sparse": sparse, "sparse_using": sparse_name, "sparse_k": 5}
+        check(both, ranked(points, name, vector), ranked(points, sparse_name, sparse))
+        check(dense | {"query": "unheard"}, ranked(points, name, vector))
+        check(dense | {"query": '"sweet honey"', "sparse_k": 3}, ranked(with_phrase, name, vector), by_text[:3])
+
+
 def _sparse_scores(stored, query, idf):
     rows = {i: dict(zip(v["indices"], v["values"], strict=True)) for i, v in stored.items()}
     weights = dict(zip(query["indices"], query["values"], strict=True))

@@ -1,5 +1,8 @@
 // Search by sparse vector: index after index of the query, the rows that have it. Sums grow in double by ascending
 // index, as dot_sparse of storage/text takes them, so they don't depend on where a row lies.
+#include <bit>
+#include <cmath>
+
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/scatter.hpp"
@@ -7,6 +10,46 @@
 
 namespace waggle {
 namespace {
+
+// So many sums stay in the first-level cache.
+constexpr std::uint32_t window_rows = 2048;
+
+struct open_list {
+  std::span<const sparse_lists::item> left;
+  double weight;
+
+  /// add(row - first, product) for the items in the window that begins at `first`. Returns their number.
+  template <class Add>
+  std::size_t take_window(std::uint32_t first, Add add) {
+    const auto items = left;
+    const auto take = [&, factor = weight](std::size_t i) {
+      add(items[i].row - first, factor * static_cast<double>(items[i].value));
+    };
+    // A query reads more lists at once than the processor's prefetcher follows.
+    constexpr std::size_t prefetched_items = 64;
+    std::size_t n = 0;
+    for (; n + 4 <= items.size() && items[n + 3].row - first < window_rows; n += 4) {
+      __builtin_prefetch(&items[std::min(n + prefetched_items, items.size() - 1)]);
+      take(n);
+      take(n + 1);
+      take(n + 2);
+      take(n + 3);
+    }
+    for (; n < items.size() && items[n].row - first < window_rows; ++n) take(n);
+    left = items.subspan(n);
+    return n;
+  }
+};
+
+constexpr std::uint32_t block_rows = 32;
+
+/// Whether one of `block_rows` sums exceeds `least`. Collecting sign bits vectorizes, where comparisons do not.
+bool any_above(const double* sums, double least) {
+  std::uint64_t signs = 0;
+#pragma GCC unroll 16
+  for (std::uint32_t i = 0; i < block_rows; ++i) signs |= std::bit_cast<std::uint64_t>(least - sums[i]);
+  return signs >> 63 != 0;
+}
 
 class sparse_search {
  public:
@@ -32,32 +75,46 @@ class sparse_search {
   }
 
  private:
-  // So many sums stay in the first-level cache.
-  static constexpr std::uint32_t window_rows = 2048;
-
-  struct open_list {
-    std::span<const sparse_lists::item> left;
-    double weight;
-  };
-
   void search_sealed(std::uint32_t part, const sparse_lists& lists) {
     std::vector<open_list> open;
     for (std::size_t i = 0; i < query_.indices.size(); ++i)
       if (const auto items = lists.find(query_.indices[i]); !items.empty()) open.push_back({items, query_.values[i]});
     row_sums sums(window_rows);
+    std::size_t items = 0;  // of the last window
     while (!open.empty()) {
       work_limit::check();
       auto first = open.front().left.front().row;
       for (const auto& list : open) first = std::min(first, list.left.front().row);
-      for (auto& [left, weight] : open) {
-        std::size_t n = 0;
-        for (; n < left.size() && left[n].row - first < window_rows; ++n)
-          sums.add(left[n].row - first, weight * static_cast<double>(left[n].value));
-        left = left.subspan(n);
-      }
-      sums.drain([&](std::uint32_t offset, double sum) { consider(part, first + offset, sum); });
+      const bool crowded = items >= window_rows / 4 && best_.bound() < 0;
+      items = crowded ? search_crowded_window(part, first, open) : search_window(part, first, open, sums);
       std::erase_if(open, [](const open_list& list) { return list.left.empty(); });
     }
+  }
+
+  std::size_t search_window(std::uint32_t part, std::uint32_t first, std::span<open_list> open, row_sums<>& sums) {
+    std::size_t items = 0;
+    for (auto& list : open)
+      items += list.take_window(first, [&sums](std::uint32_t offset, double product) { sums.add(offset, product); });
+    sums.drain([&](std::uint32_t offset, double sum) { consider(part, first + offset, sum); });
+    return items;
+  }
+
+  /// Once only positive sums can enter, the rows without a shared index drop out by their 0. Where most rows have one,
+  /// scanning all sums costs less than recording which they are.
+  std::size_t search_crowded_window(std::uint32_t part, std::uint32_t first, std::span<open_list> open) {
+    all_sums_.assign(window_rows, 0);
+    double* sums = all_sums_.data();
+    std::size_t items = 0;
+    for (auto& list : open)
+      items += list.take_window(first, [sums](std::uint32_t offset, double product) { sums[offset] += product; });
+    // Sums above the next lower float may round to the worst score that is kept.
+    const double least = std::nextafter(-best_.bound(), 0.0F);
+    for (std::uint32_t block = 0; block < window_rows; block += block_rows) {
+      if (!any_above(sums + block, least)) continue;
+      for (auto offset = block; offset < block + block_rows; ++offset)
+        if (sums[offset] > least) consider(part, first + offset, sums[offset]);
+    }
+    return items;
   }
 
   void search_memory(std::uint32_t part, const growing_lists<float>& lists) {
@@ -71,6 +128,7 @@ class sparse_search {
 
   void consider(std::uint32_t part, std::uint32_t row, double sum) {
     const auto product = static_cast<float>(sum);
+    if (-product > best_.bound()) return;  // nearly every row, without a call
     if (best_.wants(-product) && parts_[part].visible(row) && accept_(parts_[part], row))
       best_.offer(part, row, -product);
   }
@@ -80,6 +138,7 @@ class sparse_search {
   std::vector<searched_part> parts_;
   row_acceptor accept_;
   ranking best_;
+  std::vector<double> all_sums_;
 };
 
 }  // namespace

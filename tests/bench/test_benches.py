@@ -77,3 +77,9 @@ def test_batch(tmp_path):
     found, plot = run(tmp_path, "batch", SIZES=(4,), FLAT_ROWS=1000)
     check(found, plot, "queries_per_s")
     assert [row["engine"] for row in found["rows"]] == 2 * ["one by one", "4 in a batch"]
+
+
+def test_sparse(tmp_path):
+    found, plot = run(tmp_path, "sparse", ROUNDS=1)
+    check(found, plot, "cpu_us", 0.99)
+    assert [row["engine"] for row in found["rows"]] == 3 * ["waggle over HTTP", "qdrant-edge in process"]

@@ -25,7 +25,7 @@ constexpr std::size_t held_floats_max = 16u << 20;
 constexpr std::size_t limit_to_run(std::uint64_t asked) { return asked > points_max ? points_max + 1 : asked; }
 inline result<void> check_points_found(std::string_view field, std::size_t count) {
   if (count <= points_max) return {};
-  return failure::validation(field, "selects more than 10000 results; lower it, or page with `offset`");
+  return failure::validation(field, "selects more than 10000 results; lower it");
 }
 
 /// For a request that keeps the vectors of `count` points in memory at once.

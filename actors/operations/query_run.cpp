@@ -56,6 +56,26 @@ vector_query query_for(const query_step& step, const named_vector& vector) {
   return {.vector = vector.values, .limit = step.limit, .space = step.target.named(), .indices = vector.indices, .idf_corpus = &step.idf_corpus};
 }
 
+/// The step with every example weighted, so that shards need no statistics. They are gathered once, for all indices.
+query_step with_idf(query_step step, shard_view::views shards) {
+  named_vector all;
+  for (const auto* side : {&step.positive, &step.negative})
+    for (const auto& e : *side) all.indices.insert(all.indices.end(), e.vector.indices.begin(), e.vector.indices.end());
+  std::ranges::sort(all.indices);
+  all.indices.erase(std::ranges::unique(all.indices).begin(), all.indices.end());
+  all.values.assign(all.indices.size(), 1);
+  const auto idf = weighted_by_idf(shards, query_for(step, all));
+  constexpr double most = std::numeric_limits<float>::max();
+  for (auto* side : {&step.positive, &step.negative})
+    for (auto& [id, v] : *side)
+      for (std::size_t i = 0; i < v.indices.size(); ++i) {
+        const double weight = idf[static_cast<std::size_t>(std::ranges::lower_bound(all.indices, v.indices[i]) - all.indices.begin())];
+        v.values[i] = static_cast<float>(std::clamp(v.values[i] * weight, -most, most));
+      }
+  step.target.space.idf = false;
+  return step;
+}
+
 /// As in Qdrant, a score that equals the threshold passes after a fusion or a formula, but not in a vector search.
 bool passes_threshold(const query_step& step, float score, bool distances) {
   if (!step.threshold) return true;
@@ -117,7 +137,7 @@ result<query_run::list> query_run::run(const query_step& step) {
     case kind::best_score:
     case kind::weighted_sum:
     case kind::discover:
-    case kind::context: return by_examples(step);
+    case kind::context: return step.target.space.idf ? by_examples(with_idf(step, shards_)) : by_examples(step);
     case kind::rrf:
     case kind::dbsf: return fused(step);
     case kind::formula:

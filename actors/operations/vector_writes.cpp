@@ -180,6 +180,12 @@ reply<std::uint64_t> drop_vector(context& c, const open_collection& in, const st
   const auto* known = in.vectors.find(name);
   if (known == nullptr && !in.config().has_new_vector_kinds()) co_return operation_id(c);
   if (known != nullptr) {
+    // A snapshot keeps points but no declarations, so it would restore them without this vector.
+    const auto snapshots = co_await list_snapshots(c, *in.reader);
+    if (!snapshots) co_return snapshots.error();
+    if (!snapshots->empty())
+      co_return failure(ec::conflict, "The snapshots of collection '" + in.name + "' would lose vector '" + name +
+                                          "' too; download those that you need, then delete them");
     change_vectors_op dropping{{}, {}, true};
     dropping.dropped.push_back(name);
     operation change = std::move(dropping);

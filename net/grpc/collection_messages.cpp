@@ -185,9 +185,9 @@ ShardKeyDescription: 1 key ShardKey;
 ListShardKeysResponse: 1 shard_keys *ShardKeyDescription >result.shard_keys, 2 time;
 
 SnapshotDescription: 1 name string, 2 creation_time google.protobuf.Timestamp, 3 size int64, 4 checksum ?string;
-CreateSnapshotRequest: 1 collection_name;
+CreateSnapshotRequest: 1 collection_name, 2 wait ?bool;
 ListSnapshotsRequest: 1 collection_name;
-DeleteSnapshotRequest: 1 collection_name, 2 snapshot_name string path;
+DeleteSnapshotRequest: 1 collection_name, 2 snapshot_name string path, 3 wait ?bool;
 CreateFullSnapshotRequest;
 ListFullSnapshotsRequest;
 DeleteFullSnapshotRequest: 1 snapshot_name string path;

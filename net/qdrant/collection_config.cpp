@@ -41,6 +41,8 @@ class collection_body {
       if (!place.is_object()) continue;
       if (auto checked = check_members(place, request_kind::write); !checked) return checked;
       rest::decoder d(place);
+      for (const std::string_view argument : {"vectors_config", "sparse_vectors_config"})
+        if (!place[argument].missing()) d.refuse(argument, "would be ignored; send it without `_config`");
       for (const auto object : {"hnsw_config", "optimizers_config", "wal_config", "metadata", "params", "strict_mode_config", "sparse_vectors"}) static_cast<void>(d.object({object}));
       static_cast<void>(d.optional_boolean({"on_disk_payload"}));
       if (d.optional_text({"sharding_method"}).value_or("auto") != "auto") d.refuse("sharding_method", "must be auto; custom sharding is not supported");
@@ -102,8 +104,8 @@ void write_config(json_writer& w, const collection_config& config, const collect
   const auto shown = in_force ? merge_patch(graph, *in_force) : result<std::string>(graph);
   w.member_raw("hnsw_config", shown ? *shown : graph);
   w.member_raw("optimizer_config", with_asked(optimizer, notes.params, "optimizers_config"));
-  const auto wal = notes.params.find("wal_config");
-  w.member_raw("wal_config", wal == notes.params.end() ? "null" : wal->second);
+  // A hint, but clients need these members, and pass them on when they migrate a collection. The values are Qdrant's defaults.
+  w.member_raw("wal_config", with_asked(R"({"wal_capacity_mb":32,"wal_segments_ahead":0})", notes.params, "wal_config"));
   w.member_raw("quantization_config", shown_quantization(inherited.quantization, noted_json(parser, notes, "quantization_config")));
   if (const auto strict = notes.params.find(std::string(strict_mode_member)); strict != notes.params.end())
     w.member_raw(strict_mode_member, strict->second);

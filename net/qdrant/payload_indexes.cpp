@@ -20,6 +20,8 @@ result<std::string> read_schema(const json_value& schema) {
         "field_schema",
         "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
   if (type == "text") {
+    if (!schema["stop_words"].missing())
+      return failure::validation("field_schema.stop_words", "would be ignored; send it as `stopwords`");
     if (const auto analyzer = make_field_analyzer(schema); !analyzer) return analyzer.error();
     return schema.to_text();
   }

@@ -21,8 +21,9 @@ result<void> check_space_members(const json_value& json, vector_kind kind, const
                                                  : std::span(members).subspan(1, kind == vector_kind::dense ? 6 : 4);
   for (const auto member : json.as_object()) {
     if (json_value(member.value).is_null() || std::ranges::count(known, member.key) != 0) continue;
-    std::string reason = "has a member that its type does not take; it takes";
-    for (const auto name : known) reason.append(" ").append(name);
+    std::string reason =
+        "does not take `" + std::string(member.key.size() <= 64 ? member.key : "…") + "` with its type, only";
+    for (const auto name : known) reason.append(name == known.front() ? " " : ", ").append(name);
     return failure::validation(field, reason);
   }
   return {};
@@ -69,7 +70,8 @@ result<datatype> read_datatype(const json_value& json, std::string_view field) {
 
 result<void> check_quantization(metric measure, std::string_view quantization) {
   if (measure != metric::manhattan || quantization == "none") return {};
-  return failure::validation("quantization", "is not available under the Manhattan metric; remove it");
+  return failure::validation(
+      "quantization", "is not available under the Manhattan metric; remove it, or set it only on the other vectors");
 }
 
 result<void> check_space(const vector_space& space, const collection_config& of, std::string_view field) {

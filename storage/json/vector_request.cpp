@@ -129,7 +129,9 @@ result<void> fit_vector(const vector_space& space, named_vector& v, std::string_
   }
   v.name = space.name;
   v.layout = layout;
-  return check_range(layout.stored_as, v.values, field);
+  if (layout.stored_as != datatype::float16 || space.name.empty())
+    return check_range(layout.stored_as, v.values, field);
+  return check_range(layout.stored_as, v.values, std::string(field) + "." + space.name);
 }
 
 result<void> fit_named_vectors(const vector_schema& schema, std::vector<named_vector>& named) {
@@ -153,6 +155,8 @@ failure unknown_vector(std::string_view field, std::string_view asked, const std
       reason.append(i == 0 ? " `" : ", `").append(known[i]).append("`");
     if (known.size() > shown_max) reason += " and more";
   }
+  if (asked.empty() && field == "using" && !known.empty()) reason += "; name one in `using`";
+  if (field == "named_vectors") reason += "; a default vector goes in `vector`";
   return failure::validation(field, reason);
 }
 

@@ -117,7 +117,7 @@ def test_lines_can_be_imported(world):
     assert told.returncode == 0, told
     assert stored(birch) == stored(acme)
     again = lines_of(export(world, by="birch", format="jsonl").json()["export_path"])
-    assert [line["id"] for line in again if line.get("expires_at") == 4102444800000] == [1]
+    assert [line["id"] for line in again if line.get("expires_at") == 4102444800000] == ["1"]
 
 
 def test_a_backup_is_what_comes_without_a_format(world):

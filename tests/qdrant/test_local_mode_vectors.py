@@ -27,6 +27,12 @@ def queries(m, rng, name):
     if name in ("", "other", "tokens"):
         examples = m.RecommendInput(positive=[0, vector()], negative=[vector()], strategy="best_score")
         yield {"query": m.RecommendQuery(recommend=examples)}
+    if name == "words":
+        for strategy in ("best_score", "sum_scores"):
+            examples = m.RecommendInput(positive=[0, vector()], negative=[vector()], strategy=strategy)
+            yield {"query": m.RecommendQuery(recommend=examples)}
+        pair = m.ContextPair(positive=vector(), negative=vector())
+        yield {"query": m.DiscoverQuery(discover=m.DiscoverInput(target=vector(), context=[pair]))}
 
 
 @pytest.mark.parametrize(
@@ -67,7 +73,21 @@ def test_the_same_answers(make_node, distance, grpc):
         for arguments in queries(m, rng, name):
             ours, theirs = (found.points for found in both("query_points", using=name, limit=5, **arguments))
             assert [p.score for p in ours] == pytest.approx([p.score for p in theirs], rel=2e-4, abs=2e-5), arguments
-            assert [p.id for p in ours] == [p.id for p in theirs], arguments
+            # A discovery gives one score to all points that share no index with its target.
+            tied = ours[-1].score if isinstance(arguments["query"], m.DiscoverQuery) else None
+            ranked = sum(tied is None or p.score != tied for p in ours)
+            assert [p.id for p in ours[:ranked]] == [p.id for p in theirs[:ranked]], arguments
     ours, theirs = both("retrieve", ids=[0], with_vectors=True)
     assert ours[0].vector["plain"].indices == theirs[0].vector["plain"].indices
     np.testing.assert_allclose(ours[0].vector["tokens"], theirs[0].vector["tokens"], rtol=1e-5)
+
+
+@pytest.mark.parametrize("settings", [{}, {"wal_config": {"wal_segments_ahead": 2}}])
+def test_the_client_migrates_a_collection_out(api, module_node, settings):
+    api.ok("PUT", "/collections/docs", {"vectors": {"size": 1, "distance": "Dot"}, **settings})
+    api.upsert((1, [2], {"n": 1}))
+    sdk = qdrant_client()
+    waggle = sdk.QdrantClient(url=f"http://127.0.0.1:{module_node.port}", prefix="qdrant", check_compatibility=False)
+    local = sdk.QdrantClient(":memory:")
+    waggle.migrate(local, ["docs"])
+    assert [(p.vector, p.payload) for p in local.retrieve("docs", [1], with_vectors=True)] == [([2], {"n": 1})]

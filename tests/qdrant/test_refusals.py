@@ -36,6 +36,8 @@ def test_has_vector_knows_the_name(named):
 
 
 REFUSALS = [
+    ("PATCH ", {"sparse_vectors_config": {"words": {}}}, "sparse_vectors_config"),
+    ("PUT /index", {"field_name": "t", "field_schema": {"type": "text", "stop_words": "english"}}, "stop_words"),
     ("POST /points/delete", {"filter": {}, "shard_key": 0}, "shard_key"),
     ("POST /points/delete", {"filter": {}, "shardKey": "eu"}, "shardKey"),
     ("POST /points/delete?shard_key=eu", {"filter": {}}, "shard_key"),

@@ -128,15 +128,20 @@ def test_a_stored_snapshot_with_the_files_name_and_other_points_is_not_restored(
     assert upload(qdrant, download(elsewhere, name)).status == 409 and qdrant.ids("scroll", {}) == [2]
 
 
-def test_an_empty_collection_and_a_vector_dropped_since(qdrant):
+def test_an_empty_collection_and_a_vector_dropped_after_its_snapshot(qdrant):
     qdrant.ok("PUT", "/collections/docs", {"vectors": {name: {"size": 1, "distance": "Dot"} for name in "ab"}})
     restore(qdrant, file_of(qdrant), "blank")
     assert all_points(qdrant, "blank") == []
     qdrant.upsert((1, {"a": [1], "b": [2]}))
     snapshot = qdrant.ok("POST", SNAPSHOTS)["name"]
+    # The stored snapshot could no longer restore it.
+    qdrant.refused("DELETE", "/collections/docs/vectors/b", status=409, code="CONFLICT")
+    file = download(qdrant, snapshot)
+    qdrant.ok("DELETE", f"{SNAPSHOTS}/{snapshot}")
     qdrant.ok("DELETE", "/collections/docs/vectors/b")
-    restore(qdrant, download(qdrant, snapshot), "copy")
-    assert [point["vector"] for point in all_points(qdrant, "copy")] == [{"a": [1]}]
+    assert [point["vector"] for point in all_points(qdrant)] == [{"a": [1]}]
+    restore(qdrant, file, "docs")
+    assert [point["vector"] for point in all_points(qdrant)] == [{"a": [1], "b": [2]}]
 
 
 def tar():

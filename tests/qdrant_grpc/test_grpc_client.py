@@ -242,6 +242,17 @@ def test_snapshots(clients):
     assert rest.list_snapshots("docs") == []
 
 
+@pytest.mark.parametrize("wait", [b"\x00", b"\x01"])
+def test_snapshots_with_the_wait_of_newer_clients(clients, module_node, wait):
+    rest, docs = clients[0], b"\x0a\x04docs"
+    with Connection(grpc_port(module_node)) as connection:
+        assert connection.call("/qdrant.Snapshots/Create", docs + b"\x10" + wait).status == 0
+        (made,) = rest.list_snapshots("docs")
+        name = bytes([0x12, len(made.name)]) + made.name.encode()
+        assert connection.call("/qdrant.Snapshots/Delete", docs + name + b"\x18" + wait).status == 0
+    assert rest.list_snapshots("docs") == []
+
+
 @pytest.mark.parametrize("compression", [None, grpc.Compression.Gzip])
 def test_megabytes_of_floats_come_back_bit_for_bit(module_node, compression):
     source = random.Random(2)

@@ -128,7 +128,10 @@ def test_another_tenants_collection_does_not_exist(start_world):
                     hidden.add(path)
         assert state() == before and len(hidden) > 25
         # The requests are good ones: they work for the owner.
-        for path in hidden - {"/qdrant.Snapshots/Delete"}:
+        for path in sorted(hidden - {"/qdrant.Snapshots/Delete"}):
+            if path == "/qdrant.Points/DeleteVectorName":
+                for snapshot in owner.ok("GET", "/collections/theirs/snapshots")["snapshots"]:
+                    owner.ok("DELETE", f"/collections/theirs/snapshots/{snapshot['id']}")
             reply = acme.call(path, example(path, "theirs"))
             assert reply.status in (OK, UNIMPLEMENTED), (path, reply)
             assert acme.call(UPSERT, example(UPSERT, "theirs")).status == OK

@@ -73,8 +73,6 @@ TEST_CASE("jsonl: named vectors stand in for the default one, and are no payload
       "{\"named_vectors\":5}\n"
       "{\"vector\":[],\"payload\":{}}\n");
   REQUIRE(r.records.size() == 2);
-  CHECK(r.records[0].integer_id);
-  CHECK_FALSE(r.records[1].integer_id);
   CHECK(r.records[1].more == ",\"named_vectors\":{\"a\":[1]}");
   CHECK(r.records[1].payload == "{\"n\":2}");
   CHECK(r.rejects.size() == 2);

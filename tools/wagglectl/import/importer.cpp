@@ -104,6 +104,7 @@ void importer::check_target(import_state& start) {
 
 outcome<void> importer::create_collection() {
   const auto schema = from_stdin_ ? std::nullopt : exported_schema(options_.source);
+  options_.reader.integer_ids = schema.has_value();
   if (!schema && options_.reader.dimension == 0)
     if (auto known = preview_dimension(); !known) return known.error();
   std::string body;
@@ -134,6 +135,7 @@ outcome<void> importer::agree_on_collection() {
                            "add --create, or make it with `wagglectl collections create`");
   if (found) {
     target_ = target_of(*found);
+    options_.reader.integer_ids = (*found)["named_vectors"].is_object();
     std::uint64_t dimension = 0;
     (*found)["dimension"].get_uint64(dimension);
     if (options_.reader.dimension && dimension && options_.reader.dimension != dimension)

@@ -28,10 +28,11 @@ read_event jsonl_reader::read(import_record& out) {
 bool jsonl_reader::read_id(json_value member, import_record& out) {
   std::uint64_t number = 0;
   if (member.missing()) return true;
-  out.integer_id = member.get_uint64(number);
+  const bool is_number = member.get_uint64(number);
+  out.integer_id = is_number && options_.integer_ids;
   if (member.is_string())
     out.id = member.as_string();
-  else if (out.integer_id)
+  else if (is_number)
     out.id = std::to_string(number);
   else {
     reason_ = "its id is neither a string nor an integer from 0";

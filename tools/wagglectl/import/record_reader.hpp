@@ -28,13 +28,14 @@ struct import_record {
   bool has_text = false;
   std::string payload;  ///< a JSON object, or empty
   std::string more;     ///< further members of a point, for the node to judge: `,"expires_at":1`, or empty
-  bool integer_id = false;         ///< the source has the id as a JSON number
+  bool integer_id = false;         ///< it is sent as a JSON number
   bool has_named_vectors = false;  ///< they are in `more`; such a point needs no default vector
 
   bool has_vectors() const { return !vector.empty() || has_named_vectors; }
 };
 
 struct reader_options {
+  bool integer_ids = false;  ///< else an id that is a JSON number becomes a string, as in release 0.1.0
   std::string id_field = "id";
   std::string vector_field;  ///< "" = vector, embedding or data
   std::string text_field = "text";

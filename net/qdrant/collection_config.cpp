@@ -24,7 +24,13 @@ class collection_body {
  public:
   explicit collection_body(const json_value& body) : places_{body["config"], body["config"]["params"], body, body["params"]} {}
 
-  json_value operator[](std::string_view name) const { return place_of(name)[name]; }
+  json_value operator[](std::string_view name) const {
+    const auto value = place_of(name)[name];
+    if (name != "quantization_config" || !value.missing()) return value;
+    // Qdrant takes this name too. Vectorizer's clients use it for a form of their own, which 0.1.0 ignores.
+    const auto other = place_of("quantization")["quantization"];
+    return other["scalar"].is_object() || other["product"].is_object() || other["binary"].is_object() ? other : value;
+  }
   /// Faults go to `faults`.
   std::optional<std::uint64_t> number(std::string_view name, std::uint64_t most, rest::decoder& faults) const {
     if ((*this)[name].missing()) return std::nullopt;

@@ -48,6 +48,11 @@ def test_a_new_quantization_forgets_the_old_hints_and_shows_no_malformed_one(api
     assert config(api)["quantization_config"] == {"scalar": {"type": "int8"}}
 
 
+def test_quantization_under_its_short_name(api):
+    api.collection(quantization=INT8)
+    assert (config(api)["quantization_config"], in_force(api)[2]) == (INT8, "sq8")
+
+
 def test_contradicting_settings_get_a_warning(api):
     api.ok("PUT", DOCS, {"vectors": {"a": VECTOR, "b": {**VECTOR, "quantization_config": INT8}}})
     assert "warnings" not in api.ok("GET", DOCS)

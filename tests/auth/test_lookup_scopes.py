@@ -22,4 +22,4 @@ def test_a_collection_outside_the_scopes_is_not_found(world, route, reaching):
     assert client.post(path, reaching("shared")).status == root.post(path, reaching("secret")).status == 200
     for name in ("secret", "absent"):
         refused = client.post(path, reaching(name)).json()
-        assert refused["status"]["error"] == f"Not found: Collection `{name}` doesn't exist!"
+        assert refused["status"]["error"] == f"Not found: Collection {name} not found"

@@ -87,6 +87,9 @@ class Alone:
             client.ok("DELETE", "/collections/docs")
         if example.function in ("restore_snapshot", "delete_snapshot", "backup.download"):
             real[SNAPSHOT] = client.ok("POST", "/collections/docs/snapshot")["id"]
+        if example.is_("DELETE", "/qdrant/collections/{name}/vectors/{id}"):
+            for snapshot in client.ok("GET", "/collections/docs/snapshots")["snapshots"]:
+                client.ok("DELETE", f"/collections/docs/snapshots/{snapshot['id']}")
         if example.takes_file:
             real["docs"] = "uploaded"
         if example.is_("DELETE", "/mcp"):

@@ -73,8 +73,7 @@ def client_arguments(node, protocol):
 def test_a_session(hub, cluster, tmp_path, framework, protocol, collection):
     tenant, stranger = (hub.user(f"{who}-{framework}-{protocol}") for who in ("own", "other"))
     key, other_key = (hub.key(user, "ADMIN")["key"] for user in (tenant, stranger))
-    apis = [Qdrant(node.client(headers={"api-key": key})) for node in cluster.nodes]
-    apis[0].collection("first")  # gives the tenant its replication group
+    Qdrant(cluster.nodes[0].client(headers={"api-key": key})).collection("first")  # gives the tenant its group
     leader = cluster.leader_of(tenant)
     follower = next(node for node in cluster.nodes if node is not leader)
     connection = client_arguments(follower, protocol) | {"api_key": key}
@@ -90,6 +89,7 @@ def test_a_session(hub, cluster, tmp_path, framework, protocol, collection):
             check=False,
         )
     assert done.returncode == 0, done.stdout + done.stderr
-    for api in apis:
+    for node in cluster.nodes:
+        api = Qdrant(node.client(headers={"api-key": key}))  # a node closes one that was idle for the whole session
         assert api.ok("POST", f"/collections/{collection}/points/count", {}) == {"count": 3}
     assert Qdrant(follower.client(headers={"api-key": other_key})).ok("GET", "/collections") == {"collections": []}

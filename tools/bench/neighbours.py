@@ -39,6 +39,7 @@ NOISY, QUIET = "acme", "birch"
 GRPC = "GRPC"  # the method of a request whose body is a message, with one character for each byte
 # The ids that stand in the examples for what only a node can give out.
 SNAPSHOT, BACKUP = "55555555-5555-4555-8555-555555555555", "66666666-6666-4666-8666-666666666666"
+BOUNDARY = "--end-of-part"  # of a form, whose body has one character for each byte
 SETTINGS = {
     **tenants.LIMITS,
     "hub.enabled": "true",
@@ -62,8 +63,11 @@ class Tenant:
 
     def send_on(self, connection: Any, request: Request) -> tuple[int, bytes]:
         """The status is 599 if the connection broke."""
+        headers = {**self.headers, **self.encoding}
+        if request.body.startswith(BOUNDARY):
+            headers["Content-Type"] = f"multipart/form-data; boundary={BOUNDARY[2:]}"
         try:
-            connection.request(request.method, request.target, request.body or None, {**self.headers, **self.encoding})
+            connection.request(request.method, request.target, request.body or None, headers)
             response = connection.getresponse()
             body = response.read()
             return response.status, gzip.decompress(body) if response.getheader("Content-Encoding") else body
@@ -194,9 +198,19 @@ class NoisyTenant(Tenant):
             self.reset(ROWS, indexed=not flood.writes)
         self.changed = flood.writes
 
+    def snapshot_form(self) -> str:
+        """The collection as a file to upload. A stored snapshot would make the upload a restore, so none is left."""
+        snapshots = "/qdrant/collections/docs/snapshots"
+        stored = f"{snapshots}/{self.ask(Request('POST', snapshots))['result']['name']}"
+        file = self.send(Request("GET", stored))[1].decode("latin-1")
+        self.ask(Request("DELETE", stored))
+        return f'{BOUNDARY}\r\nContent-Disposition: form-data; name="snapshot"\r\n\r\n{file}\r\n{BOUNDARY}--\r\n'
+
     def resolve(self, request: Request) -> Request:
         """Creates the snapshot or backup that the example names, and fills in its id."""
         method, target, body = request
+        if target.endswith("/snapshots/upload"):
+            return Request(method, target, self.snapshot_form())
         real = {"hh_live_" + 32 * "0": tenants.KEYS[NOISY]}
         if SNAPSHOT in target + body:
             real[SNAPSHOT] = self.ask(Request("POST", "/collections/docs/snapshot"))["id"]
@@ -233,7 +247,7 @@ class NoisyTenant(Tenant):
         """The number of connections, and a function that waits for the flood's end."""
         self.restore_data(flood)
         setup, example = flood.setup(trial.size), flood.request(trial.size)
-        if setup or flood.function in ("delete_snapshot", "backup.delete"):
+        if setup or flood.function in ("delete_snapshot", "upload_snapshot", "backup.delete"):
             # Concurrent rounds would undo each other's setup.
             return 1, start_threads(partial(self.send_round, setup, example), 1, seconds)
         request = self.resolve(example)

@@ -35,6 +35,7 @@ class Node:
     """`settings` are configuration keys (`--set`), `environment` is added to this process's own."""
 
     program = "tools/waggled/waggled"  # below the build directory, or one of another build
+    listen_port = 0  # any free one, and another after a restart
 
     def __init__(self, directory, settings=None, environment=None):
         self.directory = pathlib.Path(directory)
@@ -52,7 +53,7 @@ class Node:
     # ---- life ----
 
     def command(self):
-        command = [str(built(self.program)), "--data-dir", str(self.data_dir), "--port", "0"]
+        command = [str(built(self.program)), "--data-dir", str(self.data_dir), "--port", str(self.listen_port)]
         for key, value in self.settings.items():
             command += ["--set", f"{key}={value}"]
         return command

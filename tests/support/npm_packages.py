@@ -15,6 +15,8 @@ def installed(folder):
     with open(directory / "guard", "w") as guard:
         fcntl.flock(guard, fcntl.LOCK_EX)  # tests run side by side
         for file in folder.iterdir():
+            if file.is_dir():
+                continue
             there = directory / file.name
             if not there.exists() or there.read_bytes() != file.read_bytes():  # somebody may be running it
                 shutil.copy(file, there)

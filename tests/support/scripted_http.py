@@ -22,7 +22,8 @@ def eventually(condition):
 class Request:
     def __init__(self, handler):
         self.method, self.path, self.headers = handler.command, handler.path, handler.headers
-        self.body = json.loads(handler.rfile.read(int(self.headers.get("Content-Length", 0))) or "null")
+        self.content = handler.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.body = json.loads(self.content or "null")
         self.socket = handler.connection
 
 

@@ -1,0 +1,85 @@
+"""The installed packages: their README examples, their types, and what is particular to one language."""
+
+import json
+import textwrap
+
+import pytest
+
+from node import REPOSITORY
+from sdk_packages import SOURCES, built_typescript, run
+from tools.lint.python_tools import python_tool
+
+
+@pytest.mark.parametrize("fixture", ["python_sdk", "typescript_sdk"])
+def test_readme_example(request, node, fixture):
+    project = request.getfixturevalue(fixture)
+    assert not project.directory.is_relative_to(REPOSITORY)
+    assert project.run(*project.example, WAGGLE_URL=f"http://127.0.0.1:{node.port}") == project.example_output
+
+
+def test_python_types(python_sdk):
+    """The source against the real httpx, and a user's program against the installed package."""
+    program = """
+        from typing import assert_type
+
+        from waggle_client import AsyncClient, Client, SearchResult
+
+        async def use(client: Client, other: AsyncClient) -> None:
+            assert_type(client.search("c", [1.0], limit=1), SearchResult)
+            assert_type(await other.search_text("c", "bees"), SearchResult)
+            client.search("c", [1.0], limt=1)  # type: ignore[call-arg]
+            await other.get("c", 1.5)  # type: ignore[arg-type]
+    """
+    (python_sdk.directory / "typed.py").write_text(textwrap.dedent(program))
+    mypy = [python_tool("mypy"), "--strict", f"--python-executable={python_sdk.example[0]}"]
+    mypy.append(f"--cache-dir={REPOSITORY / 'build' / 'sdk' / 'mypy-cache'}")
+    assert "Success" in python_sdk.run(*mypy, "-p", "waggle_client", "-m", "typed", "-m", "example")
+
+
+def test_python_takes_and_returns_arrays(python_sdk, node):
+    program = f"""
+        import numpy as np
+        from waggle_client import Client
+
+        client = Client("http://127.0.0.1:{node.port}")
+        ids = np.array([1, 2**64 - 1], np.uint64)
+        vectors = np.random.default_rng(1).random((2, 8), np.float32)
+        client.upsert_arrays("c", ids, vectors, [None, {{"n": np.int64(4)}}])
+        point = client.get("c", ids[1])
+        print(point.id, point.vector.dtype, np.array_equal(point.vector, vectors[1]), point.payload)
+    """
+    output = python_sdk.run(python_sdk.example[0], "-c", textwrap.dedent(program))
+    assert output == "18446744073709551615 float32 True {'n': 4}\n"
+
+
+def test_typescript_refuses_rounded_ids_and_can_be_aborted(typescript_sdk, node):
+    program = """
+        import { Client } from "waggle-client";
+
+        const client = new Client(process.env.WAGGLE_URL);
+        async function* points() {
+          yield { id: 2 ** 53, vector: [1, 1] };
+          yield { id: 2n ** 53n + 1n, vector: [1e18, 0.5], payload: { text: '"12345678901234567890' } };
+        }
+        const { partial } = await client.upsert("c", points()).catch((error) => error);
+        const { vector, payload } = await client.get("c", 2n ** 53n + 1n);
+        const controller = new AbortController();
+        const aborted = client.withOptions({ signal: controller.signal }).usage().catch((reason) => reason);
+        controller.abort("enough");
+        console.log(JSON.stringify([partial.ids, vector, payload.text, await aborted]));
+    """
+    url = f"http://127.0.0.1:{node.port}"
+    output = typescript_sdk.run("node", "--input-type=module", "-e", program, WAGGLE_URL=url)
+    assert json.loads(output) == [[None, str(2**53 + 1)], [1e18, 0.5], '"12345678901234567890', "enough"]
+
+
+def test_typescript_passes_eslint():
+    # The cache lies in the built copy, which is replaced when any source changes.
+    eslint = ["node", "node_modules/eslint/bin/eslint.js", "--cache", "--max-warnings=0"]
+    assert run(built_typescript(), *eslint, "src", "scenario") == ""
+
+
+def test_typescript_has_no_dependency_and_names_no_registry(typescript_sdk):
+    installed = [path.name for path in (typescript_sdk.directory / "node_modules").glob("[!.]*")]
+    assert installed == ["waggle-client"]
+    assert '"resolved"' not in (SOURCES / "typescript" / "package-lock.json").read_text()

@@ -1,0 +1,82 @@
+"""The Python SDK's scenario program: see ../README.md. With --async it uses AsyncClient."""
+
+import asyncio
+import dataclasses
+import inspect
+import json
+import sys
+from typing import Any
+
+import numpy as np
+
+from waggle_client import AsyncClient, Client, Point, Response, Sparse, Text, WaggleError, path_segment
+
+
+def to_vector(value: Any) -> Any:
+    if isinstance(value, dict):
+        return Sparse(np.array(value["indices"]), np.array(value["values"], np.float32))
+    return None if value is None else np.array(value, np.float32)
+
+
+def to_native(members: dict[str, Any]) -> dict[str, Any]:
+    """Gives the arguments the types that a user would pass."""
+    native = dict(members)
+    for name, value in members.items():
+        if name in ("vector", "sparse", "query_sparse"):
+            native[name] = to_vector(value)
+        elif name == "named_vectors":
+            native[name] = {key: to_vector(vector) for key, vector in value.items()}
+        elif name == "points":
+            native[name] = (Point(**to_native(point)) for point in value)
+        elif name == "texts":
+            native[name] = [Text(text.pop("id", None), **text) for text in value]
+        elif name == "queries":
+            native[name] = [to_native(query) for query in value]
+        elif name == "segments":
+            native["path"] = "".join(f"/{path_segment(segment)}" for segment in native.pop(name))
+    return native
+
+
+def to_json(value: Any) -> Any:
+    if isinstance(value, np.ndarray):
+        return value.tolist()
+    if isinstance(value, Response):
+        return {"status": value.status, "body": value.json()}
+    if isinstance(value, WaggleError):
+        return {"kind": type(value).__name__.removesuffix("Error"), "message": str(value), **vars(value)}
+    assert dataclasses.is_dataclass(value)
+    return vars(value)
+
+
+async def run(client: Client | AsyncClient, step: dict[str, Any]) -> Any:
+    arguments = step["args"] if step["op"] == "create_collection" else to_native(step["args"])
+    result = getattr(client.with_options(**step["options"]), step["op"])(**arguments)
+    if inspect.isasyncgen(result):
+        return [point async for point in result]
+    if inspect.isgenerator(result):
+        return list(result)
+    return await result if inspect.isawaitable(result) else result
+
+
+async def main() -> None:
+    np.seterr(over="ignore")  # One step sends a number beyond float32 on purpose.
+    client: Client | AsyncClient | None = None
+    for line in sys.stdin:
+        step = json.loads(line)
+        reply: dict[str, Any]
+        try:
+            if step["op"] == "connect":
+                client = (AsyncClient if "--async" in sys.argv else Client)(**step["args"], **step["options"])
+                reply = {"ok": None}
+            else:
+                assert client
+                reply = {"ok": await run(client, step)}
+        except WaggleError as error:
+            reply = {"error": error}
+        except ValueError as error:
+            reply = {"error": {"kind": "Argument", "message": str(error)}}
+        print(json.dumps(reply, default=to_json), flush=True)
+
+
+if __name__ == "__main__":
+    asyncio.run(main())

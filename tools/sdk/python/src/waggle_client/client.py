@@ -1,0 +1,235 @@
+"""The two clients. They only move the bytes of `operations` and wait as `retry` says."""
+
+import asyncio
+import copy
+import ssl
+import time
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
+from dataclasses import replace
+from typing import Any, Concatenate, ParamSpec, Self, TypedDict, TypeVar, Unpack, cast
+
+import httpx
+
+from . import operations
+from .errors import WaggleError
+from .models import Filter, StoredPoint
+from .operations import Plan
+from .retry import Attempts, Endpoints, Settings
+from .wire import Call, Response
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+_CONNECT_SECONDS_MAX = 5.0
+_NOT_CONNECTED = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout)
+
+
+class Options(TypedDict, total=False):
+    api_key: str | None
+    #: "strong" (the default) reads from the leader; "eventual" and "bounded:<ms>" let a replica serve the read.
+    consistency: str
+    #: "majority" (the default), "all", or a number of replicas.
+    write_concern: int | str | None
+    #: Seconds that an attempt waits for the node; 35 by default.
+    timeout: float
+    #: Attempts after the first; 10 by default.
+    retries: int
+    #: A longer Retry-After is raised instead of waited for; 60 seconds by default.
+    max_retry_after: float
+
+
+_DEFAULTS = Settings(None, "strong", None, timeout=35, retries=10, max_retry_after=60)
+
+
+class _Base:
+    def __init__(self, endpoints: str | Sequence[str], options: Options) -> None:
+        self._endpoints = Endpoints(endpoints)
+        self._settings = replace(_DEFAULTS, **options)
+
+    def with_options(self, **options: Unpack[Options]) -> Self:
+        """A client with another key or other options. It shares this one's connections: closing one closes both."""
+        other = copy.copy(self)
+        other._settings = replace(self._settings, **options)
+        return other
+
+    def _arguments(self, call: Call, attempts: Attempts) -> dict[str, Any]:
+        seconds = self._settings.timeout
+        timeout = httpx.Timeout(seconds, connect=min(seconds, _CONNECT_SECONDS_MAX))
+        return {"url": attempts.url, "content": call.body, "headers": attempts.headers, "timeout": timeout}
+
+
+def _pool_arguments(tls: ssl.SSLContext | None) -> dict[str, Any]:
+    # A redirect, or a proxy named in the environment, would take the key to a host that the user did not list.
+    return {"verify": tls or ssl.create_default_context(), "follow_redirects": False, "trust_env": False}
+
+
+def _describe(method: Callable[..., object], operation: Callable[..., object]) -> None:
+    method.__name__ = method.__qualname__ = operation.__name__
+    method.__doc__ = operation.__doc__
+
+
+def _blocking(operation: Callable[P, Plan[T]]) -> Callable[Concatenate["Client", P], T]:
+    def method(client: "Client", /, *args: P.args, **kwargs: P.kwargs) -> T:
+        plan = operation(*args, **kwargs)
+        try:
+            call = next(plan)
+            while True:
+                try:
+                    response = client._send(call)
+                except WaggleError as error:
+                    call = plan.throw(error)
+                else:
+                    call = plan.send(response)
+        except StopIteration as end:
+            return cast(T, end.value)
+
+    _describe(method, operation)
+    return method
+
+
+def _awaitable(operation: Callable[P, Plan[T]]) -> Callable[Concatenate["AsyncClient", P], Coroutine[Any, Any, T]]:
+    async def method(client: "AsyncClient", /, *args: P.args, **kwargs: P.kwargs) -> T:
+        plan = operation(*args, **kwargs)
+        try:
+            call = next(plan)
+            while True:
+                try:
+                    response = await client._send(call)
+                except WaggleError as error:
+                    call = plan.throw(error)
+                else:
+                    call = plan.send(response)
+        except StopIteration as end:
+            return cast(T, end.value)
+
+    _describe(method, operation)
+    return method
+
+
+class Client(_Base):
+    """A client of one node, or of several nodes of one cluster. Threads can share it."""
+
+    def __init__(
+        self, endpoints: str | Sequence[str], *, tls: ssl.SSLContext | None = None, **options: Unpack[Options]
+    ) -> None:
+        super().__init__(endpoints, options)
+        self._pool = httpx.Client(**_pool_arguments(tls))
+
+    create_collection = _blocking(operations.create_collection)
+    get_collection = _blocking(operations.get_collection)
+    list_collections = _blocking(operations.list_collections)
+    delete_collection = _blocking(operations.delete_collection)
+    upsert = _blocking(operations.upsert)
+    upsert_arrays = _blocking(operations.upsert_arrays)
+    upsert_texts = _blocking(operations.upsert_texts)
+    get = _blocking(operations.get)
+    update = _blocking(operations.update)
+    delete = _blocking(operations.delete)
+    delete_by_filter = _blocking(operations.delete_by_filter)
+    page = _blocking(operations.page)
+    search = _blocking(operations.search)
+    search_text = _blocking(operations.search_text)
+    search_hybrid = _blocking(operations.search_hybrid)
+    search_batch = _blocking(operations.search_batch)
+    usage = _blocking(operations.usage)
+    quota = _blocking(operations.quota)
+    request = _blocking(operations.request)
+
+    def scroll(
+        self, collection: str, *, page_size: int = 100, filter: Filter | None = None, include_vectors: bool = False
+    ) -> Iterator[StoredPoint]:
+        """Yields all matching points, and reads a page at a time."""
+        cursor: str | None = ""
+        while cursor is not None:
+            page = self.page(collection, cursor=cursor, limit=page_size, filter=filter, include_vectors=include_vectors)
+            yield from page.points
+            cursor = page.next_cursor
+
+    def close(self) -> None:
+        self._pool.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def _send(self, call: Call) -> Response:
+        attempts = Attempts(call, self._settings, self._endpoints)
+        while True:
+            try:
+                answer = self._pool.request(call.method, **self._arguments(call, attempts))
+            except httpx.RequestError as cause:
+                wait = attempts.after_no_response(cause, connected=not isinstance(cause, _NOT_CONNECTED))
+            else:
+                response = Response(answer.status_code, dict(answer.headers), answer.content)
+                if response.status < 300:
+                    return response
+                wait = attempts.after_response(response)
+            time.sleep(wait)
+
+
+class AsyncClient(_Base):
+    """The methods of `Client` for asyncio. Tasks of one event loop can share it."""
+
+    def __init__(
+        self, endpoints: str | Sequence[str], *, tls: ssl.SSLContext | None = None, **options: Unpack[Options]
+    ) -> None:
+        super().__init__(endpoints, options)
+        self._pool = httpx.AsyncClient(**_pool_arguments(tls))
+
+    create_collection = _awaitable(operations.create_collection)
+    get_collection = _awaitable(operations.get_collection)
+    list_collections = _awaitable(operations.list_collections)
+    delete_collection = _awaitable(operations.delete_collection)
+    upsert = _awaitable(operations.upsert)
+    upsert_arrays = _awaitable(operations.upsert_arrays)
+    upsert_texts = _awaitable(operations.upsert_texts)
+    get = _awaitable(operations.get)
+    update = _awaitable(operations.update)
+    delete = _awaitable(operations.delete)
+    delete_by_filter = _awaitable(operations.delete_by_filter)
+    page = _awaitable(operations.page)
+    search = _awaitable(operations.search)
+    search_text = _awaitable(operations.search_text)
+    search_hybrid = _awaitable(operations.search_hybrid)
+    search_batch = _awaitable(operations.search_batch)
+    usage = _awaitable(operations.usage)
+    quota = _awaitable(operations.quota)
+    request = _awaitable(operations.request)
+
+    async def scroll(
+        self, collection: str, *, page_size: int = 100, filter: Filter | None = None, include_vectors: bool = False
+    ) -> AsyncIterator[StoredPoint]:
+        """Yields all matching points, and reads a page at a time."""
+        cursor: str | None = ""
+        while cursor is not None:
+            page = await self.page(
+                collection, cursor=cursor, limit=page_size, filter=filter, include_vectors=include_vectors
+            )
+            for point in page.points:
+                yield point
+            cursor = page.next_cursor
+
+    async def aclose(self) -> None:
+        await self._pool.aclose()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.aclose()
+
+    async def _send(self, call: Call) -> Response:
+        attempts = Attempts(call, self._settings, self._endpoints)
+        while True:
+            try:
+                answer = await self._pool.request(call.method, **self._arguments(call, attempts))
+            except httpx.RequestError as cause:
+                wait = attempts.after_no_response(cause, connected=not isinstance(cause, _NOT_CONNECTED))
+            else:
+                response = Response(answer.status_code, dict(answer.headers), answer.content)
+                if response.status < 300:
+                    return response
+                wait = attempts.after_response(response)
+            await asyncio.sleep(wait)

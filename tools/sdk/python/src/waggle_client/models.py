@@ -1,0 +1,242 @@
+"""What the client's methods take and return."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+
+import numpy as np
+from numpy.typing import NDArray
+
+#: A string, or an unsigned 64-bit integer. The node returns every id as a string.
+Id: TypeAlias = str | int | np.integer[Any]
+Dense: TypeAlias = Sequence[float] | NDArray[Any]
+Payload: TypeAlias = Mapping[str, Any]
+#: The node's filter language, such as {"must": [{"key": "lang", "match": {"value": "en"}}]}.
+Filter: TypeAlias = Mapping[str, Any]
+Metric: TypeAlias = Literal["cosine", "euclidean", "dot", "manhattan"]
+Datatype: TypeAlias = Literal["float32", "float16", "uint8"]
+
+
+@dataclass(eq=False)
+class Sparse:
+    """A sparse vector. One that was read holds NumPy arrays."""
+
+    indices: Sequence[int] | NDArray[np.integer[Any]]
+    values: Dense
+
+
+#: A dense vector, a multivector (one row per vector) or a sparse vector.
+Vector: TypeAlias = Dense | Sequence[Dense] | Sparse
+StoredVector: TypeAlias = NDArray[np.float32] | Sparse
+
+
+@dataclass(eq=False)
+class Point:
+    """A point to write. Without an id it gets a UUID. `expires_at` is in Unix milliseconds."""
+
+    id: Id | None = None
+    vector: Dense | None = None
+    payload: Payload | None = None
+    named_vectors: Mapping[str, Vector] | None = None
+    sparse: Sparse | None = None
+    expires_at: int | None = None
+
+
+@dataclass
+class Text:
+    """A text to embed and store. A long one is split into chunks."""
+
+    id: Id | None
+    text: str
+    metadata: Payload | None = None
+    expires_at: int | None = None
+    auto_chunk: bool | None = None
+    chunk_size: int | None = None
+    chunk_overlap: int | None = None
+
+
+@dataclass(eq=False)
+class StoredPoint:
+    """`vector` is None if the point has no default vector, or if vectors were not requested."""
+
+    id: str
+    vector: NDArray[np.float32] | None
+    payload: dict[str, Any]
+    named_vectors: dict[str, StoredVector]
+    sparse: Sparse | None
+    version: int
+    chunk_ids: list[str]
+    staleness_ms: int | None
+
+
+@dataclass(eq=False)
+class Hit:
+    id: str
+    score: float
+    vector: NDArray[np.float32] | None
+    payload: dict[str, Any]
+    named_vectors: dict[str, StoredVector]
+    distance: float | None
+
+
+@dataclass
+class SearchResult:
+    """`staleness_ms` is how old the data can be, if a replica served the read."""
+
+    hits: list[Hit]
+    staleness_ms: int | None
+
+
+@dataclass
+class Page:
+    """Only the last page has no `next_cursor`; any page can be shorter than the limit."""
+
+    points: list[StoredPoint]
+    next_cursor: str | None
+    staleness_ms: int | None
+
+
+@dataclass
+class ItemFailure:
+    """`index` counts from the start of the call's input. The node gives no code for a failed query."""
+
+    index: int
+    code: str | None
+    message: str
+
+
+@dataclass
+class BatchResult:
+    """`ids` has an entry for each item, in order: its id, or None if it failed or was not found."""
+
+    ids: list[str | None] = field(default_factory=list)
+    failures: list[ItemFailure] = field(default_factory=list)
+    #: The ids to delete that did not exist.
+    missing: list[str] = field(default_factory=list)
+
+
+class Hnsw(TypedDict, total=False):
+    m: int
+    ef_construction: int
+    ef_search: int
+
+
+class Quantization(TypedDict):
+    type: Literal["none", "sq8", "pq", "binary"]
+
+
+class Sharding(TypedDict):
+    shard_count: int
+
+
+class VectorConfig(TypedDict, total=False):
+    dimension: int
+    metric: Metric
+    datatype: Datatype
+    hnsw: Hnsw
+    quantization: Quantization
+
+
+class NamedVectorConfig(VectorConfig, total=False):
+    type: Literal["dense", "sparse", "multi"]
+    idf: bool
+
+
+class CollectionConfig(VectorConfig, total=False):
+    description: str
+    named_vectors: Mapping[str, NamedVectorConfig]
+    embedding_provider: str
+    sharding: Sharding
+    write_consistency_factor: int
+
+
+class Collection(TypedDict):
+    """The main fields of a collection. The dictionary has all that the node sent."""
+
+    name: str
+    owner_id: str | None
+    description: str
+    dimension: int
+    metric: str
+    named_vectors: NotRequired[dict[str, dict[str, Any]]]
+    embedding_provider: str
+    vector_count: int
+    document_count: int
+    size_bytes: int
+    status: Literal["ready", "indexing", "degraded"]
+
+
+class SearchParams(TypedDict, total=False):
+    ef: int
+    exact: bool
+
+
+class SearchOptions(TypedDict, total=False):
+    limit: int
+    offset: int
+    filter: Filter
+    threshold: float
+    params: SearchParams
+    #: Off by default, unlike on the node's routes.
+    include_vectors: bool
+    include_payload: bool
+
+
+class Query(SearchOptions, total=False):
+    """Has a text in `query`, or a `vector`."""
+
+    query: str
+    vector: Vector
+    using: str
+
+
+class HybridQuery(Query, total=False):
+    query_sparse: Sparse
+    sparse_using: str
+    algorithm: Literal["rrf", "weighted"]
+    alpha: float
+    dense_k: int
+    sparse_k: int
+
+
+class Changes(TypedDict, total=False):
+    """`payload` replaces the whole payload; `metadata` does so but keeps the text. None deletes a named vector."""
+
+    vector: Dense
+    named_vectors: Mapping[str, Vector | None]
+    sparse: Sparse
+    payload: Payload
+    metadata: Payload
+    text: str
+    if_version: int
+
+
+class Usage(TypedDict):
+    user_id: str
+    total_collections: int
+    total_vectors: int
+    total_storage: int
+    api_requests: int
+    search_count: int
+    vectors_inserted: int
+    vectors_deleted: int
+    bytes_in: int
+    bytes_out: int
+    cpu_us: int
+
+
+class Limit(TypedDict):
+    """None means unlimited."""
+
+    limit: int | None
+    used: int
+    remaining: int | None
+
+
+class Quota(TypedDict):
+    tenant_id: str
+    collections: Limit
+    vectors: Limit
+    storage: Limit
+    monthly: Limit
+    rate_limits: dict[str, int | None]

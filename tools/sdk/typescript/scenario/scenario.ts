@@ -1,0 +1,89 @@
+// The TypeScript SDK's scenario program: see ../../README.md.
+import { createInterface } from "node:readline";
+
+import { Client, parseJson, pathSegment, stringifyJson, WaggleError, type ClientOptions } from "waggle-client";
+
+type Members = Record<string, unknown>;
+interface Step {
+  op: string;
+  args: Members;
+  options: Members;
+}
+
+// The arguments that each method takes by position. The others go into its last parameter.
+const POSITIONAL: Record<string, string[]> = {
+  createCollection: ["name"],
+  getCollection: ["name"],
+  deleteCollection: ["name"],
+  upsert: ["collection", "points"],
+  upsertTexts: ["collection", "texts"],
+  get: ["collection", "id"],
+  update: ["collection", "id"],
+  delete: ["collection", "ids"],
+  deleteByFilter: ["collection", "filter"],
+  search: ["collection", "vector"],
+  searchText: ["collection", "query"],
+  searchBatch: ["collection", "queries"],
+  request: ["method", "path"],
+};
+const VERBATIM = new Set(["body", "details", "filter", "metadata", "params", "payload"]);
+
+const camel = (name: string) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
+const snake = (name: string) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+
+function renamed(value: unknown, rename: (name: string) => string, keepKeys = false): unknown {
+  if (Array.isArray(value)) return value.map((item) => renamed(item, rename));
+  if (typeof value !== "object" || value === null) return value;
+  const members = Object.entries(value).map(([name, member]: [string, unknown]) => {
+    if (VERBATIM.has(name)) return [name, member];
+    if (name === "vector" && rename === camel && Array.isArray(member) && !Array.isArray(member[0])) {
+      return [name, Float32Array.from(member as number[])];
+    }
+    return [keepKeys ? name : rename(name), renamed(member, rename, camel(name) === "namedVectors")];
+  });
+  return Object.fromEntries(members);
+}
+
+function clientOptions({ timeout, ...options }: Members): ClientOptions {
+  return { ...(renamed(options, camel) as ClientOptions), ...(timeout ? { timeoutMs: Number(timeout) * 1000 } : {}) };
+}
+
+async function run(client: Client, step: Step): Promise<unknown> {
+  const op = camel(step.op);
+  const args = renamed(step.args, camel) as Members;
+  if (args.segments) args.path = (args.segments as string[]).map((segment) => `/${pathSegment(segment)}`).join("");
+  const names = POSITIONAL[op] ?? ["collection"];
+  const rest = Object.fromEntries(Object.entries(args).filter(([name]) => !names.includes(name)));
+  if (op === "scroll") {
+    const points = [];
+    for await (const point of client.scroll(args.collection as string, rest)) points.push(point);
+    return points;
+  }
+  if (op === "request") {
+    const response = await client.request(args.method as string, args.path as string, rest);
+    return { status: response.status, body: response.json() };
+  }
+  const method = Reflect.get(client, op) as (...parameters: unknown[]) => Promise<unknown>;
+  return method.call(client, ...names.map((name) => args[name]), rest);
+}
+
+function describe(error: unknown): Members {
+  if (error instanceof TypeError) return { kind: "Argument", message: error.message };
+  if (!(error instanceof WaggleError)) throw error;
+  const retryAfter = error.retryAfterMs === null ? null : error.retryAfterMs / 1000;
+  const members = Object.fromEntries(Object.entries(error)) as Members;
+  return { ...members, kind: error.name.replace(/Error$/, ""), message: error.message, retryAfter };
+}
+
+let connected: Client | undefined;
+for await (const line of createInterface({ input: process.stdin })) {
+  const step = parseJson(line) as Step;
+  let reply: Members = { ok: null };
+  try {
+    if (step.op === "connect") connected = new Client(step.args.endpoints as string[], clientOptions(step.options));
+    else reply = { ok: (await run((connected as Client).withOptions(clientOptions(step.options)), step)) ?? null };
+  } catch (error) {
+    reply = { error: describe(error) };
+  }
+  console.log(stringifyJson(renamed(reply, snake)));
+}

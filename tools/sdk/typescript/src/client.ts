@@ -1,0 +1,212 @@
+import { itemRows, writeBatches, type Items } from "./batches.js";
+import { BatchError } from "./errors.js";
+import { stringifyJson } from "./json.js";
+import type * as models from "./models.js";
+import { checkOptions, Endpoints, send, type Call, type RawResponse } from "./transport.js";
+import * as wire from "./wire.js";
+
+const BATCH_QUERIES_MAX = 100;
+
+function queryBody(query: models.HybridQuery): object {
+  return { ...query, compact: true, includeVectors: query.includeVectors ?? false };
+}
+
+/** A client of one node, or of several nodes of one cluster. */
+export class Client {
+  #endpoints: Endpoints;
+  readonly #options: models.ClientOptions;
+  readonly #send = (call: Call) => send(call, this.#options, this.#endpoints);
+
+  constructor(endpoints: string | readonly string[], options: models.ClientOptions = {}) {
+    this.#endpoints = new Endpoints(endpoints);
+    this.#options = checkOptions({ ...options });
+  }
+
+  /** A client with another key or other options, which shares this one's choice of endpoint. */
+  withOptions(options: models.ClientOptions): Client {
+    const other = new Client(this.#endpoints.urls, { ...this.#options, ...options });
+    other.#endpoints = this.#endpoints;
+    return other;
+  }
+
+  /** Throws ConflictError if the name is taken. */
+  async createCollection(name: string, config: models.CollectionConfig = {}): Promise<models.Collection> {
+    return wire.camelCased(await this.#write("/collections", { ...config, name })) as models.Collection;
+  }
+
+  async getCollection(name: string): Promise<models.Collection> {
+    return (await this.#describe(wire.collectionPath(name))) as models.Collection;
+  }
+
+  async listCollections(): Promise<models.Collection[]> {
+    let found: models.Collection[] = [];
+    for (;;) {
+      const page = await this.#describe(`/collections?offset=${found.length}`);
+      const { collections, total } = page as { collections: models.Collection[]; total: number };
+      found = found.concat(collections);
+      if (!collections.length || found.length >= total) return found;
+    }
+  }
+
+  async deleteCollection(name: string, options: models.WriteOptions = {}): Promise<void> {
+    const requestId = wire.requestIdOrNew(options.requestId);
+    await this.#send({ method: "DELETE", target: wire.collectionPath(name), requestId });
+  }
+
+  /** Writes any number of points, and creates a missing collection. Throws BatchError at the end if some failed. */
+  upsert(
+    collection: string,
+    points: Items<models.Point>,
+    options: models.BatchOptions = {},
+  ): Promise<models.BatchResult> {
+    return writeBatches(this.#send, "/insert_vectors", collection, points, options);
+  }
+
+  /** Like `upsert`, for texts. A text's id stands for all its chunks. */
+  upsertTexts(
+    collection: string,
+    texts: Items<models.Text>,
+    options: models.BatchOptions = {},
+  ): Promise<models.BatchResult> {
+    return writeBatches(this.#send, "/insert_texts", collection, texts, options);
+  }
+
+  /** Reads a point or a whole text. Throws NotFoundError if there is none. */
+  async get(collection: string, id: models.Id): Promise<models.StoredPoint> {
+    const response = await this.#read("/vector", { collection, id: wire.checkedId(id) });
+    return wire.readPoint(response.json() as wire.PointRow, response.stalenessMs);
+  }
+
+  /** Replaces the given parts of a point. Throws ConflictError if `ifVersion` does not match. */
+  async update(collection: string, id: models.Id, changes: models.Changes): Promise<models.StoredPoint> {
+    const row = await this.#write("/update", { ...changes, collection, id: wire.checkedId(id) });
+    return wire.readPoint(row as wire.PointRow, null);
+  }
+
+  /** Deletes points and texts. Ids that do not exist are no error, and are listed in `missing`. */
+  delete(collection: string, ids: Items<models.Id>, options: models.BatchOptions = {}): Promise<models.BatchResult> {
+    return writeBatches(this.#send, "/batch_delete", collection, ids, options);
+  }
+
+  /** Returns the number of deleted points. */
+  async deleteByFilter(collection: string, filter: models.Filter, options: models.WriteOptions = {}): Promise<number> {
+    const target = `${wire.collectionPath(collection)}/vectors/delete_by_filter`;
+    return ((await this.#write(target, { ...options, filter, withResults: false })) as { deleted: number }).deleted;
+  }
+
+  /** Reads one page of points, in the byte order of their ids. */
+  async page(
+    collection: string,
+    options: models.ListOptions & { cursor?: string | null; limit?: number } = {},
+  ): Promise<models.Page> {
+    const { cursor, limit = 100, filter, includeVectors = false } = options;
+    // An empty cursor lets the node end a large first page early instead of refusing it.
+    const params = { cursor: cursor ?? "", limit, filter, include_vectors: includeVectors };
+    const target = wire.withParams(`${wire.collectionPath(collection)}/vectors`, params);
+    const response = await this.#send({ method: "GET", target });
+    const body = response.json() as { vectors: wire.PointRow[]; next_cursor?: string };
+    const { stalenessMs } = response;
+    const points = body.vectors.map((row) => wire.readPoint(row, stalenessMs));
+    return { points, nextCursor: body.next_cursor ?? null, stalenessMs };
+  }
+
+  /** Yields all matching points, and reads a page at a time. */
+  async *scroll(
+    collection: string,
+    options: models.ListOptions & { pageSize?: number } = {},
+  ): AsyncGenerator<models.StoredPoint, void> {
+    let cursor: string | null = "";
+    while (cursor !== null) {
+      const page: models.Page = await this.page(collection, { ...options, limit: options.pageSize, cursor });
+      yield* page.points;
+      cursor = page.nextCursor;
+    }
+  }
+
+  /** Finds the nearest points by the default vector, or by the named vector `using`. */
+  search(
+    collection: string,
+    vector: models.Vector,
+    options: models.VectorSearchOptions = {},
+  ): Promise<models.SearchResult> {
+    return this.#search(collection, "search", { ...options, vector });
+  }
+
+  /** Searches by BM25, or by the query's embedding if the collection has an embedding endpoint. */
+  searchText(collection: string, query: string, options: models.SearchOptions = {}): Promise<models.SearchResult> {
+    return this.#search(collection, "search/text", { ...options, query });
+  }
+
+  /** Fuses a dense search with a text or sparse search. */
+  searchHybrid(collection: string, query: models.HybridQuery): Promise<models.SearchResult> {
+    return this.#search(collection, "hybrid_search", query);
+  }
+
+  /** Runs any number of queries. Throws BatchError at the end if some failed. */
+  async searchBatch(collection: string, queries: readonly models.Query[]): Promise<models.SearchResult[]> {
+    const results: (models.SearchResult | null)[] = [];
+    const failures: models.ItemFailure[] = [];
+    for (let start = 0; start < queries.length; start += BATCH_QUERIES_MAX) {
+      const batch = queries.slice(start, start + BATCH_QUERIES_MAX).map(queryBody);
+      const response = await this.#read("/batch_search", { collection, queries: batch });
+      for (const row of itemRows(response, batch.length)) {
+        const ok = row.status === "ok";
+        if (!ok) failures.push({ index: results.length, code: null, message: row.error });
+        results.push(ok ? { hits: row.results.map(wire.readHit), stalenessMs: response.stalenessMs } : null);
+      }
+    }
+    if (failures.length) throw new BatchError(failures, results.length, results);
+    return results as models.SearchResult[];
+  }
+
+  /** The tenant's metered usage. */
+  async usage(): Promise<models.Usage> {
+    return ((await this.#describe("/hub/usage/statistics")) as { stats: models.Usage }).stats;
+  }
+
+  /** The tenant's limits, and how much of each is used. */
+  async quota(): Promise<models.Quota> {
+    return ((await this.#describe("/hub/usage/quota")) as { quota: models.Quota }).quota;
+  }
+
+  /**
+   * Calls any route, with the node's own member names. Encode names and ids in `path` with `pathSegment`.
+   * Not every route honours request ids, so only GET, HEAD and `idempotent` calls are retried after an unknown outcome.
+   */
+  async request(method: string, path: string, options: models.RequestOptions = {}): Promise<RawResponse> {
+    const { body, params = {}, headers, idempotent = false } = options;
+    if (!path.startsWith("/") || /[#\\\s]|^[^?]*\/(\.|%2e){1,2}([/?]|$)/i.test(path)) {
+      throw new TypeError("path must start with '/', and its names and ids must be encoded with pathSegment");
+    }
+    const reads = /^(GET|HEAD)$/i.test(method);
+    if (reads && body !== undefined) throw new TypeError(`${method} takes no body`);
+    return this.#send({
+      method: method.toUpperCase(),
+      target: wire.withParams(path, params),
+      body: body === undefined || body instanceof Uint8Array ? body : stringifyJson(body),
+      requestId: reads ? undefined : wire.requestIdOrNew(options.requestId),
+      idempotent: reads || idempotent,
+      headers,
+    });
+  }
+
+  async #describe(target: string): Promise<unknown> {
+    return wire.camelCased((await this.#send({ method: "GET", target })).json());
+  }
+
+  #read(target: string, body: object): Promise<RawResponse> {
+    return this.#send({ method: "POST", target, body: wire.encode(body) });
+  }
+
+  async #write(target: string, members: models.WriteOptions & Record<string, unknown>): Promise<unknown> {
+    const { requestId, ...body } = members;
+    const call = { method: "POST", target, body: wire.encode(body), requestId: wire.requestIdOrNew(requestId) };
+    return (await this.#send(call)).json();
+  }
+
+  async #search(collection: string, route: string, query: models.HybridQuery): Promise<models.SearchResult> {
+    const response = await this.#read(`${wire.collectionPath(collection)}/${route}`, queryBody(query));
+    const { results } = response.json() as { results: wire.PointRow[] };
+    return { hits: results.map(wire.readHit), stalenessMs: response.stalenessMs };
+  }
+}

@@ -1,0 +1,6 @@
+export { Client } from "./client.js";
+export * from "./errors.js";
+export { parseJson, stringifyJson } from "./json.js";
+export type * from "./models.js";
+export { RawResponse } from "./transport.js";
+export { pathSegment } from "./wire.js";

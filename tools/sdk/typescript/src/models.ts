@@ -1,0 +1,239 @@
+// What the client's methods take and return.
+
+/** A string, or an unsigned 64-bit integer, which must be a bigint from 2^53 on. The node returns ids as strings. */
+export type Id = string | number | bigint;
+export type Dense = readonly number[] | Float32Array | Float64Array | Uint8Array;
+export interface Sparse {
+  indices: readonly number[] | Uint32Array;
+  values: Dense;
+}
+/** A dense vector, a multivector or a sparse vector. */
+export type Vector = Dense | readonly Dense[] | Sparse;
+/** Integers from 2^53 on are read as bigint. */
+export type Payload = Record<string, unknown>;
+/** The node's filter language, such as `{must: [{key: "lang", match: {value: "en"}}]}`. */
+export type Filter = Record<string, unknown>;
+
+export interface ClientOptions {
+  apiKey?: string;
+  /** "strong" (the default) reads from the leader; the others let a replica serve the read. */
+  consistency?: "strong" | "eventual" | `bounded:${number}`;
+  /** The replicas that a write waits for; "majority" by default. */
+  writeConcern?: "majority" | "all" | number;
+  /** How long one attempt may take; 35,000 by default. */
+  timeoutMs?: number;
+  /** Attempts after the first; 10 by default. */
+  retries?: number;
+  /** A longer Retry-After is thrown instead of waited for; 60,000 by default. */
+  maxRetryAfterMs?: number;
+  /** Ends attempts and waits with the signal's reason. An aborted write may have been applied. */
+  signal?: AbortSignal;
+}
+
+export interface WriteOptions {
+  /** Repeating a call with the same id and arguments writes nothing more. Random by default. */
+  requestId?: string;
+}
+
+export interface BatchOptions extends WriteOptions {
+  /** Items per request; 500 by default. */
+  batchSize?: number;
+}
+
+export interface RequestOptions extends WriteOptions {
+  /** Bytes, or a JSON value. */
+  body?: unknown;
+  params?: Record<string, unknown>;
+  headers?: Record<string, string>;
+  /** Allows a retry after an unknown outcome, which GET and HEAD always do. */
+  idempotent?: boolean;
+}
+
+export interface Point {
+  /** A UUID by default. */
+  id?: Id;
+  vector?: Dense;
+  payload?: Payload;
+  namedVectors?: Record<string, Vector>;
+  sparse?: Sparse;
+  /** Unix milliseconds. */
+  expiresAt?: number;
+}
+
+export interface Text {
+  id?: Id;
+  text: string;
+  metadata?: Payload;
+  expiresAt?: number;
+  autoChunk?: boolean;
+  chunkSize?: number;
+  chunkOverlap?: number;
+}
+
+export interface Changes extends WriteOptions {
+  vector?: Dense;
+  /** null deletes a vector. */
+  namedVectors?: Record<string, Vector | null>;
+  sparse?: Sparse;
+  /** Replaces the whole payload. */
+  payload?: Payload;
+  /** Replaces the payload, but keeps the text. */
+  metadata?: Payload;
+  text?: string;
+  ifVersion?: number | bigint;
+}
+
+export interface StoredSparse {
+  indices: number[];
+  values: number[];
+}
+
+export interface PointData {
+  id: string;
+  /** null if the point has no default vector, or if vectors were not requested. */
+  vector: number[] | null;
+  payload: Payload;
+  namedVectors: Record<string, number[] | number[][] | StoredSparse>;
+}
+
+export interface Staleness {
+  /** How old the data can be, if a replica served the read. */
+  stalenessMs: number | null;
+}
+
+export interface StoredPoint extends PointData, Staleness {
+  sparse: StoredSparse | null;
+  version: number | bigint;
+  chunkIds: string[];
+}
+
+export interface Hit extends PointData {
+  score: number;
+  distance: number | null;
+}
+
+export interface SearchResult extends Staleness {
+  hits: Hit[];
+}
+
+export interface ListOptions {
+  filter?: Filter;
+  /** Off by default, unlike on the node's routes. */
+  includeVectors?: boolean;
+}
+
+export interface Page extends Staleness {
+  points: StoredPoint[];
+  /** null only on the last page; any page can be shorter than the limit. */
+  nextCursor: string | null;
+}
+
+export interface ItemFailure {
+  /** Counts from the start of the call's input. */
+  index: number;
+  /** The node gives none for a failed query. */
+  code: string | null;
+  message: string;
+}
+
+export interface BatchResult {
+  /** For each item, in order: its id, or null if it failed or was not found. */
+  ids: (string | null)[];
+  failures: ItemFailure[];
+  /** The ids to delete that did not exist. */
+  missing: string[];
+}
+
+export interface SearchOptions extends ListOptions {
+  limit?: number;
+  offset?: number;
+  threshold?: number;
+  params?: { ef?: number; exact?: boolean };
+  includePayload?: boolean;
+}
+
+export interface VectorSearchOptions extends SearchOptions {
+  /** The named vector to search. */
+  using?: string;
+}
+
+/** Has a text in `query`, or a `vector`. */
+export interface Query extends VectorSearchOptions {
+  query?: string;
+  vector?: Vector;
+}
+
+export interface HybridQuery extends Query {
+  querySparse?: Sparse;
+  sparseUsing?: string;
+  algorithm?: "rrf" | "weighted";
+  alpha?: number;
+  denseK?: number;
+  sparseK?: number;
+}
+
+export interface VectorConfig {
+  dimension?: number;
+  metric?: "cosine" | "euclidean" | "dot" | "manhattan";
+  datatype?: "float32" | "float16" | "uint8";
+  hnsw?: { m?: number; efConstruction?: number; efSearch?: number };
+  quantization?: { type: "none" | "sq8" | "pq" | "binary" };
+}
+
+export interface NamedVectorConfig extends VectorConfig {
+  type?: "dense" | "sparse" | "multi";
+  idf?: boolean;
+}
+
+export interface CollectionConfig extends VectorConfig, WriteOptions {
+  description?: string;
+  namedVectors?: Record<string, NamedVectorConfig>;
+  embeddingProvider?: string;
+  sharding?: { shardCount: number };
+  writeConsistencyFactor?: number;
+}
+
+/** The main fields of a collection. The object has all that the node sent. */
+export interface Collection {
+  name: string;
+  ownerId: string | null;
+  description: string;
+  dimension: number;
+  metric: string;
+  namedVectors?: Record<string, { type: "dense" | "sparse" | "multi"; dimension?: number; metric?: string }>;
+  embeddingProvider: string;
+  vectorCount: number;
+  documentCount: number;
+  sizeBytes: number;
+  status: "ready" | "indexing" | "degraded";
+}
+
+export interface Usage {
+  userId: string;
+  totalCollections: number;
+  totalVectors: number;
+  totalStorage: number;
+  apiRequests: number;
+  searchCount: number;
+  vectorsInserted: number;
+  vectorsDeleted: number;
+  bytesIn: number;
+  bytesOut: number;
+  cpuUs: number;
+}
+
+/** null means unlimited. */
+export interface Limit {
+  limit: number | null;
+  used: number;
+  remaining: number | null;
+}
+
+export interface Quota {
+  tenantId: string;
+  collections: Limit;
+  vectors: Limit;
+  storage: Limit;
+  monthly: Limit;
+  rateLimits: { requestsPerMinute: number | null; requestsPerHour: number | null; requestsPerDay: number | null };
+}

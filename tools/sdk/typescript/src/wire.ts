@@ -1,0 +1,104 @@
+// Converts between the client's values and the node's paths and bodies.
+import { randomUUID } from "node:crypto";
+
+import { stringifyJson } from "./json.js";
+import type { Hit, Id, PointData, StoredPoint, StoredSparse } from "./models.js";
+
+// No collection has these names, and some are routes: DELETE /collections/cleanup deletes every empty collection.
+const RESERVED_NAMES = new Set(["", ".", "..", "aliases", "cleanup", "empty"]);
+// The user chooses the keys inside these members.
+const VERBATIM_MEMBERS = new Set(["filter", "metadata", "payload"]);
+
+export function checkedId(id: Id): Id {
+  if (typeof id === "number" && !Number.isSafeInteger(id)) {
+    throw new TypeError(`The id ${id} is not an exact integer; pass a bigint or a string`);
+  }
+  return id;
+}
+
+/**
+ * Percent-encodes a name or id for a path. It refuses `.` and `..`, which fetch removes from a path even when they are
+ * encoded. The client's own methods send ids in the body, where these work.
+ */
+export function pathSegment(value: Id): string {
+  const text = String(checkedId(value));
+  if (["", ".", ".."].includes(text)) throw new TypeError(`"${text}" cannot be part of a path; send it in a body`);
+  return encodeURIComponent(text);
+}
+
+export function collectionPath(name: string): string {
+  if (RESERVED_NAMES.has(name)) throw new TypeError(`"${name}" cannot name a collection`);
+  return `/collections/${pathSegment(name)}`;
+}
+
+export function withParams(path: string, params: Record<string, unknown>): string {
+  const pairs = Object.entries(params)
+    .filter(([, value]) => value !== undefined && value !== null)
+    .map(([name, value]) => [name, typeof value === "string" ? value : stringifyJson(value)])
+    .map((pair) => pair.map(encodeURIComponent).join("="));
+  return pairs.length ? `${path}${path.includes("?") ? "&" : "?"}${pairs.join("&")}` : path;
+}
+
+export function requestIdOrNew(given: string | undefined): string {
+  // The node takes 128 characters; the rest is for the number of a batch.
+  if (given !== undefined && !/^[!-~]{1,100}$/.test(given)) {
+    throw new TypeError("requestId must be 1 to 100 visible ASCII characters");
+  }
+  return given ?? randomUUID();
+}
+
+function renamed(value: unknown, rename: (name: string) => string): unknown {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return value;
+  if (Array.isArray(value)) return value.map((item) => renamed(item, rename));
+  const members = Object.entries(value).map(([name, member]: [string, unknown]) => {
+    if (VERBATIM_MEMBERS.has(name)) return [name, member];
+    if (!member || (name !== "namedVectors" && name !== "named_vectors"))
+      return [rename(name), renamed(member, rename)];
+    const vectors = Object.entries(member).map(([key, vector]) => [key, renamed(vector, rename)] as const);
+    return [rename(name), Object.fromEntries(vectors)];
+  });
+  return Object.fromEntries(members);
+}
+
+/** JSON with the node's snake_case members. Payloads, filters and the names of vectors stay as they are. */
+export function encode(value: unknown): string {
+  return stringifyJson(renamed(value, (name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)));
+}
+
+export function camelCased(value: unknown): unknown {
+  return renamed(value, (name) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase()));
+}
+
+export interface PointRow {
+  id: string;
+  vector?: number[];
+  payload?: PointData["payload"] | null;
+  named_vectors?: PointData["namedVectors"];
+  sparse?: StoredSparse;
+  version: number | bigint;
+  chunk_ids?: string[];
+  score: number;
+  distance?: number;
+}
+
+/** A large float that the node wrote without an exponent was parsed as a bigint. */
+function floats<T>(value: T): T {
+  if (Array.isArray(value)) return value.map(floats) as T;
+  if (typeof value !== "object" || value === null) return Number(value) as T;
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, floats(member)])) as T;
+}
+
+function readData(row: PointRow): PointData {
+  const vector = row.vector?.length ? floats(row.vector) : null;
+  return { id: row.id, vector, payload: row.payload ?? {}, namedVectors: floats(row.named_vectors ?? {}) };
+}
+
+export function readPoint(row: PointRow, stalenessMs: number | null): StoredPoint {
+  const sparse = row.sparse ? floats(row.sparse) : null;
+  return { ...readData(row), sparse, version: row.version, chunkIds: row.chunk_ids ?? [], stalenessMs };
+}
+
+export function readHit(row: PointRow): Hit {
+  const distance = row.distance === undefined ? null : floats(row.distance);
+  return { ...readData(row), score: floats(row.score), distance };
+}

@@ -12,7 +12,7 @@ from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_erasure import erase, traces
 from test_placement import on_two_of_three, replicas
-from test_tenant_moves import SETTINGS, assert_alike, leaders_rest, move
+from test_tenant_moves import SETTINGS, assert_alike, company, leaders_rest, move  # noqa: F401
 from test_tenants_together import FAST, insist
 from traces import VECTOR, found
 

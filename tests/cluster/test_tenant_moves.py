@@ -76,6 +76,17 @@ def leaders_rest(cluster):
     return len(leaders) == int(SETTINGS["cluster.groups"]) and max(counts) - min(counts) <= 1
 
 
+@pytest.fixture
+def company(company):
+    """With SETTINGS alone, it waits for the leaders to spread out: a long request whose leader hands over gets 503."""
+    def start(**settings):
+        world = company(**settings)
+        if settings == SETTINGS:
+            world.cluster.wait_until(lambda: leaders_rest(world.cluster))
+        return world
+    return start
+
+
 def move(cluster, user):
     done = ended(cluster, begin(cluster, user))
     assert done["state"] == "completed" and home(cluster, user)[0] == done["shard_id"], done

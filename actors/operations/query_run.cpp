@@ -62,7 +62,7 @@ query_step with_idf(query_step step, shard_view::views shards) {
   for (const auto* side : {&step.positive, &step.negative})
     for (const auto& e : *side) all.indices.insert(all.indices.end(), e.vector.indices.begin(), e.vector.indices.end());
   std::ranges::sort(all.indices);
-  all.indices.erase(std::ranges::unique(all.indices).begin(), all.indices.end());
+  all.indices.erase(std::unique(all.indices.begin(), all.indices.end()), all.indices.end());
   all.values.assign(all.indices.size(), 1);
   const auto idf = weighted_by_idf(shards, query_for(step, all));
   constexpr double most = std::numeric_limits<float>::max();

@@ -1,15 +1,20 @@
 #include "net/qdrant/form_data.hpp"
 
+#include <strings.h>
+
 #include <algorithm>
 #include <cstring>
 #include <optional>
 #include <string>
 
-#include "net/http/types.hpp"
-
 namespace waggle::qdrant {
 namespace {
 constexpr std::string_view line_end = "\r\n";
+
+/// In any case.
+bool is_token(std::string_view text, std::string_view token) {
+  return text.size() == token.size() && ::strncasecmp(text.begin(), token.begin(), text.size()) == 0;
+}
 
 std::string_view without_blanks(std::string_view text) {
   text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t")));
@@ -28,11 +33,11 @@ std::string_view take_item(std::string_view& rest) {
 
 /// Of a header value `type; name=value; …`. "" if it has another type or lacks the parameter.
 std::string_view header_parameter(std::string_view value, std::string_view type, std::string_view name) {
-  if (!equals_ignoring_case(take_item(value), type)) return {};
+  if (!is_token(take_item(value), type)) return {};
   while (!value.empty()) {
     const auto item = take_item(value);
     const auto equals = item.find('=');
-    if (equals == std::string_view::npos || !equals_ignoring_case(item.substr(0, equals), name)) continue;
+    if (equals == std::string_view::npos || !is_token(item.substr(0, equals), name)) continue;
     const auto text = item.substr(equals + 1);
     return text.size() >= 2 && text.front() == '"' && text.back() == '"' ? text.substr(1, text.size() - 2) : text;
   }
@@ -60,7 +65,7 @@ std::optional<std::string_view> take_part_name(std::string_view& rest) {
     const auto line = take_until(rest, line_end);
     if (!line) break;
     if (line->empty()) return name;
-    if (equals_ignoring_case(line->substr(0, disposition.size()), disposition))
+    if (is_token(line->substr(0, disposition.size()), disposition))
       name = header_parameter(line->substr(disposition.size()), "form-data", "name");
   }
   return std::nullopt;

@@ -110,7 +110,7 @@ def test_every_route_over_tls(make_client, tmp_path):
 
 def test_a_certificate_that_nobody_signed(make_client, tmp_path):
     with EmbeddingServer(Certificate(tmp_path)) as endpoint:
-        client = make_client(endpoint.url)
+        client = make_client(endpoint.url, timeout_ms=20000)  # the first HTTPS call reads the system's certificates
         answer = client.post("/insert", {"collection": "docs", "text": "bees"})
         assert answer.status == 503 and "TLS certificate" in answer.json()["error"], answer
         assert endpoint.calls == [], "nothing, above all no key, was said to it"

@@ -26,7 +26,7 @@ void put(std::string& bytes, std::size_t at, N value) {
 
 /// Makes every checksum fit what the bytes now are, so that the reader gets behind them.
 inline void forge_checksums(std::string& bytes) {
-  const auto count = std::min(get<std::uint32_t>(bytes, count_at), section_kinds);
+  const auto count = std::min<std::size_t>(get<std::uint32_t>(bytes, count_at), (segment_header_bytes - table_at) / entry_bytes);
   for (std::uint32_t i = 0; i < count; ++i) {
     const auto entry = table_at + i * entry_bytes;
     const auto offset = get<std::uint64_t>(bytes, entry + 8), size = get<std::uint64_t>(bytes, entry + 16);

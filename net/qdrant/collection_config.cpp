@@ -29,7 +29,9 @@ class collection_body {
     if (name != "quantization_config" || !value.missing()) return value;
     // Qdrant takes this name too. Vectorizer's clients use it for a form of their own, which 0.1.0 ignores.
     const auto other = place_of("quantization")["quantization"];
-    return other["scalar"].is_object() || other["product"].is_object() || other["binary"].is_object() ? other : value;
+    const auto has = [&other](std::string_view kind) { return other[kind].is_object(); };
+    const bool disabled = other.is_string() && other.as_string() == "Disabled";
+    return disabled || std::ranges::any_of(std::array{"scalar", "product", "binary", "turbo"}, has) ? other : value;
   }
   /// Faults go to `faults`.
   std::optional<std::uint64_t> number(std::string_view name, std::uint64_t most, rest::decoder& faults) const {

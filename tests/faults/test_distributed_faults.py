@@ -19,6 +19,15 @@ def hits(client, consistency="strong"):
     return len(client.ok("POST", path, {"vector": [1, 1], "limit": 100})["results"])
 
 
+def hits_after_a_stall(client):
+    """None if the stall outlasted the ten seconds for which a node waits for a shard."""
+    response = client.post("/collections/docs/search", {"vector": [1, 1], "limit": 100})
+    if response.status == 503 and response.json()["code"] == "NO_QUORUM":
+        return None
+    assert response.status == 200, response
+    return len(response.json()["results"])
+
+
 def tenants_led_by(world, node):
     """Yields the headers of new tenants, each with a collection that has a shard in every data group."""
     for number in itertools.count():
@@ -55,14 +64,19 @@ def test_reads_that_wait_for_a_stalled_node_hold_up_no_other_tenant(company):
         stalled.freeze()
         try:
             before = local_calls()
-            reads = [pool.submit(hits, client) for client in clients]
+            reads = [pool.submit(hits_after_a_stall, client) for client in clients]
             # The coordinator leads one shard of each collection, which a read asks as soon as it starts.
             cluster.wait_until(lambda: local_calls() >= before + len(reads))
             assert hits(bystander, "eventual") == 20
             assert not any(read.done() for read in reads)
         finally:
             stalled.thaw()
-        assert [read.result() for read in reads] == [20] * len(reads)
+        # How long the stall lasted depends on the machine's load. A read that gave up must succeed when repeated.
+        found = [
+            hits(client) if read.result() is None else read.result()
+            for client, read in zip(clients, reads, strict=True)
+        ]
+        assert found == [20] * len(reads)
 
 
 @pytest.mark.full

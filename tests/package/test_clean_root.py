@@ -12,6 +12,7 @@ import tempfile
 
 import pytest
 
+from debian_package import built_package
 from debian_root import booted, bootstrap, download, run, wait_until
 from node import REPOSITORY
 
@@ -38,9 +39,7 @@ def compile_commands(build):
 
 @pytest.fixture(scope="module")
 def package():
-    run(REPOSITORY / "deploy/package.sh")
-    (deb,) = (REPOSITORY / "build/package").glob("waggle_*.deb")
-    return deb
+    return built_package()
 
 
 @pytest.fixture(scope="module")

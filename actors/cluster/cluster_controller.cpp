@@ -8,6 +8,20 @@
 WAGGLE_MESSAGE(waggle::control_event)
 
 namespace waggle {
+namespace {
+/// Giving up a group's last replica is for an operator to decide: the node's disk may come back.
+membership::reply<void> evict(membership& members, placer& places, std::uint64_t member) {
+  if (places.has_last_replica(member)) {
+    const auto number = std::to_string(member);
+    const auto message = "Node " + number + " had this name and address, and the last replica of a replication group. " +
+                         "Restore its data directory, or give the data up with: wagglectl remove " + number + " --force";
+    co_return failure(ec::not_ready, message);
+  }
+  const auto taken_out = co_await places.take_out(member);
+  if (!taken_out) co_return taken_out;
+  co_return co_await members.remove(member);
+}
+}  // namespace
 
 class cluster_controller::actor final : public cluster_controller_actor::base {
  public:
@@ -80,6 +94,7 @@ cluster_controller::cluster_controller(const parts& with)
       actor_(rt_, "cluster_controller",
              [this](const task_group& tasks) { return rt_.system().spawn<actor>(this, tasks); }) {
   members.defers_join = [this] { return balancer.yield_to_join(); };
+  members.evict = [this](std::uint64_t member) { return evict(members, places, member); };
 }
 
 void cluster_controller::start() {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <limits>
 
 #include "actors/cluster/group_changes.hpp"
 #include "actors/cluster/warm_replicas.hpp"
@@ -52,30 +53,57 @@ membership::reply<proven_text> membership::pass_on(proven_text asked) {
   co_return given;
 }
 
+membership::reply<void> membership::evict_predecessor(const join_request& asked) {
+  // A request that its sender has given up on may arrive after the one that succeeded, while that node is still starting.
+  constexpr std::int64_t start_ms_max = 10'000;
+  constexpr int answer_ms_max = 1000;
+  const auto members = with_.book.all();
+  const auto old = std::find_if(members.begin(), members.end(), [&](const cluster_member& m) {
+    return !m.removed && m.name == asked.name.substr(0, name_bytes_max) && m.address == asked.address;
+  });
+  if (old == members.end()) co_return result<void>();
+  const failure in_use(ec::not_ready, "Node " + std::to_string(old->id) + " has the name " + old->name + " and the address " + old->address +
+                                          ", and may still be running");
+  if (with_.lines.reaches(old->id) || std::abs(with_.time.unix_ms() - old->joined_ms) < start_ms_max) co_return in_use;
+  const auto answer = co_await with_.lines.exchange(old->id, "ready", std::string(), answer_ms_max);
+  if (answer) co_return in_use;
+  const auto evicted = co_await evict(old->id);
+  if (!evicted) co_return evicted;
+  log_event(log_level::warn, "cluster", "a node returned without its data and replaces its former self", {{"member", old->id}, {"name", old->name}});
+  co_return result<void>();
+}
+
 membership::reply<proven_text> membership::admit(proven_text request, std::string mode) {
   if (!status().leads) co_return co_await pass_on(std::move(request));
   auto asked = read_join_request(request.text);
   if (!asked) co_return asked.error();
-  ++admitting_;
+  const bool only_one = ++admitting_ == 1;
   const std::unique_ptr<std::atomic<int>, decltype([](std::atomic<int>* count) { --*count; })> counted(&admitting_);
-  const auto token = with_.book.find_token(asked->token_digest);
+  const bool shared = !with_.shared_token.empty() && constant_time_equal(asked->token_digest, sha256_hex(with_.shared_token));
+  auto token = with_.book.find_token(asked->token_digest);
+  if (shared) token = member_book::token{std::numeric_limits<std::int64_t>::max(), join_key(with_.shared_token), 0};
   const bool proven = token && constant_time_equal(prove_request(request.text, token->key).proof, request.proof);
-  if (!proven || token->expires_ms < with_.time.unix_ms()) co_return failure(ec::forbidden, "The token is unknown, used or expired");
+  if (!proven || token->expires_ms < with_.time.unix_ms()) co_return failure(ec::forbidden, "The token is unknown, used or expired, or the nodes differ in cluster.join_secret");
   if (mode != with_.lines.mode())
     co_return failure(ec::forbidden, "All nodes of a cluster let in the same: this one has " + with_.lines.mode() + ", the new one " + mode);
   const auto own = digest_of_certificate(first_certificate(with_.identity.certificates));
   if (!with_.book.has_certificate(own)) co_return failure(ec::not_ready);  // not written down yet
   if (!with_.book.has_certificate(asked->shown)) co_return failure(ec::forbidden, "Somebody stands between it and the cluster");
-  for (const auto& m : status().members())  // one at a time; the token stays good
-    if (!m.votes) {
-      const auto number = std::to_string(m.id);
-      co_return failure(ec::not_ready, "Node " + number + " joins and has not caught up yet. If it is gone for good: wagglectl remove " + number);
-    }
   if (asked->speaks < 3 && with_.placements.find(group_id(1)))
     co_return failure(ec::forbidden, "The cluster has shards that only newer versions know how to place");
   // What the others know may be in the log already.
   if (asked->speaks < peer_wire::speaks && who_lacks(peer_wire::speaks) == 0)
     co_return failure(ec::forbidden, "All nodes of the cluster run a newer version, and so has the new one to");
+  if (!only_one) co_return failure(ec::not_ready, "Another node is joining; this one is next");
+  if (shared) {
+    const auto evicted = co_await evict_predecessor(*asked);
+    if (!evicted) co_return evicted.error();
+  }
+  for (const auto& m : status().members())  // one at a time; the token stays good
+    if (!m.votes) {
+      const auto number = std::to_string(m.id);
+      co_return failure(ec::not_ready, "Node " + number + " joins and has not caught up yet. If it is gone for good: wagglectl remove " + number);
+    }
   if (defers_join && defers_join()) co_return failure(ec::not_ready, "A rebalance is moving a tenant; the node can join after that move");
   cluster_member fresh{0, asked->name.substr(0, name_bytes_max), asked->address, asked->version, {}, with_.time.unix_ms(), false};
   fresh.speaks = asked->speaks;
@@ -92,8 +120,8 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   fresh.certificate = first_certificate(*certificates);
   answer.card.identity.certificates = std::move(*certificates);
   // Both or neither: a token is used once, a number given once.
-  put_record_op used{std::string(join_tokens_space), asked->token_digest, "0", token->version};
-  std::vector<operation> changes{std::move(used), put_member(fresh, 0)};
+  std::vector<operation> changes{put_member(fresh, 0)};
+  if (!shared) changes.emplace_back(put_record_op{std::string(join_tokens_space), asked->token_digest, "0", token->version});
   if (fresh.speaks >= 3 && who_lacks(3) == 0) make_room(fresh.id, fresh.joined_ms, changes);
   if (const auto noted = co_await with_.records.write(std::move(changes), true); !noted) co_return noted.error();
   if (const auto added = co_await change_group(with_.groups.control(), change_member::act::add, fresh.id); !added) co_return added.error();

@@ -35,6 +35,7 @@ class membership {
     std::function<void()> leave;         ///< the node was removed
     std::function<void()> registered;    ///< its record in the log is up to date; said again and again
     warm_replicas& warm;
+    std::string shared_token;  ///< of cluster.join_secret, which admits any number of nodes; "" without one
   };
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
@@ -68,6 +69,8 @@ class membership {
 
   /// Asked before a token is used. True: the node must ask again. Set before the first call.
   std::function<bool()> defers_join;
+  /// Takes a member that has lost its data out of every group and removes it. Set before the first call.
+  std::function<reply<void>(std::uint64_t member)> evict;
 
   bool admitting() const { return admitting_ > 0; }
   bool draining(std::uint64_t member) const;
@@ -87,6 +90,8 @@ class membership {
  private:
   /// A node that joins has asked one that does not lead.
   reply<proven_text> pass_on(proven_text asked);
+  /// Evicts the member whose name and address an empty node has. NOT_READY while that member may be running.
+  reply<void> evict_predecessor(const join_request& asked);
   /// Gives a node that is taken in the replicas that are missing.
   void make_room(std::uint64_t fresh, std::int64_t joined_ms, std::vector<operation>& changes) const;
   /// NO_QUORUM, CONFLICT: another change is under way.

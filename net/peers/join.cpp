@@ -1,5 +1,6 @@
 #include "net/peers/join.hpp"
 
+#include <map>
 #include <sys/stat.h>
 
 #include <boost/asio/co_spawn.hpp>
@@ -7,9 +8,11 @@
 #include <chrono>
 #include <fstream>
 #include <thread>
+#include <utility>
 
 #include "base/crypto.hpp"
 #include "base/log.hpp"
+#include "cluster/control/bootstrap_protocol.hpp"
 #include "net/http/client.hpp"
 #include "net/peers/first_contact.hpp"
 #include "actors/protocol/peer_headers.hpp"
@@ -53,7 +56,15 @@ class host_to_be {
   first_contact contact_;
 };
 
-result<join_answer> ask_once(const std::string& peer, const newcomer& who, const std::string& public_key) {
+failure still_waiting(const std::string& peer, const waiting_node& other, const std::string& founder) {
+  if (other.address != peer) return {ec::not_ready, peer + ": the node advertises " + other.address + ", and cluster.peers must name it so"};
+  if (other.founder != founder)
+    return {ec::not_ready, peer + ": the node's cluster.peers begins with " + other.founder + ", and this node's with " + founder};
+  return {ec::not_ready, peer + ": the node is waiting for " + founder + " to create the cluster"};
+}
+
+/// Sets `agrees` if the peer has no data and waits for `founder`.
+result<join_answer> ask_once(const std::string& peer, const newcomer& who, const std::string& public_key, const std::string& founder, bool& agrees) {
   host_to_be host(peer, who.mode);
   http_client_request hello;
   hello.method = "GET";
@@ -72,39 +83,63 @@ result<join_answer> ask_once(const std::string& peer, const newcomer& who, const
       return failure(ec::not_ready, peer + ": the answer does not come from the cluster that made the token");
     return read_join_answer(reply->body);
   }
+  if (const auto other = read_waiting_answer({reply->body, find_header(reply->headers, peer_wire::proof_header)}, question, who.token)) {
+    agrees = other->address == peer && other->founder == founder;
+    return still_waiting(peer, *other, founder);
+  }
   auto refused = refusal_of(reply->status, reply->body);
   refused.message.insert(0, peer + ": ");
   return refused;
 }
-}  // namespace
 
-result<peer_card> join_cluster(const std::vector<std::string>& peers, const newcomer& who, const std::filesystem::path& node_directory,
-                               int patience_ms, bool (*give_up)()) {
+/// `founder`: the node that may create the cluster; "" if none may.
+result<std::optional<peer_card>> ask_in_turn(const std::vector<std::string>& peers, const newcomer& who, const std::string& founder,
+                                             const std::filesystem::path& node_directory, int patience_ms, bool (*give_up)()) {
   using steady = std::chrono::steady_clock;
   const auto until = steady::now() + std::chrono::milliseconds(patience_ms);
   auto key = new_peer_key();
   const auto public_key = key ? public_key_of(*key) : result<std::string>(key.error());
   if (!public_key) return public_key.error();
   failure last(ec::not_ready, "No node of the cluster was named");
+  std::map<std::string, std::string> logged;  // by peer
   do {
+    bool all_agree = true;
     for (const auto& peer : peers) {
-      auto answer = ask_once(peer, who, *public_key);
+      bool agrees = false;
+      auto answer = ask_once(peer, who, *public_key, founder, agrees);
+      all_agree = all_agree && agrees;
       if (answer) {
         answer->card.identity.key = std::move(*key);
         if (auto kept = keep(node_directory / "cluster_id", answer->cluster_id); !kept) return kept.error();
         if (auto kept = keep(node_directory / "jwt_secret.key", answer->jwt_secret); !kept) return kept.error();
         if (auto kept = save_card(node_directory, answer->card); !kept) return kept.error();
-        return std::move(answer->card);
+        return std::optional(std::move(answer->card));
       }
       const auto& why = answer.error();
       if (why.code == ec::forbidden) return why;
-      if (why.message + why.log_text != last.message + last.log_text)
+      if (const auto text = why.message + why.log_text; std::exchange(logged[peer], text) != text)
         log_event(log_level::warn, "cluster", "can't join yet; it is tried again", {{"peer", peer}, {"why", why.log_text.empty() ? why.message : why.log_text}});
-      last = why;
+      if (!agrees || who.address != founder) last = why;
     }
+    if (all_agree && who.address == founder) return std::optional<peer_card>();
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
   } while (steady::now() < until && !give_up());
   return last;
+}
+}  // namespace
+
+result<peer_card> join_cluster(const std::vector<std::string>& peers, const newcomer& who, const std::filesystem::path& node_directory,
+                               int patience_ms, bool (*give_up)()) {
+  auto card = ask_in_turn(peers, who, "", node_directory, patience_ms, give_up);
+  if (!card) return card.error();
+  return std::move(**card);
+}
+
+result<std::optional<peer_card>> join_or_bootstrap(const std::vector<std::string>& peers, const newcomer& who,
+                                                   const std::filesystem::path& node_directory, int patience_ms, bool (*give_up)()) {
+  auto others = peers;
+  std::erase(others, who.address);
+  return ask_in_turn(others, who, peers.front(), node_directory, patience_ms, give_up);
 }
 
 }  // namespace waggle

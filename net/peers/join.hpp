@@ -13,4 +13,9 @@ struct newcomer {
 result<peer_card> join_cluster(const std::vector<std::string>& peers, const newcomer& who, const std::filesystem::path& node_directory,
                                int patience_ms, bool (*give_up)());
 
+/// The same with the token of a shared secret, and `peers` may include the node itself. None: it is the first of them, and all the others
+/// wait for it, so it must create the cluster.
+result<std::optional<peer_card>> join_or_bootstrap(const std::vector<std::string>& peers, const newcomer& who,
+                                                   const std::filesystem::path& node_directory, int patience_ms, bool (*give_up)());
+
 }  // namespace waggle

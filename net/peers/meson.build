@@ -7,7 +7,7 @@ peer_files_dep = declare_dependency(link_with: peer_files_lib, dependencies: pee
 peers_deps = [cluster_dep, peer_files_dep]
 peers_lib = static_library('waggle_peers',
   custom_target(kwargs: async_unit, output: 'transport.unity.cpp', input: [
-    'message_chunks.cpp', 'raft_outbox.cpp',
+    'bootstrap_listener.cpp', 'message_chunks.cpp', 'raft_outbox.cpp',
     'passed_stream.cpp', 'peer_door.cpp', 'peer_lines.cpp', 'peer_trust.cpp', 'request_forwarder.cpp']),
   include_directories: root_inc, dependencies: peers_deps)
 peers_dep = declare_dependency(link_with: peers_lib, dependencies: peers_deps)

@@ -71,7 +71,7 @@ int next_of(const sigset_t& signals) {
 /// `chosen` gets the port on which it listens.
 std::optional<int> live(settings& chosen, std::vector<embedding_provider> providers, sigset_t& signals, config& loaded,
                         const config_sources& sources) {
-  node n(chosen, keeping_of(loaded), std::move(providers), loaded.text("qdrant.grpc_listen"));
+  node n(chosen, keeping_of(loaded), std::move(providers), loaded.text("qdrant.grpc_listen"), loaded.text("cluster.join_secret"));
   const auto started = n.start();
   int s = 0;
   if (started) {

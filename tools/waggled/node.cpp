@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "cluster/control/added_groups.hpp"
+#include "cluster/control/bootstrap_protocol.hpp"
 #include "net/admin/services.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/grpc/connection.hpp"
@@ -95,8 +96,9 @@ failure in_use(const std::string& data_dir) {
 
 }  // namespace
 
-node::node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen)
+node::node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen, const std::string& join_secret)
     : config_(std::move(config)), kept_(std::move(kept)), grpc_listen_(std::move(grpc_listen)),
+      join_token_(join_secret.empty() ? "" : token_of_secret(join_secret)),
       embeddings_(std::make_unique<embeddings>(std::move(providers))) {
   state_.version = waggle_version;
   state_.node_id = config_.cluster.node_id.empty() ? host_name() : config_.cluster.node_id;

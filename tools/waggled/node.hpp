@@ -16,8 +16,8 @@ namespace waggle {
 
 class node {
  public:
-  /// `grpc_listen`: the value of qdrant.grpc_listen.
-  node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen);
+  /// `grpc_listen`, `join_secret`: the values of qdrant.grpc_listen and cluster.join_secret.
+  node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen, const std::string& join_secret);
   ~node();
 
   /// Opens the store, starts the actors, replays the log, listens. Blocking.
@@ -66,6 +66,7 @@ class node {
   const std::shared_ptr<memory_budget> memory_ = std::make_shared<memory_budget>(memory_limit_of(config_));
   const keeping kept_;
   const std::string grpc_listen_;
+  const std::string join_token_;  ///< of cluster.join_secret; "" without one
   system_clock clock_;
   metric_registry metrics_;
   kv_stats kv_stats_;  ///< as the scrape that runs found them; it walks the open databases

@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "config/values.hpp"
+#include "net/peers/bootstrap_listener.hpp"
 #include "net/peers/join.hpp"
 #include "tools/waggled/node.hpp"
 
@@ -35,6 +36,37 @@ http_options peer_options(const settings& config, std::shared_ptr<boost::asio::s
   options.request_timeout_ms = config.server.request_timeout_ms;
   return options;
 }
+
+result<peer_card> create_cluster(const settings& config, const std::filesystem::path& directory) {
+  auto card = first_card();
+  if (!card) return card;
+  const bool one = std::filesystem::exists(directory / "kv") || config.tenancy.isolation == "storage";
+  card->groups = one ? 1 : config.cluster.groups;
+  if (auto kept = save_card(directory, *card); !kept) return kept.error();
+  return card;
+}
+
+result<peer_card> join_with_token(const cluster_settings& cluster, newcomer self, const std::filesystem::path& directory) {
+  auto token = read_secret_file(cluster.join_token_file);
+  if (!token) {
+    failure f(ec::io_error, "cluster.join_token_file: " + token.error().message);
+    f.log_text = f.message;
+    return f;
+  }
+  self.token = std::move(*token);
+  return join_cluster(cluster.peers, self, directory, join_patience_ms, told_to_stop);
+}
+
+result<peer_card> join_with_secret(const settings& config, const newcomer& self, const std::filesystem::path& directory) {
+  const auto& cluster = config.cluster;
+  bootstrap_listener waiting({self.address, cluster.peers.front()}, self.token);
+  if (auto listening = waiting.start(cluster.host, cluster.port); !listening) return listening.error();
+  auto joined = join_or_bootstrap(cluster.peers, self, directory, join_patience_ms, told_to_stop);
+  if (!joined) return joined.error();
+  if (*joined) return std::move(**joined);
+  log_event(log_level::info, "cluster", "creating the cluster: no node in cluster.peers has data", {{"nodes", cluster.peers.size()}});
+  return create_cluster(config, directory);
+}
 }  // namespace
 
 /// Before the store is opened: a node that joins must begin with an empty one.
@@ -53,7 +85,7 @@ result<void> node::find_company() {
   const auto& cluster = config_.cluster;
   if (*known) {
     card_ = std::move(**known);
-    if (card_->peers.empty() && !cluster.peers.empty())
+    if (card_->peers.empty() && !cluster.peers.empty() && join_token_.empty())
       log_event(log_level::warn, "cluster", "cluster.peers is not used: this node has founded a cluster. To join another one it needs an empty data directory");
   } else if (!cluster.peers.empty()) {
     if (std::filesystem::exists(directory / "kv")) {
@@ -61,25 +93,15 @@ result<void> node::find_company() {
       f.log_text = f.message;
       return f;
     }
-    newcomer self{{}, state_.node_id, address_of(cluster), state_.version, mode_of(config_)};
-    auto token = read_secret_file(cluster.join_token_file);
-    if (!token) {
-      failure f(ec::io_error, "cluster.join_token_file: " + token.error().message);
-      f.log_text = f.message;
-      return f;
-    }
-    self.token = std::move(*token);
+    const newcomer self{join_token_, state_.node_id, address_of(cluster), state_.version, mode_of(config_)};
     log_event(log_level::info, "cluster", "joining", {{"peers", cluster.peers.front()}, {"address", self.address}});
-    auto joined = join_cluster(cluster.peers, self, directory, join_patience_ms, told_to_stop);
+    auto joined = cluster.join_token_file.empty() ? join_with_secret(config_, self, directory) : join_with_token(cluster, self, directory);
     if (!joined) return joined.error();
     card_ = std::move(*joined);
   } else if (cluster.has_listener) {
-    auto first = first_card();
+    auto first = create_cluster(config_, directory);
     if (!first) return first.error();
     card_ = std::move(*first);
-    const bool one = std::filesystem::exists(directory / "kv") || config_.tenancy.isolation == "storage";
-    card_->groups = one ? 1 : cluster.groups;
-    if (auto kept = save_card(directory, *card_); !kept) return kept;
   }
   if (card_) known_.members.hear_of(card_->peers);
   return {};
@@ -139,7 +161,7 @@ result<void> node::hear_peers() {
                                       cluster_->forwarder->close();
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster; it answers nobody any more");
                                     },
-                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm};
+                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm, join_token_};
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {

@@ -140,6 +140,7 @@ constexpr std::array table{
     key_spec{.path = "cluster.advertise", .nullable = true},
     key_spec{.path = "cluster.peers", .kind = text_list},
     key_spec{.path = "cluster.join_token_file", .nullable = true},
+    key_spec{.path = "cluster.join_secret", .kind = secret, .nullable = true, .secret_bytes_min = 32},
     key_spec{.path = "cluster.replication_factor", .kind = integer, .fallback = "3", .min = 1, .max = 7},
     key_spec{.path = "cluster.replace_after_seconds", .kind = duration, .fallback = "600", .unit = "s", .min = 1, .max = 604800},
     key_spec{.path = "cluster.compare_after_seconds", .kind = duration, .fallback = "86400", .unit = "s", .min = 0, .max = 31536000},

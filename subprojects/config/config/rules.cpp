@@ -115,8 +115,8 @@ class rule_checker {
     else if (any_address(*host) && c_.text("cluster.advertise").empty())
       refuse("cluster.advertise", "must say where the others reach this node, which listens on every address");
     const auto& peers = c_.get("cluster.peers");
-    if (!peers.list.empty() && c_.text("cluster.join_token_file").empty())
-      refuse("cluster.peers", "needs cluster.join_token_file");
+    if (!peers.list.empty() && c_.text("cluster.join_token_file").empty() && c_.text("cluster.join_secret").empty())
+      refuse("cluster.peers", "needs cluster.join_token_file or cluster.join_secret");
     if (peers.list.empty() && !c_.text("cluster.join_token_file").empty())
       refuse("cluster.join_token_file", "needs cluster.peers: the nodes to join");
     for (const auto& peer : peers.list)

@@ -13,8 +13,9 @@ namespace {
 membership::reply<void> evict(membership& members, placer& places, std::uint64_t member) {
   if (places.has_last_replica(member)) {
     const auto number = std::to_string(member);
-    const auto message = "Node " + number + " had this name and address, and the last replica of a replication group. " +
-                         "Restore its data directory, or give the data up with: wagglectl remove " + number + " --force";
+    const auto message =
+        "Node " + number + " had this name and address, and the last replica of a replication group. " +
+        "Restore its data directory, or give the data up with: wagglectl remove " + number + " --force";
     co_return failure(ec::not_ready, message);
   }
   const auto taken_out = co_await places.take_out(member);

@@ -3,6 +3,7 @@
 The binary comes from the build directory in WAGGLE_BUILD_DIR (default build/release of this repository). A process is
 only ever signalled through its own handle.
 """
+import contextlib
 import json
 import os
 import pathlib
@@ -108,6 +109,11 @@ class Node:
         return self.wait(timeout)
 
     def kill9(self):
+        if "DUMP_COVERAGE" in os.environ:  # see tools/dev/coverage/dump_on_signal.cpp
+            self.process.send_signal(signal.SIGUSR1)
+            self.process.send_signal(signal.SIGCONT)
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self.process.wait(5)
         self.process.kill()
         self.process.wait()
         self._forget_clients()

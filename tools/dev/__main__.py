@@ -7,6 +7,7 @@ from types import FrameType
 
 from tools.dev import commands
 from tools.dev.build import RELEASE
+from tools.dev.coverage.command import coverage
 from tools.dev.process import CommandError, stop_children
 
 
@@ -29,6 +30,8 @@ def run(arguments: list[str]) -> int:
             tally = commands.fuzz(int(seconds))
         case ["tsan", *tests]:
             tally = commands.tsan(tests)
+        case ["coverage", *tests]:
+            tally = coverage(tests)
         case ["upgrade", revision]:
             tally = commands.upgrade(revision)
         case _:

@@ -16,6 +16,7 @@ PYTEST_WORKERS = min(16, 3 * CORES)
 # The long runs keep the cores busy, and more of them at once starve the nodes' low-priority index builds.
 LONG_RUN_WORKERS = min(16, CORES + 1)
 PYTEST_SECONDS_MAX = 5400
+UPGRADE_TESTS = "tests/cluster/test_mixed_versions.py"
 # The suites in which threads meet.
 TSAN_SUITES = ("runtime", "auth")
 # Links to the nodes of the TSAN tree, and to the other programs of the release.

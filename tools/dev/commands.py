@@ -8,13 +8,13 @@ from pathlib import Path
 
 from tools.dev import catalog, tsan_tests
 from tools.dev.build import FUZZ, RELEASE, RELEASE_FILE, TSAN, BuildTree
+from tools.dev.catalog import UPGRADE_TESTS
 from tools.dev.process import CORES, ROOT, CommandError
 from tools.dev.selection import BLACK_BOX, NODES, PROGRAMS, Selection, select
 from tools.dev.suites import Suite, Tally, run_suite, run_suites
 
 LOGS = RELEASE.path / "suites"
 CASE_RUNNER = "tests/contract/test_cases.py"
-UPGRADE_TESTS = "tests/cluster/test_mixed_versions.py"
 # A check is repeatable: the fuzzers start from one seed and make so many runs, fewer where those take too long.
 FUZZ_OPTIONS = ("-seed=20261121", "-runs=60000")
 FUZZ_SECONDS = 30

@@ -1,0 +1,1 @@
+"""`./waggle coverage`: which lines of the multi-tenant code the tests run."""

@@ -175,7 +175,17 @@ TEST_CASE("tenant strand: a handler that no queue takes still runs, and its exce
     co_await waggle::sleep_for(wait_time(1));
     throw std::runtime_error("bad");
   };
-  CHECK_THROWS_AS(on_worker(rt, 0, as_handler(rt, 0, handler())), std::runtime_error);
+  // Caught on the worker: ThreadSanitizer does not see the reference count of an exception that changes threads.
+  const auto session = [&]() -> boost::asio::awaitable<std::string> {
+    try {
+      auto handling = as_handler(rt, 0, handler());
+      co_await std::move(handling);
+    } catch (const std::runtime_error& thrown) {
+      co_return thrown.what();
+    }
+    co_return "nothing was thrown";
+  };
+  CHECK(on_worker(rt, 0, session()) == "bad");
 }
 
 TEST_CASE("tenant strand: a handler that still waits is destroyed with the other coroutines") {

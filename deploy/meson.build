@@ -14,6 +14,7 @@ install_data('systemd/waggle.sysusers', rename: 'waggle.conf', install_dir: 'lib
 install_data('../README.md', '../CHANGELOG.md', install_dir: doc_dir)
 install_subdir('../docs', install_dir: doc_dir)
 install_subdir('config', strip_directory: true, install_dir: doc_dir / 'examples')
+install_subdir('monitoring', install_dir: share_dir / 'waggle')
 
 # The programs print their own man pages and completions, so that neither can drift from the command line.
 man_from_help = [find_program('python3'), files('man/from_help.py')]

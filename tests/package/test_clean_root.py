@@ -130,6 +130,11 @@ def test_lintian_reports_no_errors(package):
     run("lintian", "--fail-on", "error", package)
 
 
+def test_the_package_has_the_monitoring_files_uncompressed(package, tmp_path):
+    run("dpkg-deb", "--extract", package, tmp_path)
+    run("diff", "--recursive", REPOSITORY / "deploy/monitoring", tmp_path / "usr/share/waggle/monitoring")
+
+
 @pytest.mark.usefixtures("package")
 def test_the_package_is_compiled_like_the_release():
     with tempfile.TemporaryDirectory(dir=REPOSITORY / "build") as directory:

@@ -6,7 +6,7 @@ import re
 import pytest
 
 from debian_root import run
-from node import build_dir
+from node import REPOSITORY, build_dir
 
 COMPLETIONS = [("waggled", "--check", "--check-config"), ("wagglectl", "--endp", "--endpoint")]
 
@@ -53,6 +53,10 @@ def test_systemd_rates_the_unit_as_hardened(prefix):
 def test_shipped_configurations_are_valid(prefix, tmp_path, name):
     config = prefix / "share/doc/waggle/examples" / name
     run(prefix / "bin/waggled", "--config", config, "--data-dir", tmp_path, "--check-config")
+
+
+def test_the_monitoring_files_are_installed(prefix):
+    run("diff", "--recursive", REPOSITORY / "deploy/monitoring", prefix / "share/waggle/monitoring")
 
 
 def test_a_second_install_keeps_an_edited_configuration(staged):

@@ -1,34 +1,16 @@
 """Debian's Prometheus, unpacked into the build directory, because installing the package would start a service."""
 
-import fcntl
 import subprocess
-import tempfile
 import urllib.parse
-from pathlib import Path
 
 from client import Client, Disconnected
-from node import REPOSITORY
+from debian_packages import unpacked
 from ports import free_port
 
 
 def program(name):
     """The path of `prometheus` or `promtool`. The first call downloads them, which does not need root."""
-    directory = REPOSITORY / "build" / "prometheus"
-    directory.parent.mkdir(exist_ok=True)
-    with directory.with_suffix(".lock").open("w") as guard:
-        fcntl.flock(guard, fcntl.LOCK_EX)  # Tests run side by side.
-        if not directory.exists():
-            with tempfile.TemporaryDirectory(dir=directory.parent) as temporary:
-                scratch = Path(temporary)
-                # The machine's own package lists may be missing or out of date.
-                (scratch / "partial").mkdir()
-                apt = ["apt-get", "-qq", "-o", f"Dir::State::Lists={scratch}", "-o", f"Dir::Cache={scratch}"]
-                subprocess.run([*apt, "update"], check=True, timeout=200)
-                subprocess.run([*apt, "download", "prometheus"], cwd=scratch, check=True, timeout=200)
-                (package,) = scratch.glob("prometheus_*.deb")
-                subprocess.run(["dpkg-deb", "--extract", package, scratch / "root"], check=True, timeout=100)
-                (scratch / "root" / "usr" / "bin").rename(directory)
-    return directory / name
+    return unpacked("prometheus") / "usr/bin" / name
 
 
 def promtool(*arguments):

@@ -61,7 +61,7 @@ struct backup_context : backup_dependencies {
 /// Whatever changes a tenant's backups, or restores one, holds this slot.
 inline job_slot backup_slot(const tenant_id& user) { return {job_class::backup, user}; }
 inline failure backup_slot_taken() {
-  return failure(ec::conflict, "Another backup or restore of this tenant is at work");
+  return failure(ec::conflict, "Another backup or restore of this tenant is running; retry when it has finished");
 }
 inline constexpr std::chrono::milliseconds backup_slot_patience{limits::ask_deadline_ms_max};
 

@@ -58,7 +58,7 @@ backup_copies::reply<void> backup_copies::fetch(backup_record backup, const std:
     all_asked = all_asked && here.error().code == ec::backup_corrupt;
   }
   if (all_asked) co_return failure(ec::backup_corrupt);
-  co_return failure(ec::not_ready, "A node that keeps the backup does not answer now");
+  co_return failure(ec::not_ready, "A node that stores the backup's file is unreachable; retry when it is back");
 }
 
 backup_copies::reply<void> backup_copies::fetch_from(std::uint64_t node, backup_record backup, const std::atomic<bool>* stop) {

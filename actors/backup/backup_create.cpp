@@ -61,7 +61,7 @@ result<file_facts> write_part(const std::filesystem::path& part, const selection
   if (!written) return written;
   const auto there = facts_of(part, watch);
   if (!there) return there.error();
-  if (there->sha256 != written->sha256) return failure(ec::io_error, "The disk did not keep what was written");
+  if (there->sha256 != written->sha256) return failure(ec::io_error, "The backup's file failed its checksum right after it was written; check the node's disk");
   return written;
 }
 }  // namespace

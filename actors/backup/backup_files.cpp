@@ -9,13 +9,13 @@ namespace {
 constexpr std::int64_t believed_us = 600'000'000;  ///< a file that was found whole and not written since
 
 failure damaged(const backup_record& backup) {
-  return failure(ec::backup_corrupt, "The file of backup " + backup.id + " is damaged: its checksum is another one");
+  return failure(ec::backup_corrupt, "The file of backup " + backup.id + " is damaged: checksum mismatch");
 }
 }  // namespace
 
 backup_reply<void> backup_files::have_whole(backup_record backup, const std::atomic<bool>* stop) {
-  if (backup.status == backup_status::creating) co_return failure(ec::conflict, "The backup is being made");
-  if (backup.status == backup_status::failed) co_return failure(ec::conflict, "The backup was not made");
+  if (backup.status == backup_status::creating) co_return failure(ec::conflict, "Backup " + backup.id + " is still being created; retry when it has finished");
+  if (backup.status == backup_status::failed) co_return failure(ec::conflict, "Backup " + backup.id + " failed and has no file; create a new backup");
   const auto path = with_.folder.file(backup);
   auto written = [path]() -> result<std::optional<std::filesystem::file_time_type>> {
     std::error_code missing;

@@ -45,7 +45,7 @@ backup_reply<std::vector<operation>> backup_jobs::job_changes(tenant_id user, co
     if (++shown > shown_max) {
       changes.emplace_back(erase_record_op{space, one.id});
     } else if (one.state == job_state::running) {
-      one.end_with(failure(ec::shutting_down, "Interrupted: the node that worked on it has stopped, or leads no more"), false, with_.node.time.unix_ms());
+      one.end_with(failure(ec::shutting_down, "Interrupted: the node that ran the job stopped or lost leadership; start the job again"), false, with_.node.time.unix_ms());
       changes.emplace_back(put_record_op{space, one.id, encode_job(one), std::nullopt});
     }
   }
@@ -81,7 +81,7 @@ backup_reply<void> backup_jobs::write_as(tenant_id user, backup_work& mine, std:
 }
 
 backup_reply<void> backup_jobs::begin_job(tenant_id user, const backup_job* job, backup_work& mine) {
-  if (!with_.node.all_speak(keeps_backups)) co_return failure(ec::conflict, "A node of an earlier version is in the cluster, which can't keep backups");
+  if (!with_.node.all_speak(keeps_backups)) co_return failure(ec::conflict, "A node runs an earlier version that does not support backups in a cluster; upgrade all nodes first");
   constexpr std::int64_t patience_us = 5'000'000;
   const auto until_us = with_.node.time.steady_us() + patience_us;
   while (true) {
@@ -105,7 +105,7 @@ backup_reply<void> backup_jobs::begin_job(tenant_id user, const backup_job* job,
       const auto done = is_done(with_.records, *job, *same);
       if (!done) return done.error();
       if (!*done) return {};
-      failure known(ec::conflict, "Another node has done this already. The same request tells what came of it");
+      failure known(ec::conflict, "Another node has already run this job; repeat the request to get its result");
       known.retry_after_seconds = 1;
       return known;
     };

@@ -16,7 +16,7 @@ struct backup_work {
   std::uint64_t claim = 0;                        ///< version of that record
 };
 
-inline failure another_leads() { return failure(ec::shutting_down, "Another node leads the tenant now"); }
+inline failure another_leads() { return failure(ec::shutting_down, "The tenant's leader has changed; retry"); }
 
 class backup_jobs {
  public:

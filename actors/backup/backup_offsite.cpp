@@ -22,7 +22,7 @@ void add_users(const std::set<std::string>& spaces, std::string_view prefix, std
 
 backup_offsite::backup_offsite(backup_context& with, backup_catalog& catalog, backup_files& files) : with_(with), catalog_(catalog), files_(files) {
   if (!with_.remote) return;
-  with_.metrics.family(metric_kind::gauge, "waggle_backup_users_unsent", "Users with backups that are not all in the bucket yet").sampled({}, [this] {
+  with_.metrics.family(metric_kind::gauge, "waggle_backup_users_unsent", "Tenants with backups that are not yet in S3").sampled({}, [this] {
     const std::lock_guard guard(lock_);
     return static_cast<double>(unsent_.size() + (sending_ && !unsent_.contains(*sending_) ? 1 : 0));
   });

@@ -127,7 +127,7 @@ backup_replicas::reply<backup_record> backup_replicas::write_at(std::uint64_t no
   w.fixed(static_cast<std::uint8_t>(question::give_up));
   end += question_text;
   static_cast<void>(co_await ask(node, std::move(end)));
-  if (!stop) co_return failure(ec::not_ready, "It does not get on");
+  if (!stop) co_return failure(ec::not_ready, "The replica made no progress on the backup's file");
   co_return failure(ec::shutting_down);
 }
 
@@ -170,10 +170,10 @@ backup_replicas::reply<std::string> backup_replicas::answer(std::uint64_t from, 
     auto order = read_order(r);
     if (!order) co_return order.error();
     // Who led the tenant before has nothing to order any more.
-    if (groups_.home_of(order->about.user).status->leader != from) co_return answer_of(state::failed, 0, "It knows another leader");
+    if (groups_.home_of(order->about.user).status->leader != from) co_return answer_of(state::failed, 0, "The replica follows another leader");
     const std::lock_guard guard(lock_);
     const bool fresh = !errands_.contains(id);
-    if (fresh && (tasks_.cancelled() || errands_.size() >= errands_max)) co_return answer_of(state::failed, 0, "It has other backups to write");
+    if (fresh && (tasks_.cancelled() || errands_.size() >= errands_max)) co_return answer_of(state::failed, 0, "The replica is busy with other backups");
     mine = errands_.try_emplace(id, std::make_shared<errand>()).first->second;
     mine->asked_us = system_clock().steady_us();
     if (fresh) {
@@ -195,7 +195,7 @@ backup_replicas::reply<std::string> backup_replicas::answer(std::uint64_t from, 
     // Who gives up waits until nothing is left of it.
     const bool gone = known == errands_.end() || known->second != mine;
     if (gone || (mine->stop && what == question::write)) {
-      told = answer_of(state::failed, 0, "It was given up");
+      told = answer_of(state::failed, 0, "The replica abandoned the backup");
     } else if (mine->outcome && what == question::write) {
       errands_.erase(known);
       const auto& outcome = *mine->outcome;
@@ -243,7 +243,7 @@ backup_replicas::reply<std::shared_ptr<const kv_snapshot>> backup_replicas::stat
     }
     if (const bool going = co_await tasks_.sleep(look_again); !going) break;
   }
-  co_return failure(ec::not_ready, "It is behind");
+  co_return failure(ec::not_ready, "The replica lags behind the leader");
 }
 
 boost::asio::awaitable<void> backup_replicas::look_after(std::string id, std::uint64_t from, std::shared_ptr<errand> mine, tenant_id user) {

@@ -106,7 +106,7 @@ backup_reply<restore_report> backup_restorer::restore(tenant_id user, restore_wi
   const auto running = join_restore(user, std::move(wish), std::move(job), false);
   if (!running) co_return running.error();
   if (const bool ended = co_await wait_for(**running, false, deadline_ms); !ended)
-    co_return failure(ec::deadline_exceeded, "The restore goes on. The same request waits for it again");
+    co_return failure(ec::deadline_exceeded, "The restore is still running; repeat the request to keep waiting for it");
   const std::lock_guard guard(lock_);
   if (const auto now = restores_.find(user); now != restores_.end() && now->second == *running) restores_.erase(now);
   co_return *(*running)->outcome;
@@ -119,7 +119,7 @@ backup_reply<backup_job> backup_restorer::begin_restore(tenant_id user, restore_
   const auto running = join_restore(user, std::move(wish), std::move(id), true);
   if (!running) co_return running.error();
   if (const bool known = co_await wait_for(**running, true, deadline_ms); !known)
-    co_return failure(ec::deadline_exceeded, "It waits for another backup or restore of this tenant. The same request asks for it again");
+    co_return failure(ec::deadline_exceeded, "The restore is waiting for another backup or restore of this tenant; repeat the request to keep waiting");
   {
     const std::lock_guard guard(lock_);
     if (!(*running)->begun) co_return (*running)->outcome->error();
@@ -267,7 +267,7 @@ backup_reply<collection_record> backup_restorer::build(tenant_id user, archive_r
       const auto there = native ? merkle_root_of(points, watch) : hash_content(points, watch);
       if (!there) return there.error();
       const bool same = there->first == saved.points && (there->second == (native ? saved.merkle_root : saved.sha256) || (!native && saved.sha256.empty()));
-      return same ? result<void>() : failure(ec::invalid_backup, "What was built is not what was saved: the backup has an id twice");
+      return same ? result<void>() : failure(ec::invalid_backup, "The restored points differ from those in the backup: it contains a duplicate id");
     };
     constexpr std::uint64_t small = 0;  // it waits for no other file
     done = co_await with_.threads.run(user, small, std::move(compare), mine.stop);

@@ -34,7 +34,8 @@ backup_reply<void> backup_retention::remove(tenant_id user, std::string id) {
   if (!all) co_return all.error();
   const auto above = std::ranges::find(*all, backup->id, &backup_record::base_id);
   if (above != all->end())
-    co_return failure(ec::conflict, "Backup " + above->id + " adds to this one: delete that one first");
+    co_return failure(ec::conflict,
+                      "Backup " + above->id + " is an incremental backup based on this one; delete it first");
   if (const auto gone = co_await forget(*backup); !gone) co_return gone;
   co_return co_await catalog_.hold(user, 0);
 }
@@ -46,9 +47,9 @@ backup_reply<void> backup_retention::check_room(tenant_id user, const spared_bac
   std::size_t place = 1;  // the new one's
   for (const auto& one : *all)
     if (one.status != backup_status::failed && ++place > with_.backup.per_user_max && spared.contains(one.id))
-      co_return failure(
-          ec::forbidden,
-          "There are backup.max_backups_per_user backups, and this key has no right to the one that would go");
+      co_return failure(ec::forbidden,
+                        "backup.max_backups_per_user is reached, and this key may not delete the backup that would be "
+                        "replaced; use a key that may");
   co_return result<void>();
 }
 

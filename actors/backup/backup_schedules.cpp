@@ -23,7 +23,7 @@ bool may_pass(std::string_view code) {
 backup_schedules::backup_schedules(backup_context& with, backup_catalog& catalog, backup_jobs& journal, backup_creator& creator,
                                    backup_retention& retention)
     : with_(with), catalog_(catalog), journal_(journal), creator_(creator), retention_(retention),
-      runs_(with_.metrics.family(metric_kind::counter, "waggle_backup_schedule_runs_total", "Backups that schedules asked for", {"outcome"})) {
+      runs_(with_.metrics.family(metric_kind::counter, "waggle_backup_schedule_runs_total", "Scheduled backup runs", {"outcome"})) {
   for (const auto outcome : {"made", "failed"}) runs_.counter({outcome});
 }
 

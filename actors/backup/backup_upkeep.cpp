@@ -169,7 +169,7 @@ backup_reply<std::shared_ptr<void>> backup_upkeep::end_all(tenant_context who, b
   // Nothing can be done to a database that is damaged, and nothing need be: it goes as a whole.
   const auto done = [](const result<void>& what) { return what || what.error().code == ec::tenant_unavailable; };
   auto mine = co_await with_.jobs.preempt(backup_slot(user), backup_slot_patience);
-  if (!mine) co_return failure(ec::conflict, "A backup or restore of this tenant did not end in time");
+  if (!mine) co_return failure(ec::conflict, "A backup or restore of this tenant did not stop in time; retry");
   if (const bool leads = co_await journal_.still_leads(user); !leads) co_return another_leads();
   if (auto dropped = co_await with_.entries.drop_all_aside(who); !done(dropped)) co_return dropped.error();
   auto clear = [this, user] { return with_.folder.remove_parts(user); };

@@ -18,7 +18,7 @@ backup_reply<std::optional<backup_record>> backup_uploads::upload(tenant_id user
     if (auto made = co_await catalog_.find_made(user, id)) co_return std::move(*made);
   auto& now = upload_of(user);
   auto mine = co_await now.busy.acquire(backup_slot_patience / 2);
-  if (!mine) co_return failure(ec::conflict, "Another upload of this tenant is at work");
+  if (!mine) co_return failure(ec::conflict, "Another backup upload of this tenant is running; retry when it has finished");
   const auto there = now.id;
   const bool another = !there.empty() && there != id;
   if (another && piece.offset > 0) co_return only_received(0);
@@ -64,7 +64,7 @@ backup_reply<backup_record> backup_uploads::take_in(backup_record about, std::st
   auto look = [this, &about, &checksum, &files, watch = work_watch(mine.stop)]() -> result<file_facts> {
     auto facts = facts_of(files->paths.front(), watch);
     if (!facts) return facts;
-    if (!checksum.empty() && checksum != facts->sha256) return invalid_backup("checksum", "The backup has another checksum than was said");
+    if (!checksum.empty() && checksum != facts->sha256) return invalid_backup("checksum", "The uploaded backup does not match the given checksum; upload it again");
     auto bounds = with_.bounds;
     bounds.foreign = bounds.hash = true;
     const auto reader = archive_reader::open(files->paths, std::move(bounds));
@@ -79,7 +79,7 @@ backup_reply<backup_record> backup_uploads::take_in(backup_record about, std::st
       if (next->ended) {
         about.collections.push_back(next->ended->config.name);
         names_bytes += about.collections.back().size();
-        if (names_bytes > names_bytes_max) return invalid_backup("limit", "The names of the backup's collections are too long together");
+        if (names_bytes > names_bytes_max) return invalid_backup("limit", "The total length of the backup's collection names is too large");
         about.vectors += next->ended->points;
       }
       if (!about.native) duplicates.add(*next);  // the native reader refuses them

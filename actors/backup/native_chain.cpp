@@ -46,7 +46,7 @@ backup_reply<backup_files::files> backup_files::whole_chain(backup_record backup
     if (backup.base_id.empty()) co_return list;
     const auto* base = find_in(*all, backup.base_id);
     if (!base || list.paths.size() > links_max)
-      co_return failure(ec::backup_corrupt, "Backup " + backup.id + " adds to " + backup.base_id + ", which is not there");
+      co_return failure(ec::backup_corrupt, "Backup " + backup.id + " is based on backup " + backup.base_id + ", which is missing");
     backup = *base;
   }
 }
@@ -60,9 +60,9 @@ backup_reply<std::shared_ptr<const native_base>> backup_files::base_of(backup_re
   const auto newest = std::ranges::find_if(*all, [&all](const auto& one) { return stands(*all, one); });
   const auto* base = named ? find_in(*all, kind.base_id) : newest == all->end() ? nullptr : &*newest;
   if (named && !base) co_return failure(ec::backup_not_found);
-  if (named && !stands(*all, *base)) co_return failure::validation("base_id", "must be a native backup that was made here and is whole");
+  if (named && !stands(*all, *base)) co_return failure::validation("base_id", "must be an intact native backup that was created here, not uploaded");
   const bool too_long = base && links_below(*all, *base) >= links_max;
-  if (named && too_long) co_return failure(ec::conflict, "32 backups add to each other already: make a full one");
+  if (named && too_long) co_return failure(ec::conflict, "The chain already has 32 incremental backups; create a full backup");
   if (!base || too_long) co_return everything;
   auto open = [this, base]() -> result<native::file> { return open_native_file(with_.folder.file(*base), {with_.bounds.payload_bytes_max, false, 0}); };
   auto again = open;
@@ -101,8 +101,8 @@ backup_reply<backup_files::files> backup_files::files_of_upload(backup_record& a
   if (!all) co_return all.error();
   const auto base = std::ranges::find(*all, (*file)->base_checksum(), &backup_record::checksum);
   if (base == all->end() || !base->native)
-    co_return invalid_backup("format", "The backup adds to " + (*file)->base_id() + ", which is not here: upload that one first");
-  if (links_below(*all, *base) >= links_max) co_return invalid_backup("limit", "Too many backups add to each other");
+    co_return invalid_backup("format", "The backup is based on backup " + (*file)->base_id() + ", which is missing; upload that one first");
+  if (links_below(*all, *base) >= links_max) co_return invalid_backup("limit", "The chain of incremental backups is too long; consolidate it, or upload a full backup");
   const auto below = co_await whole_chain(*base, &stop);
   if (!below) co_return below.error();
   about.base_id = base->id;

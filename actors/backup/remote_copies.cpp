@@ -12,7 +12,7 @@ remote_copies::reply<void> remote_copies::put(backup_record backup, const std::a
   const auto file = folder_.file(backup);
   object_store::source read = [&file](std::uint64_t offset, std::size_t length) -> result<std::string> {
     auto bytes = read_part_of(file, offset, length);
-    if (bytes && bytes->size() != length) return failure(ec::backup_corrupt, "The file of a backup is shorter than it was");
+    if (bytes && bytes->size() != length) return failure(ec::backup_corrupt, "The backup's file is truncated");
     return bytes;
   };
   auto key = key_of(file, backup.user);
@@ -27,7 +27,7 @@ remote_copies::reply<void> remote_copies::fetch(backup_record backup) {
   piece_source next = [this, &key](std::uint64_t offset) -> reply<std::string> {
     auto piece = co_await bucket_.get(key, offset);
     if (!piece) co_return piece.error();
-    if (!*piece) co_return failure(ec::backup_corrupt, "The backup is not in the bucket");
+    if (!*piece) co_return failure(ec::backup_corrupt, "The backup is missing from the S3 bucket");
     co_return std::move(**piece);
   };
   co_return co_await take_file(rt_, folder_, std::move(backup), std::move(next));

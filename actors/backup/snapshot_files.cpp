@@ -58,7 +58,7 @@ result<void> check_is_native(std::string_view file) {
     return invalid_backup("format",
                           "The file is a tar archive, as Qdrant's own snapshots are. Waggle does not read those; "
                           "scroll the points from Qdrant and upsert them");
-  return invalid_backup("format", "The file is no Waggle snapshot; upload one that was downloaded from Waggle");
+  return invalid_backup("format", "The file is not a Waggle snapshot; upload one that was downloaded from Waggle");
 }
 
 struct opened_file {
@@ -142,7 +142,8 @@ backup_reply<std::string> snapshot_files::upload(tenant_context who, snapshot_up
   };
   const auto job = with_.jobs.run(claimed, std::move(attempt));
   const auto left = std::chrono::duration_cast<wait_time>(allowed - (std::chrono::steady_clock::now() - began));
-  co_return co_await output_of<std::string>(job, left, "The upload goes on, and takes effect fully or not at all");
+  co_return co_await output_of<std::string>(job, left,
+                                            "The upload is still running, and will take effect fully or not at all");
 }
 
 backup_reply<std::string> snapshot_files::run_upload(const snapshot_upload& given, backup_work& mine) {

@@ -241,7 +241,7 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   if (const auto asked = scope.bare_name(name); asked != *admitted && deletes_collection(*command)) co_return is_an_alias(asked, *admitted);
   name = std::move(*admitted);
   if (std::ranges::any_of(command->ops, needs_entry_version_5) && !all_speak(peer_wire::named_vectors_since))
-    co_return failure(ec::conflict, "Some node of the cluster runs an earlier version, which does not know this");
+    co_return failure(ec::conflict, "A node runs an earlier version that does not support this operation; upgrade all nodes first");
   command->limits = scope.limits();
   command->large = scope.input_bytes() > large_input_bytes;
   const bool limited = command->limits.points || command->limits.bytes;
@@ -249,7 +249,7 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   auto writing = account && account->annexes != 0 ? submit_past_leases(scope, name, command) : submit(scope, name, command);
   auto done = co_await std::move(writing);
   if (done && done->quota && done->quota->leased) {  // the tenant's first collection was spread just now
-    failure again(ec::not_ready, "The room that is left is promised to shards; ask again");
+    failure again(ec::not_ready, "The tenant's remaining quota is leased to the shards of a distributed collection; retry");
     again.retry_after_seconds = 1;
     co_return again;
   }

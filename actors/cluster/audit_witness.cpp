@@ -61,7 +61,7 @@ void audit_heads::describe(std::uint64_t member, json_writer& w) const {
 
 audit_witness::audit_witness(parts with, metric_registry& metrics)
     : with_(std::move(with)),
-      losses_(metrics.counter("waggle_audit_tail_losses_total", "Times that the audit log lacked a record of which the other nodes had been told")) {}
+      losses_(metrics.counter("waggle_audit_tail_losses_total", "Detected truncations of the audit log")) {}
 
 void audit_witness::start() { tasks_.every(say_every, [this] { return say(); }); }
 

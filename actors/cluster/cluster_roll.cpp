@@ -56,7 +56,7 @@ cluster_roll::chosen cluster_roll::in(group_bits groups) const {
 
 cluster_roll::reply<std::string> cluster_roll::ask_leader(std::uint64_t leader, question what) {
   auto answer = co_await lines_.call(leader, "roll", write(what), answer_ms_max);
-  if (!answer) co_return failure(ec::no_quorum, "A node that has some of the tenants does not answer");
+  if (!answer) co_return failure(ec::no_quorum, "Node " + std::to_string(leader) + ", which leads some of the tenants, is unreachable; retry");
   co_return answer;
 }
 
@@ -94,7 +94,7 @@ cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page(std::opti
     auto lines = co_await page_in(all_groups, after, most);
     if (!lines || homes == groups_.homes_version()) co_return lines;
   }
-  co_return failure(ec::not_ready, "A tenant is being moved; ask again");
+  co_return failure(ec::not_ready, "A tenant is being moved; retry");
 }
 
 cluster_roll::reply<std::vector<tenant_roll::line>> cluster_roll::page_in(group_bits groups, std::optional<tenant_id> after, std::size_t most) {

@@ -83,17 +83,17 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   auto token = with_.book.find_token(asked->token_digest);
   if (shared) token = member_book::token{std::numeric_limits<std::int64_t>::max(), join_key(with_.shared_token), 0};
   const bool proven = token && constant_time_equal(prove_request(request.text, token->key).proof, request.proof);
-  if (!proven || token->expires_ms < with_.time.unix_ms()) co_return failure(ec::forbidden, "The token is unknown, used or expired, or the nodes differ in cluster.join_secret");
+  if (!proven || token->expires_ms < with_.time.unix_ms()) co_return failure(ec::forbidden, "The join token is unknown, used or expired, or the nodes differ in cluster.join_secret");
   if (mode != with_.lines.mode())
-    co_return failure(ec::forbidden, "All nodes of a cluster let in the same: this one has " + with_.lines.mode() + ", the new one " + mode);
+    co_return failure(ec::forbidden, "All nodes of a cluster must authenticate clients the same way: the cluster has " + with_.lines.mode() + ", the joining node has " + mode);
   const auto own = digest_of_certificate(first_certificate(with_.identity.certificates));
   if (!with_.book.has_certificate(own)) co_return failure(ec::not_ready);  // not written down yet
-  if (!with_.book.has_certificate(asked->shown)) co_return failure(ec::forbidden, "Somebody stands between it and the cluster");
+  if (!with_.book.has_certificate(asked->shown)) co_return failure(ec::forbidden, "Join refused: the certificate that the joining node saw belongs to no member; check cluster.peers, and that no proxy terminates TLS between the nodes");
   if (asked->speaks < 3 && with_.placements.find(group_id(1)))
-    co_return failure(ec::forbidden, "The cluster has shards that only newer versions know how to place");
+    co_return failure(ec::forbidden, "Join refused: the joining node's version does not support the cluster's replica placement; upgrade it");
   // What the others know may be in the log already.
   if (asked->speaks < peer_wire::speaks && who_lacks(peer_wire::speaks) == 0)
-    co_return failure(ec::forbidden, "All nodes of the cluster run a newer version, and so has the new one to");
+    co_return failure(ec::forbidden, "Join refused: all members run a newer version than the joining node; upgrade it");
   if (!only_one) co_return failure(ec::not_ready, "Another node is joining; this one is next");
   if (shared) {
     const auto evicted = co_await evict_predecessor(*asked);
@@ -102,7 +102,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   for (const auto& m : status().members())  // one at a time; the token stays good
     if (!m.votes) {
       const auto number = std::to_string(m.id);
-      co_return failure(ec::not_ready, "Node " + number + " joins and has not caught up yet. If it is gone for good: wagglectl remove " + number);
+      co_return failure(ec::not_ready, "Node " + number + " is still joining, and nodes join one at a time. If it is permanently lost, run: wagglectl remove " + number);
     }
   if (defers_join && defers_join()) co_return failure(ec::not_ready, "A rebalance is moving a tenant; the node can join after that move");
   cluster_member fresh{0, asked->name.substr(0, name_bytes_max), asked->address, asked->version, {}, with_.time.unix_ms(), false};
@@ -158,7 +158,7 @@ membership::reply<void> membership::remove(std::uint64_t member) {
   const bool takes_part = std::any_of(group.begin(), group.end(), [&](const auto& m) { return m.id == member; });
   const bool struck_off = !known || known->member.removed;
   if (!takes_part && struck_off) co_return failure(ec::node_not_found);
-  if (member == with_.lines.self()) co_return failure(ec::conflict, "This node leads; let another one lead first");
+  if (member == with_.lines.self()) co_return failure(ec::conflict, "Node " + std::to_string(member) + " is the leader; transfer leadership with `wagglectl failover` first");
   // Asked again, because only half of it was done: either half may be.
   if (takes_part) {
     static_cast<void>(co_await with_.lines.call(member, "yield", std::string(), goodbye_ms_max));  // else the others elect

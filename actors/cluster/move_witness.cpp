@@ -11,7 +11,7 @@ namespace waggle {
 namespace {
 using kind = move_question::kind;
 
-std::string shard_name(group_id id) { return "shard " + std::to_string(id.value); }
+std::string shard_name(group_id id) { return "replication group " + std::to_string(id.value); }
 
 std::optional<move_question> read_move_question(std::string_view body) {
   byte_reader r(body);
@@ -59,10 +59,10 @@ bool move_witness::awaits_warm_replica(const tenant_id& tenant) const {
 move_witness::objection move_witness::look(move_question asked) {
   const auto move = with_.book.find(asked.tenant);
   const auto expected = asked.what == kind::prepared ? tenant_move::phase::gathering : tenant_move::phase::crossing;
-  if (!move || move->number != asked.number || move->now != expected) co_return "has not heard of the move";
+  if (!move || move->number != asked.number || move->now != expected) co_return "has not learned of the move yet";
   if (asked.what == kind::quiet) co_return with_.has_requests(move->tenant) ? "is still answering a request of the tenant" : "";
   // A copy that was taken before would bring back what was.
-  if (with_.copies.fetching() > 0) co_return "is copying a shard";
+  if (with_.copies.fetching() > 0) co_return "is receiving a snapshot transfer";
   const auto released = asked.what == kind::released ? std::optional(residence::stage::released) : std::nullopt;
   if (auto why_not = co_await look_at_group(*move, move->from, released); !why_not.empty()) co_return why_not;
   if (auto why_not = co_await look_at_group(*move, move->to, residence::stage::expected); !why_not.empty()) co_return why_not;
@@ -84,15 +84,15 @@ move_witness::objection move_witness::look_at_group(const tenant_move& move, gro
   // After the step: from then on the group takes in nobody.
   const auto members = status.members();
   const auto belongs = [&](const group_member& m) { return m.votes && std::ranges::binary_search(nodes, m.id); };
-  co_return members.size() == nodes.size() && std::ranges::all_of(members, belongs) ? "" : "sees the replicas of " + shard_name(id) + " change";
+  co_return members.size() == nodes.size() && std::ranges::all_of(members, belongs) ? "" : "sees a membership change in " + shard_name(id);
 }
 
 /// Its actors are bound to the old group. And after a power cut that one must not apply its last writes again, behind the new group's.
 move_witness::objection move_witness::let_go(const tenant_move& move) {
-  if (!with_.book.seal(move.tenant, move.number)) co_return "has not heard of the move";
+  if (!with_.book.seal(move.tenant, move.number)) co_return "has not learned of the move yet";
   end_tenant end{move.tenant};
   if (const auto ended = co_await ask<bool>(with_.rt, with_.directory, std::move(end), limits::ask_deadline_ms_max); !ended)
-    co_return "can't put the tenant to sleep";
+    co_return "cannot hibernate the tenant";
   auto sync = [&kv = with_.kv] { return kv.sync_wal(); };
   const auto synced = co_await run_blocking(with_.rt, std::move(sync));
   co_return synced ? "" : "can't write to its disk";

@@ -11,7 +11,7 @@ namespace {
 constexpr std::chrono::milliseconds look_every{100};
 constexpr std::int64_t say_again_us = 1'000'000;
 
-failure tenant_is_moving() { return failure(ec::conflict, "A tenant is being moved; ask again when that is over"); }
+failure tenant_is_moving() { return failure(ec::conflict, "A tenant is being moved; retry when the move has finished"); }
 
 task_group::task send_news(peer_rpc& peers, std::uint64_t node, std::string body) {
   static_cast<void>(co_await peers.call(node, "news", std::move(body), say_again_us / 1000));
@@ -55,7 +55,7 @@ bool placer::is_joining(std::uint64_t member) const {
 result<void> placer::may_place() const {
   const auto old = with_.members.who_lacks(3);
   if (old == 0) return {};
-  return failure(ec::conflict, "Node " + std::to_string(old) + " has an older version, with which every node has every shard: upgrade it first");
+  return failure(ec::conflict, "Node " + std::to_string(old) + " runs an older version, which keeps every replication group on every node; upgrade it first");
 }
 
 placer::reply<void> placer::add_groups(std::uint32_t count) {
@@ -83,7 +83,7 @@ placer::reply<rebalancing> placer::rebalance() {
 
 placer::reply<rebalancing> placer::pause(bool paused) {
   auto balance = with_.placements.balance();
-  if (!balance || balance->now == rebalancing::state::completed) co_return failure(ec::conflict, "Nothing is being rebalanced");
+  if (!balance || balance->now == rebalancing::state::completed) co_return failure(ec::conflict, "No rebalance is running");
   balance->now = paused ? rebalancing::state::paused : rebalancing::state::running;
   if (const auto written = co_await write(put_rebalancing(*balance)); !written) co_return written.error();
   co_return *balance;
@@ -95,17 +95,17 @@ placer::reply<void> placer::move(group_id id, std::uint64_t to, std::uint64_t fr
   const auto& group = *groups().find(id);
   const auto known = with_.members.book().find(to);
   if (!known || known->version == 0 || known->member.removed) co_return failure(ec::node_not_found);
-  if (known->member.draining) co_return failure(ec::conflict, "The node drains");
+  if (known->member.draining) co_return failure(ec::conflict, "Node " + std::to_string(to) + " is draining; choose another node, or undo the drain");
   auto entry = with_.placements.find(id).value_or(placement_book::entry{});
   auto& placed = entry.placed;
   if (entry.version == 0 || id == group_id{}) placed.nodes = numbers_of(group.status->members());
-  if (!has_node(placed.nodes, to) && id == group_id{}) co_return failure(ec::not_ready, "The node has not caught up yet");
+  if (!has_node(placed.nodes, to) && id == group_id{}) co_return failure(ec::not_ready, "Node " + std::to_string(to) + " has not caught up yet; retry");
   if (from == 0) from = has_node(placed.nodes, group.status->leader) ? group.status->leader.load() : placed.nodes.empty() ? 0 : placed.nodes.front();
   placed.before = placed.nodes;
   placed.leader = to;
   placed.since_ms = with_.time.unix_ms();
   if (!has_node(placed.nodes, to)) {
-    if (!has_node(placed.nodes, from)) co_return failure(ec::conflict, "Node " + std::to_string(from) + " has no replica of it");
+    if (!has_node(placed.nodes, from)) co_return failure(ec::conflict, "Node " + std::to_string(from) + " has no replica of replication group " + std::to_string(id.value));
     move_replica(placed.nodes, {id, from, to});
   }
   co_return co_await write(put_placement(id, placed, entry.version));
@@ -130,14 +130,14 @@ placer::reply<void> placer::take_out(std::uint64_t member) {
     return group.id != group_id{} && with_.placements.find(group.id) && find_member(group.status->members(), member);
   };
   const bool gone = co_await await_groups(groups(), still_there, patience);
-  if (!gone) co_return failure(ec::not_ready, "The other nodes do not have all of its shards yet; ask again, or drain it first");
+  if (!gone) co_return failure(ec::not_ready, "The node's replicas have not all moved to other nodes yet; retry, or drain the node first");
   co_return result<void>();
 }
 
 placer::reply<void> placer::cancel(group_id id) {
   if (view().move_holds_replicas()) co_return tenant_is_moving();
   auto entry = with_.placements.find(id);
-  if (!entry || entry->placed.before.empty() || view().settled(id)) co_return failure(ec::conflict, "It is done: move it back instead");
+  if (!entry || entry->placed.before.empty() || view().settled(id)) co_return failure(ec::conflict, "The move has finished and cannot be cancelled; move the replication group back instead");
   entry->placed.nodes = entry->placed.before;
   entry->placed.leader = 0;
   co_return co_await write(put_placement(id, entry->placed, entry->version));

@@ -31,7 +31,7 @@ std::string write_order(order_kind kind, std::uint32_t group) {
 
 state_comparison::state_comparison(parts with)
     : with_(with),
-      compared_(with.metrics.counter("waggle_replica_comparisons_total", "Shards whose replicas were compared, by this node")),
+      compared_(with.metrics.counter("waggle_replica_comparisons_total", "Replica comparisons that this node ran")),
       different_(with.metrics.counter("waggle_digest_mismatch_total", "Replicas that were found to differ from the majority")),
       started_us_(with.time.steady_us()) {}
 
@@ -115,7 +115,7 @@ boost::asio::awaitable<void> state_comparison::settle(const group_set::group& gr
   static_cast<void>(co_await with_.records.write(std::move(record), false));
   different_.add(done.differ.size());
   for (const auto id : done.differ)
-    log_event(log_level::error, "cluster", "a replica differs from others: `wagglectl doctor` names it, `wagglectl resync` mends it",
+    log_event(log_level::error, "cluster", "a replica differs from others: `wagglectl doctor` names it, `wagglectl resync` fixes it",
               {{"shard", group.id.value}, {"member", id}});
 }
 
@@ -183,7 +183,7 @@ result<std::string> state_comparison::take_order(std::string_view order) {
 state_comparison::reply<std::uint32_t> state_comparison::order(std::uint64_t member, std::string text) {
   const auto known = with_.members.book().find(member);
   if (!known || known->version == 0 || known->member.removed) co_return failure(ec::node_not_found);
-  result<std::string> told = failure(ec::not_ready, "The node does not answer");
+  result<std::string> told = failure(ec::not_ready, "Node " + std::to_string(member) + " is unreachable");
   if (member == self()) {
     told = take_order(text);
   } else {

@@ -35,7 +35,7 @@ class state_copy {
         bytes_per_second_(bytes_per_second),
         exchange_(std::move(exchange)),
         restart_(std::move(restart)),
-        given_bytes_(metrics.counter("waggle_replication_state_bytes_total", "Bytes of copies of the state given to other nodes")) {}
+        given_bytes_(metrics.counter("waggle_replication_state_bytes_total", "Bytes sent in snapshot transfers")) {}
 
   // The side that gives. The group answers `wanted` with `take`, at a moment in which all that is committed is applied.
   /// Ask now and then: it also lets go of snapshots that nobody reads any more, which hold the store.

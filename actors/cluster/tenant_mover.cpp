@@ -11,13 +11,13 @@ namespace {
 constexpr std::uint32_t known_since = 8;  // peer_wire::speaks
 
 counter_cell& moves_that(metric_registry& metrics, std::string_view ended) {
-  return metrics.family(metric_kind::counter, "waggle_moves_total", "Moves of single tenants that this node has ended", {"result"}).counter({ended});
+  return metrics.family(metric_kind::counter, "waggle_moves_total", "Tenant moves that this node finished", {"result"}).counter({ended});
 }
 }  // namespace
 
 tenant_mover::tenant_mover(parts with)
     : with_(with), completed_(moves_that(with.metrics, "completed")), failed_(moves_that(with.metrics, "failed")),
-      cutover_(with.metrics.histogram("waggle_move_cutover_seconds", "For how long the requests of a tenant that moved have waited",
+      cutover_(with.metrics.histogram("waggle_move_cutover_seconds", "Time for which a tenant move paused the tenant's requests",
                                       {.01, .025, .05, .1, .25, .5, 1, 2.5, 10})) {}
 
 // ---- what operators ask for ----------------------------------------------------------------------------------------------
@@ -40,7 +40,7 @@ tenant_mover::reply<void> tenant_mover::begin(tenant_id tenant, group_id to, boo
   auto turn = with_.book.take_turn();  // first: the write fails if another move begins after this
   const auto now = with_.places.view();
   const auto last = with_.book.find(tenant).value_or(tenant_move{.tenant = tenant, .home = groups().home_of(tenant).id});
-  if (last.home == to) co_return failure(ec::conflict, "The tenant is in that replication group already");
+  if (last.home == to) co_return failure(ec::conflict, "Tenant " + to_string(tenant) + " is already in replication group " + std::to_string(to.value));
   auto first = begin_move(now, last, to);
   if (!first) co_return first.error();
   if (keep_replicas) first->move->from_nodes = first->move->to_nodes = first->move->nodes();
@@ -52,8 +52,8 @@ tenant_mover::reply<void> tenant_mover::begin(tenant_id tenant, group_id to, boo
 
 tenant_mover::reply<void> tenant_mover::cancel(tenant_id tenant) {
   auto move = with_.book.find(tenant);
-  if (!move || move->now != tenant_move::phase::gathering) co_return failure(ec::conflict, "It is done, or about to be: move it back instead");
-  move->why_not = "It was cancelled";
+  if (!move || move->now != tenant_move::phase::gathering) co_return failure(ec::conflict, "The move has finished, or is about to, and cannot be cancelled; move the tenant back instead");
+  move->why_not = "The move was cancelled";
   const auto aborted = settle_move(with_.places.view(), std::move(*move));
   co_return co_await write(aborted);
 }

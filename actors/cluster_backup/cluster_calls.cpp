@@ -85,10 +85,10 @@ std::optional<cluster_calls::question> cluster_calls::read_question(std::string_
 cluster_calls::reply<std::string> cluster_calls::ask(std::uint64_t node, question q) {
   auto body = write(q);
   if (node == self()) co_return co_await answer(std::move(body));
-  if (!lines_ || !lines_->reaches(node)) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " does not answer now");
+  if (!lines_ || !lines_->reaches(node)) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is unreachable");
   auto reply = co_await lines_->exchange(node, "cluster-backup", std::move(body), call_timeout_ms);
-  if (!reply) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " does not answer now");
-  if (reply->status == peer_reply::unknown_method) co_return failure(ec::conflict, "Node " + std::to_string(node) + " is of an earlier version, or has no backups (backup.enabled)");
+  if (!reply) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is unreachable");
+  if (reply->status == peer_reply::unknown_method) co_return failure(ec::conflict, "Node " + std::to_string(node) + " runs an earlier version, or has backup.enabled off");
   if (reply->status != peer_reply::ok) co_return failure(ec::not_ready, "Node " + std::to_string(node) + " is not ready");
   co_return std::move(reply->body);
 }

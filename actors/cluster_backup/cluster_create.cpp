@@ -36,7 +36,7 @@ cluster_keeper::reply<cluster_job> cluster_keeper::begin_backup(std::string requ
     for (const auto& job : *all)
       if (job.id == id) co_return job;
   }
-  if (with_.restoring.on()) co_return failure(ec::conflict, "A restore of the cluster is not finished: begin it again");
+  if (with_.restoring.on()) co_return failure(ec::conflict, "A cluster restore is unfinished; run it again to resume it");
   constexpr std::uint64_t none = 0;
   cluster_manifest manifest;
   co_return co_await begin(cluster_job_kind::backup, std::move(id), none, std::move(manifest));

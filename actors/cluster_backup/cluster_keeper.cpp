@@ -20,7 +20,7 @@ bool passes(ec code) {
 }
 
 failure at_work(const cluster_job& other) {
-  failure why(ec::conflict, "A " + std::string(name_of(other.kind)) + " of the cluster is at work");
+  failure why(ec::conflict, "A cluster " + std::string(name_of(other.kind)) + " job is running; wait for it, or cancel it");
   why.retry_after_seconds = 5;
   return why;
 }
@@ -35,12 +35,12 @@ cluster_keeper::cluster_keeper(parts with)
   const auto gauge = [this](std::string_view name, std::string_view help, std::function<double()> now) {
     with_.metrics.family(metric_kind::gauge, std::string(name), std::string(help)).sampled({}, std::move(now));
   };
-  gauge("waggle_cluster_backup_success_timestamp_seconds", "When a backup of the whole cluster was last made; 0: never",
+  gauge("waggle_cluster_backup_success_timestamp_seconds", "Unix time of the last successful cluster backup; 0 if there is none",
         [this] { return static_cast<double>(succeeded_ms_) / 1000; });
-  gauge("waggle_cluster_backup_failed", "The last backup of the whole cluster failed", [this] { return failed_ ? 1.0 : 0.0; });
-  gauge("waggle_cluster_backup_tenants_missing", "Tenants that the last backup of the whole cluster has not, for they can't be read",
+  gauge("waggle_cluster_backup_failed", "1 if the last cluster backup failed", [this] { return failed_ ? 1.0 : 0.0; });
+  gauge("waggle_cluster_backup_tenants_missing", "Unreadable tenants omitted from the last cluster backup",
         [this] { return static_cast<double>(missing_); });
-  gauge("waggle_cluster_backup_overdue", "By backup.cluster_every_hours there should be a newer one", [this] { return overdue() ? 1.0 : 0.0; });
+  gauge("waggle_cluster_backup_overdue", "1 if a cluster backup is overdue by backup.cluster_every_hours", [this] { return overdue() ? 1.0 : 0.0; });
 }
 
 bool cluster_keeper::overdue() const {
@@ -81,7 +81,7 @@ cluster_keeper::reply<void> cluster_keeper::keep(const cluster_job& job) {
 }
 
 cluster_keeper::reply<cluster_job> cluster_keeper::begin(cluster_job_kind kind, std::string backup, std::uint64_t source, cluster_manifest manifest) {
-  if (!with_.all_understand()) co_return failure(ec::conflict, "A node of an earlier version is in the cluster, which can't help with that");
+  if (!with_.all_understand()) co_return failure(ec::conflict, "A node runs an earlier version that does not support cluster backups; upgrade all nodes first");
   const auto others = co_await jobs();
   if (!others) co_return others.error();
   cluster_job job;
@@ -184,7 +184,7 @@ cluster_keeper::reply<cluster_keeper::overview> cluster_keeper::list() {
 cluster_keeper::reply<cluster_keeper::found> cluster_keeper::find(std::string backup) {
   std::array<std::uint8_t, 16> id;
   if (!parse_uuid(backup, id)) co_return failure(ec::backup_not_found);
-  result<found> damaged = failure(ec::backup_not_found, "No node that answers has this backup in its backup.cluster_dir");
+  result<found> damaged = failure(ec::backup_not_found, "No reachable node has cluster backup " + backup + " in its backup.cluster_dir");
   for (const auto node : nodes()) {
     const cluster_file file{backup, cluster_file_kind::manifest};
     const auto first = co_await calls_.read(node, file, 0);
@@ -222,7 +222,7 @@ std::optional<std::uint64_t> cluster_keeper::leader_of(const tenant_id& tenant) 
 
 cluster_keeper::reply<void> cluster_keeper::where_led(running& mine, tenant_id tenant, std::function<reply<void>(std::uint64_t)> what) {
   const auto until_us = with_.node.time.steady_us() + patience_us;
-  result<void> done = failure(ec::not_ready, "No node leads the tenant now");
+  result<void> done = failure(ec::not_ready, "The tenant's replication group has no leader");
   while (!mine.attempt.stopped()) {
     const auto leader = leader_of(tenant);
     if (leader) done = co_await what(*leader);
@@ -273,7 +273,7 @@ cluster_keeper::reply<void> cluster_keeper::fail_lost_jobs() {
   if (!all) co_return all.error();
   for (auto& job : *all) {
     if (!may_be_lost(job)) continue;
-    const result<void> stopped = failure(ec::shutting_down, "Interrupted: the node that worked on it has stopped");
+    const result<void> stopped = failure(ec::shutting_down, "Interrupted: the node that ran the job stopped; start the job again");
     job.end_with(stopped, false, with_.node.time.unix_ms());
     if (job.kind == cluster_job_kind::backup) failed_ = true;
     if (const auto kept = co_await keep(job); !kept) co_return kept;

@@ -109,7 +109,7 @@ cluster_keeper::reply<void> cluster_keeper::must_be_empty() {
     for (const auto& line : *page)
       if (line.account.now.collections > 0)
         co_return failure(ec::conflict, "This cluster is not empty: tenant " + to_string(line.tenant) + " has " + std::to_string(line.account.now.collections) +
-                                            " collections. Restore onto a new one");
+                                            " collections. Restore into a new cluster");
     after = page->empty() ? std::nullopt : std::optional(page->back().tenant);
   } while (after);
   co_return result<void>();
@@ -119,7 +119,7 @@ cluster_keeper::reply<cluster_job> cluster_keeper::begin_restore(std::string bac
   const auto before = co_await unfinished();
   if (!before) co_return before.error();
   if (*before && (*before)->backup != backup)
-    co_return failure(ec::conflict, "The restore of backup " + (*before)->backup + " is not finished: go on with it, or begin with empty data directories");
+    co_return failure(ec::conflict, "The restore of backup " + (*before)->backup + " is unfinished; run it again to resume it, or start over with empty data directories");
   if (!*before)
     if (const auto empty = co_await must_be_empty(); !empty) co_return empty.error();
   auto there = co_await find(backup);

@@ -53,7 +53,7 @@ result<saved_tenant> write_file(const node_services& node, const std::string& ba
   if (!written) return written.error();
   const auto there = facts_of(into, watch);
   if (!there) return there.error();
-  if (there->sha256 != written->sha256) return failure(ec::io_error, "The disk did not keep what was written");
+  if (there->sha256 != written->sha256) return failure(ec::io_error, "The tenant's backup file failed its checksum right after it was written; check the disk of backup.cluster_dir");
   out.file = *written;
   return out;
 }
@@ -96,12 +96,12 @@ request_id usage_entry(const std::string& backup, const tenant_id& tenant, std::
 /// What was acknowledged by whoever led the tenant before is in the store from then on.
 tenant_packer::reply<void> tenant_packer::wait_for_all(tenant_id tenant) {
   const auto& home = with_.book.groups().home_of(tenant);
-  if (!with_.book.groups().leads(home)) co_return failure(ec::not_ready, "Another node leads the tenant now");
+  if (!with_.book.groups().leads(home)) co_return failure(ec::not_ready, "The tenant's leader has changed; retry");
   count_reads_op nothing;
   const request_id once;
   const auto entered = co_await with_.book.enter_reads(home.id, std::move(nothing), once);
   if (!entered) co_return entered.error();
-  if (!with_.book.groups().leads(home)) co_return failure(ec::not_ready, "Another node leads the tenant now");
+  if (!with_.book.groups().leads(home)) co_return failure(ec::not_ready, "The tenant's leader has changed; retry");
   co_return result<void>();
 }
 
@@ -195,17 +195,17 @@ tenant_packer::reply<void> tenant_packer::bring_one(tenant_context who, const sa
     }
     // Other tenants are kept out until they have everything.
     if (saved.tenant.is_nil())
-      co_return failure(ec::conflict, "Collection '" + name + "' has other points than the backup: somebody wrote to it meanwhile. Delete it and go on");
+      co_return failure(ec::conflict, "Collection '" + name + "' differs from the backup because it was written to during the restore; delete it and run the restore again");
   }
   auto config = one.config;
   const auto aside = co_await entries_.build_aside(saved.tenant, std::move(config));
   if (!aside) co_return aside.error();
   if (const auto filled = co_await entries_.pour(reader, &*aside, with_.stop); !filled) co_return filled;
-  if (!with_.book.groups().leads(saved.tenant)) co_return failure(ec::not_ready, "Another node leads the tenant now");
+  if (!with_.book.groups().leads(saved.tenant)) co_return failure(ec::not_ready, "The tenant's leader has changed; retry");
   auto compare = is_like_saved(*aside);
   const auto same = co_await run_on(with_.node.rt, own_pool, std::move(compare));
   if (!same) co_return same.error();
-  if (!*same) co_return failure(ec::invalid_backup, "Collection '" + name + "': what was built is not what was saved");
+  if (!*same) co_return failure(ec::invalid_backup, "Collection '" + name + "': the restored points differ from those in the backup");
   const tenant_entries::belongings with{one.notes, one.ttl_seconds, one.aliases};
   if (const auto placed = co_await entries_.take_place(who, *aside, name, there->has_value(), with); !placed) co_return placed.error();
   auto now = *aside;
@@ -231,7 +231,7 @@ tenant_packer::reply<void> tenant_packer::bring_usage(const std::string& backup,
   const auto& used = saved.account;
   if (used.requests + used.searches == 0) co_return result<void>();
   const auto group = with_.book.groups().home_of(saved.tenant).id;
-  const failure moved(ec::conflict, "The tenant was moved while it was restored");
+  const failure moved(ec::conflict, "The tenant was moved during its restore; run the restore again");
   // The month's requests come last: until then all were made in a month that is over.
   const auto in_month = std::min(used.month_requests, used.requests);
   const one_moment before(0), month(first_ms_of(used.month));

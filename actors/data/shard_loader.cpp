@@ -238,7 +238,7 @@ class shard_load {
     auto& core = opened.core;
     out.rejected = opened.rejected.size();
     for (const auto& r : opened.rejected)
-      log_event(log_level::warn, "shard", "segment file does not hold; its points are read again",
+      log_event(log_level::warn, "shard", "segment file failed verification; its points are read again",
                 {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}, {"file", r.ref.file},
                  {"why", r.why.log_text}});
     const auto held = core.last_seq();

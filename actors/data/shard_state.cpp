@@ -162,7 +162,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     phase_ = phase::asleep;
     cell_->degraded = true;
     anon_send(group_, detach_shard{key_, address()});
-    for (auto& p : waiting_) p.deliver(wake_reply(failure(ec::tenant_unavailable, "The collection can't be read now")));
+    for (auto& p : waiting_) p.deliver(wake_reply(failure(ec::tenant_unavailable, "The collection cannot be loaded; retry, and see the node's log")));
     waiting_.clear();
     coming_.acknowledge_all();
     if (unloading_) unload();

@@ -15,7 +15,7 @@ const std::string no_digest(64, '0');
 std::string rfc3339(std::int64_t unix_s) { return unix_s > 0 ? format_rfc3339(1000 * unix_s) : std::string(); }
 
 void unreadable(const record_change& change, const failure& why) {
-  log_event(log_level::error, "identity", "a record can't be read; whom it was about is not let in",
+  log_event(log_level::error, "identity", "a key or user record can't be read; its credential is rejected",
             {{"space", change.space}, {"why", why.log_text}});
 }
 
@@ -155,7 +155,7 @@ result<principal_ptr> identity_book::check_token(const jwt_claims& claims) const
     if (it != users_.end() && !revoked_.contains(claims.id)) user = it->second;
   }
   if (!user || user->record.user_id != claims.user_id || user->record.generation != claims.generation)
-    return failure(ec::auth_invalid_key, "The token is void; log in again");
+    return failure(ec::auth_invalid_key, "The token is no longer valid; log in again");
   auto who = std::make_shared<principal>();
   who->kind = principal_kind::jwt;
   who->may = rights_of_roles(user->record.roles);

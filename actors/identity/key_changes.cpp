@@ -13,7 +13,7 @@ put_record_op put_key(const std::string& id, const key_record& record, std::uint
 
 /// Who revoked the key meanwhile sees it gone; who changed it, that they were two.
 failure changed_meanwhile(const failure& why) {
-  return why.code == ec::conflict ? failure(ec::conflict, "The key was changed at the same time") : why;
+  return why.code == ec::conflict ? failure(ec::conflict, "The key was changed by a concurrent request; retry") : why;
 }
 
 /// A key that is limited to some collections knows of no key that reaches others.
@@ -46,13 +46,13 @@ result<std::optional<tenant_id>> key_changes::tenant_for(const principal& by,
                                                          const std::optional<tenant_id>& wanted) const {
   const auto& policy = book_.policy();
   if (!policy.cluster_mode) {
-    if (wanted) return failure::validation("tenant_id", "is for cluster mode");
+    if (wanted) return failure::validation("tenant_id", "is accepted only in multi-tenant mode (cluster.enabled)");
     return std::optional<tenant_id>();
   }
   if (by.tenant && wanted && wanted != by.tenant) return failure(ec::forbidden);
   const auto tenant = by.tenant ? by.tenant : wanted;
-  if (!policy.may_bind_tenants && tenant) return failure(ec::forbidden, "HiveHub gives tenants their keys");
-  if (policy.may_bind_tenants && !tenant) return failure(ec::tenant_required, "A key needs a tenant_id here");
+  if (!policy.may_bind_tenants && tenant) return failure(ec::forbidden, "Tenants' keys are issued by HiveHub; create the key there, or omit tenant_id");
+  if (policy.may_bind_tenants && !tenant) return failure(ec::tenant_required, "tenant_id is required for a key in multi-tenant mode");
   return tenant;
 }
 
@@ -74,7 +74,7 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
     else
       ++of_tenant;
   }
-  if (of_tenant >= limits::local_keys_per_tenant_max) co_return failure(ec::conflict, "There are too many keys");
+  if (of_tenant >= limits::local_keys_per_tenant_max) co_return failure(ec::conflict, "The limit of " + std::to_string(limits::local_keys_per_tenant_max) + " keys is reached; revoke unused keys");
   const auto fresh = make_local_key();
   key_record record;
   record.name = std::move(wanted.name);
@@ -112,7 +112,7 @@ boost::asio::awaitable<result<rotated_key>> key_changes::rotate(const principal&
   auto old = (*key)->record;
   // The new secret is shown to who rotates: it must not lift them up.
   if (auto may = may_give(by, old.grant); !may) co_return may.error();
-  if (!old.rotated_to.empty()) co_return failure(ec::conflict, "The key is being replaced already");
+  if (!old.rotated_to.empty()) co_return failure(ec::conflict, "The key has already been rotated; rotate its replacement instead");
   const auto fresh = make_local_key();
   auto record = old;
   record.digest = fresh.digest;

@@ -84,7 +84,7 @@ bool holds_scopes(const principal& who, const std::optional<std::vector<written_
 }
 
 failure not_held(std::string_view what) {
-  return failure(ec::forbidden, "Nobody can give what they don't hold: " + std::string(what));
+  return failure(ec::forbidden, "The caller cannot grant more than it holds itself: " + std::string(what));
 }
 }  // namespace
 

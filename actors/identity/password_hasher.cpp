@@ -22,7 +22,7 @@ class password_hasher::place {
 
 namespace {
 failure too_many_logins() {
-  failure f(ec::not_ready, "Too many passwords are being checked");
+  failure f(ec::not_ready, "Too many passwords are being checked; retry");
   f.retry_after_seconds = 1;
   return f;
 }

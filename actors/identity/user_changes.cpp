@@ -31,7 +31,7 @@ put_record_op put_user(const std::string& name, const user_record& record, std::
 
 result<void> user_changes::may_bind(const std::optional<tenant_id>& tenant) const {
   if (!tenant || book_.policy().may_bind_tenants) return {};
-  return failure::validation("tenant_id", "is for nodes whose tenants have local users (cluster.trust: local)");
+  return failure::validation("tenant_id", "is accepted only with cluster.trust: local, where tenants have local users");
 }
 
 boost::asio::awaitable<result<live_user_ptr>> user_changes::create(const principal& by, user_request wanted) {
@@ -41,7 +41,7 @@ boost::asio::awaitable<result<live_user_ptr>> user_changes::create(const princip
   if (auto may = may_grant_roles(by, wanted.roles); !may) co_return may.error();
   if (auto may = may_bind(wanted.tenant); !may) co_return may.error();
   if (book_.find_user(wanted.username)) co_return failure(ec::user_exists);
-  if (book_.users().size() >= limits::local_users_max) co_return failure(ec::conflict, "There are too many users");
+  if (book_.users().size() >= limits::local_users_max) co_return failure(ec::conflict, "The limit of " + std::to_string(limits::local_users_max) + " users is reached; delete unused users");
   auto password = co_await hasher_.hash(std::move(wanted.password));
   if (!password) co_return password.error();
   user_record record{new_uuid_v4(), std::move(*password), std::move(wanted.roles), wanted.tenant,

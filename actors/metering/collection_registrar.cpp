@@ -10,7 +10,7 @@ collection_registrar::collection_registrar(runtime& rt, hub_api& hub, ledger& bo
     : hub_(hub),
       book_(book),
       news_(metrics.counter("waggle_hub_collection_news_dropped_total",
-                            "Collections made or deleted of which HiveHub will not hear: too many waited")),
+                            "Notifications to HiveHub of created or deleted collections that were dropped because the queue was full")),
       tasks_(rt, "collection_registrar") {}
 
 void collection_registrar::take(const std::vector<catalog_change>& changes) {

@@ -18,8 +18,8 @@ usage_recount::usage_recount(runtime& rt, const kv_store& kv, const clock& time,
     : rt_(rt),
       kv_(kv),
       time_(time),
-      counted_(metrics.counter("waggle_usage_recounts_total", "Accounts of tenants that were compared with what they hold")) {
-  auto& drift = metrics.family(metric_kind::gauge, "waggle_usage_drift", "How far accounts are from what tenants hold; must be 0",
+      counted_(metrics.counter("waggle_usage_recounts_total", "Usage accounts checked against the stored data")) {
+  auto& drift = metrics.family(metric_kind::gauge, "waggle_usage_drift", "Difference between usage accounts and the stored data; must be 0",
                                {"counter"});
   const auto show = [&drift](std::string_view name, const std::atomic<std::uint64_t>& sum) {
     drift.sampled({name}, [&sum] { return static_cast<double>(sum.load()); });

@@ -13,14 +13,17 @@ usage_rounds::usage_rounds(reporting_services with, usage_writer& writer, node_r
       gauges_(with_, records),
       statuses_(replication_groups_max),
       tasks_(with_.rt, "usage_rounds") {
-  metrics.family(metric_kind::gauge, "waggle_usage_unacked_reports", "Tenants whose usage HiveHub has not taken yet")
+  metrics
+      .family(metric_kind::gauge, "waggle_usage_unacked_reports",
+              "Tenants with usage that HiveHub has not acknowledged")
       .sampled({}, [this] {
         std::size_t tenants = 0;
         for (const auto& status : statuses_) tenants += status.unacked;
         return static_cast<double>(tenants);
       });
   metrics
-      .family(metric_kind::gauge, "waggle_usage_unacked_age_seconds", "Age of the oldest usage HiveHub has not taken")
+      .family(metric_kind::gauge, "waggle_usage_unacked_age_seconds",
+              "Age of the oldest usage that HiveHub has not acknowledged")
       .sampled({}, [this] {
         std::int64_t age_ms = 0;
         for (const auto& status : statuses_)

@@ -35,7 +35,7 @@ work_kind work_kind_of(std::string_view function) {
 void count_backup_operation(metric_registry& registry, std::string_view operation, bool ok) {
   constexpr std::string_view counted[] = {"create", "list", "get", "download", "restore", "upload", "verify", "delete", "expire"};
   if (std::ranges::count(counted, operation) == 0) return;
-  registry.family(metric_kind::counter, "vectorizer_hub_backup_operations_total", "What was done with users' backups", {"operation", "status"})
+  registry.family(metric_kind::counter, "vectorizer_hub_backup_operations_total", "Operations on tenant backups", {"operation", "status"})
       .counter({operation, ok ? "success" : "failure"})
       .add();
 }
@@ -44,17 +44,17 @@ work_metrics::work_metrics(metric_registry& registry)
     : searches_(registry.family(metric_kind::counter, "vectorizer_search_requests_total", "Search requests",
                                 {"collection", "search_type", "status"}, {}, series_max)),
       search_seconds_(registry.family(metric_kind::histogram, "vectorizer_search_latency_seconds",
-                                      "Search requests, from head to answer", {"collection", "search_type"},
+                                      "Latency of search requests", {"collection", "search_type"},
                                       latency_bounds(), series_max)),
       search_results_(registry.family(metric_kind::histogram, "vectorizer_search_results_count",
-                                      "Results of a search request", {"collection", "search_type"}, result_bounds,
+                                      "Results per search request", {"collection", "search_type"}, result_bounds,
                                       series_max)),
       inserts_(registry.family(metric_kind::counter, "vectorizer_insert_requests_total", "Insert requests",
                                {"collection", "status"}, {}, series_max)),
-      insert_seconds_(registry.histogram("vectorizer_insert_latency_seconds", "Insert requests, from head to answer",
+      insert_seconds_(registry.histogram("vectorizer_insert_latency_seconds", "Latency of insert requests",
                                          latency_bounds())),
       visited_nodes_(registry.histogram("waggle_search_visited_nodes",
-                                        "Graph nodes whose neighbours a search request looked at", node_bounds)) {
+                                        "Graph nodes visited per search request", node_bounds)) {
   for (const auto kind :
        {work_kind::vector_search, work_kind::text_search, work_kind::hybrid_search, work_kind::insert})
     unnamed_.emplace(kind, find(kind, ""));

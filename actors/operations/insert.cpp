@@ -1,6 +1,7 @@
 // Inserting texts and vectors.
 #include "actors/operations/points.hpp"
 #include "base/uuid.hpp"
+#include "storage/json/point_request.hpp"
 #include "storage/text/chunking.hpp"
 
 namespace waggle::ops {
@@ -21,7 +22,8 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
     for (const auto& p : item->points) other_bytes += logical_bytes(p);
   }
   if (vector_bytes > limits::log_entry_bytes_max)
-    co_return failure(ec::payload_too_large, "The vectors of these texts are more than one write may have");
+    co_return failure(ec::payload_too_large,
+                      "The vectors of these texts exceed the 256 MiB limit of one write; send fewer texts");
   if (const auto room = co_await c.scope.reserve_points(vector_bytes + other_bytes); !room) co_return room.error();
   std::vector<std::string> texts;
   for (auto* item : items) {
@@ -154,8 +156,9 @@ reply<write_outcome> upsert(context& c, const std::string& name, std::vector<poi
     for (const auto& p : points) coming.push_back(&p);
   const auto reader = co_await open_for(c, name, std::move(coming));
   if (!reader) co_return reader.error();
-  for (auto& p : points)
-    if (auto fine = fit_point((*reader)->record().config, p); !fine) co_return fine.error();
+  for (std::size_t i = 0; i < points.size(); ++i)
+    if (auto fine = fit_point((*reader)->record().config, points[i]); !fine)
+      co_return rest::about_point(fine.error(), i, points.size());
   if (points.empty()) co_return write_outcome();
   auto command = command_of(c, upsert_points_op{std::move(points)});
   auto done = co_await insert_points(c, name, std::move(command));

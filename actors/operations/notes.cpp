@@ -33,7 +33,7 @@ result<std::string> collection_notes::text() const {
   w.end_object();
   // They lie deeper here than they came.
   json_parser parser;
-  if (!parser.parse(out)) return failure(ec::validation_error, "What is to be kept of the collection is nested too deep");
+  if (!parser.parse(out)) return failure(ec::validation_error, "The collection's metadata or settings are nested too deeply");
   return out;
 }
 

@@ -97,7 +97,7 @@ reply<std::uint64_t> change_payloads_of(context& c, const open_collection& in, c
   int number = 0;
   std::shared_ptr<const collection_reader> reader = in.reader;
   for (int tries = 0; !ids.empty(); ++tries, ids = std::exchange(again, {})) {
-    if (tries == tries_max) co_return failure(ec::conflict, "The points keep changing");
+    if (tries == tries_max) co_return failure(ec::conflict, "Concurrent writes keep changing the points; retry");
     if (tries > 0) {  // a cutover may have moved the points to other shards
       const auto reopened = co_await c.db.open(c.scope, in.name, false);
       if (!reopened) co_return reopened.error();

@@ -233,7 +233,8 @@ reply<batch_result> update_points(context& c, const std::string& name, const col
     }
     const auto size = size_of_update(*planned);
     bytes += size.bytes;
-    if (bytes > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
+    if (bytes > limits::log_entry_bytes_max)
+      co_return failure(ec::payload_too_large, "The write exceeds 256 MiB; send smaller batches");
     if (const auto room = co_await c.scope.reserve_points(bytes); !room) co_return room.error();
     batch.accept(std::move(id), size.items);
     std::ranges::move(*planned, std::back_inserter(command->ops));

@@ -58,7 +58,7 @@ result<void> look_up(const collection_reader& reader, const result<const vector_
       for (std::size_t at = 0; at < vector.values.size(); at += layout.dimension)
         scale_to_unit_length(std::span(vector.values).subspan(at, layout.dimension));
     floats += vector.values.size();
-    if (floats > held_floats_max) return failure::validation("searches", "name too many examples");
+    if (floats > held_floats_max) return failure::validation("searches", "use too many example vectors; send fewer");
     **next++ = {std::move(found->data.id), std::move(vector)};
     return true;
   });
@@ -70,7 +70,7 @@ result<void> choose_target(query_step& step, const open_collection& in) {
     for (const auto& e : *list) {
       if (step.using_name.empty()) step.using_name = e.vector.name;
       if (!e.vector.name.empty() && e.vector.name != step.using_name)
-        return failure::validation("using", "names another vector than the query does");
+        return failure::validation("using", "names a different vector than the query does");
     }
   if (step.needs_vectors() || !step.using_name.empty()) {
     const auto target = in.vectors.for_query(step.using_name, "using");
@@ -121,7 +121,7 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
     });
   if (!fine) co_return fine.error();
   if (floats > held_floats_max)  // each example has its own copy
-    co_return failure::validation("searches", "name too many examples");
+    co_return failure::validation("searches", "use too many example vectors; send fewer");
   if (!named.empty() && named.begin()->first.first.empty())
     if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole;
   for (auto& entry : named) {
@@ -152,7 +152,7 @@ std::size_t weight_of(const std::vector<scored_point>& points, const open_collec
 
 failure too_large() {
   return failure(ec::payload_too_large,
-                 "The answer would be larger than 128 MiB; ask for fewer points, or less of them");
+                 "The response would be larger than 128 MiB; ask for fewer points, or omit vectors or payloads");
 }
 
 /// The stored id of each. Several spellings of a UUID give its point once.

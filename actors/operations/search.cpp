@@ -337,7 +337,7 @@ reply<search_result> search_text(context& c, const std::string& name, std::strin
   if (!reader) co_return reader.error();
   const auto& config = (*reader)->record().config;
   if (model && *model != config.embedding_provider)
-    co_return failure(ec::unsupported_model, "This collection is searched with '" + config.embedding_provider + "'");
+    co_return failure(ec::unsupported_model, "This collection uses the embedding provider '" + config.embedding_provider + "'; omit `model`, or name that provider");
   auto searching = search_by_text(c, *reader, std::move(text), std::move(options));
   auto hits = co_await std::move(searching);
   if (!hits) co_return hits.error();

@@ -87,7 +87,7 @@ reply<std::uint64_t> delete_points(context& c, open_collection& in, const target
     if (!newer) co_return newer.error();
     in = std::move(*newer);
   }
-  co_return failure(ec::conflict, "The points keep changing");
+  co_return failure(ec::conflict, "Concurrent writes keep changing the points; retry");
 }
 
 reply<std::uint64_t> update_vectors(context& c, const open_collection& in, const std::vector<update_point_op>& asked) {

@@ -173,7 +173,9 @@ result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_
   std::size_t bytes = chunks.size() * (item.metadata.size() + item.file_path.size() + 2 * item.id.size());
   for (const auto chunk : chunks) bytes += chunk.size();
   if (bytes > room)
-    return failure(ec::payload_too_large, "The chunks, each with its metadata, are more than one write may have");
+    return failure(ec::payload_too_large,
+                   "The text's chunks, each with a copy of its metadata, exceed the size limit of one write; send less "
+                   "text or metadata");
   room -= bytes;
   const auto overlaps = overlap_bounds(chunks);
   std::size_t n = 0;

@@ -40,7 +40,7 @@ reply<points_by_id> read_points(context& c, const collection_reader& from, const
     std::uint64_t bytes = 0;
     return from.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) -> result<bool> {
       if (!found || all.contains(id)) return true;
-      if ((bytes += logical_bytes(found->data)) > bytes_max) return failure(ec::payload_too_large, "The points are more than 32 MiB; name fewer");
+      if ((bytes += logical_bytes(found->data)) > bytes_max) return failure(ec::payload_too_large, "The points exceed 32 MiB; send fewer ids");
       drop_undeclared(from.record().config.vectors, found->data);
       all.emplace(id, std::move(*found));
       return true;

@@ -35,7 +35,8 @@ reply<std::uint64_t> write_if(context& c, const std::string& name, std::vector<u
                               const write_condition& condition) {
   constexpr int conditional_tries_max = 16;
   for (int tries = 0; !asked.empty(); ++tries) {
-    if (tries == conditional_tries_max) co_return failure(ec::conflict, "The points keep changing");
+    if (tries == conditional_tries_max)
+      co_return failure(ec::conflict, "Concurrent writes keep changing the points; retry");
     const auto reader = co_await c.db.open(c.scope, name, false);
     if (!reader) co_return reader.error();
     auto binding = c.db.read_disk(c.scope, [&] { return bind_to_versions(**reader, asked, condition); });

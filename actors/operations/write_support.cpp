@@ -87,7 +87,7 @@ reply<void> check_atomic(context& c, const std::string& name, const batch_result
 
 result<void> all_know_newest_operations(const context& c, std::uint32_t since) {
   if (c.db.all_speak(since)) return {};
-  return failure(ec::conflict, "Some node of the cluster runs an earlier version, which does not know this");
+  return failure(ec::conflict, "A node runs an earlier version that does not support this operation; upgrade all nodes first");
 }
 
 std::shared_ptr<write_command> command_of(context& c, std::string_view step) {

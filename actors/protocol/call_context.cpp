@@ -16,7 +16,7 @@ int call_context::deadline_ms() const {
 
 result<void> call_context::reached(std::size_t part, std::size_t parts) const {
   if (!watcher_) return {};
-  if (watcher_->stopped()) return failure(ec::deadline_exceeded, "Nobody waits for the rest");
+  if (watcher_->stopped()) return failure(ec::deadline_exceeded, "The request was cancelled before it finished");
   watcher_->reached(part, parts);
   return {};
 }

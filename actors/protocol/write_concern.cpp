@@ -28,7 +28,7 @@ boost::asio::awaitable<result<void>> wait_for_copies(write_concern wanted, const
                                              wait_time(until_steady_us - system_clock().steady_us()), &status.role_changed);
   co_await std::move(waiting);
   if (replicated) co_return result<void>();
-  failure f(ec::no_quorum, "The write is done, but not known to be on as many nodes as it has to be");
+  failure f(ec::no_quorum, "The write is committed, but fewer replicas than write_concern requires confirmed it in time");
   f.retry_after_seconds = 1;
   co_return f;
 }

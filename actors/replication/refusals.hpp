@@ -9,7 +9,7 @@ namespace waggle {
 /// Nothing was written.
 inline failure refused_write(const failure& why) {
   if (why.code == ec::storage_full) return failure(ec::storage_full);
-  failure f = why.code == ec::no_quorum ? failure(ec::no_quorum, "No node leads now") : failure(ec::not_ready, "The node can't write now");
+  failure f = why.code == ec::no_quorum ? failure(ec::no_quorum, "The replication group has no leader; retry") : failure(ec::not_ready, "The node cannot accept writes at present; retry");
   f.retry_after_seconds = 1;
   return f;
 }

@@ -227,7 +227,7 @@ void replica::take(const propose& what, writer answer) {
     ++status_.fenced;
     return answer(refused_write(failure(ec::no_quorum)));
   }
-  if (what.entry->size() > limits::log_entry_bytes_max) return answer(failure(ec::payload_too_large, "One write may have 256 MiB"));
+  if (what.entry->size() > limits::log_entry_bytes_max) return answer(failure(ec::payload_too_large, "The write exceeds 256 MiB; send smaller batches"));
   status_.disk_full = disk_.full();
   if (what.grows && status_.disk_full) return answer(failure(ec::storage_full));
   const auto waiting = pending_.waiting(what.owner);
@@ -282,7 +282,7 @@ result<bool> replica::hear(const peer_said& said) {
   drive([&] {
     for (const auto& message : *said.messages)
       if (core_->on_message(said.peer, message).has_error() && core_->running())
-        log_event(log_level::warn, "group", "a peer sent what is no message", {{"peer", said.peer}});
+        log_event(log_level::warn, "group", "a peer sent a malformed message", {{"peer", said.peer}});
   });
   return true;
 }
@@ -299,7 +299,7 @@ void replica::change(const change_member& wanted, told answer) {
     if (begun) begun = change_members(*core_, wanted, done);
     begun ? show_members(status_, *core_) : done(begun);
   };
-  if (core_ && leads_away && leaves_) return done(failure(ec::conflict, "Another node is about to take over"));
+  if (core_ && leads_away && leaves_) return done(failure(ec::conflict, "A leadership transfer is in progress; retry"));
   if (core_ && leads_away) leaves_ = begin;
   drive([&] {
     if (!core_ || !leads_away) begin();

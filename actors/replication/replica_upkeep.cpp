@@ -49,7 +49,7 @@ result<void> replica::may_change(const change_member& wanted) const {
   if (!core_) return refused_write(failed_by_);
   const bool needs_copy = wanted.what == act::add && moved_index_ >= core_->first_index();
   if (needs_copy || (tenant_crosses_ && (wanted.what == act::add || wanted.what == act::remove)))
-    return failure(ec::not_ready, "A tenant is being moved; ask again");
+    return failure(ec::not_ready, "A tenant is being moved; retry");
   return {};
 }
 

@@ -9,7 +9,7 @@ constexpr std::int64_t to_answer_us = 100'000;  ///< left of the request's time 
 constexpr std::size_t at_once_max = 8;          ///< each takes a connection, and a new one costs a TLS handshake
 
 counter_cell& calls_that(metric_registry& metrics, std::string_view ended) {
-  return metrics.family(metric_kind::counter, "waggle_shard_calls_total", "Calls of this node to shards of collections that are spread", {"result"}).counter({ended});
+  return metrics.family(metric_kind::counter, "waggle_shard_calls_total", "Calls from this node to shards of distributed collections", {"result"}).counter({ended});
 }
 
 /// Another node, or this one later, may do it.
@@ -18,7 +18,7 @@ bool passes(ec code) {
 }
 
 result<shard_reply> reply_in(const result<std::string>& answer) {
-  if (!answer) return failure(ec::not_ready, "The node that has a shard does not answer");
+  if (!answer) return failure(ec::not_ready, "A node that holds one of the collection's shards is unreachable; retry");
   return decode_reply(*answer);
 }
 }  // namespace
@@ -55,8 +55,8 @@ std::uint64_t shard_calls::whom_to_ask(const shard_call& call, unsigned attempt)
 }
 
 shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::int64_t until_us) {
-  if (what.body.size() > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "One write may have 256 MiB");
-  if (!groups_.find(what.group)) co_return failure(ec::not_ready, "This node has not heard of a shard's replication group yet; retry");
+  if (what.body.size() > limits::log_entry_bytes_max) co_return failure(ec::payload_too_large, "The write exceeds 256 MiB; send smaller batches");
+  if (!groups_.find(what.group)) co_return failure(ec::not_ready, "This node has not learned of a shard's replication group yet; retry");
   const auto began_us = steady_now_us(), give_up_us = std::min(until_us, began_us + patience_us);
   const auto& status = *groups_.find(what.group)->status;
   const bool writes = what.what == shard_call::kind::write;
@@ -86,7 +86,7 @@ shard_calls::reply<shard_reply> shard_calls::call(const shard_call& what, std::i
   }
   unanswered_.add();
   failure nobody(ec::no_quorum, writes ? "The write could not be confirmed; it may have happened. Repeat it with the same request id"
-                                       : "No node answers for one of the collection's shards now");
+                                       : "One of the collection's shards has no reachable leader; retry");
   nobody.retry_after_seconds = 1;
   co_return nobody;
 }

@@ -180,7 +180,7 @@ shard_host::reply<shard_reply> shard_host::use_pin(const shard_call& call, tenan
   {
     const std::lock_guard guard(lock_);
     const auto it = pins_.find(call.pin);
-    if (it == pins_.end()) co_return failure(ec::not_ready, "A shard is no longer kept as it was");
+    if (it == pins_.end()) co_return failure(ec::not_ready, "The consistent view of a shard expired before it was fully read; retry");
     at = it->second.at;
     it->second.renewed_us = steady_now_us();
     if (call.what == kind::unpin) pins_.erase(it);

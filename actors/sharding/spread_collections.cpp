@@ -12,7 +12,7 @@ constexpr std::int64_t round_us = 1'000'000, after_failure_us = 10'000'000, catc
 constexpr std::int64_t sweep_after_ms = limits::ask_deadline_ms_max + 5000;
 
 counter_cell& spread_that(metric_registry& metrics, std::string_view ended) {
-  return metrics.family(metric_kind::counter, "waggle_collections_spread_total", "Collections that this node has spread over groups", {"result"}).counter({ended});
+  return metrics.family(metric_kind::counter, "waggle_collections_spread_total", "Collections that this node distributed over replication groups", {"result"}).counter({ended});
 }
 }  // namespace
 

@@ -15,7 +15,7 @@ namespace {
 using kind = shard_call::kind;
 
 counter_cell& leases_that(metric_registry& metrics, std::string_view were) {
-  return metrics.family(metric_kind::counter, "waggle_quota_leases_total", "Parts of quotas that this node has promised to shards, or asked back", {"event"}).counter({were});
+  return metrics.family(metric_kind::counter, "waggle_quota_leases_total", "Quota leases that this node granted to shards or recalled", {"event"}).counter({were});
 }
 
 failure unconfirmed() {
@@ -464,7 +464,7 @@ spread_writer::reply<void> spread_writer::recall(tenant_id owner, std::int64_t u
     if (!done && done.error().code != ec::collection_not_found) until_us = 0;
   }
   if (steady_now_us() < until_us) co_return result<void>();
-  failure f(ec::no_quorum, "The room that is left is promised to shards that do not answer now");
+  failure f(ec::no_quorum, "The tenant's remaining quota is leased to shards that are unreachable; retry");
   f.retry_after_seconds = 1;
   co_return f;
 }

@@ -24,7 +24,7 @@ result<change_page> read_changes(const kv_store& kv, const tenant_context& who, 
   if (!found || !*found) return found ? failure(ec::collection_not_found) : found.error();
   const auto record = decode_collection(bytes);
   if (!record) return record.error();
-  if (record->spread) return failure(ec::precondition_failed, "It is spread already");
+  if (record->spread) return failure(ec::precondition_failed, "The collection is already distributed");
   of.config.name = record->config.name;
   return read_change_page(collection_store(kv, at.get(), of), who, of, cursor);
 }
@@ -149,7 +149,7 @@ spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t m
   // The tenant has not asked for the copy. An annex is scheduled like a tenant, but not billed.
   const auto annex = annex_of(work.record.owner, work.state.shards.front().group, groups_.hashed());
   for (std::size_t changes = 0;;) {
-    if (!groups_.leads(work.record.owner) || calls_.stopping()) co_return failure(ec::not_ready, "Another node leads the tenant now");
+    if (!groups_.leads(work.record.owner) || calls_.stopping()) co_return failure(ec::not_ready, "The tenant's leader has changed; retry");
     result<change_page> next = failure(ec::internal_error);
     call_context scope(work.who, in_time());
     const std::function<void()> read = [&] {
@@ -225,7 +225,7 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
   // One may have begun just before the gate closed. A refused fence would cost the whole copy.
   if (const auto idle = co_await fence(work.record, spread_step::kind::fence, no_attempt); !idle) co_return idle;
   if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
-  if (!work.counted) co_return failure(ec::conflict, "Too many changes are left");
+  if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   // The gate does not stop expiry, another leader, or a write that timed out.
   auto done = co_await fence(work.record, spread_step::kind::fence, work.state.first);
   if (done) done = co_await writer_.catch_up(work.record, in_time());
@@ -239,7 +239,7 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
 
 spreader::reply<void> spreader::switch_over(copying& work) {
   if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
-  if (!work.counted) co_return failure(ec::conflict, "Too many changes are left");
+  if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   const auto replies = co_await call_shards(kind::look, work.record.owner, work.state, nullptr);
   if (const auto asked = unless_failed(replies); !asked) co_return asked;
   const auto source = *work.counted;
@@ -252,7 +252,7 @@ spreader::reply<void> spreader::switch_over(copying& work) {
   }
   // Points expire in the new shards, too.
   const holding expected{source.points, source.bytes};
-  if (source.expiring == 0 && there != expected) co_return failure(ec::precondition_failed, "The shards have other points");
+  if (source.expiring == 0 && there != expected) co_return failure(ec::precondition_failed, "The points of the new shards differ from the source");
   const auto done = co_await writer_.take_step(work.record.owner, std::move(step), in_time());
   co_return done ? result<void>() : done.error();
 }

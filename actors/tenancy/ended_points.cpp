@@ -43,7 +43,7 @@ boost::asio::awaitable<void> ended_points::run() {
     auto look = [this, after] { return find_next(after); };
     const auto next = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
     looked_us += node_.time.steady_us() - began_us;
-    if (!next) log_event(log_level::warn, "tenants", "points that have ended can't be looked for", {{"why", next.error().log_text}});
+    if (!next) log_event(log_level::warn, "tenants", "the scan for expired points failed", {{"why", next.error().log_text}});
     after = next ? *next : std::nullopt;
     if (after)
       co_await clean(*after);

@@ -63,7 +63,7 @@ boost::asio::awaitable<void> history_upkeep::run() {
     auto look = [this, after, kept] { return kept ? find_kept(after) : find_new(after); };
     const auto next = co_await run_on(node_.rt, pool_kind::long_work, std::move(look));
     looked_us += node_.time.steady_us() - began_us;
-    if (!next) log_event(log_level::warn, "tenants", "tenants' history can't be looked after", {{"why", next.error().log_text}});
+    if (!next) log_event(log_level::warn, "tenants", "the upkeep of point-in-time recovery data failed", {{"why", next.error().log_text}});
     after = next && all_understand_() ? *next : std::nullopt;
     if (after) {
       log_entry entry;

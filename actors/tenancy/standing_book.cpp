@@ -12,7 +12,7 @@ void standing_book::take(const std::vector<record_change>& changes) {
     if (change.space != standings_space || !parse_uuid(change.key, tenant.bytes)) continue;
     const auto read = change.value ? decode_standing(*change.value) : result<tenant_standing>(tenant_standing{});
     if (!read) {
-      log_event(log_level::error, "tenants", "a tenant's standing can't be read", {{"tenant", change.key}});
+      log_event(log_level::error, "tenants", "a tenant's status record can't be read", {{"tenant", change.key}});
       continue;
     }
     const std::lock_guard guard(mutex_);

@@ -311,7 +311,7 @@ tenant_keeper::reply<key_ring::rotation> tenant_keeper::change_operator_key() {
   auto work = [keys = guard->keys] { return keys->rotate(); };
   auto done = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(work));
   if (done)
-    log_event(log_level::warn, "tenants", "the data keys are wrapped with the operator's key as it is now",
+    log_event(log_level::warn, "tenants", "the data keys are wrapped with the current master key",
               {{"before", done->before}, {"now", done->now}, {"keys", done->keys}});
   co_return done;
 }

@@ -71,7 +71,7 @@ result<tenant_standing> decode_standing(std::string_view json) {
   out.receipt = in.text_or_none("receipt");
   out.certificate = in.text_or_none("certificate");
   out.request = in.text_or_none("request");
-  return in.finish(std::move(out), "a tenant's standing");
+  return in.finish(std::move(out), "a tenant's status");
 }
 
 }  // namespace waggle

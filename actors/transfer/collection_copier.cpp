@@ -150,14 +150,14 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
     if (!source) co_return source.error();
     const auto there = co_await is_in_place(move);
     if (!there) co_return there.error();
-    if (!source->record) co_return *there ? result<void>() : failure(ec::collection_not_found, "The collection is gone");
+    if (!source->record) co_return *there ? result<void>() : failure(ec::collection_not_found, "The source collection was deleted");
     if (*there) {
       const auto has_all = co_await settle(*source, move);
       if (!has_all) co_return has_all.error();
       if (!*has_all) continue;
     } else {
       if (copies++ == copies_max)
-        co_return failure(ec::conflict, "The collection is written to all the time, and stays where it is. Suspend its tenant, and ask again");
+        co_return failure(ec::conflict, "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
       const auto copied = co_await copy_unless(source->last_seqs, source->view, *source->record, move, by);
       if (!copied && (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found)) continue;
       if (!copied) co_return copied.error();
@@ -182,7 +182,7 @@ collection_copier::reply<bool> collection_copier::settle(const sight& source, co
   result<void> gone = failure(ec::conflict);
   if (here->second == move.digest) gone = co_await entries_.drop_unchanged(move.owner, move.copy, copy->last_seqs);
   if (!gone && gone.error().code != ec::conflict) co_return gone.error();
-  if (!gone) co_return failure(ec::conflict, "Both tenants have the collection, and both have written to it. Delete the one that is not wanted");
+  if (!gone) co_return failure(ec::conflict, "Both tenants have the collection and both have written to it; delete the one that you do not want");
   move.copy = {};
   co_return false;
 }

@@ -19,15 +19,15 @@ bool passes(ec code) {
 collection_transfer::reply<void> collection_transfer::copy(std::string plan, collection_move& move, note write_down) {
   if (!to_) co_return to_.error();
   if (book_.groups().home_of(move.owner).status->elsewhere)
-    co_return failure(ec::conflict, "The tenant's shard is on other nodes: move it to the node that leads shard 0 first");
+    co_return failure(ec::conflict, "The tenant's primary group is on other nodes; first move the tenant to the node that leads replication group 0");
   auto look = [this, &move] { return find_stored(node_.kv, from_, move.source); };
   const auto source = co_await run_blocking(node_.rt, std::move(look));
   if (!source) co_return source.error();
-  if (!*source) co_return failure(ec::collection_not_found, "The collection is gone");
+  if (!*source) co_return failure(ec::collection_not_found, "The source collection was deleted");
   auto found = co_await find_copy(plan, move);
   if (!found) co_return found.error();
   if (!*found) {
-    if (move.copy.value > 0) co_return failure(ec::collection_not_found, "Its owner has deleted the copy");
+    if (move.copy.value > 0) co_return failure(ec::collection_not_found, "The new owner has deleted the copied collection");
     auto made = co_await make_copy(plan, **source, move);
     if (!made) co_return made.error();
     *found = std::move(*made);
@@ -44,7 +44,7 @@ collection_transfer::reply<void> collection_transfer::copy(std::string plan, col
     if (!there) co_return there.error();
     const auto here = co_await digest(*to_, copy);
     if (!here) co_return here.error();
-    if (*there != *here) co_return failure(ec::conflict, "The copy has other points: source or copy was written to");
+    if (*there != *here) co_return failure(ec::conflict, "The copied collection differs from its source: one of them was written to");
     move.digest = there->sha256.empty() ? "empty" : there->sha256;
     move.points = there->points;
     if (const auto noted = co_await write_down(move); !noted) co_return noted.error();

@@ -14,7 +14,7 @@ std::vector<const viewed_collection*> take_up(copy_job& job, const tenant_view& 
     const auto found = std::ranges::find(view.collections(), move.source, [](const viewed_collection& one) { return one.record.id; });
     if (found == view.collections().end()) {
       move.status = move_status::skipped;
-      move.error = text_of(failure(ec::collection_not_found, "The collection is gone"));
+      move.error = text_of(failure(ec::collection_not_found, "The source collection was deleted"));
       continue;
     }
     move.points = found->points;

@@ -57,7 +57,7 @@ result<std::vector<collection_move>> moves_for(const node_services& node, const 
                                                const quota_limits& limits) {
   const auto view = tenant_view::take(node.kv, from, node.time.unix_ms());
   if (!view) return view.error();
-  if (view->collections().size() > collections_max) return failure(ec::payload_too_large, "More than 20000 collections can't be copied at once");
+  if (view->collections().size() > collections_max) return failure(ec::payload_too_large, "The tenant has more than 20000 collections, the limit of one clone, transfer or export");
   auto target = to ? state_of(node, *to) : result<target_state>(target_state());
   if (!target) return target.error();
   std::vector<collection_move> moves;
@@ -70,7 +70,7 @@ result<std::vector<collection_move>> moves_for(const node_services& node, const 
     move.points = source.points;
     if (const auto taken = taken_name(source.record, target->names); !taken.empty()) {
       move.status = move_status::skipped;
-      move.error = text_of(failure(ec::collection_already_exists, "The target has a collection '" + taken + "'"));
+      move.error = text_of(failure(ec::collection_already_exists, "The target tenant already has a collection '" + taken + "'"));
       continue;
     }
     auto& account = target->account;
@@ -93,7 +93,7 @@ std::string text_of(const failure& why) {
 
 tenant_copies::tenant_copies(parts with)
     : with_(std::move(with)),
-      ended_(with_.metrics.family(metric_kind::counter, "waggle_tenant_copies_total", "Clones, transfers and exports of tenants that have ended",
+      ended_(with_.metrics.family(metric_kind::counter, "waggle_tenant_copies_total", "Finished clones, transfers and exports of tenants",
                                   {"type", "result"})),
       entries_(with_.node, with_.book, with_.limits, with_.jobs.stop_flag()) {
   export_folder::remove_unfinished(with_.exports);  // before anybody can ask for one
@@ -154,7 +154,7 @@ tenant_copies::reply<copy_job> tenant_copies::plan(tenant_id from, copy_wish wis
   if (wish.kind != copy_kind::files && with_.book.groups().home_of(wish.target).status->elsewhere) {
     const auto here = std::to_string(with_.node.place.member);
     co_return failure(ec::conflict, "The two tenants' data are on different nodes: `wagglectl move " + to_string(wish.target) + " --to " + here +
-                                        "` brings them together, then ask again");
+                                        "` brings them together; then retry");
   }
   const auto source = co_await with_.grants.grant(from);
   if (!source) co_return source.error();
@@ -182,7 +182,7 @@ tenant_copies::reply<copy_job> tenant_copies::plan(tenant_id from, copy_wish wis
     auto there = [path = directory_of(job)] { return std::filesystem::exists(path); };
     const auto taken = co_await run_blocking(with_.node.rt, std::move(there));
     if (!taken) co_return taken.error();
-    if (*taken) co_return failure(ec::conflict, "There is an export of that name");
+    if (*taken) co_return failure(ec::conflict, "An export with that name exists; choose another export_path");
   }
   co_return job;
 }
@@ -192,7 +192,7 @@ tenant_copies::reply<copy_job> tenant_copies::begin(tenant_id from, const copy_w
   if (!there) co_return there.error();
   if (*there && (*there)->wish == wish) co_return std::move(**there);
   if (*there && (*there)->ended_ms == 0) {
-    failure busy(ec::conflict, "Another job is at work on this tenant: " + std::string(name_of((*there)->wish.kind)));
+    failure busy(ec::conflict, "Another job is running on this tenant: " + std::string(name_of((*there)->wish.kind)));
     busy.retry_after_seconds = 1;
     co_return busy;
   }
@@ -215,7 +215,7 @@ tenant_copies::reply<copy_job> tenant_copies::run(tenant_id from, copy_wish wish
   if (job->ended_ms == 0) {
     const auto mine = with_.jobs.join_or_run({job_class::copy, from}, body_);
     const wait_time left(until_us - with_.node.time.steady_us());
-    job = co_await output_of<copy_job>(mine, left, "It goes on. The same request waits for it again");
+    job = co_await output_of<copy_job>(mine, left, "The job is still running; repeat the request to keep waiting for it");
     if (!job) co_return job.error();
   }
   const auto gone = co_await forget(*job);
@@ -238,7 +238,7 @@ tenant_copies::reply<copy_job> tenant_copies::run_to_the_end(durable_job& attemp
   // As it is now: another one may have ended since somebody looked.
   auto job = co_await load(from);
   if (!job) co_return job.error();
-  if (!*job) co_return failure(ec::conflict, "The job has just ended. Ask again");
+  if (!*job) co_return failure(ec::conflict, "The job has just ended; retry");
   if ((*job)->ended_ms == 0) {
     // While a tenant is being erased this fails, and a later attempt ends the job.
     const auto who = co_await with_.grants.grant(from);
@@ -253,21 +253,21 @@ tenant_copies::reply<copy_job> tenant_copies::run_to_the_end(durable_job& attemp
   }
   job = co_await load(from);
   if (!job) co_return job.error();
-  if (!*job) co_return failure(ec::conflict, "The job has just ended. Ask again");
+  if (!*job) co_return failure(ec::conflict, "The job has just ended; retry");
   co_return std::move(**job);
 }
 
 result<void> tenant_copies::may_go_on(const durable_job& attempt, const copy_job& job) const {
   if (attempt.stopped()) return failure(ec::shutting_down);
   // Whoever leads the source works; the next one goes on with what is written down.
-  if (!with_.book.groups().leads(job.from)) return failure(ec::no_quorum, "Another node leads the tenant now. The same request goes on there");
+  if (!with_.book.groups().leads(job.from)) return failure(ec::no_quorum, "The tenant's leader has changed; repeat the request to resume the job");
   for (const auto& [tenant, erasures] : {std::pair(job.from, job.from_erasures), std::pair(job.wish.target, job.target_erasures)}) {
     const auto standing = with_.standings.find(tenant).standing;
     if (standing.state == tenant_state::deleting || standing.deletions != erasures)
-      return failure(ec::tenant_not_found, "One of the tenants was erased meanwhile");
+      return failure(ec::tenant_not_found, "The source or target tenant was erased during the job");
   }
   if (job.wish.kind != copy_kind::files && with_.book.groups().home_of(job.wish.target).status->elsewhere)
-    return failure(ec::no_quorum, "The node that leads the one tenant no longer has the other's data. It goes on when `wagglectl move` has brought them together");
+    return failure(ec::no_quorum, "The source tenant's leader no longer has the target tenant's data; the job resumes when `wagglectl move` has put both on one node");
   return {};
 }
 
@@ -326,7 +326,7 @@ tenant_copies::reply<void> tenant_copies::copy_one(durable_job& attempt, collect
     if (!there)
       done = there.error();
     else if (!*there && source == view.collections().end())
-      done = failure(ec::collection_not_found, "The collection is gone");
+      done = failure(ec::collection_not_found, "The source collection was deleted");
     else if (!*there)
       done = co_await copier.copy(view, source->record, move, me);
   }

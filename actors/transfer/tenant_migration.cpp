@@ -104,7 +104,7 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
   auto there = co_await scan();
   if (!there) co_return there.error();
   if (there->collections.size() > planned_collections_max)
-    co_return failure(ec::payload_too_large, "More than 20000 collections don't fit into one plan");
+    co_return failure(ec::payload_too_large, "There are more than 20000 unowned collections, the limit of one migration plan");
   std::size_t named = 0;
   std::map<tenant_id, usage_mark> accounts;
   std::vector<collection_move> moves;
@@ -145,13 +145,13 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
     account.points += source.points;
     account.bytes += source.bytes;
   }
-  if (named < what.owners.size()) co_return failure::validation("map", "names a collection that is not there to be migrated");
+  if (named < what.owners.size()) co_return failure::validation("map", "names a collection that is not among the unowned ones; GET /hub/migration lists them");
   co_return moves;
 }
 
 tenant_migration::reply<migration_plan> tenant_migration::plan(wish what) {
   const auto mine = co_await claim_migration(jobs_);
-  if (!mine) co_return failure(ec::conflict, "A migration is at work");
+  if (!mine) co_return failure(ec::conflict, "A migration is running; retry when it has finished");
   auto moves = co_await moves_for(what);
   if (!moves) co_return moves.error();
   migration_plan plan;
@@ -189,7 +189,7 @@ tenant_migration::reply<migration_plan> tenant_migration::find(std::string id) {
   const bool was_busy = jobs_.find(migration_slot) != nullptr;  // a job may end, or begin, while its record is read
   auto job = co_await load();
   if (!job) co_return job.error();
-  if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "There is no migration of that id");
+  if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "Migration plan not found");
   auto& plan = (*job)->plan;
   plan.stopped = is_at_work(plan.phase) && !was_busy && !jobs_.find(migration_slot);
   co_return std::move(plan);
@@ -198,7 +198,7 @@ tenant_migration::reply<migration_plan> tenant_migration::find(std::string id) {
 tenant_migration::reply<collection_summary> tenant_migration::hand_over(collection_move move, int deadline_ms) {
   if (standings_.state_of(move.owner) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
   auto mine = co_await claim_migration(jobs_);
-  if (!mine) co_return failure(ec::conflict, "A migration is at work");
+  if (!mine) co_return failure(ec::conflict, "A migration is running; retry when it has finished");
   const auto job = jobs_.run(mine, [this, move](durable_job& attempt) { return change_owner(attempt, move); });
   co_return co_await output_of<collection_summary>(job, std::chrono::milliseconds(deadline_ms));
 }
@@ -230,14 +230,14 @@ tenant_migration::reply<migration_plan> tenant_migration::begin(std::string id, 
   auto mine = co_await claim_migration(jobs_);
   auto job = co_await load();
   if (!job) co_return job.error();
-  if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "There is no migration of that id");
+  if (!*job || (*job)->plan.id != id) co_return failure(ec::job_not_found, "Migration plan not found");
   auto& plan = (*job)->plan;
-  if (!mine && plan.phase != phase) co_return failure(ec::conflict, "A migration is at work");
+  if (!mine && plan.phase != phase) co_return failure(ec::conflict, "A migration is running; retry when it has finished");
   if (!mine) co_return std::move(plan);
   const bool again = plan.phase == phase;  // the last attempt could not write down that it was done
   if (is_complete(phase, plan)) co_return std::move(plan);
   if (!again && !may_begin(phase, plan.phase))
-    co_return failure(ec::conflict, "The migration is " + std::string(name_of(plan.phase)));
+    co_return failure(ec::conflict, "This step is not possible while the migration is in the phase " + std::string(name_of(plan.phase)));
   plan.phase = phase;
   plan.started_ms = node_.time.unix_ms();
   plan.completed_ms = 0;

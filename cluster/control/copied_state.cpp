@@ -86,7 +86,7 @@ result<bool> exchange_stores(const fs::path& data_dir) {
     fs::rename(own, old, failed);
   }
   if (!failed) fs::rename(incoming, own, failed);
-  if (failed) return failure(ec::io_error, "The copied state can't take the place of the old one: " + failed.message());
+  if (failed) return failure(ec::io_error, "The transferred snapshot cannot replace the node's state: " + failed.message());
   fs::remove_all(old, failed);
   return true;
 }
@@ -123,7 +123,7 @@ result<void> look_through(const kv_store& copy, const fs::path& data_dir, const 
   }
   std::error_code failed;
   const auto room = fs::space(data_dir, failed);
-  if (!failed && room.available < bytes) return failure(ec::storage_full, "There is no room to take it over");
+  if (!failed && room.available < bytes) return failure(ec::storage_full, "The disk has no room to install the transferred snapshot");
   return {};
 }
 
@@ -201,7 +201,7 @@ result<void> replace_group(kv_store& own, const kv_store& copy, const copied_ten
   std::string value;
   const auto found = copy.get(kv_family::raft_log, log_record, value);
   if (!found) return found.error();
-  if (!*found) return failure(ec::corrupt_data, "The copied state has no beginning of a log");
+  if (!*found) return failure(ec::corrupt_data, "The transferred snapshot has no log position");
   if (own_begin != 0) {
     // The log has to know which state it has: it may have been cut off behind the copy meanwhile.
     auto copied = raft_log_codec::decode_snapshot(log_record, value);
@@ -256,7 +256,7 @@ result<bool> take_over(kv_store& own, const fs::path& data_dir, group_id group, 
   if (!follows->follows) return false;
   const auto tenants = copied_tenants::read(own, **copy, group, groups);
   if (!tenants) return goes_on ? result<bool>(tenants.error()) : unusable(tenants.error());
-  if (!goes_on && tenants->copy_is_older()) return unusable(failure(ec::conflict, "A tenant has been moved since it was taken"));
+  if (!goes_on && tenants->copy_is_older()) return unusable(failure(ec::conflict, "A tenant was moved after the snapshot was taken"));
   std::ofstream(begun) << "begun\n";
   if (auto replaced = replace_group(own, **copy, *tenants, follows->own_begin, give_up); !replaced) return replaced.error();
   remove_files_of(data_dir, std::cref(*tenants));

@@ -12,7 +12,7 @@ std::string unavailable_node(const cluster_view& now) {
     const auto name = "Node " + std::to_string(m.id);
     if (!m.votes) return name + " is joining";
     if (!now.node(m.id).reachable) return name + " does not answer";
-    if (now.node(m.id).draining) return name + " drains";
+    if (now.node(m.id).draining) return name + " is draining";
   }
   return "";
 }
@@ -34,11 +34,15 @@ effect::log_residence residence_step(group_id group, const tenant_move& move, re
 }  // namespace
 
 result<effect::write_records> begin_move(const cluster_view& now, const tenant_move& last, group_id to) {
-  if (now.move) return failure(ec::conflict, "A tenant is being moved; one moves at a time");
+  if (now.move)
+    return failure(ec::conflict,
+                   "Another tenant is being moved, and tenants move one at a time; retry when it has finished");
   if (const auto why = unavailable_node(now); !why.empty())
     return failure(ec::conflict, why + ". A tenant can change its replication group only while all nodes are up");
   if (!now.settled(last.home) || !now.settled(to))
-    return failure(ec::conflict, "Replicas of its shard, or of the new one, are moving");
+    return failure(
+        ec::conflict,
+        "Replicas of the tenant's current or new replication group are moving; retry when they have finished");
   tenant_move move{.tenant = last.tenant, .number = last.number + 1, .since_ms = now.unix_ms, .version = last.version};
   move.from = move.home = last.home;
   move.to = to;
@@ -93,7 +97,9 @@ control_effects move_protocol::step(const std::string& error, const cluster_view
       move_.crossed_ms = now.unix_ms;
       return enter(tenant_move::phase::crossing);
     case all_quiet: return ok ? log_step(release, move_.from, residence::stage::released) : decide(error);
-    case release: return ok ? ask_all(all_released, kind::released) : decide("Its shard takes no writes");
+    case release:
+      return ok ? ask_all(all_released, kind::released)
+                : decide("The tenant's replication group does not accept writes");
     case all_released: return decide(error);
     case admit:
       move_.cutover_ms = std::max<std::int64_t>(0, now.unix_ms - move_.crossed_ms);

@@ -92,16 +92,16 @@ result<std::optional<peer_card>> load_card(const std::filesystem::path& node_dir
   const auto guard = guard_of(node_directory);
   const bool sealed = text.starts_with(sealed_mark);
   if (sealed) {
-    if (!guard) return unusable(path, "is encrypted: tenancy.encryption must say with which key");
+    if (!guard) return unusable(path, "is encrypted; configure its master key in tenancy.encryption");
     const auto key = key_of_card(*guard);
     if (!key) return key.error();
     const auto bytes = base64url_decode(std::string_view(text).substr(sealed_mark.size(), text.find('\n') - sealed_mark.size()));
     auto opened = bytes ? unseal(key->bytes(), *bytes, file_name) : std::nullopt;
-    if (!opened) return unusable(path, "is damaged, or another node's");
+    if (!opened) return unusable(path, "is damaged, or belongs to another node");
     text = std::move(*opened);
   }
   auto card = read_card(text);
-  if (!card) return unusable(path, "is damaged, or of a version whose nodes had no keys: see `wagglectl recover`");
+  if (!card) return unusable(path, "is damaged, or was written by a version without node keys; see `wagglectl recover`");
   // Written before this node's data was encrypted.
   if (guard && !sealed)
     if (auto kept = save_card(node_directory, *card); !kept) return kept.error();

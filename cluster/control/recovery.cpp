@@ -23,7 +23,7 @@ result<std::uint64_t> number_in(const std::filesystem::path& data_dir) {
   const auto root = parser.parse(text.str());
   std::uint64_t member = 0;
   if (in && root && (*root)["member"].get_uint64(member) && member > 0) return member;
-  return failure(ec::conflict, "'" + data_dir.string() + "' is the data directory of no node of a cluster");
+  return failure(ec::conflict, "'" + data_dir.string() + "' is not the data directory of a cluster node");
 }
 
 struct opened {
@@ -35,7 +35,7 @@ result<opened> open_survivor(const std::filesystem::path& data_dir) {
   const auto member = number_in(data_dir);
   if (!member) return member.error();
   auto kv = open_as_it_lies(data_dir);
-  if (!kv) return kv.error().code == ec::not_found ? kv.error() : failure(ec::conflict, "The node runs, or its store is damaged: stop it first");
+  if (!kv) return kv.error().code == ec::not_found ? kv.error() : failure(ec::conflict, "The node is running, or its store is damaged; stop it first");
   const auto card = load_card(data_dir / "_node");
   opened out{std::move(*kv), {*member, {}, {}}};
   const auto added = read_added_groups(*out.kv);
@@ -45,7 +45,7 @@ result<opened> open_survivor(const std::filesystem::path& data_dir) {
     if (!end) return end.error();
     if (end->index == 0 && group == 0) return failure(ec::conflict, "The node has no data yet");
     if (std::filesystem::exists(incoming_mark(data_dir / "_node", group_id(group))))
-      return failure(ec::conflict, "The node has copied newer data that it takes over when it starts: start it once, then stop it");
+      return failure(ec::conflict, "The node has a snapshot transfer to install at its next start; start it once, then stop it");
     out.found.ends.push_back(*end);
   }
   result<void> bad;

@@ -30,7 +30,7 @@ result<std::uint64_t> begin_of_joined_log(kv_store& kv, group_id group, const lo
 result<void> make_lone_voter(kv_store& kv, group_id group, const raft_member& self) {
   const auto log = rocks_raft_storage(kv, group, {}).load();
   if (!log) return log.error();
-  if (log->empty() && group == group_id{}) return failure(ec::conflict, "The node has no log: it never was a member");
+  if (log->empty() && group == group_id{}) return failure(ec::conflict, "The node has no Raft log: it has never been a cluster member");
   const auto members = encode_members({self});
   if (!members) return members.error();
   const raft_hard_state hard{log->hard.term + 1, 0};

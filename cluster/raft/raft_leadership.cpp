@@ -238,9 +238,9 @@ result<void> raft_core::impl::change(const std::function<int(raft_change*, raft_
   });
   if (code == 0) return {};
   delete request;
-  if (code == RAFT_CANTCHANGE) return failure(ec::conflict, "Another change of the members is under way");
+  if (code == RAFT_CANTCHANGE) return failure(ec::conflict, "Another membership change is in progress; retry");
   if (code == RAFT_NOTLEADER) return failure(ec::no_quorum);
-  return failure(ec::bad_request, std::string("The members can't be changed so: ") + raft_strerror(code));
+  return failure(ec::bad_request, std::string("The membership change was refused: ") + raft_strerror(code));
 }
 
 /// The entries from here on are no longer in the log.
@@ -299,7 +299,7 @@ bool raft_core::impl::could_decide_without(std::uint64_t member) const {
 
 result<void> raft_core::remove_member(std::uint64_t id, changed_fn done) {
   auto& self = *impl_;
-  if (self.leads() && !self.could_decide_without(id)) return failure(ec::no_quorum, "Most of the members that would be left do not answer");
+  if (self.leads() && !self.could_decide_without(id)) return failure(ec::no_quorum, "Removing the node would leave a replication group without a reachable majority; start the nodes that are down first");
   return self.change([&](raft_change* r, raft_change_cb cb) { return raft_remove(&self.raft, r, id, cb); }, std::move(done));
 }
 
@@ -314,7 +314,7 @@ result<void> raft_core::transfer(std::uint64_t to) {
   });
   if (code == 0) return {};
   delete request;
-  return failure(ec::bad_request, std::string("Leadership can't be handed over: ") + raft_strerror(code));
+  return failure(ec::bad_request, std::string("Leadership cannot be transferred: ") + raft_strerror(code));
 }
 
 bool raft_core::handing_over() const { return impl_->leads() && impl_->raft.transfer; }

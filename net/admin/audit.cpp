@@ -65,7 +65,7 @@ http_response page(const cluster_audit::answer& read, const std::string& cursor)
 }  // namespace
 
 answer read_audit(audit_context& c) {
-  if (!c.audit) co_return failure(ec::route_not_found, "No such route; it comes with audit.enabled");
+  if (!c.audit) co_return failure(ec::route_not_found, "This route needs audit.enabled");
   if (c.who->scopes) co_return failure(ec::forbidden, "A key that is limited to some collections can't read the audit log");
   auto query = query_of(c);
   if (!query) co_return query.error();
@@ -77,7 +77,7 @@ answer read_audit(audit_context& c) {
   audit_places from;
   if (const auto cursor = c.http().parameter("cursor")) {
     auto places = unseal_places(*cursor, reader, c.audit->cursor_key());
-    if (!places) co_return failure::validation("cursor", "must be a next_cursor of this route, from this run of the node");
+    if (!places) co_return failure::validation("cursor", "must be a next_cursor that this route returned since the node last started");
     from = std::move(*places);
   }
   const auto until_us = c.http().deadline_steady_us - left_for_answer_us;

@@ -20,7 +20,7 @@ http_response token_answer(const session_token& token) {
   return json_response(std::move(out));
 }
 
-failure no_token_shown() { return failure(ec::bad_request, "This is for tokens of users; the request shows none"); }
+failure no_token_shown() { return failure(ec::bad_request, "This route needs a user's token from POST /auth/login, and the request has none"); }
 
 /// The words of a key; for others, the names of their permissions.
 std::vector<std::string> permissions_of(const identity_context& c) {

@@ -53,7 +53,7 @@ answer auth_set_password(identity_context& c) {
   const auto& username = c.scope.path_value(0);
   const bool own = c.who->kind == principal_kind::jwt && c.who->username == username;
   if (own) {
-    if (!current) co_return failure::validation("current_password", "is required for one's own password");
+    if (!current) co_return failure::validation("current_password", "is required to change your own password");
     auto from = failure_key(c.http().client);
     const auto proven = co_await c.identity->log_ins().prove(username, std::move(*current), std::move(from));
     if (!proven) co_return proven.error();

@@ -32,7 +32,7 @@ std::vector<std::string> read_words(decoder& d, const json_value& list, std::str
   auto words = read_texts(d, list, field, words_max);
   if (words.empty()) d.refuse(field, "must not be empty");
   for (const auto& word : words)
-    if (!known(word)) d.refuse(field, "'" + word + "' is no permission here");
+    if (!known(word)) d.refuse(field, "'" + word + "' is not a valid permission");
   return words;
 }
 
@@ -81,7 +81,7 @@ std::string_view status_of(const key_record& key, std::int64_t now_unix_s) {
 }  // namespace
 
 failure no_local_identity() {
-  return failure(ec::route_not_found, "No such route; it comes with auth.enabled");
+  return failure(ec::route_not_found, "This route needs auth.enabled");
 }
 
 wanted_grant read_grant(decoder& d, wanted_grant grant) {
@@ -108,7 +108,7 @@ key_request read_key_request(decoder& d) {
   if (wanted.kind != "api" && wanted.kind != "mcp") d.refuse("kind", "must be api or mcp");
   wanted.grant = read_grant(d, {{wanted.kind == "mcp" ? "MCP" : "read"}, std::nullopt, std::nullopt});
   if (wanted.kind == "mcp" && wanted.grant.permissions != std::vector<std::string>{"MCP"})
-    d.refuse("permissions", "must be MCP alone for a key of kind mcp");
+    d.refuse("permissions", "must be exactly MCP for a key of kind mcp");
   wanted.expires_in_s = static_cast<std::int64_t>(
       d.optional_integer({"expires_in"}, 1, static_cast<std::uint64_t>(limits::key_lifetime_s_max)).value_or(0));
   wanted.tenant = read_tenant(d);

@@ -60,7 +60,7 @@ backup_kind read_kind(decoder& d) {
   if (format && format != "json" && format != "native") d.refuse("format", "must be json or native");
   if (mode && mode != "full" && mode != "incremental") d.refuse("mode", "must be full or incremental");
   if (kind.incremental && !kind.native) d.refuse("format", "must be native for an incremental backup");
-  if (!kind.base_id.empty() && !kind.incremental) d.refuse("base_id", "belongs to an incremental backup");
+  if (!kind.base_id.empty() && !kind.incremental) d.refuse("base_id", "is accepted only with mode incremental");
   return kind;
 }
 
@@ -135,7 +135,7 @@ result<upload_piece> piece_in(http_request& http) {
   const auto offset = query_number(http, "offset", 0), size = query_number(http, "size", 0, 1);
   if (!offset) return offset.error();
   if (!size) return size.error();
-  if (*offset > *size || http.body.size() > *size - *offset) return failure::validation("size", "is less than what has come");
+  if (*offset > *size || http.body.size() > *size - *offset) return failure::validation("size", "is less than offset plus the length of the body");
   piece.offset = *offset;
   piece.size = *size;
   piece.bytes = std::move(http.body);
@@ -144,7 +144,7 @@ result<upload_piece> piece_in(http_request& http) {
 
 http_response piece_received(std::uint64_t have, std::uint64_t size) {
   std::string out;
-  json_writer(out).begin_object().member("success", true).member("message", std::to_string(have) + " of " + std::to_string(size) + " bytes are here")
+  json_writer(out).begin_object().member("success", true).member("message", std::to_string(have) + " of " + std::to_string(size) + " bytes received")
       .member("received", have).end_object();
   return json_response(std::move(out));
 }
@@ -262,9 +262,9 @@ answer consolidate_backup(tenant_backup_context& c) {
   const auto made = co_await c.backups->creator.consolidate(*top, std::move(key), std::move(*spared), c.scope.deadline_ms() - 100, only_job);
   if (!made) co_return told(made.error(), ec::backup_create_error);
   if (only_job) co_return co_await job_of_backup(c, *made);
-  if (made->id == top->id) co_return one_backup("Backup " + top->id + " has everything already", *made);
+  if (made->id == top->id) co_return one_backup("Backup " + top->id + " is already a full backup", *made);
   const bool done = made->status == backup_status::active;
-  co_return one_backup("Backup " + made->id + (done ? " has everything that " : " is being made of ") + top->id + (done ? " needs" : ""), *made);
+  co_return one_backup("Backup " + made->id + (done ? " was consolidated from " : " is being consolidated from ") + top->id + (done ? " and its bases" : ""), *made);
 }
 
 answer delete_backup(tenant_backup_context& c) {
@@ -293,7 +293,7 @@ boost::asio::awaitable<result<void>> send_pieces(tenant_backup_context& c, const
     (*stream)->send(*piece);
     rest.from += piece->size();
     const bool taken = co_await (*stream)->taken();
-    if (!taken && !c.http().head) co_return failure(ec::request_timeout, "The client has gone");
+    if (!taken && !c.http().head) co_return failure(ec::request_timeout, "The client closed the connection");
     if (!taken) rest.from = rest.to - 1;  // it only wants to know
   }
   co_return result<void>();

@@ -20,7 +20,7 @@ http_response one_job(std::string_view message, const backup_job& job, int statu
 
 std::string_view job_status_text(const backup_job& job) {
   switch (job.state) {
-    case job_state::running: return "The job is at work";
+    case job_state::running: return "The job is running";
     case job_state::completed: return "The job is done";
     case job_state::failed: return "The job has failed";
     case job_state::cancelled: return "The job was cancelled";
@@ -48,7 +48,7 @@ bool backup_requests::wants_job(const http_request& http) {
 }
 
 http_response backup_requests::begun(const backup_job& job) {
-  auto out = one_job(job.state == job_state::running ? "The job has begun" : job_status_text(job), job, 202);
+  auto out = one_job(job.state == job_state::running ? "The job has started" : job_status_text(job), job, 202);
   out.headers = {{"Location", "/hub/jobs/" + job.id}, {"Preference-Applied", "respond-async"}};
   return out;
 }

@@ -23,9 +23,10 @@ boost::asio::awaitable<result<void>> check_new_owner(transfer_context& c, tenant
   const auto exists = co_await check_owner_exists(c, owner);
   if (!exists) co_return exists.error();
   const auto state = c.standings.state_of(owner);
-  if (state == tenant_state::deleting) co_return failure(ec::tenant_not_found, "The target is being erased");
+  if (state == tenant_state::deleting)
+    co_return failure(ec::tenant_not_found, "The target tenant " + to_string(owner) + " is being erased");
   if (state == tenant_state::suspended || c.door.suspended(owner))
-    co_return failure(ec::tenant_suspended, "The target is suspended");
+    co_return failure(ec::tenant_suspended, "The target tenant " + to_string(owner) + " is suspended; resume it first");
   co_return result<void>();
 }
 

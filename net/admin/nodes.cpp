@@ -65,8 +65,8 @@ answer remove_node(cluster_context& c) {
   if (!c.members) co_return alone();
   const bool force = c.http().parameter("force") == "true";
   if (!force && c.places->has_last_replica(*id))
-    co_return failure(ec::conflict, "Nobody else has all data of some shard that this node has; force=true removes it all the same");
-  if (*id == c.members->lines().self()) co_return failure(ec::conflict, "This node leads; let another one lead first");
+    co_return failure(ec::conflict, "Node " + std::to_string(*id) + " has the last up-to-date replica of a replication group; drain it first, or pass force=true to remove it anyway");
+  if (*id == c.members->lines().self()) co_return failure(ec::conflict, "Node " + std::to_string(*id) + " is the leader; transfer leadership with `wagglectl failover` first");
   // Its groups let it go while everybody still listens to it.
   const auto idle = co_await c.members->drain(*id, true);
   if (idle && !*idle) {  // a drain would wait for warm successors longer than this request may take
@@ -106,7 +106,7 @@ answer undrain_node(cluster_context& c) { return drain(c, false); }
 
 /// It does so itself, because its key never leaves it.
 answer add_node(cluster_context&) {
-  co_return failure(ec::conflict, "A node joins by itself: start it with cluster.peers and a token of POST /cluster/tokens");
+  co_return failure(ec::conflict, "Nodes cannot be added through this route; start the new node with cluster.peers and a join token from POST /cluster/tokens");
 }
 
 answer create_join_token(cluster_context& c) {
@@ -199,7 +199,7 @@ wait_time failover_warming_limit(const cluster_context& c) { return std::chrono:
 boost::asio::awaitable<result<void>> wait_for_leader(const group_status& status, std::uint64_t id, std::int64_t limit_us = handover_us_max) {
   auto waiting = status.role_changed.wait([&status, id] { return status.leader == id; }, wait_time(limit_us));
   const bool leads = co_await std::move(waiting);
-  if (!leads) co_return failure(ec::not_ready, "The node did not take over; the leader is who it was");
+  if (!leads) co_return failure(ec::not_ready, "Node " + std::to_string(id) + " did not take over leadership in time; retry");
   co_return result<void>();
 }
 
@@ -218,7 +218,7 @@ answer lead_tenant(cluster_context& c, std::string text, std::uint64_t id) {
   const auto& home = c.members->groups().home_of(*tenant);
   const auto replicas = home.status->members();
   const auto* to = find_member(replicas, id);
-  if (!to || !to->votes) co_return failure(ec::conflict, "The node has no replica of the tenant's shard; move the tenant there");
+  if (!to || !to->votes) co_return failure(ec::conflict, "Node " + std::to_string(id) + " has no voting replica of the tenant's replication group; move the tenant there with `wagglectl move`");
   if (const auto asked = co_await c.places->move(home.id, id, 0); !asked) co_return asked.error();
   const std::uint64_t committed = home.status->committed;
   constexpr int waivers_max = 5;  // one may be lost, or reach a leader that is replaced

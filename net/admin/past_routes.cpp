@@ -13,7 +13,7 @@ answer list_restore_points(tenant_backup_context& c) {
   if (!found) co_return told(found.error(), ec::backup_list_error);
   std::string out;
   json_writer w(out);
-  w.begin_object().member("success", true).member("message", found->earliest ? "The past can be restored from here on" : "Nothing is kept of the past");
+  w.begin_object().member("success", true).member("message", found->earliest ? "Point-in-time recovery is available from `earliest` to `latest`" : "No restore points: backup.pitr.enabled is off, or none has been recorded yet");
   w.key("earliest");
   write_mark(w, found->earliest);
   w.key("latest");
@@ -29,7 +29,7 @@ std::optional<restore_point> backup_requests::read_restore_point(decoder& d) {
   const auto at = d.optional_text({"at"});
   const auto lsn = d.optional_integer({"lsn"});
   if (!at && !lsn) return std::nullopt;
-  if ((at && lsn) || d.member({"backup_id"}).present()) d.refuse(at ? "at" : "lsn", "must be alone: a restore is of a backup, of a time or of an lsn");
+  if ((at && lsn) || d.member({"backup_id"}).present()) d.refuse(at ? "at" : "lsn", "cannot be combined: give only one of backup_id, at and lsn");
   restore_point to;
   to.lsn = lsn.value_or(0);
   if (!at) return to;

@@ -125,7 +125,7 @@ answer replication_replicas(replication_context& c) {
   json_writer w(out);
   w.begin_object().key("replicas");
   const auto count = write_replicas(w, c);
-  w.member("count", count).member("message", count == 0 ? "This node has no replicas" : "All nodes hold all data").end_object();
+  w.member("count", count).member("message", count == 0 ? "This node has no replicas" : "Replicas of replication group 0").end_object();
   co_return json_response(std::move(out));
 }
 

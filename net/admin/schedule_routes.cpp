@@ -37,8 +37,8 @@ backup_schedule read_schedule(tenant_backup_context& c, decoder& d) {
   s.every_hours = static_cast<std::uint32_t>(d.integer({"every_hours"}, 0, 1, backup_schedule::every_hours_max));
   const auto at = d.optional_text({"daily_at"});
   if (at) s.daily_minute = read_minute(*at);
-  if (at && !s.daily_minute) d.refuse("daily_at", "must be a time of the day in UTC, as 03:30");
-  if (at.has_value() == (s.every_hours > 0)) d.refuse("every_hours", "must be there, or daily_at, and not both");
+  if (at && !s.daily_minute) d.refuse("daily_at", "must be a time of day in UTC, such as 03:30");
+  if (at.has_value() == (s.every_hours > 0)) d.refuse("every_hours", "is required unless daily_at is given; send exactly one of them");
   const auto format = d.optional_text({"format"}), mode = d.optional_text({"mode"});
   s.incremental = mode == "incremental";
   s.native = format == "native" || s.incremental;
@@ -49,7 +49,7 @@ backup_schedule read_schedule(tenant_backup_context& c, decoder& d) {
   s.full_every = s.incremental ? full_every : 1;
   s.keep = d.integer({"keep"}, 0, 0, backup_schedule::keep_max);
   s.collections = read_names(c, d);
-  if (s.collections && s.collections->empty()) d.refuse("collections", "must have a name, or not be there");
+  if (s.collections && s.collections->empty()) d.refuse("collections", "must name at least one collection, or be omitted");
   return s;
 }
 }  // namespace
@@ -58,7 +58,7 @@ answer get_backup_schedule(tenant_backup_context& c) {
   if (auto own = check_user(c, c.http().parameter("user_id")); !own) co_return own.error();
   const auto there = co_await schedule_there(c);
   if (!there) co_return there.error();
-  co_return one_schedule(*there ? "Backups are made by themselves" : "There is no schedule", *there);
+  co_return one_schedule(*there ? "A backup schedule is set" : "No backup schedule is set", *there);
 }
 
 answer set_backup_schedule(tenant_backup_context& c) {
@@ -69,10 +69,10 @@ answer set_backup_schedule(tenant_backup_context& c) {
   if (auto own = check_user(c, user); !d.failed() && !own) co_return own.error();
   auto schedule = read_schedule(c, d);
   if (d.failed()) co_return d.fault();
-  if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key with scopes sets no schedule: its backups would push out all others");
+  if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key with scopes cannot set the backup schedule, because its backups would displace all others; use a key without scopes");
   const auto set = co_await c.backups->schedules.set(std::move(schedule));
   if (!set) co_return told(set.error(), ec::backup_create_error);
-  co_return one_schedule("Backups are made by themselves from now on", *set);
+  co_return one_schedule("The backup schedule was set", *set);
 }
 
 answer delete_backup_schedule(tenant_backup_context& c) {
@@ -81,7 +81,7 @@ answer delete_backup_schedule(tenant_backup_context& c) {
   if (!there) co_return there.error();
   const auto gone = co_await c.backups->schedules.remove(c.scope.who().tenant());
   if (!gone) co_return told(gone.error(), ec::backup_delete_error);
-  co_return one_schedule("No backups are made by themselves any more", std::nullopt);
+  co_return one_schedule("The backup schedule was removed", std::nullopt);
 }
 
 }  // namespace waggle::rest

@@ -133,7 +133,7 @@ answer rebalance(cluster_context& c) {
   decoder d(body->root());
   const bool dry_run = d.boolean({"dry_run"}, false), pause = d.boolean({"pause"}, false), resume = d.boolean({"resume"}, false);
   d.boolean({"force"}, false);
-  if (pause + resume + dry_run > 1) d.refuse("pause", "one of pause, resume and dry_run at a time");
+  if (pause + resume + dry_run > 1) d.refuse("pause", "send only one of pause, resume and dry_run");
   if (d.failed()) co_return d.fault();
   auto& places = *c.places;
   if (dry_run) {
@@ -151,7 +151,7 @@ answer rebalance(cluster_context& c) {
   else
     done = co_await places.rebalance();
   if (!done) co_return done.error();
-  co_return balance_answer(*done, c.balancer->progress_of(*done), pause ? "Moves that have begun end; no other begins" : "Replicas are shared out evenly", nullptr);
+  co_return balance_answer(*done, c.balancer->progress_of(*done), pause ? "The rebalance is paused: running moves finish, and no new ones start" : "Replicas are being distributed evenly", nullptr);
 }
 
 answer rebalance_status(cluster_context& c) {
@@ -206,11 +206,11 @@ answer resync_replica(cluster_context& c) {
   std::optional<group_id> group;
   for (const auto& one : c.members->groups())
     if (shard && *shard == std::to_string(one.id.value)) group = one.id;
-  if (shard && !group) co_return failure::validation("shard_id", "is no shard of this cluster");
+  if (shard && !group) co_return failure::validation("shard_id", "is not a replication group of this cluster");
   const std::uint64_t offset = c.members->status().committed;
   const auto begun = co_await c.states->copy_anew(*id, group);
   if (!begun) co_return begun.error();
-  if (*begun == 0) co_return failure(ec::conflict, "The node has none of it, or there is nobody to copy it from");
+  if (*begun == 0) co_return failure(ec::conflict, "Node " + std::to_string(*id) + " has no such replica, or no other node can send it a snapshot");
   std::string out;
   json_writer(out).begin_object().member("replica_id", std::to_string(*id)).member("snapshot_offset", offset).member("full_snapshot", true)
       .member("job_id", std::string(copies_prefix) + std::to_string(*id)).member("shards", *begun).end_object();
@@ -238,7 +238,7 @@ answer cancel_migration(cluster_context& c) {
     done = co_await c.places->cancel((*group)->id);
   if (!done) co_return done.error();
   std::string out;
-  json_writer(out).begin_object().member("success", true).member("message", alone ? "The tenant stays where it was" : "The shard stays where it was").end_object();
+  json_writer(out).begin_object().member("success", true).member("message", alone ? "The tenant's move was cancelled" : "The replication group's move was cancelled").end_object();
   co_return json_response(std::move(out));
 }
 

@@ -81,7 +81,7 @@ answer tenant_hibernate(tenant_admin_context& c) {
   const auto asleep = co_await c.keeper.hibernate(*tenant);
   if (!asleep) co_return asleep.error();
   if (!*asleep) {
-    failure busy(ec::conflict, "The tenant is at work");
+    failure busy(ec::conflict, "The tenant has running requests or jobs and cannot hibernate; retry");
     busy.retry_after_seconds = 1;
     co_return busy;
   }
@@ -103,7 +103,7 @@ answer tenant_set_quota(tenant_admin_context& c) {
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto given = d.object({"limits"});
-  if (!given.present()) d.refuse("limits", "is required: an object; {} takes all of them away");
+  if (!given.present()) d.refuse("limits", "is required and must be an object; {} removes all overrides");
   if (d.failed()) co_return d.fault();
   decoder in(given);
   limits_override set;
@@ -119,7 +119,7 @@ answer tenant_set_quota(tenant_admin_context& c) {
   if (const auto until = d.optional_text({"expires_at"})) {
     const auto at = parse_instant(*until);
     if (at) set.expires_ms = at->unix_seconds * 1000;
-    if (!at || set.expires_ms <= system_clock().unix_ms()) d.refuse("expires_at", "must be an RFC 3339 time that is to come");
+    if (!at || set.expires_ms <= system_clock().unix_ms()) d.refuse("expires_at", "must be an RFC 3339 time in the future");
   }
   if (d.failed()) co_return d.fault();
   const auto& q = set.quota;
@@ -142,7 +142,7 @@ answer tenant_cleanup(tenant_admin_context& c) {
   if (!body) co_return body.error();
   decoder d(body->root());
   const auto text = d.text({"tenant_id"});
-  if (!d.failed() && !d.boolean({"confirm"}, false)) d.refuse("confirm", "must be true: this can't be taken back");
+  if (!d.failed() && !d.boolean({"confirm"}, false)) d.refuse("confirm", "must be true: erasure cannot be undone");
   const auto mode = d.optional_text({"mode"}).value_or("auto");
   const bool backups_too = d.boolean({"delete_backups"}, false);
   if (mode != "auto" && mode != "erase" && mode != "crypto_shred") d.refuse("mode", "must be auto, erase or crypto_shred");

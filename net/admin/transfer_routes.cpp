@@ -28,7 +28,7 @@ result<copy_wish> read_wish(decoder& d) {
     wish.directory = directory.value_or("");
     if (directory && !export_folder::is_name(*directory))
       return failure::validation("export_path", "must be a name of 1 to 100 letters, digits, '-', '_' and '.': the directory is below tenancy.export_dir");
-    if (delete_source) return failure::validation("delete_source", "is not for exports: take the files to a safe place first");
+    if (delete_source) return failure::validation("delete_source", "is not accepted for exports; secure the exported files first, then erase the tenant");
     return wish;
   }
   if (type == name_of(copy_kind::transfer_ownership))
@@ -36,7 +36,7 @@ result<copy_wish> read_wish(decoder& d) {
   else if (type != name_of(copy_kind::clone))
     return failure::validation("migration_type", "must be clone, transfer_ownership or export; tenants are moved by POST /cluster/tenants/{id}/move");
   wish.delete_source = wish.kind == copy_kind::transfer_ownership || delete_source;
-  if (!target) return failure::validation("target_tenant_id", "is required: the tenant who gets the collections");
+  if (!target) return failure::validation("target_tenant_id", "is required: the tenant that receives the collections");
   const auto to = read_tenant_id(*target);
   if (!to) return to.error();
   wish.target = *to;
@@ -102,7 +102,7 @@ answer tenant_migrate(transfer_context& c) {
   if (!account) co_return account.error();
   if (!*account || c.standings.state_of(*from) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
   if (wish->kind != copy_kind::files) {
-    if (wish->target == *from) co_return failure::validation("target_tenant_id", "is the tenant itself");
+    if (wish->target == *from) co_return failure::validation("target_tenant_id", "must differ from the source tenant");
     // The source may be suspended: then nobody writes to it.
     if (const auto may = co_await check_new_owner(c, wish->target); !may) co_return may.error();
     if (const auto known = ops::all_know_newest_operations(c); !known) co_return known.error();
@@ -130,7 +130,7 @@ answer set_owner(transfer_context& c) {
   const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
-  if (record.owner == *owner) co_return failure::validation("owner_id", "is the owner already");
+  if (record.owner == *owner) co_return failure::validation("owner_id", "already owns the collection");
   if (const auto may = co_await check_new_owner(c, *owner); !may) co_return may.error();
   if (auto known = ops::all_know_newest_operations(c); !known) co_return known.error();
   collection_move move;

@@ -93,7 +93,7 @@ result<std::vector<std::vector<float>>> read_embedding_answer(const embedding_pr
     if (index >= count || !vectors[index].empty()) return provider_failed(p, "its answer has a bad index");
     auto& v = vectors[index];
     if (auto read = read_floats(item["embedding"], "embedding", v); !read)
-      return provider_failed(p, "its answer has an embedding that is no list of 32-bit floats");
+      return provider_failed(p, "its answer has an embedding that is not a list of 32-bit floats");
     if (v.size() != p.dimension)
       return provider_failed(p, "it answered dimension " + std::to_string(v.size()) + ", not " +
                                     std::to_string(p.dimension));

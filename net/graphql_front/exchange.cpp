@@ -59,15 +59,15 @@ result<std::string_view> answer_type(const http_request& request) {
       best_quality = q;
     }
   }
-  if (best.empty()) return failure(ec::not_acceptable, "Answers are application/graphql-response+json or application/json");
+  if (best.empty()) return failure(ec::not_acceptable, "Accept must allow application/graphql-response+json or application/json");
   return best;
 }
 
 result<void> graphql_request::take(json_value root) {
   if (!root.is_object()) return failure::validation("body", "must be one JSON object; there are no batches");
   const auto query = root["query"], operation = root["operationName"], extensions = root["extensions"];
-  if (!query.is_string()) return failure::validation("query", "must be a text");
-  if (!operation.missing() && !operation.is_string()) return failure::validation("operationName", "must be a text");
+  if (!query.is_string()) return failure::validation("query", "must be a string");
+  if (!operation.missing() && !operation.is_string()) return failure::validation("operationName", "must be a string");
   variables_ = root["variables"];
   if (!variables_.missing() && !variables_.is_object()) return failure::validation("variables", "must be an object");
   if (!extensions.missing() && !extensions.is_object()) return failure::validation("extensions", "must be an object");

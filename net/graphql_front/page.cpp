@@ -78,7 +78,7 @@ std::string_view graphql_page() {
       "</style><h1>Waggle GraphQL</h1><form id=\"form\"><label>Key <input id=\"key\" type=\"password\" autocomplete=\"off\"></label> "
       "<button>Run</button> or Ctrl-Enter</form><div><textarea id=\"query\" aria-label=\"Operation\" spellcheck=\"false\">"
       "{\n  collections { name vectorCount }\n}</textarea><textarea id=\"variables\" aria-label=\"Variables\" spellcheck=\"false\" "
-      "placeholder=\"Variables as JSON\"></textarea></div><pre id=\"answer\"></pre><div id=\"schema\"><h1>What there is</h1>"
+      "placeholder=\"Variables as JSON\"></textarea></div><pre id=\"answer\"></pre><div id=\"schema\"><h1>Schema</h1>"
       "<div id=\"types\"></div></div><script>" + std::string(script) + "</script></html>";
   return page;
 }

@@ -107,7 +107,7 @@ answer graphql_route(handler_context& c) {
   const bool changes = plan->kind == "mutation";
   if (changes && c.http().method == "GET") {
     counted.graphql_rejected("method");
-    failure why(ec::method_not_allowed, "Mutations are sent with POST");
+    failure why(ec::method_not_allowed, "Mutations must be sent with POST");
     co_return why;
   }
   graphql::answer_writer out(served.types, served.itself, context);
@@ -142,9 +142,9 @@ http_response graphql_refusal(const failure& why, const http_request& request) {
 
 // clang-format off
 constinit const route_group<handler_context> graphql_routes = {
-    {"POST", "/graphql", needs::identity, "graphql", graphql_route, "GraphQL operations", R"({"query":"{ collections { name vectorCount } }"})"},
-    {"GET", "/graphql", needs::identity, "graphql", graphql_route, "GraphQL queries, in the parameters", R"({"query":"{ collections { name } }"})"},
-    {"GET", "/graphiql", needs::identity, "graphql", graphql_page_route, "A page to write GraphQL operations in", ""},
+    {"POST", "/graphql", needs::identity, "graphql", graphql_route, "Run a GraphQL operation", R"({"query":"{ collections { name vectorCount } }"})"},
+    {"GET", "/graphql", needs::identity, "graphql", graphql_route, "Run a GraphQL query given in URL parameters", R"({"query":"{ collections { name } }"})"},
+    {"GET", "/graphiql", needs::identity, "graphql", graphql_page_route, "GraphQL query editor", ""},
 };
 // clang-format on
 

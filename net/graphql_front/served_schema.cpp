@@ -5,51 +5,51 @@ namespace {
 
 constexpr std::string_view definitions = R"(
 "Any JSON value" scalar JSON
-"A moment in UTC, as RFC 3339 writes it" scalar DateTime
+"A time in UTC, in RFC 3339 format" scalar DateTime
 
-"How near two vectors are"
-enum GqlDistanceMetric { "The angle between them" COSINE "The distance of their ends" EUCLIDEAN "Their inner product" DOT_PRODUCT "The sum of their differences" MANHATTAN }
+"The distance metric"
+enum GqlDistanceMetric { "Cosine similarity" COSINE "Euclidean (L2) distance" EUCLIDEAN "Inner product" DOT_PRODUCT "Manhattan (L1) distance" MANHATTAN }
 
-"The graph that finds near vectors in few steps"
+"Parameters of the HNSW index"
 type GqlHnswConfig {
-  "Links of a point" m: Int!
-  "Width of the search when a point is added" efConstruction: Int!
-  "Width of a search" efSearch: Int!
+  "Links per point" m: Int!
+  "Candidate list length while building" efConstruction: Int!
+  "Candidate list length of a search" efSearch: Int!
 }
-"What was chosen when the collection was made"
+"A collection's settings"
 type GqlCollectionConfig {
   dimension: Int!
   metric: GqlDistanceMetric!
   hnswConfig: GqlHnswConfig!
-  "What of the vectors is in memory: none (all of them), sq8, pq, binary" quantization: String!
+  "Compression of the vectors in memory: none, sq8, pq or binary" quantization: String!
   "How the points' files are read" storageType: String!
   shardingEnabled: Boolean!
   shardCount: Int
   graphEnabled: Boolean!
 }
-"Points of one dimension under one name"
+"A named set of points"
 type GqlCollection {
   name: String!
-  "To whom it belongs; null on a node without tenants" tenantId: String
+  "The owning tenant; null in standalone mode" tenantId: String
   createdAt: DateTime!
   updatedAt: DateTime!
   vectorCount: Int!
-  "Texts that were cut into pieces count once" documentCount: Int!
+  "A chunked text counts once" documentCount: Int!
   sizeBytes: Float!
   config: GqlCollectionConfig!
 }
-"A point: an id, its vector, and what you want to know of it"
+"A point: an id, a vector and a payload"
 type GqlVector { id: String! data: [Float!]! dimension: Int! namedVectors: JSON payload: JSON }
-"Some of a collection's points, by id"
+"A page of a collection's points, ordered by id"
 type GqlVectorPage {
   items: [GqlVector!]!
-  "Of all pages" totalCount: Int!
+  "Points on all pages" totalCount: Int!
   hasNextPage: Boolean!
   "For the next page's `cursor`" nextCursor: String
 }
-"A point that was found; the higher the score the nearer"
-type GqlSearchResult { id: String! score: Float! "Only with includeVectors" vector: [Float!] "Likewise" namedVectors: JSON payload: JSON }
-"Figures of what the caller can see"
+"A search result; a higher score means nearer"
+type GqlSearchResult { id: String! score: Float! "Only with includeVectors" vector: [Float!] "Only with includeVectors" namedVectors: JSON payload: JSON }
+"Totals over the collections that the caller can see"
 type GqlStats {
   version: String!
   collectionCount: Int!
@@ -57,10 +57,10 @@ type GqlStats {
   uptimeSeconds: Int!
   "Null for tenants" memoryUsageBytes: Float
 }
-"What the caller may have and has"
+"The caller's quotas and their use"
 type GqlQuota { collections: JSON vectors: JSON storage: JSON rateLimits: JSON }
-"What became of a change"
-type MutationResult { success: Boolean! message: String "How many things were changed" affectedCount: Int }
+"The result of a mutation"
+type MutationResult { success: Boolean! message: String "Number of objects changed" affectedCount: Int }
 
 input VectorsInput {
   collection: String!
@@ -79,7 +79,7 @@ input SearchInput {
   "At most 1000" limit: Int = 10
   includeVectors: Boolean = false
   "Conditions on the payload: must, should, must_not" filter: JSON
-  "Leaves out what scores lower" scoreThreshold: Float
+  "Omits results with a lower score" scoreThreshold: Float
   "Results to skip" offset: Int
 }
 input CreateCollectionInput {
@@ -95,24 +95,24 @@ input CreateCollectionInput {
   "Has no effect" forceCpu: Boolean
   description: String
 }
-input VectorInput { id: String! "May be empty beside namedVectors" data: [Float!]! namedVectors: JSON payload: JSON "Not there yet" publicKey: String }
-input UpsertVectorsInput { collection: String! vectors: [VectorInput!]! "Not there yet" publicKey: String }
+input VectorInput { id: String! "May be empty beside namedVectors" data: [Float!]! namedVectors: JSON payload: JSON "Not supported" publicKey: String }
+input UpsertVectorsInput { collection: String! vectors: [VectorInput!]! "Not supported" publicKey: String }
 
 type Query {
   "All collections by name" collections: [GqlCollection!]!
   collection(name: String!): GqlCollection
   vector(collection: String!, id: String!): GqlVector
   "A page of a collection's points" vectors(input: VectorsInput!): GqlVectorPage!
-  "The nearest points to a vector, or those that a text's words find" search(input: SearchInput!): [GqlSearchResult!]!
+  "Vector search or text search" search(input: SearchInput!): [GqlSearchResult!]!
   stats: GqlStats!
   quota: GqlQuota!
 }
-"One after the other; the first that fails is the last"
+"Mutations run in order and stop at the first failure"
 type Mutation {
   createCollection(input: CreateCollectionInput!): GqlCollection!
-  "With all its points" deleteCollection(name: String!): MutationResult!
+  "Deletes a collection and its points" deleteCollection(name: String!): MutationResult!
   "Adds a point, or replaces the one with its id" upsertVector(collection: String!, input: VectorInput!): GqlVector!
-  "All or none of them" upsertVectors(input: UpsertVectorsInput!): MutationResult!
+  "Upserts all points or none" upsertVectors(input: UpsertVectorsInput!): MutationResult!
   deleteVector(collection: String!, id: String!): MutationResult!
   "Replaces the whole payload" updatePayload(collection: String!, id: String!, payload: JSON!, publicKey: String): GqlVector!
 }

@@ -317,7 +317,7 @@ result<http_client_url> parse_http_url(std::string_view url) {
   parts.host = has_port ? authority.substr(0, colon) : authority;
   parts.port = has_port ? std::string(authority.substr(colon + 1)) : parts.tls ? "443" : "80";
   if (parts.port.empty() || parts.port.find_first_not_of("0123456789") != std::string::npos)
-    return failure::validation("url", "has a port that is no number");
+    return failure::validation("url", "has a port that is not a number");
   if (parts.host.starts_with('[') && parts.host.ends_with(']')) parts.host = parts.host.substr(1, parts.host.size() - 2);
   if (parts.host.empty()) return failure::validation("url", "has no host");
   return parts;

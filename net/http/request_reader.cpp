@@ -183,7 +183,7 @@ struct request_reader::parser {
   }
 
   void refuse_folded() {
-    now.error = failure(ec::bad_request, "A header goes on in a second line");
+    now.error = failure(ec::bad_request, "Folded header lines are not supported; send each header on one line");
     now.failed = true;
     publish_head();
   }

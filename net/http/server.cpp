@@ -112,7 +112,7 @@ result<void> http_server::core::bind() {
   if (!endpoint) return endpoint.error();
   if (options.site.check_host && !endpoint->address().is_loopback())
     return failure(ec::io_error,
-                   "an open server may only listen on a loopback address, not on " + endpoint->address().to_string());
+                   "without authentication, a node may only listen on a loopback address, not on " + endpoint->address().to_string());
   error_code code;
   const auto failed = [&](const char* what) {
     return failure(ec::io_error, std::string(what) + " " + endpoint->address().to_string() + " port " +

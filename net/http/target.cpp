@@ -50,7 +50,7 @@ result<void> read_segments(std::string_view path, std::vector<std::string>& out)
   while (!path.empty()) {
     const auto end = std::min(path.find('/'), path.size());
     if (count == out.size()) out.emplace_back();
-    if (!percent_decode(path.substr(0, end), false, out[count++])) return bad_target("The path is not well encoded");
+    if (!percent_decode(path.substr(0, end), false, out[count++])) return bad_target("The path has invalid percent-encoding");
     // "a//b" holds an empty segment, and so does a second trailing slash.
     if (end + 1 == path.size()) {
       if (count == out.size()) out.emplace_back();
@@ -74,7 +74,7 @@ result<void> read_parameters(std::string_view query, std::vector<http_parameter>
     auto& parameter = out[count++];
     if (!percent_decode(item.substr(0, equals), true, parameter.name) ||
         !percent_decode(item.substr(std::min(equals + 1, item.size())), true, parameter.value))
-      return bad_target("The query is not well encoded");
+      return bad_target("The query has invalid percent-encoding");
   }
   out.resize(count);
   return {};

@@ -39,7 +39,7 @@ std::int64_t ms(std::int64_t seconds) { return 1000 * seconds; }
 /// In the order of `freshness`.
 std::array<counter_cell*, 4> lookup_cells(metric_registry& metrics) {
   auto& lookups = metrics.family(metric_kind::counter, "waggle_auth_cache_total",
-                                 "Keys looked for among those that are remembered, by how old the answer was", {"result"});
+                                 "Key cache lookups, by the age of the cached answer", {"result"});
   return {&lookups.counter({"miss"}), &lookups.counter({"hit"}), &lookups.counter({"refresh"}), &lookups.counter({"stale"})};
 }
 }  // namespace
@@ -55,13 +55,13 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
       time_(time),
       statuses_(statuses),
       unchecked_(metrics.counter("waggle_hub_unchecked_users_total",
-                                 "Service requests let in though HiveHub has never said whether their user is active")),
+                                 "Service requests admitted without a known user status from HiveHub")),
       key_lookups_(lookup_cells(metrics)),
       unchecked_growth_(metrics.counter("waggle_hub_unchecked_growth_total",
-                                        "Growth that the node allowed by itself, because HiveHub had no opinion on it")),
-      reports_(metrics.family(metric_kind::counter, "vectorizer_hub_usage_reports_total", "Usage reports by what came of them",
+                                        "Writes admitted because HiveHub's quota check gave no answer")),
+      reports_(metrics.family(metric_kind::counter, "vectorizer_hub_usage_reports_total", "Usage reports to HiveHub, by outcome",
                               {"status"})),
-      joined_(metrics.counter("waggle_hub_singleflight_joined_total", "Requests that waited for a call which another one had made")),
+      joined_(metrics.counter("waggle_hub_singleflight_joined_total", "Requests that shared another request's call to HiveHub")),
       key_line_("validate_key", config_, time, metrics),
       user_line_("get_user", config_, time, metrics),
       quota_line_("get_quota", config_, time, metrics),
@@ -72,17 +72,17 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
       keys_({ms(config.key_ttl_seconds), ms(config.stale_max_seconds), config.cache_entries_max}, key_line_, time,
             config.inline_deadline_ms,
             metrics.counter("waggle_hub_stale_keys_served_total",
-                            "Requests let in by a key entry past its time while HiveHub did not answer"),
+                            "Requests admitted with a stale cached key while HiveHub was unreachable"),
             joined_),
       users_({ms(config.user_ttl_seconds), for_ever_ms, config.cache_entries_max}, user_line_, time,
              config.inline_deadline_ms,
              metrics.counter("waggle_hub_stale_users_served_total",
-                             "Service requests judged by a user's last known status while HiveHub did not answer"),
+                             "Service requests checked against a stale user status while HiveHub was unreachable"),
              joined_),
       quotas_({ms(config.quota_ttl_seconds), for_ever_ms, config.cache_entries_max}, quota_line_, time,
               std::min(quota_wait_ms, config.inline_deadline_ms),
               metrics.counter("waggle_hub_stale_quotas_served_total",
-                              "Requests held to a user's last known limits while HiveHub did not answer"),
+                              "Requests checked against stale quotas while HiveHub was unreachable"),
               joined_),
       once_valid_({ms(config.key_ttl_seconds), once_valid_ms, config.cache_entries_max}),
       announced_({ms(config.user_ttl_seconds), 0, config.cache_entries_max}) {
@@ -90,7 +90,7 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
 }
 
 void hub_client::register_gauges(metric_registry& metrics) {
-  auto& entries = metrics.family(metric_kind::gauge, "waggle_hub_cache_entries", "Answers of HiveHub that are remembered", {"cache"});
+  auto& entries = metrics.family(metric_kind::gauge, "waggle_hub_cache_entries", "Cached keys, users and quotas from HiveHub", {"cache"});
   entries.sampled({"key"}, [this] { return static_cast<double>(keys_.size()); });
   entries.sampled({"user"}, [this] { return static_cast<double>(users_.size()); });
   entries.sampled({"quota"}, [this] { return static_cast<double>(quotas_.size()); });
@@ -98,7 +98,7 @@ void hub_client::register_gauges(metric_registry& metrics) {
   lookups.sampled({"api_key", "hit"}, [this] { return static_cast<double>(key_lookups_[1]->value() + key_lookups_[2]->value()); });
   lookups.sampled({"api_key", "miss"}, [this] { return static_cast<double>(key_lookups_[0]->value() + key_lookups_[3]->value()); });
   metrics.family(metric_kind::gauge, "waggle_hub_calls_per_request_ratio",
-                 "Calls to HiveHub that requests needed, by requests, since the start")
+                 "Calls to HiveHub per key or user lookup since startup")
       .sampled({}, [this] {
         const auto calls = key_line_.attempts() + user_line_.attempts() + quota_line_.attempts() +
                            check_line_.attempts();
@@ -140,7 +140,7 @@ result<std::unique_ptr<hub_client>> hub_client::make(const hub_settings& config,
     try {
       made->patterns_.emplace_back(pattern, std::regex::ECMAScript | std::regex::optimize);
     } catch (const std::regex_error&) {
-      return failure::validation("hub.key_patterns", "'" + pattern + "' is no regular expression");
+      return failure::validation("hub.key_patterns", "'" + pattern + "' is not a regular expression");
     }
   }
   return made;

@@ -31,7 +31,7 @@ hub_line::hub_line(std::string_view operation, const hub_settings& config, const
       time_(time),
       calls_(metrics.family(metric_kind::counter, "waggle_hub_client_requests_total", "Calls to HiveHub by outcome",
                             {"operation", "outcome"})),
-      seconds_(metrics.family(metric_kind::histogram, "vectorizer_hub_api_latency_seconds", "Calls to HiveHub, each attempt",
+      seconds_(metrics.family(metric_kind::histogram, "vectorizer_hub_api_latency_seconds", "Latency of calls to HiveHub, per attempt",
                               {"endpoint"}, {.001, .005, .01, .05, .1, .25, .5, 1, 2.5, 5})
                    .histogram({operation})),
       breaker_({config.breaker_failures, std::int64_t{1000} * config.breaker_open_seconds,

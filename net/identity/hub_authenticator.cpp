@@ -12,7 +12,7 @@ namespace waggle {
 namespace {
 std::array<counter_cell*, 3> proof_cells(metric_registry& metrics) {
   auto& requests = metrics.family(metric_kind::counter, "waggle_service_requests_total",
-                                  "Service requests that were let in, by what proved them", {"proof"});
+                                  "Authenticated service requests, by kind of proof", {"proof"});
   return {&requests.counter({"secret"}), &requests.counter({"literal"}), &requests.counter({"signature"})};
 }
 
@@ -53,7 +53,7 @@ result<std::unique_ptr<hub_authenticator>> hub_authenticator::make(hub_client& h
     made->signing_.not_before = time.unix_ms() / 1000 + 1;
     std::this_thread::sleep_for(std::chrono::milliseconds(1000 * made->signing_.not_before - time.unix_ms()));
   }
-  metrics.family(metric_kind::gauge, "waggle_auth_failing_addresses", "Addresses with failed authentications of late")
+  metrics.family(metric_kind::gauge, "waggle_auth_failing_addresses", "Addresses with recent authentication failures")
       .sampled({}, [door = made.get()] { return static_cast<double>(door->failures_.entries() + door->guesses_.entries()); });
   return made;
 }

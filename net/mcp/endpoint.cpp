@@ -26,8 +26,7 @@ std::string_view capabilities(const turn& t) {
                         : R"({"tools":{"listChanged":false},"resources":{"listChanged":false,"subscribe":false}})";
 }
 constexpr std::string_view instructions =
-    "A vector database. list_collections shows what there is; search finds texts and vectors in a collection by words, and takes a filter "
-    "on the payload; insert_text adds a text that can be found at once. Errors say which argument is wrong, and what would be right.";
+    "A vector database. list_collections lists the collections; search finds points in a collection by text or vector, and takes a payload filter; insert_text adds a text that is searchable immediately. Errors name the invalid argument and what it must be.";
 
 /// What goes back for one message. An empty body: nothing is said.
 struct reply {
@@ -281,7 +280,7 @@ rest::answer mcp_message(endpoint_context& c) {
   if (!c.config.mcp.enabled) co_return failure(ec::route_not_found);
   const auto accepted = accepted_by(c.http());
   if (!accepted.json && !accepted.events) co_return failure(ec::not_acceptable, "Accept must allow application/json or text/event-stream");
-  if (c.http().body.size() > body_bytes_max) co_return failure(ec::payload_too_large, "A message may have 4 MiB");
+  if (c.http().body.size() > body_bytes_max) co_return failure(ec::payload_too_large, "The message exceeds 4 MiB");
   if (c.http().parameter("error_codes") && !wants_unreserved_codes(c.http())) co_return failure::validation("error_codes", "must be unreserved, or left out");
   c.http().protocol = "mcp";
   c.who = with_rights_of_mcp(c.who);
@@ -340,7 +339,7 @@ http_response mcp_refusal(const failure& why, const http_request& request) {
 // clang-format off
 constinit const rest::route_group<endpoint_context> endpoint_routes = {
     {"POST", "/mcp", needs::identity, "mcp", mcp_message, "Model Context Protocol: one JSON-RPC message", R"({"jsonrpc":"2.0","id":1,"method":"tools/list"})"},
-    {"GET", "/mcp", needs::identity, "mcp", mcp_events, "What an MCP session is told without asking, as server-sent events", ""},
+    {"GET", "/mcp", needs::identity, "mcp", mcp_events, "Open an MCP session's stream of server-sent events", ""},
     {"DELETE", "/mcp", needs::identity, "mcp", mcp_end_session, "End an MCP session", ""},
 };
 // clang-format on

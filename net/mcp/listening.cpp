@@ -137,7 +137,7 @@ rest::answer listen_to_session(endpoint_context& c, std::string session) {
 rest::answer resume(endpoint_context& c, std::string session, std::string last) {
   const auto& events = c.state.events;
   auto missed = events.after(session, last);
-  if (!missed) co_return failure(ec::bad_request, "Last-Event-ID: what came behind it is not known any more");
+  if (!missed) co_return failure(ec::bad_request, "Last-Event-ID: the events after this id are no longer kept");
   patience p(co_await boost::asio::this_coro::executor);
   const auto stream = rest::open_stream::begin(c, head_of_events(), std::nullopt, p.ends());
   if (!stream) co_return stream.error();

@@ -60,7 +60,7 @@ boost::asio::awaitable<result<http_response>> ask(const turn& t, std::vector<std
 
 rpc_answer list_resources(const turn& t) {
   const auto offset = read_cursor(t.asked.params["cursor"]);
-  if (!offset) co_return bad_params("cursor: is none of this server's");
+  if (!offset) co_return bad_params("cursor: is not a cursor of this server");
   std::vector<std::string> path{"collections"};
   std::vector<http_parameter> page{{"offset", std::to_string(*offset)}, {"limit", std::to_string(page_items)}};
   auto answer = co_await ask(t, std::move(path), std::move(page));

@@ -15,7 +15,7 @@ rpc_error refused(rpc_code code, std::string message, std::string_view name) {
   return {code, std::move(message), "\"code\":\"" + std::string(name) + "\"", 400};
 }
 rpc_error mismatch(std::string_view header) {
-  return refused(rpc_code::header_mismatch, "Header mismatch: " + std::string(header) + " does not say what the body says", "BAD_REQUEST");
+  return refused(rpc_code::header_mismatch, "Header mismatch: " + std::string(header) + " does not match the body", "BAD_REQUEST");
 }
 
 /// A header whose text is no visible ASCII comes as =?base64?…?=.

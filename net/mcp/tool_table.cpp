@@ -20,17 +20,17 @@ constexpr std::string_view is_vector = R"("type":"array","items":{"type":"number
 constexpr std::string_view is_1_to_100 = R"("type":"integer","minimum":1,"maximum":100,"default":10)";
 
 constexpr argument collection{"collection", is_text, "Name of the collection", true};
-constexpr argument query{"query", is_text, "What to look for, in words", true};
-constexpr argument threshold{"similarity_threshold", is_number, "Leave out results with a lower score; 0.1 is low for similarities, scores of words have no fixed scale"};
+constexpr argument query{"query", is_text, "The query text", true};
+constexpr argument threshold{"similarity_threshold", is_number, "Omit results with a lower score; 0.1 is low for similarities, and BM25 scores have no fixed scale"};
 constexpr argument filter{"filter", is_object, R"(Conditions on the payload: {"must":[{"key":"kind","match":{"value":"a"}}]}; also should, must_not)"};
-constexpr argument with_vectors{"include_vectors", R"("type":"boolean","default":false)", "Also the vectors of the results"};
-constexpr argument max_results{"max_results", is_1_to_100, "How many results at most", false, "limit"};
-constexpr argument skipped{"offset", R"("type":"integer","minimum":0)", "How many results to skip, for the next page"};
-constexpr argument metadata{"metadata", is_object, "Anything else to keep with it; filters can ask for it"};
-constexpr argument auto_chunk{"auto_chunk", is_flag, "False keeps a long text whole"};
+constexpr argument with_vectors{"include_vectors", R"("type":"boolean","default":false)", "Include the vectors in the results"};
+constexpr argument max_results{"max_results", is_1_to_100, "Maximum number of results", false, "limit"};
+constexpr argument skipped{"offset", R"("type":"integer","minimum":0)", "Number of results to skip, for paging"};
+constexpr argument metadata{"metadata", is_object, "A JSON payload to store with the point; filters can match it"};
+constexpr argument auto_chunk{"auto_chunk", is_flag, "False stores a long text as one point instead of chunks"};
 constexpr argument chunk_size{"chunk_size", is_count, "Bytes in a chunk of a long text; 2048 if left out"};
 constexpr argument chunk_overlap{"chunk_overlap", is_count, "Bytes that neighbouring chunks share; 256 if left out"};
-constexpr argument expires_at{"expires_at", is_count, "When it ends by itself, in Unix milliseconds; never if left out"};
+constexpr argument expires_at{"expires_at", is_count, "Expiry time in Unix milliseconds; never expires if left out"};
 
 // What searches answer.
 constexpr std::string_view are_hits = R"("type":"array","items":{"type":"object","properties":{"id":{"type":"string"},"score":{"type":"number"},"payload":{"type":"object"},"collection":{"type":"string"}},"required":["id","score","payload"]})";
@@ -62,12 +62,12 @@ constexpr std::array batch_delete_in{collection, argument{"ids", R"("type":"arra
 constexpr std::array texts_in{
     argument{"collection_name", is_text, "Name of the collection", true, "collection"},
     argument{"texts", R"("type":"array","items":{"type":["object","string"],"properties":{"text":{"type":"string"},"id":{"type":["string","integer"]},"metadata":{"type":"object"},"expires_at":{"type":"integer"}},"required":["text"]},"minItems":1)",
-             "The texts: each an object with text, and if wanted id, metadata and expires_at (Unix milliseconds); or only the text", true, "", "", " "},
+             "The texts: each a string, or an object with text and optionally id, metadata and expires_at (Unix milliseconds)", true, "", "", " "},
     auto_chunk, chunk_size, chunk_overlap};
 
 constexpr std::array batch_search_in{collection,
     argument{"queries", R"("type":"array","items":{"type":"object","properties":{"query":{"type":"string"},"vector":{"type":["array","object"]},"using":{"type":"string"},"limit":{"type":"integer"},"filter":{"type":"object"}}},"minItems":1,"maxItems":100)",
-             "Each has a query or a vector, and if wanted using (the named vector to search by), limit, similarity_threshold and filter", true, "", "", R"("include_vectors":false,"compact":true)"}};
+             "Each has a query or a vector, and optionally using (the named vector to search by), limit, similarity_threshold and filter", true, "", "", R"("include_vectors":false,"compact":true)"}};
 constexpr std::array batch_search_out{
     output{"collection", is_words}, output{"success", is_flag}, output{"count", is_count}, output{"succeeded", is_count}, output{"failed", is_count},
     output{"errors", R"("type":"array","items":{"type":"string"})"},
@@ -75,20 +75,20 @@ constexpr std::array batch_search_out{
 
 constexpr std::array update_many_in{collection,
     argument{"updates", R"("type":"array","items":{"type":"object","properties":{"id":{"type":["string","integer"]},"text":{"type":"string"},"vector":{"type":"array","items":{"type":"number"}},"metadata":{"type":"object"}},"required":["id"]},"minItems":1)",
-             "Each names a vector by id, and what to replace of it: text, vector, metadata", true}};
+             "Each has an id and the parts to replace: text, vector, metadata", true}};
 
-constexpr std::array cleanup_in{argument{"dry_run", R"("type":"boolean","default":false)", "Only say which would go"}};
+constexpr std::array cleanup_in{argument{"dry_run", R"("type":"boolean","default":false)", "Only list the collections that would be deleted"}};
 constexpr std::array cleanup_out{output{"deleted_count", is_count}, output{"collections", R"("type":"array","items":{"type":"string"})"}, output{"dry_run", is_flag}};
 
 constexpr std::array contextual_in{query, collection,
-    argument{"context_filters", is_object, R"(Payload members that raise what has them: {"kind":"a"})"},
-    argument{"context_weight", R"("type":"number","minimum":0,"maximum":1,"default":0.3)", "How much they count"},
-    argument{"context_reranking", is_flag, "Accepted; there is no model for it"},
-    argument{"max_results", is_1_to_100, "How many results at most"}, skipped, threshold, filter};
+    argument{"context_filters", is_object, R"(Payload values that boost the results that have them: {"kind":"a"})"},
+    argument{"context_weight", R"("type":"number","minimum":0,"maximum":1,"default":0.3)", "Weight of the boost"},
+    argument{"context_reranking", is_flag, "Accepted, but has no effect: the node has no reranking model"},
+    argument{"max_results", is_1_to_100, "Maximum number of results"}, skipped, threshold, filter};
 
 constexpr std::array create_in{
     argument{"name", is_text, "Name of the new collection", true},
-    argument{"dimension", R"("type":"integer","minimum":0,"maximum":65536)", "Numbers in each vector; for texts only, 512 is a good choice; 0 for only named_vectors", true},
+    argument{"dimension", R"("type":"integer","minimum":0,"maximum":65536)", "Vector dimension; 512 is a good choice for texts only; 0 if there are only named_vectors", true},
     argument{"metric", R"("type":"string","default":"cosine")", "cosine, euclidean, dot or manhattan"},
     argument{"named_vectors", is_object, "Further vectors, by name: {type: dense, sparse or multi; dimension; metric; idf}"},
     argument{"description", is_words, "What the collection is for"},
@@ -116,14 +116,14 @@ constexpr std::array get_vector_in{collection, argument{"vector_id", is_id, "Id 
 constexpr std::array get_vector_out{output{"id", is_words}, output{"data", R"("type":"array","items":{"type":"number"})"}, output{"named_vectors", is_object}, output{"payload", is_object}, output{"collection", is_words}};
 
 constexpr std::array insert_text_in{argument{"collection_name", is_text, "Name of the collection", true, "collection"},
-    argument{"text", is_text, "The text; a long one is kept in parts", true}, argument{"id", is_id, "A text with the same id is replaced"}, metadata, expires_at,
+    argument{"text", is_text, "The text; a long one is stored in chunks", true}, argument{"id", is_id, "A text with the same id is replaced"}, metadata, expires_at,
     auto_chunk, chunk_size, chunk_overlap};
 constexpr std::array insert_text_out{output{"status", is_words, fixed, "\"inserted\""}, output{"vector_id", is_words, first, "vector_ids"},
     output{"vector_ids", R"("type":"array","items":{"type":"string"})"}, output{"collection", is_words}, output{"encrypted", is_flag, fixed, "false"}};
 
 constexpr std::array insert_vectors_in{collection,
     argument{"vectors", R"("type":"array","items":{"type":"object","properties":{"id":{"type":["string","integer"]},"vector":{"type":"array","items":{"type":"number"}},"payload":{"type":"object"},"named_vectors":{"type":"object"},"expires_at":{"type":"integer"}}},"minItems":1)",
-             "Each has a vector or named_vectors, and if wanted id, payload and expires_at (Unix milliseconds)", true}};
+             "Each has a vector or named_vectors, and optionally id, payload and expires_at (Unix milliseconds)", true}};
 
 constexpr std::array list_out{output{"collections", R"("type":"array","items":{"type":"object","properties":{"name":{"type":"string"},"dimension":{"type":"integer"},"metric":{"type":"string"},"vector_count":{"type":"integer"}}})",
     rows, "collections", "name dimension metric vector_count"}, total};
@@ -132,34 +132,34 @@ constexpr std::array providers_out{output{"providers", R"("type":"array","items"
     rows, "providers", "name dimension default"}};
 
 constexpr std::array many_in{query, argument{"collections", R"("type":"array","items":{"type":"string"},"minItems":1,"maxItems":100)", "Names of the collections", true},
-    argument{"max_per_collection", R"("type":"integer","minimum":1,"maximum":100,"default":5)", "How many results of each collection at most"},
-    argument{"max_total_results", R"("type":"integer","minimum":1,"maximum":100,"default":20)", "How many results at most"}, skipped, threshold, filter};
+    argument{"max_per_collection", R"("type":"integer","minimum":1,"maximum":100,"default":5)", "Maximum number of results per collection"},
+    argument{"max_total_results", R"("type":"integer","minimum":1,"maximum":100,"default":20)", "Maximum number of results"}, skipped, threshold, filter};
 
-constexpr std::array search_in{collection, argument{"query", is_text, "What to look for, in words; or give a vector"},
-    argument{"vector", R"("type":["array","object"])", "What to look for: numbers; with `using` also arrays of numbers, or {indices, values}"},
+constexpr std::array search_in{collection, argument{"query", is_text, "The query text; or give a vector"},
+    argument{"vector", R"("type":["array","object"])", "The query vector; with `using` also an array of vectors, or {indices, values}"},
     argument{"using", is_words, "The named vector to search by"},
-    argument{"limit", is_1_to_100, "How many results at most"}, skipped, threshold, filter, with_vectors};
+    argument{"limit", is_1_to_100, "Maximum number of results"}, skipped, threshold, filter, with_vectors};
 constexpr std::array extra_in{query, collection,
     argument{"strategies", R"("type":"array","items":{"type":"string","enum":["basic","semantic","hybrid","intelligent"]},"minItems":1,"maxItems":4,"default":["basic","semantic"])",
-             "Ways to search whose results are merged"},
-    argument{"max_results", is_1_to_100, "How many results at most"}, threshold, filter};
+             "Search strategies whose results are fused"},
+    argument{"max_results", is_1_to_100, "Maximum number of results"}, threshold, filter};
 
-constexpr std::array hybrid_in{argument{"query", is_text, "What to look for, in words; optional beside vector and query_sparse"}, collection,
-    argument{"vector", R"("type":"array")", "Numbers instead of the query's vector; with `using` also arrays of numbers"},
+constexpr std::array hybrid_in{argument{"query", is_text, "The query text; optional if vector and query_sparse are given"}, collection,
+    argument{"vector", R"("type":"array")", "A query vector to use instead of the text's embedding; with `using` also an array of vectors"},
     argument{"using", is_words, "The named vector that `vector` is compared with"},
     argument{"query_sparse", R"("type":"object","properties":{"indices":{"type":"array"},"values":{"type":"array"}},"required":["indices","values"])", "A sparse vector instead of the query's words"},
     argument{"sparse_using", is_words, "The named sparse vector that query_sparse is compared with"},
-    argument{"alpha", R"("type":"number","minimum":0,"maximum":1)", "Weight of the vector search; the word search has the rest"},
-    argument{"algorithm", R"("type":"string","enum":["rrf","weighted","alpha"])", "How the two lists become one; weighted if alpha is given, else rrf"},
-    argument{"dense_k", R"("type":"integer","minimum":1,"maximum":1000)", "Results of the vector search to look at; enough for final_k if left out"},
-    argument{"sparse_k", R"("type":"integer","minimum":1,"maximum":1000)", "Results of the word search to look at; enough for final_k if left out"},
-    argument{"final_k", is_1_to_100, "How many results at most"}, skipped, threshold, filter, with_vectors};
+    argument{"alpha", R"("type":"number","minimum":0,"maximum":1)", "Weight of the vector search, from 0 to 1; the text search gets the rest"},
+    argument{"algorithm", R"("type":"string","enum":["rrf","weighted","alpha"])", "Fusion method; weighted if alpha is given, else rrf"},
+    argument{"dense_k", R"("type":"integer","minimum":1,"maximum":1000)", "Candidates from the vector search; enough for final_k if left out"},
+    argument{"sparse_k", R"("type":"integer","minimum":1,"maximum":1000)", "Candidates from the text search; enough for final_k if left out"},
+    argument{"final_k", is_1_to_100, "Maximum number of results"}, skipped, threshold, filter, with_vectors};
 constexpr std::array hybrid_out{hits, total, output{"config", is_object, group, "", "alpha algorithm final_k=limit"}};
 
 constexpr std::array intelligent_in{query,
     argument{"collections", R"("type":"array","items":{"type":"string"})", "Names of the collections; all if left out"},
-    argument{"max_results", is_1_to_100, "How many results at most"},
-    argument{"domain_expansion", R"("type":"boolean","default":true)", "Also look for single words of the query"}, threshold, filter};
+    argument{"max_results", is_1_to_100, "Maximum number of results"},
+    argument{"domain_expansion", R"("type":"boolean","default":true)", "Also search for single words of the query"}, threshold, filter};
 constexpr std::array intelligent_out{found_hits, found_total, output{"metadata", is_object}};  // which collections could not answer
 constexpr std::array semantic_in{query, collection, max_results, skipped, threshold, filter, with_vectors};
 
@@ -171,30 +171,30 @@ constexpr std::array update_out{output{"status", is_words, fixed, "\"updated\""}
 constexpr std::string_view once = R"("compact":true)";  // payloads and vectors under one name
 
 constexpr std::array table{
-    tool{"batch_delete", "Delete vectors", "Delete many vectors of a collection by id; says of each whether it was there.", 'D', true, true, "POST", "/batch_delete", batch_delete_in, deleted_answer},
+    tool{"batch_delete", "Delete vectors", "Delete many vectors of a collection by id, and report for each whether it existed.", 'D', true, true, "POST", "/batch_delete", batch_delete_in, deleted_answer},
     tool{"batch_insert_texts", "Insert texts", "Insert many texts into a collection; they can be searched at once.", 'W', true, false, "POST", "/insert_texts", texts_in, inserted_answer},
-    tool{"batch_search", "Search many times", "Up to 100 searches of one collection.", 'R', false, true, "POST", "/batch_search", batch_search_in, batch_search_out},
+    tool{"batch_search", "Run several searches", "Run up to 100 searches in one collection.", 'R', false, true, "POST", "/batch_search", batch_search_in, batch_search_out},
     tool{"batch_update", "Update vectors", "Replace text, vector or metadata of many vectors.", 'W', true, true, "POST", "/batch_update", update_many_in, updated_answer},
-    tool{"cleanup_empty_collections", "Delete empty collections", "Delete all collections that hold nothing. Look first with dry_run.", 'C', true, true, "DELETE", "/collections/cleanup", cleanup_in, cleanup_out},
-    tool{"contextual_search", "Search in a context", "Search one collection by words, and raise what fits a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
+    tool{"cleanup_empty_collections", "Delete empty collections", "Delete all empty collections. Preview with dry_run.", 'C', true, true, "DELETE", "/collections/cleanup", cleanup_in, cleanup_out},
+    tool{"contextual_search", "Search in a context", "Search one collection by text, and boost results whose payload matches a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
     tool{"create_collection", "Create a collection", "Create an empty collection.", 'C', false, true, "POST", "/collections", create_in, create_out},
-    tool{"delete_collection", "Delete a collection", "Delete a collection and everything in it. There is no way back.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
+    tool{"delete_collection", "Delete a collection", "Delete a collection and its points. This cannot be undone.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
     tool{"delete_vector", "Delete vectors", "Delete vectors of a collection by id.", 'D', true, true, "POST", "/batch_delete", delete_in, delete_out},
-    tool{"embed_text", "Embed a text", "The vector of a text.", 'R', false, true, "POST", "/embed", embed_in, embed_out},
+    tool{"embed_text", "Embed a text", "Return the embedding of a text.", 'R', false, true, "POST", "/embed", embed_in, embed_out},
     tool{"get_collection_info", "Describe a collection", "Dimension, metric, size and state of a collection.", 'R', false, true, "GET", "/collections/{name}", only_name, info_out},
-    tool{"get_collection_stats", "Size of a collection", "How many vectors a collection has, and how many bytes.", 'R', false, true, "GET", "/collections/{collection}", only_collection, stats_out},
-    tool{"get_database_stats", "Size of the database", "How many collections, vectors and bytes there are.", 'R', false, true, "GET", "/stats", no_arguments, database_out},
+    tool{"get_collection_stats", "Size of a collection", "Number of vectors and bytes in a collection.", 'R', false, true, "GET", "/collections/{collection}", only_collection, stats_out},
+    tool{"get_database_stats", "Size of the database", "Total number of collections, vectors and bytes.", 'R', false, true, "GET", "/stats", no_arguments, database_out},
     tool{"get_vector", "Get a vector", "A vector and its payload, by id.", 'R', false, true, "POST", "/vector", get_vector_in, get_vector_out},
     tool{"insert_text", "Insert a text", "Insert a text into a collection; it can be searched at once.", 'W', true, false, "POST", "/insert", insert_text_in, insert_text_out},
     tool{"insert_vectors", "Insert vectors", "Insert vectors of your own into a collection.", 'W', true, false, "POST", "/insert_vectors", insert_vectors_in, inserted_answer},
     tool{"list_collections", "List collections", "All collections, by name. Start here.", 'R', false, true, "GET", "/collections", no_arguments, list_out},
-    tool{"list_empty_collections", "List empty collections", "The collections that hold nothing.", 'R', false, true, "GET", "/collections/empty", no_arguments, empty_out},
-    tool{"list_providers", "List embedding models", "What can turn texts into vectors here.", 'R', false, true, "GET", "/stats", no_arguments, providers_out},
-    tool{"multi_collection_search", "Search some collections", "Search several collections by words at once.", 'R', false, true, "POST", "/multi_collection_search", many_in, found_answer},
-    tool{"search", "Search", "Search one collection by words or by a vector.", 'R', false, true, "POST", "/collections/{collection}/search/text", search_in, hits_answer, "", "/collections/{collection}/search"},
-    tool{"search_extra", "Search in several ways", "Search one collection by words in several ways, and merge the results by rank.", 'R', false, true, "", "", extra_in, hits_answer},
-    tool{"search_hybrid", "Search by meaning and words", "Search one collection by the query's vector and by its words, and merge both.", 'R', false, true, "POST", "/collections/{collection}/hybrid_search", hybrid_in, hybrid_out, once},
-    tool{"search_intelligent", "Search everything", "Search all collections, or some, by words; results are diverse.", 'R', false, true, "POST", "/intelligent_search", intelligent_in, intelligent_out},
+    tool{"list_empty_collections", "List empty collections", "List the collections that have no points.", 'R', false, true, "GET", "/collections/empty", no_arguments, empty_out},
+    tool{"list_providers", "List embedding models", "List the embedding providers that turn texts into vectors.", 'R', false, true, "GET", "/stats", no_arguments, providers_out},
+    tool{"multi_collection_search", "Search some collections", "Search several collections by text at once.", 'R', false, true, "POST", "/multi_collection_search", many_in, found_answer},
+    tool{"search", "Search", "Search one collection by text or by vector.", 'R', false, true, "POST", "/collections/{collection}/search/text", search_in, hits_answer, "", "/collections/{collection}/search"},
+    tool{"search_extra", "Search in several ways", "Search one collection by text with several strategies, and fuse the results by rank.", 'R', false, true, "", "", extra_in, hits_answer},
+    tool{"search_hybrid", "Hybrid search", "Run a vector search and a text search in one collection, and fuse the results.", 'R', false, true, "POST", "/collections/{collection}/hybrid_search", hybrid_in, hybrid_out, once},
+    tool{"search_intelligent", "Search everything", "Search all or some collections by text, and diversify the results.", 'R', false, true, "POST", "/intelligent_search", intelligent_in, intelligent_out},
     tool{"search_semantic", "Search by meaning", "Search one collection by the meaning of a text.", 'R', false, true, "POST", "/collections/{collection}/search/text", semantic_in, hits_answer},
     tool{"update_vector", "Update a vector", "Replace text, vector or metadata of one vector; the rest stays.", 'W', true, true, "POST", "/update", update_in, update_out},
 };

@@ -115,7 +115,7 @@ std::uint64_t digest_of_tools(const endpoint_context& c, const principal& who) {
 }
 
 rpc_answer list_tools(const turn& t) {
-  if (t.asked.params["cursor"].present()) co_return bad_params("cursor: there is one page");
+  if (t.asked.params["cursor"].present()) co_return bad_params("cursor: the tool list has only one page; omit it");
   std::string out;
   json_writer w(out);
   w.begin_object().key("tools").begin_array();

@@ -21,7 +21,7 @@ constexpr std::size_t plain_answer_bytes_max = 1u << 20;
 constexpr std::size_t parts_max = 10'000;  ///< the protocol's
 
 failure no_answer(std::string why) {
-  failure out(ec::not_ready, "The bucket of backups does not answer as it should");
+  failure out(ec::not_ready, "The S3 bucket for backups is unreachable or returned an error; see the node's log and check backup.s3");
   out.log_text = std::move(why);
   return out;
 }
@@ -68,8 +68,8 @@ bucket::bucket(runtime& rt, const bucket_settings& config, const clock& time, me
     : config_(config),
       rt_(rt),
       time_(time),
-      requests_(metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the bucket of backups by outcome", {"method", "outcome"})),
-      sent_(metrics.counter("waggle_bucket_sent_bytes_total", "Bytes of objects that the bucket of backups has taken")) {}
+      requests_(metrics.family(metric_kind::counter, "waggle_bucket_requests_total", "Requests to the S3 bucket for backups, by outcome", {"method", "outcome"})),
+      sent_(metrics.counter("waggle_bucket_sent_bytes_total", "Bytes uploaded to the S3 bucket for backups")) {}
 
 bucket::part bucket::make_part(std::string bytes) {
   auto sha256 = sha256_hex(bytes), md5 = content_md5(bytes);
@@ -164,7 +164,7 @@ bucket::reply<void> bucket::put(std::string key, std::uint64_t bytes, source fro
   const auto begun = co_await ask(std::move(begin));
   if (!begun) co_return begun.error();
   const auto upload = text_in(begun->body, "UploadId");
-  if (upload.empty()) co_return no_answer("no upload was begun: status " + std::to_string(begun->status));
+  if (upload.empty()) co_return no_answer("the multipart upload was refused: status " + std::to_string(begun->status));
   auto done = co_await put_parts(key, upload, bytes, from, stop);
   if (done) co_return done;
   // What can't be given up now is when this object is put again, or removed.
@@ -193,7 +193,7 @@ bucket::reply<void> bucket::put_parts(const std::string& key, const std::string&
     const auto taken = co_await ask(std::move(what));
     if (!taken) co_return taken.error();
     const auto tag = find_header(taken->headers, "ETag");
-    if (taken->status != 200 || tag.empty()) co_return no_answer("a part was not taken: status " + std::to_string(taken->status));
+    if (taken->status != 200 || tag.empty()) co_return no_answer("a part of the upload was refused: status " + std::to_string(taken->status));
     list.append("<Part><PartNumber>").append(name).append("</PartNumber><ETag>").append(tag).append("</ETag></Part>");
     sent_.add(length);
   }
@@ -206,7 +206,7 @@ bucket::reply<void> bucket::put_parts(const std::string& key, const std::string&
   const auto there = co_await ask(std::move(look));
   if (!there) co_return there.error();
   const auto range = find_header(there->headers, "Content-Range");
-  if (range != "bytes 0-0/" + std::to_string(bytes)) co_return no_answer("the object is not as long as what was put: " + range);
+  if (range != "bytes 0-0/" + std::to_string(bytes)) co_return no_answer("the stored object has the wrong length: " + range);
   co_return result<void>();
 }
 
@@ -219,7 +219,7 @@ bucket::reply<std::optional<std::string>> bucket::get(std::string key, std::uint
   if (!found) co_return found.error();
   if (found->status == 404) co_return std::nullopt;
   if (found->status == 416) co_return std::string();
-  if (found->status != 206) co_return no_answer("it gives no part of an object: status " + std::to_string(found->status));
+  if (found->status != 206) co_return no_answer("a range request failed: status " + std::to_string(found->status));
   co_return std::move(found->body);
 }
 

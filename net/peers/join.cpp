@@ -80,7 +80,7 @@ result<join_answer> ask_once(const std::string& peer, const newcomer& who, const
   if (reply->status == 200) {
     const auto proof = find_header(reply->headers, peer_wire::proof_header);
     if (!constant_time_equal(prove_answer(reply->body, key, question.proof).proof, proof))
-      return failure(ec::not_ready, peer + ": the answer does not come from the cluster that made the token");
+      return failure(ec::not_ready, peer + ": the response is not from the cluster that issued the join token; check cluster.peers");
     return read_join_answer(reply->body);
   }
   if (const auto other = read_waiting_answer({reply->body, find_header(reply->headers, peer_wire::proof_header)}, question, who.token)) {
@@ -100,7 +100,7 @@ result<std::optional<peer_card>> ask_in_turn(const std::vector<std::string>& pee
   auto key = new_peer_key();
   const auto public_key = key ? public_key_of(*key) : result<std::string>(key.error());
   if (!public_key) return public_key.error();
-  failure last(ec::not_ready, "No node of the cluster was named");
+  failure last(ec::not_ready, "No cluster member to join was given; set cluster.peers");
   std::map<std::string, std::string> logged;  // by peer
   do {
     bool all_agree = true;

@@ -43,7 +43,7 @@ peer_door::peer_door(runtime& rt, const group_set& groups, std::string mode, con
       trust_(trust),
       copies_(copies),
       received_bytes_(metrics.counter("vectorizer_replication_bytes_received_total",
-                                      "Bytes of log entries and raft messages from other nodes")) {}
+                                      "Bytes of log entries and Raft messages received from other nodes")) {}
 
 void peer_door::open(http_handler& clients, membership& members, cluster_roll& roll, cluster_audit* audit, state_comparison& states,
                      who_is_awake awake) {

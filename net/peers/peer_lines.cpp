@@ -22,8 +22,8 @@ peer_lines::peer_lines(runtime& rt, const member_book& book, std::uint64_t self,
       self_(self),
       mode_(std::move(mode)),
       client_(std::move(tls)),
-      sent_bytes_(metrics.counter("vectorizer_replication_bytes_sent_total", "Bytes of log entries and raft messages sent to other nodes")),
-      dropped_(metrics.counter("waggle_peer_messages_dropped_total", "Raft messages that could not be sent; raft says them again")) {
+      sent_bytes_(metrics.counter("vectorizer_replication_bytes_sent_total", "Bytes of log entries and Raft messages sent to other nodes")),
+      dropped_(metrics.counter("waggle_peer_messages_dropped_total", "Raft messages that could not be sent; Raft resends them")) {
   for (std::size_t i = 0; i < rt.workers(); ++i) tasks_.emplace_back(rt, "peer_transport", &rt.context(i));
 }
 
@@ -188,7 +188,7 @@ boost::asio::awaitable<void> peer_lines::carry(std::uint64_t leader, std::string
     done(peer_wire::read_outcome(*reply));
     co_return;
   }
-  failure unknown(ec::no_quorum, "The node that leads did not answer; the write may have happened");
+  failure unknown(ec::no_quorum, "The leader did not answer; the write may have happened");
   unknown.retry_after_seconds = 1;
   done(unknown);
 }

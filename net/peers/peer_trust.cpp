@@ -58,7 +58,7 @@ peer_trust::peer_trust(const peer_card& card, const member_book& book, metric_re
     : identity_(card.identity),
       own_digest_(digest_of_certificate(first_certificate(card.identity.certificates))),
       book_(book),
-      strangers_(metrics.counter("waggle_peer_refused_total", "Connections and requests between nodes by nobody of this cluster")) {}
+      strangers_(metrics.counter("waggle_peer_refused_total", "Inter-node connections and requests refused because they came from non-members")) {}
 
 void peer_trust::turn_away(std::string_view who, std::string_view name) const {
   constexpr std::int64_t pause_us = 10'000'000;  // a removed node that was not stopped goes on asking

@@ -62,7 +62,7 @@ http_response misdirected() {
 
 failure nobody_leads(bool may_have_happened) {
   failure f(ec::no_quorum, may_have_happened ? "The write could not be confirmed; it may have happened. Repeat it with the same request id"
-                                             : "No node leads now");
+                                             : "The replication group has no leader; retry");
   f.retry_after_seconds = 1;
   return f;
 }
@@ -138,7 +138,7 @@ boost::asio::awaitable<result<http_client_reply>> request_forwarder::pass(std::u
       http_client_request hello;
       hello.timeout_ms = static_cast<int>(farewell_us / 1000);
       if (const auto alive = co_await lines_.send_http(leader, "ready", std::move(hello)); !alive && !state->reply && !pieces->begun())
-        co_return failure(ec::io_error, "the node that led stands still");
+        co_return failure(ec::io_error, "the leader stopped responding");
       led_us = now_us();
       continue;
     }
@@ -235,7 +235,7 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
       }
       if (reply && std::any_of(reply->headers.begin(), reply->headers.end(),
                                [](const auto& h) { return equals_ignoring_case(h.name, peer_wire::refused_header); }))
-        co_return failure(ec::not_ready, "This node is no longer one of its cluster, or configured in another way than the others");
+        co_return failure(ec::not_ready, "The leader refused this node: it was removed from the cluster, or its authentication settings differ from the other nodes'");
       if (reply && reply->status != 421) co_return place{.answer = response_of(std::move(*reply))};
       retries = true;
       sent = sent || !reply;

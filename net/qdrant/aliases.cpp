@@ -63,7 +63,7 @@ answer change_aliases(handler_context& c) {
   if (!body) co_return body.error();
   if (auto taken = take_options(c, request_kind::write, body->root()); !taken) co_return taken.error();
   // An alias may be taken from a collection that the key must not know of.
-  if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key with a list of collections can't change aliases");
+  if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key that is limited to some collections cannot change aliases");
   rest::decoder fields(body->root());
   const auto actions = fields.array({"actions"});
   if (fields.failed()) co_return fields.fault();

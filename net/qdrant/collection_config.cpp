@@ -176,7 +176,7 @@ std::string write_collection_info(const collection_summary& summary, const colle
   json_writer w(out);
   w.begin_object().member("status", summary.degraded ? "red" : summary.indexing ? "yellow" : "green").key("optimizer_status");
   if (summary.build_errors > 0)
-    w.begin_object().member("error", std::to_string(summary.build_errors) + " builds of segments failed").end_object();
+    w.begin_object().member("error", std::to_string(summary.build_errors) + " segment builds failed").end_object();
   else
     w.value("ok");
   w.member("indexed_vectors_count", state.indexed_points).member("points_count", summary.counters.points);

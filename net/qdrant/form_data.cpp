@@ -79,7 +79,7 @@ result<std::string_view> only_form_part(std::string_view content_type, std::stri
   if (boundary.empty() || boundary.size() > boundary_bytes_max)
     return failure::validation("Content-Type", "must be multipart/form-data with a boundary");
   const auto delimiter = std::string(line_end).append("--").append(boundary);
-  auto malformed = failure::validation("body", "is truncated, or is no multipart/form-data");
+  auto malformed = failure::validation("body", "is truncated, or is not multipart/form-data");
   auto other_parts = failure::validation(
       "body", "must have exactly one part, named `" + std::string(name) + "`; options belong in the query");
   if (!take_until(body, std::string_view(delimiter).substr(line_end.size()))) return malformed;

@@ -5,6 +5,7 @@
 
 #include "base/limits.hpp"
 #include "net/qdrant/members.hpp"
+#include "storage/json/point_request.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::qdrant {
@@ -28,6 +29,12 @@ failure in_qdrant_words(failure why, std::size_t number) {
   return why;
 }
 
+/// Qdrant's own sentences stay as they are.
+failure at_point(failure why, std::size_t number, std::size_t points) {
+  if (why.message.starts_with(unprocessable_words)) return why;
+  return rest::about_point(std::move(why), number, points);
+}
+
 result<void> add_vector(named_vector v, std::string_view field, const vector_catalog& vectors, point& into) {
   const auto target = vectors.require(v.name, field);
   if (!target) return target.error();
@@ -48,9 +55,10 @@ result<void> add_column(const json_value& column, std::string_view name, const v
   std::size_t number = 0;
   for (const auto element : column.as_array()) {
     auto v = read_vector(json_value(element), "batch.vectors");
-    if (!v) return in_qdrant_words(v.error(), number);
+    if (!v) return at_point(in_qdrant_words(v.error(), number), number, points.size());
     if (!name.empty()) v->name = name;
-    if (auto added = add_vector(std::move(*v), "batch.vectors", vectors, points[number++]); !added) return added;
+    if (auto added = add_vector(std::move(*v), "batch.vectors", vectors, points[number]); !added) return at_point(added.error(), number, points.size());
+    ++number;
   }
   return {};
 }
@@ -186,7 +194,7 @@ result<std::vector<point>> read_points(json_value root, const vector_catalog& ve
   points.reserve(list.size());
   for (const auto element : list.as_array()) {
     auto p = read_one(json_value(element), points.size(), vectors, payload_bytes_max);
-    if (!p) return p.error();
+    if (!p) return at_point(p.error(), points.size(), list.size());
     points.push_back(std::move(*p));
   }
   return points;

@@ -203,7 +203,7 @@ class reader {
       return {};
     }
     if (!query["formula"].present()) return failure::validation("query", "is none of the known queries");
-    if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a formula scores what others have found");
+    if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a formula rescores the results of a prefetch");
     auto read = formula::parse(query, collection_);
     if (!read) return read.error();
     step.what = kind::formula;
@@ -212,7 +212,7 @@ class reader {
   }
 
   static result<void> read_fusion(const json_value& query, query_step& step) {
-    if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a fusion needs lists");
+    if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a fusion merges the results of prefetches");
     for (const std::string name : {"k", "weights"})
       if (!query[name].missing()) return failure::validation("query." + name, R"(would be ignored; send it as {"rrf": {")" + name + R"(": …}})");
     step.what = kind::rrf;

@@ -44,7 +44,7 @@ result<page> read_page(const json_value& body, const open_collection& in) {
   if (const auto order = body["order_by"]; !order.missing()) {
     auto read = ordering::parse(order);
     if (!read) return read.error();
-    if (p.offset) return failure::validation("offset", "can't go with order_by; use order_by.start_from");
+    if (p.offset) return failure::validation("offset", "cannot be combined with order_by; use order_by.start_from");
     p.order = std::move(*read);
   }
   return p;
@@ -102,7 +102,7 @@ answer retrieve(handler_context& c) {
 answer retrieve_listed(handler_context& c) {
   if (auto taken = take_options(c, request_kind::retrieve); !taken) co_return taken.error();
   const auto list = c.http().parameter("ids");
-  if (!list) co_return failure::validation("ids", "is required: ids with a comma between them");
+  if (!list) co_return failure::validation("ids", "is required: a comma-separated list of ids");
   std::vector<std::string> ids;
   for (std::string_view rest = *list; !rest.empty();) {
     const auto end = std::min(rest.find(','), rest.size());

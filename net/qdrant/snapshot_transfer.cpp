@@ -22,7 +22,7 @@ reply<std::string> stream_snapshot(rest::handler_context& c, snapshot_download& 
   if (!stream) co_return stream.error();
   for (auto checked_us = system_clock().steady_us(); !c.http().head;) {
     if (const bool taken = co_await (*stream)->taken(); !taken)
-      co_return failure(ec::request_timeout, "The client has gone");
+      co_return failure(ec::request_timeout, "The client closed the connection");
     // A slow download may outlast its key.
     if (system_clock().steady_us() - checked_us > check_key_us) {
       const auto who = co_await c.routes.who_now(c);

@@ -98,7 +98,7 @@ answer recover_snapshot(handler_context& c) {
   rest::decoder fields(body->root());
   auto location = fields.text({"location"});
   if (location.find_first_of("/\\:") != location.npos) fields.refuse("location", "must be the name of a snapshot of this collection");
-  if (!body->root()["checksum"].missing()) fields.refuse("checksum", "can't be compared: only an uploaded file has one");
+  if (!body->root()["checksum"].missing()) fields.refuse("checksum", "cannot be verified: only an uploaded file has a checksum; remove it");
   if (const auto known = check_snapshot_priority(fields.optional_text({"priority"})); !known) fields.refuse(known.error());
   if (fields.failed()) co_return fields.fault();
   std::vector<std::string> below{"snapshots", std::move(location), "restore"};

@@ -138,7 +138,7 @@ answer cleanup_empty_collections(handler_context& c) {
   constexpr std::string_view known[] = {"dry_run", "user_id", "consistency", "write_concern", "api_key"};
   for (const auto& p : c.http().parameters)
     if (std::ranges::find(known, p.name) == std::end(known))
-      co_return failure::validation(p.name, "is no parameter here; to look only, say dry_run=true");
+      co_return failure::validation(p.name, "is not a parameter of this route; use dry_run=true to preview");
   const auto dry = c.http().parameter("dry_run").value_or("false");
   if (dry != "true" && dry != "false") co_return failure::validation("dry_run", "must be true or false");
   const auto empty = co_await ops::empty_collections(c, dry == "false");

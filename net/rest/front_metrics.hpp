@@ -11,9 +11,9 @@ class front_metrics {
  public:
   explicit front_metrics(metric_registry& registry)
       : tool_calls_(registry.family(metric_kind::counter, "waggle_mcp_tool_calls_total", "Calls of MCP tools", {"tool", "outcome"})),
-        tool_seconds_(registry.family(metric_kind::histogram, "waggle_mcp_tool_duration_seconds", "Of calls that were let in", {"tool"}, latency_bounds())),
-        operations_(registry.family(metric_kind::counter, "waggle_graphql_operations_total", "GraphQL operations that were sound", {"type", "outcome"})),
-        rejected_(registry.family(metric_kind::counter, "waggle_graphql_rejected_total", "GraphQL requests that were not", {"reason"})),
+        tool_seconds_(registry.family(metric_kind::histogram, "waggle_mcp_tool_duration_seconds", "Latency of admitted MCP tool calls", {"tool"}, latency_bounds())),
+        operations_(registry.family(metric_kind::counter, "waggle_graphql_operations_total", "Executed GraphQL operations", {"type", "outcome"})),
+        rejected_(registry.family(metric_kind::counter, "waggle_graphql_rejected_total", "GraphQL requests rejected before execution", {"reason"})),
         aliases_(registry.family(metric_kind::counter, "vectorizer_alias_operations_total", "Actions on aliases", {"operation", "status"})) {}
 
   void tool_refused(std::string_view tool) { tool_calls_.counter({tool, "denied"}).add(); }

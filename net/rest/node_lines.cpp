@@ -57,7 +57,7 @@ result<std::uint64_t> member_named(const std::string& text) {
   return id;
 }
 
-failure alone() { return failure(ec::conflict, "This node is alone: cluster.listen is not set"); }
+failure alone() { return failure(ec::conflict, "This is a single node, not part of a cluster: cluster.listen is not set"); }
 
 std::pair<std::string, std::uint64_t> parts_of(const std::string& address) {
   const auto colon = address.rfind(':');

@@ -127,7 +127,7 @@ void write_operation(json_writer& w, const route& r) {
   if (schema.answer != "text" && !silent) write_content(w, schema.answer.substr(begun ? accepted.size() : 0), "");
   w.end_object();
   if (!schema.begun.empty()) {
-    const std::string_view when = r.path.starts_with("/qdrant") ? "The answer to wait=false" : "Begun: the answer to Prefer: respond-async";
+    const std::string_view when = r.path.starts_with("/qdrant") ? "The response to wait=false" : "Accepted: the response to Prefer: respond-async";
     w.key("202").begin_object().member("description", when);
     write_content(w, schema.begun, "");
     w.end_object();
@@ -135,7 +135,7 @@ void write_operation(json_writer& w, const route& r) {
   const std::string_view error = calls_routes(r) ? "any" : "Error";  // in the protocol's own words
   w.key("4XX").begin_object().member("description", "Refused");
   write_content(w, error, "");
-  w.end_object().key("5XX").begin_object().member("description", "Not possible now");
+  w.end_object().key("5XX").begin_object().member("description", "Server error, or temporarily unavailable");
   write_content(w, error, "");
   w.end_object().end_object().end_object();
 }
@@ -201,8 +201,8 @@ std::string openapi_json(const route_table& table, std::string_view version) {
 std::string openapi_page(const route_table& table, std::string_view version, std::string_view document) {
   std::string out = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Waggle API</title><h1>Waggle ";
   append_html(out, version);
-  out += "</h1><p>The same as data: <a href=\"" + std::string(document) + "\">openapi.json</a>. A <code>?</code> stands behind what may be missing; "
-         "a capital begins a name that is <a href=\"#types\">below</a>.</p>";
+  out += "</h1><p>As JSON: <a href=\"" + std::string(document) + "\">openapi.json</a>. A <code>?</code> marks an optional field; "
+         "a capitalised name is a type defined <a href=\"#types\">below</a>.</p>";
   std::map<std::string_view, std::string> by_subject;
   for (const auto& r : table.all())
     if (is_delivered(r)) append_route(by_subject[tag_of(r.path)], r);

@@ -82,18 +82,18 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
       rejected_(metrics.family(metric_kind::counter, "vectorizer_upsert_rejected_total", "Writes refused by a limit",
                                {"reason"})),
       functions_denied_(metrics.family(metric_kind::counter, "waggle_function_denied_total",
-                                       "Requests for a function that the key's list does not have", {"function"})),
+                                       "Requests refused because the function is not in the key's function list", {"function"})),
       work_(metrics),
       fronts_(metrics),
       budget_(memory, metrics),
       by_route_(table_.all().size() + 1) {
   if (config.cluster.enabled)
-    quota_seconds_ = &metrics.histogram("vectorizer_hub_quota_check_latency_seconds", "Time to know a tenant's limits and count its request",
+    quota_seconds_ = &metrics.histogram("vectorizer_hub_quota_check_latency_seconds", "Time to look up a tenant's limits and count its request",
                                         {1e-6, 1e-5, 1e-4, 1e-3, .01, .1});
   for (const auto code : {ec::queue_full, ec::concurrency_limit, ec::storage_full})
     rejected_.counter({error_type_of(code)});
   auto& seconds = metrics.family(metric_kind::histogram, "waggle_http_request_duration_seconds",
-                                 "From the head of the request to its answer", {"endpoint"}, latency_bounds());
+                                 "Request latency, from the request's headers to its response", {"endpoint"}, latency_bounds());
   auto m = by_route_.begin();
   for (const auto& to : table_.all()) {
     m->seconds = &seconds.histogram({to.path});
@@ -350,7 +350,7 @@ result<write_concern> pipeline::copies_wanted(const route& to, const http_reques
   const auto copies = is_write(to.permission) ? read_write_concern(request) : result<write_concern>();
   if (!copies || copies->copies <= 1) return copies;
   const std::size_t nodes = node_.members ? copies_of(*node_.members->groups().home_of(about).status) : 1;
-  if (copies->copies > nodes) return failure(ec::no_quorum, "write_concern asks for more nodes than there are: " + std::to_string(nodes));
+  if (copies->copies > nodes) return failure(ec::no_quorum, "write_concern exceeds the number of replicas, which is " + std::to_string(nodes));
   return copies;
 }
 

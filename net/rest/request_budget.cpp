@@ -150,7 +150,7 @@ request_budget::stage::stage(std::string_view label, std::size_t capacity, metri
       pool(std::max(capacity, stage_bytes_min)),
       refused(metrics
                   .family(metric_kind::counter, "waggle_http_memory_refusals_total",
-                          "Requests refused because their tenant's share of the bytes in flight was used", {"stage"})
+                          "Requests refused because their tenant had used its share of the bytes in flight", {"stage"})
                   .counter({label})) {}
 
 request_budget::request_budget(memory_budget& node, metric_registry& metrics)

@@ -8,7 +8,7 @@
 namespace waggle::rest {
 namespace {
 
-constexpr const char* using_needs_vector = "needs a vector; a text is searched by the default one";
+constexpr const char* using_needs_vector = "needs a vector; a text query always uses the default vector";
 
 /// With `using`, a vector of any kind.
 std::optional<named_vector> read_named_query(decoder& fields, aliases names) {

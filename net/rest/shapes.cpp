@@ -150,7 +150,7 @@ static void write_result(json_writer& w, const search_hit& hit, const vector_sch
 
 result<void> answer_fits(std::size_t bytes) {
   if (bytes <= answer_bytes_max) return {};
-  return failure(ec::payload_too_large, "The answer would be larger than 256 MiB; ask for fewer points, or less of them");
+  return failure(ec::payload_too_large, "The response would be larger than 256 MiB; ask for fewer points, or omit vectors or payloads");
 }
 
 result<void> answer_fits(call_context& scope, std::size_t bytes) {

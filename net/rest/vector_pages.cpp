@@ -102,7 +102,7 @@ answer scroll_points(handler_context& c, const std::string& name, page_request r
   auto accept = filter_of(request.filter_json);
   if (!accept) co_return accept.error();
   constexpr std::size_t filtered_skipped_max = 100'000;
-  if (*accept && skipped > filtered_skipped_max) co_return failure::validation("offset", "must be at most 100000 with a filter; go on by cursor");
+  if (*accept && skipped > filtered_skipped_max) co_return failure::validation("offset", "must be at most 100000 with a filter; page with `cursor` instead");
   auto reader = co_await c.db.open(c.scope, name, accept->has_value());
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();

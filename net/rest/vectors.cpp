@@ -128,7 +128,7 @@ answer batch_update(handler_context& c) {
   if (!reader) co_return reader.error();
   const auto atomic = read_atomic(body->root());
   if (!atomic) co_return atomic.error();
-  if (*atomic && updates.size() > 1) co_return failure(ec::not_implemented, "config.atomic: each update succeeds or fails alone; remove it and check each item's status");
+  if (*atomic && updates.size() > 1) co_return failure(ec::not_implemented, "config.atomic: each update succeeds or fails independently; remove it and check each item's status");
   std::vector<ops::point_update> items;
   for (const auto element : updates.as_array()) {
     decoder d{json_value(element)};

@@ -13,7 +13,7 @@ namespace {
 using kv_family::meta;
 
 write_outcome unavailable() {
-  return refused_entry(ec::tenant_unavailable, "The tenant's data can't be used now; the write may still happen later");
+  return refused_entry(ec::tenant_unavailable, "The tenant's data is unavailable; the write may still be applied later");
 }
 
 /// The tenant's trouble, and nobody else's.

@@ -19,7 +19,7 @@ result<void> state_machine::runner::operator()(const build_aside_op& op) {
 }
 
 result<void> state_machine::runner::operator()(const carry_graph_op& op) {
-  if (!collection_->aside()) return refuse(ec::conflict, "The collection has a place");
+  if (!collection_->aside()) return refuse(ec::conflict, "The collection is no longer staged: it is already in service");
   tx_.overlay.put(kv_family::points, keys_.graph_piece(collection_->id, shard_, op.first_row), op.piece);
   return {};
 }
@@ -34,7 +34,7 @@ void state_machine::runner::drop_aside() {
 }
 
 result<void> state_machine::runner::operator()(const take_place_op& op) {
-  if (!collection_->aside()) return refuse(ec::conflict, "The collection has a place");
+  if (!collection_->aside()) return refuse(ec::conflict, "The collection is no longer staged: it is already in service");
   const auto holder = holder_of(op.name);
   if (!holder) return holder.error();
   const auto& old = *holder;

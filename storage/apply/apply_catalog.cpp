@@ -97,7 +97,7 @@ result<void> state_machine::runner::operator()(const adopt_collection_uuid_op& o
 }
 
 result<void> state_machine::runner::operator()(const set_notes_op& op) {
-  if (collection_->notes != op.before) return refuse(ec::conflict, "The collection was changed meanwhile");
+  if (collection_->notes != op.before) return refuse(ec::conflict, "The collection was changed by a concurrent request; retry");
   if (op.notes.size() > collection_notes_bytes_max) return refuse(ec::payload_too_large);
   collection_record record = *collection_;
   record.notes = op.notes;
@@ -238,7 +238,7 @@ result<void> state_machine::runner::operator()(const delete_unchanged_op& op) {
     if (!counters) return counters.error();
     last_seqs += counters->last_seq.value;
   }
-  if (last_seqs != op.last_seqs) return refuse(ec::conflict, "The collection was written to meanwhile");
+  if (last_seqs != op.last_seqs) return refuse(ec::conflict, "The collection was written to during the operation; retry");
   return (*this)(delete_collection_op{});
 }
 

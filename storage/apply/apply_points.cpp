@@ -9,7 +9,7 @@
 namespace waggle {
 namespace {
 using kv_family::meta;
-constexpr auto has_moved = "The collection's shards have moved; ask again";
+constexpr auto has_moved = "The collection's shards have moved; retry";
 // A small entry may name many large points, or one again and again. All replicas must refuse the same entries: this number never changes.
 constexpr std::uint64_t written_bytes_max = 512u << 20;
 }  // namespace
@@ -83,7 +83,7 @@ result<void> state_machine::runner::refuse(ec code, std::string message) {
 
 result<void> state_machine::runner::keep(const result<item_outcome>& item, const std::string& id) {
   if (!item) return item.error();
-  if (tx_.written_by_entry() > written_bytes_max) return failure(ec::payload_too_large, "One write may change 512 MiB of points; name fewer");
+  if (tx_.written_by_entry() > written_bytes_max) return failure(ec::payload_too_large, "The write would change more than 512 MiB of points; send fewer ids");
   out_.items.push_back(*item);
   if (!entry_.request.is_nil()) out_.ids.push_back(id);
   end_slice_if_over();
@@ -173,7 +173,7 @@ result<void> state_machine::runner::operator()(const copy_points_op& op) {
 result<void> state_machine::runner::operator()(const create_snapshot_op& op) {
   auto known = tx_.overlay.get(meta, keys_.snapshot_record(entry_.collection, shard_, op.snapshot));
   if (!known) return known.error();
-  if (*known) return refuse(ec::conflict, "A snapshot of that name exists");
+  if (*known) return refuse(ec::conflict, "A snapshot with that name already exists");
   auto writer = shard();
   if (!writer) return writer.error();
   auto made = (*writer)->create_snapshot(op.snapshot, entry_.time_ms);

@@ -41,7 +41,7 @@ result<void> state_machine::runner::operator()(const put_record_op& op) {
   if (op.if_version) {
     const auto version = version_of(op);
     if (!version) return version.error();
-    if (*version != *op.if_version) return refuse(ec::conflict, "The record has changed");
+    if (*version != *op.if_version) return refuse(ec::conflict, "The record was changed by a concurrent request; retry");
   }
   tx_.overlay.put(meta, tenant_keyspace::node_record(op.space, op.key), encode_node_record({tx_.index.value, op.value}));
   tx_.records.push_back({op.space, op.key, op.value, tx_.index.value});

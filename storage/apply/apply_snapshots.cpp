@@ -50,7 +50,7 @@ result<void> state_machine::runner::operator()(const snapshot_task_op& op) {
     const auto& held = (*writer)->counters();
     task.last_seqs.push_back(held.last_seq);
     if (!restores) {
-      if (*known) return refuse(ec::conflict, "A snapshot of that name exists");
+      if (*known) return refuse(ec::conflict, "A snapshot with that name already exists");
       tx_.overlay.put(kv_family::meta, key, encode_snapshot({op.snapshot, entry_.time_ms, held.points, held.bytes}));
       out_.bytes_added += held.bytes;
       continue;

@@ -43,7 +43,7 @@ result<void> state_machine::runner::operator()(const spread_op& op) {
   const auto step = decode_step(op);
   const bool fences = step && (step->what == kind::fence || step->what == kind::unfence);
   const bool of_annex = fences || (step && (step->what == kind::found || step->what == kind::drop));
-  if (!step || of_annex != is_annex(entry_.owner)) return refuse(ec::bad_request, "The step can't be taken here");
+  if (!step || of_annex != is_annex(entry_.owner)) return refuse(ec::bad_request, "The resharding step is malformed, or was sent to the wrong replication group");
   if (step->what == kind::found) return found_shard(*step);
   if (step->what == kind::drop) return drop_shard(step->which);
   if (fences) return fence_shard(*step);
@@ -129,7 +129,7 @@ result<void> state_machine::runner::finish_spreading(const spread_step& step, sp
     tx_.overlay.erase(kv_family::points, keys_.manifest(record.id, shard_id(s)));
   }
   for (const auto& line : step.lines) after = after + line.told.held();
-  if (has_snapshots || record.task || last_seqs != step.seq || after.beyond(before) != holding{}) return refuse(ec::conflict, "The collection was written to meanwhile");
+  if (has_snapshots || record.task || last_seqs != step.seq || after.beyond(before) != holding{}) return refuse(ec::conflict, "The collection was written to during the operation; retry");
   // What is missing has ended.
   out_.deleted = before.points - after.points;
   out_.bytes_freed = before.bytes - after.bytes;
@@ -282,7 +282,7 @@ result<void> state_machine::runner::operator()(const shard_terms_op& op) {
   auto terms = decode_terms(op);
   const auto account = account_of_shard(collection_->id);
   if (!account) return account.error();
-  if (!terms || !*account) return refuse(ec::bad_request, "The terms can't be taken here");
+  if (!terms || !*account) return refuse(ec::bad_request, "The shard's quota lease is malformed, or the shard has no usage account");
   terms_ = std::move(*terms);
   if (terms_.revision <= (*account)->revision) return {};
   collection_record record = *collection_;

@@ -84,7 +84,7 @@ result<std::unique_ptr<kv_store>> open_as_it_lies(const std::filesystem::path& d
   std::error_code failed;
   // A store that is not there must not be made by looking for it.
   if (!std::filesystem::exists(options.directory / "CURRENT", failed))
-    return failure(ec::not_found, "'" + data_dir.string() + "' is no data directory of a node");
+    return failure(ec::not_found, "'" + data_dir.string() + "' is not the data directory of a node");
   auto kv = kv_store::open(options);
   if (!kv) return kv;
   const auto mark = read_layout(**kv);

@@ -61,7 +61,7 @@ result<digest> digest_of(const kv_store& kv, const tenant_id& owner) {
 }
 
 failure stopped_badly() {
-  failure f(ec::conflict, "The node was not stopped in order: start it once and stop it, then convert");
+  failure f(ec::conflict, "The node was not shut down cleanly; start it once and stop it, then convert");
   f.log_text = f.message;
   return f;
 }
@@ -306,7 +306,7 @@ result<conversion> convert_layout(const fs::path& data_dir, group_id group, tena
   options.directory = shared_directory(data_dir);
   std::error_code failed;
   if (!fs::exists(options.directory / "CURRENT", failed))
-    return failure(ec::not_found, "'" + data_dir.string() + "' is no data directory of a node");
+    return failure(ec::not_found, "'" + data_dir.string() + "' is not the data directory of a node");
   auto shared = kv_store::open(options);
   if (!shared) return shared.error();
   const auto mark = read_layout(**shared);
@@ -314,7 +314,7 @@ result<conversion> convert_layout(const fs::path& data_dir, group_id group, tena
   const bool apart = to == tenant_layout::apart;
   if (*mark == (apart ? layout_mark::apart : layout_mark::together)) return conversion{0, 0, true};
   if (*mark == (apart ? layout_mark::to_together : layout_mark::to_apart))
-    return failure(ec::conflict, "A conversion the other way is not finished: finish that one first");
+    return failure(ec::conflict, "A conversion in the opposite direction is unfinished; finish it first");
   converter work(data_dir, group, **shared, step);
   return apart ? work.to_apart() : work.to_together();
 }

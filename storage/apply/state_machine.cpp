@@ -147,7 +147,7 @@ result<write_outcome> state_machine::apply_one(transaction& tx, log_index index,
     if (taken) taken->index = index;
     return taken;
   }
-  if (residences_.is_away(entry.owner)) return refused_entry(ec::not_ready, "The tenant is being moved; ask again");
+  if (residences_.is_away(entry.owner)) return refused_entry(ec::not_ready, "The tenant is being moved; retry");
   if (!entry.request.is_nil()) {
     auto seen = tx.overlay.get(meta, request_key(entry));
     if (!seen) return seen.error();

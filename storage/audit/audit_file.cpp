@@ -94,7 +94,7 @@ result<void> audit_file::resume(const fs::path& file) {
   const auto link = read_audit_line(line, parser);
   if (!link) {
     errno = EILSEQ;
-    return fault("its last record does not hold; see `wagglectl audit verify`, and move the directory away to go on");
+    return fault("its last record fails verification; run `wagglectl audit verify`, then move the directory away to start the node");
   }
   last_ = {name_, size_, link->self};
   unsigned_before_ = options_.key && link->event != "chain.checkpoint";
@@ -233,7 +233,7 @@ result<void> audit_file::write(draft& what) {
 
 result<void> audit_file::cut_tail() {
   if (!has_tail_) return {};
-  if (::ftruncate(fd_, static_cast<off_t>(size_)) != 0) return fault("can't cut what was not written whole");
+  if (::ftruncate(fd_, static_cast<off_t>(size_)) != 0) return fault("can't truncate a partial write");
   has_tail_ = false;
   return {};
 }

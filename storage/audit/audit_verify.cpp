@@ -40,7 +40,7 @@ class mapped_text {
     const auto size = static_cast<std::size_t>(about.st_size);
     void* at = S_ISREG(about.st_mode) && size > 0 ? ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd, 0) : nullptr;
     ::close(fd);
-    if (!S_ISREG(about.st_mode)) return unreadable(file, "it is no file");
+    if (!S_ISREG(about.st_mode)) return unreadable(file, "it is not a regular file");
     if (at == MAP_FAILED) return unreadable(file, std::strerror(errno));
     return std::unique_ptr<mapped_text>(new mapped_text(static_cast<const char*>(at), size));
   }
@@ -85,21 +85,21 @@ chain_fault judge(const std::optional<audit_link>& link, std::string_view rest, 
   if (!link) {
     const auto next = take_line(rest);
     if (next && follows(read_audit_line(*next, parser), head)) fault.kind = kind::inserted;
-    fault.why = "the line is no record with a hash of its own";
+    fault.why = "the line is not a record, or its hash is wrong";
   } else if (link->self.seq == head.seq + 1) {
     // This record holds by itself; the one before isn't the one that it was written behind.
     if (number > 1) fault.line = number - 1, fault.seq = head.seq;
-    fault.why = "the next record was written behind another one";
-    if (number == 1) fault.why = "the record was written behind another one";
+    fault.why = "the next record's prev_hash does not match this record";
+    if (number == 1) fault.why = "the record's prev_hash does not match the previous record";
   } else if (link->self.seq <= head.seq || comes_later(link->self.seq, rest, parser)) {
     fault.kind = kind::inserted;
-    fault.why = "a record of this number stands in another place";
+    fault.why = "a record with this sequence number appears elsewhere";
   } else if (comes_later(head.seq + 1, rest, parser)) {
     fault.kind = kind::reordered;
     fault.why = "record " + std::to_string(head.seq + 1) + " comes later";
   } else {
     fault.kind = kind::missing;
-    fault.why = "records " + std::to_string(head.seq + 1) + " to " + std::to_string(link->self.seq - 1) + " are not there";
+    fault.why = "records " + std::to_string(head.seq + 1) + " to " + std::to_string(link->self.seq - 1) + " are missing";
     fault.seq = head.seq + 1;
   }
   return fault;
@@ -121,7 +121,7 @@ class signature_check {
     }
     const auto text = checkpoint_text(link.node_id, link.self.seq, link.prev_hash);
     if (link.head != link.prev_hash || !key_->has_signed(text, link.signature))
-      return fault_at(link, chain_fault_kind::altered, "the key has not signed what stands before this checkpoint");
+      return fault_at(link, chain_fault_kind::altered, "the checkpoint's signature does not match the key and the preceding records");
     signed_seq_ = link.self.seq;
     unsigned_records_ = 0;
     return std::nullopt;
@@ -166,7 +166,7 @@ class file_walk {
     using kind = chain_fault_kind;
     const bool pruned = pruned_seq_ > 0 && signatures_.proves(pruned_seq_);
     if (!alone && begins_late_ && !pruned)
-      verdict.fault = {kind::missing, first_file_, 1, 1, "the files before it are gone, and no chain.pruned says so"};
+      verdict.fault = {kind::missing, first_file_, 1, 1, "earlier files are missing, and no chain.pruned record accounts for them"};
     else if (signatures_.proves_nothing())
       verdict.fault = {kind::missing, first_file_, 1, 1, "there is no signed checkpoint"};
     else if (!anchor_found_)
@@ -236,7 +236,7 @@ std::optional<chain_fault> verify_audit_text(std::string_view text, chain_head& 
     }
   }
   if (text.empty()) return std::nullopt;
-  return chain_fault{chain_fault_kind::altered, "", number + 1, head.seq + 1, "the line has no end"};
+  return chain_fault{chain_fault_kind::altered, "", number + 1, head.seq + 1, "the line is truncated"};
 }
 
 result<std::vector<fs::path>> list_audit_files(const fs::path& directory) {

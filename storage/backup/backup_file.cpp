@@ -94,7 +94,7 @@ result<file_output> file_output::create(const std::filesystem::path& path) {
 }
 
 failure only_received(std::uint64_t bytes) {
-  failure gap(ec::conflict, "What comes before this piece is not here");
+  failure gap(ec::conflict, "Earlier bytes of the upload are missing; resume at the offset in details.received");
   json_writer(gap.details).begin_object().member("received", bytes).end_object();
   return gap;
 }

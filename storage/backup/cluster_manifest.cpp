@@ -110,7 +110,7 @@ result<cluster_manifest> decode_manifest(std::string_view text) {
   cluster_manifest out;
   if (in.text("format") != "waggle-cluster-backup") return damaged_file(name);
   if (in.number<std::int64_t>("format_version") != cluster_manifest::format_version)
-    return failure(ec::invalid_backup, "The cluster backup was made by a later version");
+    return failure(ec::invalid_backup, "The cluster backup has a newer format version; upgrade the nodes");
   out.id = in.text("id");
   out.created_ms = in.number<std::int64_t>("created_ms");
   out.cluster = in.text("cluster");

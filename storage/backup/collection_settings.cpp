@@ -48,7 +48,7 @@ result<void> read_belongings(const json_value& root, archived_collection& out) {
   out.ttl_seconds = d.integer({"ttl"}, 0, 1, ttl_seconds_max);
   if (const auto notes = d.object({"notes"}); notes.present()) out.notes = notes.to_text();
   if (out.notes.size() > collection_notes_bytes_max) d.refuse("notes", "is too long");
-  if (d.member({"aliases"}).size() > collection_aliases_max) return failure::validation("aliases", "are too many");
+  if (d.member({"aliases"}).size() > collection_aliases_max) return failure::validation("aliases", "has too many entries");
   if (d.member({"aliases"}).is_array())
     for (const auto one : d.array({"aliases"}).as_array()) {
       const json_value alias(one);

@@ -47,7 +47,7 @@ result<bool> export_file::check_more() {
     again_.reset();
     whole_ = read_bytes_ == facts_.bytes && read_.take_hex() == facts_.sha256;
     if (whole_) return false;
-    return failure(ec::io_error, "The disk did not keep what was written");
+    return failure(ec::io_error, "The export's file failed its checksum right after it was written; check the disk of tenancy.export_dir");
   }
   return true;
 }

@@ -111,7 +111,7 @@ result<void> export_folder::has_room(std::uint64_t bytes) const {
   std::error_code why;
   const auto disk = std::filesystem::space(part_, why);
   if (why || disk.available >= disk.capacity / kept_free + bytes) return {};
-  return failure(ec::storage_full, "An export leaves a tenth of the disk free, and there is no more");
+  return failure(ec::storage_full, "The export would leave less than a tenth of the disk free; free space in tenancy.export_dir");
 }
 
 result<bool> export_folder::is_there() const {
@@ -122,7 +122,7 @@ result<bool> export_folder::is_there() const {
   json_parser parser;
   const auto manifest = parser.parse(text);
   if (manifest && (*manifest)["job_id"].is_string() && (*manifest)["job_id"].as_string() == job_) return true;
-  return failure(ec::conflict, "Another export has that name");
+  return failure(ec::conflict, "An export with that name exists; choose another export_path");
 }
 
 result<void> export_folder::begin() {

@@ -31,7 +31,7 @@ result<bool> json_archive_reader::unpack(std::string& to) {
   const auto piece = in_.read(read_bytes_, packed_ ? packed_step : plain_step);
   if (!piece) return piece.error();
   if (piece->empty()) {
-    if (packed_ && !inflater_.finish()) return not_a_backup("The backup ends too early");
+    if (packed_ && !inflater_.finish()) return not_a_backup("The backup is truncated");
     return false;
   }
   read_bytes_ += piece->size();
@@ -70,7 +70,7 @@ result<void> json_archive_reader::read_info() {
   if (!info) return info.error();
   std::uint64_t version = 0;
   if ((*info)["format_version"].get_uint64(version) && version > backup_record::format_version_with_vectors)
-    return not_a_backup("The backup is of a later format version");
+    return not_a_backup("The backup has a newer format version; upgrade the node");
   return {};
 }
 
@@ -102,7 +102,7 @@ result<void> json_archive_reader::read_rest_of_top() {
     if (!had_collections_) return not_a_backup("The backup has no collections");
     const auto rest = text_.peek();
     if (!rest) return rest.error();
-    if (*rest != '\0') return not_a_backup("Something follows the end of the backup");
+    if (*rest != '\0') return not_a_backup("The backup has trailing data");
     at_ = place::behind;
     return {};
   }
@@ -139,7 +139,7 @@ result<archive_part> json_archive_reader::next() {
       if (auto read = read_rest_of_top(); !read) return read.error();
     const auto rest = text_.peek();
     if (!rest) return rest.error();
-    if (*rest != '\0') return not_a_backup("Something follows the end of the backup");
+    if (*rest != '\0') return not_a_backup("The backup has trailing data");
   }
   part.end = true;
   return part;
@@ -183,7 +183,7 @@ result<void> json_archive_reader::read_points(archive_part& part) {
     now_.some_lack_vector |= p->vector.empty();
     if (!now_.seen_dimension && !p->vector.empty()) now_.seen_dimension = p->vector.size();
     if (!p->vector.empty() && (p->vector.size() != *now_.seen_dimension || (now_.dimension && p->vector.size() != *now_.dimension)))
-      return not_a_backup("Vector '" + p->id.str() + "' of collection '" + now_.name + "' has another dimension");
+      return not_a_backup("Vector '" + p->id.str() + "' of collection '" + now_.name + "' has the wrong dimension");
     if (limits_.hash) digest_.add(*p);
     const auto size = logical_bytes(*p);
     bytes += size;
@@ -209,7 +209,7 @@ result<point> json_archive_reader::read_one_point() {
     std::uint64_t n = 0;
     const auto& text = p->id.str();
     const auto end = std::from_chars(text.data(), text.data() + text.size(), n).ptr;
-    if (end != text.data() + text.size() || std::to_string(n) != text) return not_a_backup("An id is said to be an integer and is none");
+    if (end != text.data() + text.size() || std::to_string(n) != text) return not_a_backup("An id is marked as an integer but is not one");
     p->id = point_id::from_integer(n);
   }
   return p;
@@ -220,23 +220,23 @@ result<archived_collection> json_archive_reader::finish_collection() {
   if (!name) return not_a_backup("A collection's name is not valid: " + name.error().message);
   if (!names_.insert(now_.name).second) return not_a_backup("The backup has collection '" + now_.name + "' twice");
   if (now_.said_points && *now_.said_points != now_.points)
-    return not_a_backup("Collection '" + now_.name + "' has not as many vectors as the backup says");
+    return not_a_backup("Collection '" + now_.name + "' has a different number of vectors than the backup declares");
   if (limits_.hash) {
     const auto found = digest_.take_hex();
     if (!now_.sha256.empty() && found != now_.sha256)
-      return invalid_backup("checksum", "The vectors of collection '" + now_.name + "' are not those that were saved");
+      return invalid_backup("checksum", "The vectors of collection '" + now_.name + "' do not match their checksum");
   }
   const said_collection said{now_.name, now_.metric, now_.config, now_.dimension.value_or(now_.seen_dimension.value_or(0))};
   auto out = read_collection_settings(said, limits_.defaults, parser_);
   if (now_.some_lack_vector && out.problem.empty() && !out.config.may_lack_default_vector())
-    return not_a_backup("A vector of collection '" + now_.name + "' has another dimension");
+    return not_a_backup("A vector of collection '" + now_.name + "' has the wrong dimension");
   out.points = now_.points;
   out.bytes = now_.bytes;
   out.sha256 = now_.sha256;
   // Whoever reads a whole backup keeps what its collections are.
   kept_bytes_ += out.notes.size();
   for (const auto& alias : out.aliases) kept_bytes_ += sizeof alias + alias.size();
-  if (limits_.foreign && kept_bytes_ > kept_bytes_max) return invalid_backup("limit", "The notes of the backup's collections are too long together");
+  if (limits_.foreign && kept_bytes_ > kept_bytes_max) return invalid_backup("limit", "The total size of the metadata and aliases of the backup's collections is too large");
   return out;
 }
 

@@ -82,7 +82,7 @@ result<void> json_pieces::expect(char wanted) {
 result<bool> json_pieces::another(char close) {
   const auto next = peek();
   if (!next) return next.error();
-  if (*next != ',' && *next != close) return invalid_backup("format", "The backup is not valid JSON, or ends too early");
+  if (*next != ',' && *next != close) return invalid_backup("format", "The backup is not valid JSON, or is truncated");
   ++at_;
   return *next == ',';
 }
@@ -97,7 +97,7 @@ result<std::string_view> json_pieces::value() {
     if (seen > value_bytes_max_) return invalid_backup("limit", "The backup has a value that is too large");
     const auto more = fill();
     if (!more) return more.error();
-    if (!*more && !end.is_scalar()) return invalid_backup("format", "The backup ends too early");
+    if (!*more && !end.is_scalar()) return invalid_backup("format", "The backup is truncated");
     if (!*more) break;
   }
   const auto from = at_;

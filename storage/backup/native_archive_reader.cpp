@@ -34,7 +34,7 @@ result<std::unique_ptr<archive_reader>> native_archive_reader::open(std::vector<
   for (std::size_t i = 0; i < files.size(); ++i) {
     const bool last = i + 1 == files.size();
     if (last ? !files[i].base_id().empty() : files[i].base_id() != files[i + 1].id())
-      return not_a_backup("The backup adds to another one, which is not here");
+      return not_a_backup("The backup is incremental, and its base backup is missing");
   }
   return std::unique_ptr<archive_reader>(new native_archive_reader(std::move(files), std::move(limits)));
 }
@@ -43,11 +43,11 @@ result<void> native_archive_reader::begin_collection() {
   const auto* one = &files_.front().sections()[at_];
   lanes_.push_back({native::entry_cursor(files_.front(), *one, limits_.hash)});
   for (std::size_t i = 1; one->since; ++i) {
-    if (i == files_.size()) return not_a_backup("Collection '" + one->name + "' has no beginning");
+    if (i == files_.size()) return not_a_backup("Collection '" + one->name + "' has no full backup at the start of its chain");
     const auto& older = files_[i].sections();
     const auto base = std::ranges::find_if(older, [&one](const section& s) { return s.at.collection == one->at.collection; });
     if (base == older.end() || base->at.shards != *one->since || base->dimension != one->dimension)
-      return not_a_backup("Collection '" + one->name + "' does not go on where the backup before it ends");
+      return not_a_backup("Collection '" + one->name + "' does not continue from the state in its base backup");
     one = &*base;
     lanes_.push_back({native::entry_cursor(files_[i], *one, limits_.hash)});
   }
@@ -119,14 +119,14 @@ result<archived_collection> native_archive_reader::finish_collection() {
   const auto text = files_.front().head_of(one);
   if (!text) return text.error();
   const auto json = parser_.parse(*text);
-  if (!json) return not_a_backup("Collection '" + one.name + "' does not say what it is");
+  if (!json) return not_a_backup("Collection '" + one.name + "' has a malformed description in the backup");
   const auto metric = (*json)["metric"], config = (*json)["metadata"]["config"];
   const said_collection said{bare_name_of(one.name), metric.is_string() ? std::string(metric.as_string()) : std::string(),
                              config.is_object() ? config.to_text() : std::string(), one.dimension};
   const auto name = collection_name::parse(said.name);
   if (!name) return not_a_backup("A collection's name is not valid: " + name.error().message);
   if (!names_.insert(said.name).second) return not_a_backup("The backup has collection '" + said.name + "' twice");
-  if (points_ != one.points) return not_a_backup("Collection '" + said.name + "' has not as many vectors as the backup says");
+  if (points_ != one.points) return not_a_backup("Collection '" + said.name + "' has a different number of vectors than the backup declares");
   auto out = read_collection_settings(said, limits_.defaults, parser_);
   out.points = points_;
   out.bytes = bytes_;
@@ -134,7 +134,7 @@ result<archived_collection> native_archive_reader::finish_collection() {
   kept_bytes_ += out.notes.size();
   for (const auto& alias : out.aliases) kept_bytes_ += sizeof alias + alias.size();
   if (limits_.foreign && kept_bytes_ > kept_bytes_max)
-    return invalid_backup("limit", "The notes of the backup's collections are too long together");
+    return invalid_backup("limit", "The total size of the metadata and aliases of the backup's collections is too large");
   return out;
 }
 

@@ -61,11 +61,11 @@ std::string header(std::uint32_t version) {
 
 result<std::uint32_t> read_header(std::string_view bytes) {
   byte_reader r(bytes);
-  if (r.raw(magic.size()) != magic) return malformed("The file is no native backup");
+  if (r.raw(magic.size()) != magic) return malformed("The file is not a native backup");
   const auto said = r.fixed<std::uint32_t>();
   const auto sum = r.fixed<std::uint32_t>();
   if (!r.ok() || sum != crc32c(bytes.substr(0, header_bytes - sizeof sum))) return malformed("The header of the backup is damaged");
-  if (said < first_version || said > version_with_vectors) return malformed("The backup is of a later format version");
+  if (said < first_version || said > version_with_vectors) return malformed("The backup has a newer format version; upgrade the node");
   return said;
 }
 
@@ -88,16 +88,16 @@ result<frame_head> read_frame_head(std::string_view bytes) {
   head.packed_bytes = r.fixed<std::uint32_t>();
   head.bytes = r.fixed<std::uint32_t>();
   if (!r.ok() || head.kind < frame_kind::about || head.kind > frame_kind::graph)
-    return malformed("The backup is damaged: a part of it is of no known kind");
+    return malformed("The backup is damaged: a frame has an unknown type");
   return head;
 }
 
 result<std::string> unpack_frame(std::string_view frame, std::size_t bytes_max) {
   const auto body = frame.substr(0, frame.size() - std::min(frame.size(), sizeof(std::uint32_t)));
   byte_reader end(frame.substr(body.size()));
-  if (end.fixed<std::uint32_t>() != crc32c(body) || !end.ok()) return malformed("The backup is damaged: a part of it has another checksum");
+  if (end.fixed<std::uint32_t>() != crc32c(body) || !end.ok()) return malformed("The backup is damaged: a frame fails its checksum");
   auto content = unpack_lz4(body.substr(std::min(body.size(), 2 * sizeof(std::uint32_t))), bytes_max);
-  if (!content) return malformed("A part of the backup can't be unpacked");
+  if (!content) return malformed("The backup is damaged: a frame cannot be decompressed");
   return content;
 }
 
@@ -142,28 +142,28 @@ result<point> read_point(const entry& from, std::uint32_t dimension, bool foreig
   byte_reader r(from.bytes);
   const auto flags = r.fixed<std::uint8_t>();
   auto id = point_id::parse(r.text());
-  if (!id) return malformed("A point of the backup has an id that is none: " + id.error().message);
+  if (!id) return malformed("A point of the backup has an invalid id: " + id.error().message);
   const auto wrong = [&id](std::string_view what) { return malformed("Vector '" + id->str() + "' of the backup " + std::string(what)); };
   point p;
   p.id = point_id::trusted(id->str(), (flags & integer_id) != 0);
-  if (p.id.integer() && !is_integer(p.id.str())) return wrong("is said to have an integer for an id");
+  if (p.id.integer() && !is_integer(p.id.str())) return wrong("has an id that is marked as an integer but is not one");
   if (flags & ends) p.expires_ms = r.fixed<std::int64_t>();
-  if ((flags & ends) && (p.expires_ms <= 0 || p.expires_ms > expires_ms_max)) return wrong("has an end that is no time");
-  if (!take_floats(r, flags & lacks_vector ? 0 : dimension, p.vector)) return wrong("has another dimension, or numbers that are not finite");
+  if ((flags & ends) && (p.expires_ms <= 0 || p.expires_ms > expires_ms_max)) return wrong("has an invalid expiry time");
+  if (!take_floats(r, flags & lacks_vector ? 0 : dimension, p.vector)) return wrong("has the wrong dimension, or numbers that are not finite");
   if (flags & has_sparse) {
     const auto count = r.varint();
-    if (count == 0 || count > r.left() / (2 * sizeof(float))) return wrong("has a sparse vector that is none");
+    if (count == 0 || count > r.left() / (2 * sizeof(float))) return wrong("has a malformed sparse vector");
     p.sparse.indices.resize(count);
     for (auto& index : p.sparse.indices) index = r.fixed<std::uint32_t>();
     const bool ascend = std::ranges::adjacent_find(p.sparse.indices, std::greater_equal{}) == p.sparse.indices.end();
-    if (!ascend || !take_floats(r, count, p.sparse.values)) return wrong("has a sparse vector that is none");
+    if (!ascend || !take_floats(r, count, p.sparse.values)) return wrong("has a malformed sparse vector");
   }
   if (flags & has_named) p.named = vector_codec::read_named(r);
   if (!r.ok()) return wrong("has named vectors that are malformed");
   p.payload = r.raw(r.left());
   if (!r.done() || (foreign && !p.payload.empty() && !is_stored_payload(p.payload, payload_bytes_max)))
-    return wrong("has a payload that is none, or is too large");
-  if (foreign && !is_written_as(p, from.bytes)) return wrong("is not written as it has to be");
+    return wrong("has a payload that is malformed or too large");
+  if (foreign && !is_written_as(p, from.bytes)) return wrong("is not in canonical encoding");
   return p;
 }
 

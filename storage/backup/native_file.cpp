@@ -55,13 +55,13 @@ result<file::frame> file::read(std::uint64_t at) const {
   if (!start) return start.error();
   const auto head = read_frame_head(*start);
   if (!head) return head.error();
-  if (head->whole() > bytes_ - at) return damaged("The backup ends too early");
+  if (head->whole() > bytes_ - at) return damaged("The backup is truncated");
   const auto bytes_max = limits_.foreign ? foreign_frame_bytes_max + limits_.payload_bytes_max : frame_bytes_max;
   if (head->bytes > bytes_max || head->packed_bytes > bytes_max + bytes_max / 128)
-    return invalid_backup("limit", "A part of the backup is too large");
+    return invalid_backup("limit", "A frame of the backup is too large");
   const auto whole = from_(at, static_cast<std::size_t>(head->whole()));
   if (!whole) return whole.error();
-  if (whole->size() != head->whole()) return damaged("The backup ends too early");
+  if (whole->size() != head->whole()) return damaged("The backup is truncated");
   auto content = unpack_frame(*whole, bytes_max);
   if (!content) return content.error();
   return frame{head->kind, std::move(*content), at + head->whole()};
@@ -70,14 +70,14 @@ result<file::frame> file::read(std::uint64_t at) const {
 result<void> file::begin(const std::string& about) {
   json_parser parser;
   const auto json = parser.parse(about);
-  if (!json || !json->is_object()) return damaged("The backup does not say what it is");
+  if (!json || !json->is_object()) return damaged("The backup's description is missing or malformed");
   id_ = text_in(*json, "id");
   base_id_ = text_in(*json, "base_id");
   base_checksum_ = text_in(*json, "base_checksum");
   from_lsn_ = number_in(*json, "from_lsn");
   taken_ms_ = static_cast<std::int64_t>(number_in(*json, "taken_ms"));
   if (id_.size() > id_bytes_max || base_id_.size() > id_bytes_max || base_checksum_.size() > id_bytes_max)
-    return damaged("The backup does not say what it is");
+    return damaged("The backup's description is missing or malformed");
   return {};
 }
 
@@ -85,19 +85,19 @@ result<file::section> file::read_head(const std::string& text, std::uint64_t at)
   if (limits_.foreign && sections_.size() == collections_max) return invalid_backup("limit", "The backup has more than 10000 collections");
   json_parser parser;
   const auto json = parser.parse(text);
-  if (!json || !json->is_object()) return damaged("A collection of the backup does not say what it is");
+  if (!json || !json->is_object()) return damaged("A collection of the backup has a malformed description");
   section one;
   one.head_at = at;
   one.name = text_in(*json, "name");
   const auto dimension = number_in(*json, "dimension");
   if ((dimension == 0 && (*json)["metadata"]["config"]["named_vectors"].missing()) || dimension > limits::dimension_max || one.name.size() > name_bytes_max)
-    return damaged("A collection of the backup does not say what it is");
+    return damaged("A collection of the backup has a malformed description");
   one.dimension = static_cast<std::uint32_t>(dimension);
   one.points = number_in((*json)["metadata"], "vector_count");
   one.at = {number_in((*json)["state"], "collection"), numbers_in((*json)["state"]["shards"])};
   if (const auto since = (*json)["state"]["since"]; !since.missing()) one.since = numbers_in(since);
   if (one.since && (base_id_.empty() || one.since->size() != one.at.shards.size()))
-    return damaged("Collection '" + one.name + "' has only what changed since no one knows when");
+    return damaged("Collection '" + one.name + "' is incremental, but has no valid base");
   return one;
 }
 
@@ -114,7 +114,7 @@ result<void> file::look_through() {
   for (bool first = true;; first = false) {
     const auto bytes = from_(at, frame_head_bytes);
     if (!bytes) return bytes.error();
-    if (bytes->size() < frame_head_bytes) return damaged("The backup ends too early");
+    if (bytes->size() < frame_head_bytes) return damaged("The backup is truncated");
     const auto head = read_frame_head(*bytes);
     if (!head) return head.error();
     unpacked += head->bytes;
@@ -123,10 +123,10 @@ result<void> file::look_through() {
     if (limits_.foreign && unpacked > ratio_max * bytes_ + ratio_free_bytes)
       return invalid_backup("limit", "The backup unpacks to more than 200 times its size");
     if (first != (head->kind == frame_kind::about) || !may_come(head->kind, open, version_))
-      return damaged("The parts of the backup are not in their order");
+      return damaged("The frames of the backup are out of order");
     if (head->kind == frame_kind::graph && open->graphs_at == 0) open->graphs_at = at;
     if (head->kind == frame_kind::entries || head->kind == frame_kind::graph) {
-      if (head->whole() > bytes_ - at) return damaged("The backup ends too early");
+      if (head->whole() > bytes_ - at) return damaged("The backup is truncated");
       at += head->whole();
       continue;
     }
@@ -142,8 +142,8 @@ result<void> file::look_through() {
       merkle_root::hash said{};
       take_hash(said);
       if (!r.done() || collections != sections_.size() || said != all.take())
-        return damaged("The backup is not complete: its end says something else");
-      return part->behind == bytes_ ? result<void>() : damaged("Something follows the end of the backup");
+        return damaged("The backup is incomplete: its trailer does not match its content");
+      return part->behind == bytes_ ? result<void>() : damaged("The backup has trailing data");
     }
     all.add(merkle_root::of_leaf(part->content));
     at = part->behind;
@@ -177,19 +177,19 @@ result<const entry*> entry_cursor::next() {
     if (!part) return part.error();
     if (part->kind == frame_kind::collection_end || part->kind == frame_kind::graph) {
       if (seen_ != section_.entries)
-        return damaged("Collection '" + section_.name + "' has not as many entries as the backup says");
+        return damaged("Collection '" + section_.name + "' has a different number of entries than the backup declares");
       if (hash_ && root_.take() != section_.root)
-        return invalid_backup("checksum", "The vectors of collection '" + section_.name + "' are not those that were saved");
+        return invalid_backup("checksum", "The vectors of collection '" + section_.name + "' do not match their checksum");
       return nullptr;
     }
-    if (part->kind != frame_kind::entries) return damaged("The parts of the backup are not in their order");
+    if (part->kind != frame_kind::entries) return damaged("The frames of the backup are out of order");
     next_at_ = part->behind;
     content_ = std::move(part->content);
     rest_ = byte_reader(content_);
   }
   if (!read_entry(rest_, now_) || now_.id <= last_id_)
-    return damaged("The entries of collection '" + section_.name + "' are damaged, or not in their order");
-  if (now_.gone && !section_.since) return damaged("Collection '" + section_.name + "' deletes what it never had");
+    return damaged("The entries of collection '" + section_.name + "' are damaged or out of order");
+  if (now_.gone && !section_.since) return damaged("Collection '" + section_.name + "' has a delete entry, but is not incremental");
   last_id_ = now_.id;
   ++seen_;
   if (hash_) {
@@ -206,13 +206,13 @@ result<std::optional<graph_piece>> graph_cursor::next() {
   if (part->kind != frame_kind::graph) {
     next_at_ = 0;
     if (root_.take() == section_.graphs_root) return std::nullopt;
-    return invalid_backup("checksum", "The graphs of collection '" + section_.name + "' are not those that were saved");
+    return invalid_backup("checksum", "The graphs of collection '" + section_.name + "' do not match their checksum");
   }
   next_at_ = part->behind;
   root_.add(merkle_root::of_leaf(part->content));
   byte_reader r(part->content);
   const shard_id shard(r.fixed<std::uint32_t>());
-  if (!r.ok() || shard.value >= section_.at.shards.size()) return damaged("Collection '" + section_.name + "' has a graph of no shard");
+  if (!r.ok() || shard.value >= section_.at.shards.size()) return damaged("Collection '" + section_.name + "' has a graph for an unknown shard");
   return graph_piece{shard, std::string(r.raw(r.left()))};
 }
 

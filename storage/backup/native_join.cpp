@@ -12,7 +12,7 @@ result<std::string> head_without_since(const native::file& file, const native::f
   if (!text) return text.error();
   json_parser parser;
   const auto root = parser.parse(*text);
-  if (!root || !root->is_object()) return invalid_backup("format", "Collection '" + one.name + "' does not say what it is");
+  if (!root || !root->is_object()) return invalid_backup("format", "Collection '" + one.name + "' has a malformed description in the backup");
   std::string out;
   json_writer w(out);
   w.begin_object();
@@ -72,10 +72,10 @@ result<void> compare_joined(const std::filesystem::path& file, const archive_rea
     if (watch.stopped()) return failure(ec::shutting_down);
     const auto part = (*reader)->next();
     if (!part) return part.error();
-    if (part->end) return at == with.size() ? result<void>() : invalid_backup("checksum", "The joined backup lacks collections");
+    if (part->end) return at == with.size() ? result<void>() : invalid_backup("checksum", "The consolidated backup lacks collections");
     if (!part->ended) continue;
     const bool same = at < with.size() && part->ended->config.name == with[at].config.name && part->ended->merkle_root == with[at].merkle_root;
-    if (!same) return invalid_backup("checksum", "The joined backup has other vectors in collection '" + part->ended->config.name + "'");
+    if (!same) return invalid_backup("checksum", "The consolidated backup has different vectors in collection '" + part->ended->config.name + "'");
     ++at;
   }
 }

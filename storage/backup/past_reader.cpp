@@ -12,7 +12,7 @@ result<archive_part> past_reader::next() {
   const auto& now = view_->collections()[at_];
   if (now.record.spread) {
     part.ended = finish_collection();
-    part.ended->problem = "Its shards are in several groups, which keep no past. Restore it from a backup";
+    part.ended->problem = "A distributed collection has no point-in-time recovery; restore it from a backup";
     return part;
   }
   if (!points_) points_.emplace(*view_, now);

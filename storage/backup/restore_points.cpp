@@ -22,7 +22,7 @@ result<kept_past> past_of(const kv_store& kv, const tenant_id& user) {
 
 failure outside(const restore_point& to, const restore_points& window) {
   const std::string_view field = to.at_ms ? "at" : "lsn";
-  const std::string_view reason = window.earliest ? "is outside of what is kept" : "can't be had: nothing is kept of the past";
+  const std::string_view reason = window.earliest ? "is outside the range available for point-in-time recovery" : "cannot be restored: there are no restore points; check backup.pitr.enabled";
   failure why(ec::validation_error, std::string(field).append(": ").append(reason));
   json_writer w(why.details);
   w.begin_object().member("field", field).member("reason", reason).key("earliest");

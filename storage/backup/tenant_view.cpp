@@ -91,7 +91,7 @@ result<tenant_view> tenant_view::take_past(const kv_store& kv, const tenant_cont
   if (!view.snapshot_) return failure(ec::tenant_unavailable);
   const auto past = history_reader::open(kv, view.snapshot(), owner);
   if (!past) return past.error();
-  if (!past->reaches(lsn)) return failure::validation("lsn", "is outside of what is kept");
+  if (!past->reaches(lsn)) return failure::validation("lsn", "is outside the range available for point-in-time recovery");
   auto all = past->collections(lsn);
   if (!all) return all.error();
   for (auto& was : *all) {
@@ -115,7 +115,7 @@ result<void> tenant_view::pin(const std::function<result<std::shared_ptr<const s
     if (!one.record.spread) continue;
     auto line = how(one.record);
     // It was deleted just now, or is lost: the next view knows.
-    if (!line) return line.error().code == ec::collection_not_found ? failure(ec::not_ready, "A shard of '" + one.record.config.name + "' is gone") : line.error();
+    if (!line) return line.error().code == ec::collection_not_found ? failure(ec::not_ready, "A shard of '" + one.record.config.name + "' was deleted or is unavailable; retry") : line.error();
     one.line = std::move(*line);
     if (const auto counted = count_points(*this, one); !counted) return unreadable(one.record.config.name, counted.error());
   }

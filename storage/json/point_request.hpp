@@ -16,6 +16,8 @@ std::size_t points_in(json_value root);
 std::int64_t read_expiry(decoder& fields);
 /// One point; without an id it gets a fresh UUIDv4.
 result<point> read_point(const json_value& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max = limits::sparse_entries_max);
+/// `why`, naming the point that it is about if the request has several.
+failure about_point(failure why, std::size_t index, std::size_t points);
 /// {batch: {ids, vectors, payloads?}} as a list of points; {points: [...]} likewise. Validated as a whole. `id_of(n)`: for the n-th point, if it has none.
 result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max, const std::function<std::string(std::size_t)>& id_of);
 

@@ -130,7 +130,7 @@ class sizes_of_anything final : public rocksdb::FileSystemWrapper {
 };
 
 failure locked(const std::filesystem::path& directory) {
-  failure f(ec::conflict, "the data in '" + directory.string() + "' is encrypted: tenancy.encryption must say with which key");
+  failure f(ec::conflict, "the data in '" + directory.string() + "' is encrypted; configure its master key in tenancy.encryption");
   f.log_text = f.message;
   return f;
 }

@@ -133,7 +133,7 @@ result<filter_condition> filter_reader::read_condition(const json_value& json, s
     // `match_value: null` is the Vectorizer clients' "any value"; elsewhere null means "not given".
     const auto value = json[name];
     if (name == "match_value" ? !value.present() : value.missing()) continue;
-    if (!test.empty()) return refuse(name, "stands beside another test: write one condition for each");
+    if (!test.empty()) return refuse(name, "cannot be combined with another test; write one condition for each");
     test = name;
   }
   if (test.empty()) return refuse("asks nothing: one of match, range, … is required");
@@ -200,7 +200,7 @@ result<filter_condition> filter_reader::read_nested(const json_value& json, std:
 
 result<filter_condition> filter_reader::read_group(const json_value& json, const json_value& key, std::size_t depth) {
   if (!key.missing() && !(key.is_string() && key.as_string() == vectorizer_group_key))
-    return refuse("key", "must be \"__nested__\" beside filter; an array's elements are asked with nested{key,filter}");
+    return refuse("key", "must be \"__nested__\" beside filter; to match an array's elements, use nested{key,filter}");
   const place here(*this, "filter");
   auto clauses = read_clauses(json, depth + 1);
   if (!clauses) return clauses.error();

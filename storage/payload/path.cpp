@@ -43,7 +43,7 @@ result<payload_path> payload_path::parse(std::string_view key, std::string_view 
   path.steps_.push_back({step_kind::member, name, 0});
   while (!key.empty()) {
     // No payload is nested deeper.
-    if (path.steps_.size() == limits::json_depth_max) return failure::validation(field, "has more parts than a payload can be deep");
+    if (path.steps_.size() == limits::json_depth_max) return failure::validation(field, "has more parts than the maximum nesting depth of a payload");
     if (key.front() == '.') {
       key.remove_prefix(1);
       if (!take_segment(key, name)) return refuse();

@@ -22,7 +22,7 @@ result<predicate> filter_reader::read_match(const json_value& json, const payloa
   std::string_view kind;
   for (const auto name : names) {
     if (json[name].missing()) continue;
-    if (!kind.empty()) return refuse(name, "stands beside another kind of match: write one condition for each");
+    if (!kind.empty()) return refuse(name, "cannot be combined with another kind of match; write one condition for each");
     kind = name;
   }
   if (kind.empty()) return refuse("needs one of value, any, except, text, text_any, phrase, prefix");
@@ -123,7 +123,7 @@ result<predicate> filter_reader::read_range(const json_value& json) const {
   }
   if (any_number && any_time) return refuse("mixes numbers and date-times");
   // A bound that is null by mistake would match every number, also for who deletes.
-  if (!any_number && !any_time && json.as_object().size() != 0) return refuse("has no bound that is not null");
+  if (!any_number && !any_time && json.as_object().size() != 0) return refuse("needs at least one bound that is not null");
   if (any_time) return predicate(times);
   return predicate(numbers);
 }

@@ -68,7 +68,7 @@ result<std::shared_ptr<key_ring>> key_ring::open(const fs::path& data_dir, sourc
   if (!begun) {
     // A database that nobody can read must not get a key that does not fit.
     if (!over_clear && fs::exists(directory / "kv" / "CURRENT", failed))
-      return told(ec::corrupt_data, file_in(directory).string() + " is gone: without it the data can't be read");
+      return told(ec::corrupt_data, file_in(directory).string() + " is missing, and the data can't be read without it");
     fs::create_directories(directory, failed);
     if (failed) return told(ec::io_error, directory.string() + " can't be made: " + failed.message());
     if (auto made = ring->make({}); !made) return made.error();

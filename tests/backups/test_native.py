@@ -250,7 +250,7 @@ def test_from_the_command_line(client, ctl):
     second, first = client.ok("GET", "/hub/backups")["backups"]
     assert second["base_id"] == first["id"]
     ctl("backup", "create", "third", "--base", first["id"])
-    assert "came back as they were saved" in ctl("backup", "drill", second["id"])
+    assert "were restored and verified" in ctl("backup", "drill", second["id"])
     client.ok("DELETE", "/collections/docs")
     ctl("backup", "restore", second["id"])
     assert held(client, "docs") == before

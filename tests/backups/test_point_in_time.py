@@ -190,4 +190,4 @@ def test_wagglectl(past):
     assert "20" in ctl("backup", "restore", "--lsn", str(at["lsn"]))
     assert held(client, "docs")[0] == held(client, "docs_old")[0]
     assert "--at" in ctl("backup", "restore", code=2)
-    assert "outside of what is kept" in ctl("backup", "restore", "--lsn", "999999", code=1)
+    assert "outside the range available" in ctl("backup", "restore", "--lsn", "999999", code=1)

@@ -312,13 +312,13 @@ def test_from_the_command_line(client, ctl, tmp_path):
     before = held(client, "docs")
     ctl("backup", "create", "daily", "--description", "x")
     (made,) = client.ok("GET", "/hub/backups")["backups"]
-    assert made["id"] in ctl("backup", "list") and "whole" in ctl("backup", "verify", made["id"])
+    assert made["id"] in ctl("backup", "list") and "is intact" in ctl("backup", "verify", made["id"])
     drilled = ctl("backup", "drill", made["id"])
-    assert "came back as they were saved" in drilled and "8 sample searches found the same as before\n" in drilled
+    assert "were restored and verified" in drilled and "8 sample searches gave the same results as the original\n" in drilled
     # What was written since explains what is found now.
     extra = [{"id": f"x{n}", "vector": v["vector"]} for n, v in enumerate(client.ok("GET", "/collections/docs/vectors?limit=30")["vectors"] * 12)]
     client.ok("POST", "/collections/docs/points", {"points": extra})
-    assert "0 sample searches found the same as before, 8 others" in ctl("backup", "drill", made["id"])
+    assert "0 sample searches gave the same results as the original, 8 differed" in ctl("backup", "drill", made["id"])
     assert [c["name"] for c in client.ok("GET", "/collections")["collections"]] == ["docs"]
     file = str(tmp_path / "daily.gz")
     ctl("backup", "download", made["id"], file)

@@ -85,7 +85,7 @@ def test_one_that_fails_says_why(later):
 
 
 def test_the_command_line(client, ctl):
-    assert "There is no schedule" in ctl("backup", "schedule")
+    assert "No backup schedule is set" in ctl("backup", "schedule")
     assert "incremental" in ctl("backup", "schedule", "--every-hours", "24", "--incremental", "--keep", "14")
     assert json.loads(ctl("backup", "schedule", "--output", "json"))["schedule"]["keep"] == 14
     ctl("backup", "schedule", "--incremental", code=2)

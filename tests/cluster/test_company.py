@@ -45,7 +45,7 @@ def test_a_token_lets_one_node_join_once(make_cluster):
     token = cluster.token()
     cluster.add(token)
     for used in (token, "made-up"):
-        with pytest.raises(NodeFailed, match="The token is unknown, used or expired"):
+        with pytest.raises(NodeFailed, match="The join token is unknown, used or expired"):
             cluster.add(used)
     assert cluster.any().post("/cluster/tokens", {"ttl_seconds": 0}).code == "VALIDATION_ERROR"
 
@@ -98,7 +98,7 @@ def test_the_founder_may_go(make_cluster):
     for node in others:  # they know each other without it
         assert node.restart()
     cluster.nodes, cluster.addresses = others, cluster.addresses[1:]
-    with pytest.raises(NodeFailed, match="The token is unknown"):
+    with pytest.raises(NodeFailed, match="The join token is unknown"):
         cluster.add(token)  # the founder could have used it
     cluster.nodes.pop()
     cluster.addresses.pop()
@@ -147,14 +147,14 @@ def test_nodes_let_in_the_same_or_do_not_speak(make_cluster):
     cluster = make_cluster(2)
     fresh = cluster.add(cluster.token(), start=False)
     fresh.settings["auth.enabled"] = "true"
-    with pytest.raises(NodeFailed, match="All nodes of a cluster let in the same"):
+    with pytest.raises(NodeFailed, match="must authenticate clients the same way"):
         fresh.start()
     del fresh.settings["auth.enabled"]
     fresh.start()
     cluster.wait_until(lambda: len(cluster.voters()) == 3)
     fresh.stop()
     fresh.settings |= {"auth.enabled": "true"}
-    with pytest.raises(NodeFailed, match="No node leads"):
+    with pytest.raises(NodeFailed, match="has no leader"):
         fresh.start()
     assert cluster.leader() is not fresh
 
@@ -258,7 +258,7 @@ def test_nobody_in_between_learns_what_a_new_node_gets(make_cluster, tmp_path):
     try:
         node = cluster.add(cluster.token(), start=False)
         node.settings["cluster.peers"] = f"127.0.0.1:{server.server_port}"
-        with pytest.raises(NodeFailed, match="Somebody stands between"):
+        with pytest.raises(NodeFailed, match="the certificate that the joining node saw belongs to no member"):
             node.start()
         assert [(method, status) for method, status, _ in Between.heard] == [("GET", 200), ("POST", 403)]
         node.settings["cluster.peers"] = cluster.addresses[0]

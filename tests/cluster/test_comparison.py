@@ -102,7 +102,7 @@ def test_an_operator_has_a_node_copy_its_state_anew(make_cluster):
     assert operator.post("/cluster/replicas/9/resync").code == "NODE_NOT_FOUND"
     assert operator.get("/cluster/migrations/resync-9").code == "JOB_NOT_FOUND"
     # Refused as long as the node, which has just started, doesn't know who leads each shard.
-    cluster.wait_until(lambda: "anew" in ctl(cluster.leader(), "resync", number).stdout)
+    cluster.wait_until(lambda: "has rebuilt its replicas" in ctl(cluster.leader(), "resync", number).stdout)
     cluster.wait_until(lambda: payload(bad.client()) == "right")
     operator.ok("POST", "/collections/docs/points", {"points": [{"id": 2, "vector": [1, 1], "payload": {"text": "later"}}]})
     cluster.all_agree("docs")

@@ -138,7 +138,7 @@ def test_a_shard_moves_and_nobody_notices(company):
                 time.sleep(0.3)
     assert not writers.failed, writers.failed[:3]
     writers.check()
-    cluster.wait_until(lambda: any("its data are deleted here" in e["message"] for n in cluster.nodes for e in n.log_events()))
+    cluster.wait_until(lambda: any("its data is deleted here" in e["message"] for n in cluster.nodes for e in n.log_events()))
     assert [m["shard_id"] for m in operator.ok("GET", "/cluster/migrations")["migrations"] if m["state"] == "running"] == []
     assert operator.delete(f"/cluster/migrations/shard-{shard}").code == "CONFLICT"  # it is done
     assert operator.get("/cluster/migrations/shard-77").code == "JOB_NOT_FOUND"
@@ -188,7 +188,7 @@ def test_what_a_dead_node_had_is_rebuilt_elsewhere(company):
                 assert mine.ok("GET", "/collections/docs")["vector_count"] == 50
     all_there(cluster.alive())
     dead.start()  # the others have all that it had
-    cluster.wait_until(lambda: sum("its data are deleted here" in e["message"] for e in dead.log_events()) == len(DATA_SHARDS))
+    cluster.wait_until(lambda: sum("its data is deleted here" in e["message"] for e in dead.log_events()) == len(DATA_SHARDS))
     all_there(cluster.nodes)
     assert replicas(cluster) == {shard: {"1", "3", "4"} for shard in DATA_SHARDS}
 
@@ -246,7 +246,7 @@ def test_the_operators_commands(make_cluster):
     assert ctl(one, "rebalance", "--status").stdout == "idle\n"
     assert ctl(one, "rebalance", "--pause").returncode == 6
     shared = ctl(one, "rebalance")
-    assert shared.stdout == "replicas are shared out evenly\n", shared
+    assert shared.stdout == "replicas are distributed evenly\n", shared
     assert is_even(cluster)
     assert ctl(one, "move", uuid.uuid4(), "--to", 2).returncode == 5
     moved = ctl(one, "move", uuid.uuid4(), "--to", 2, "--with-shard")
@@ -293,11 +293,11 @@ def test_one_node_of_several_goes_on_alone_with_what_it_has(make_cluster):
     left, lacks = cluster.nodes[0], [shard for shard, nodes in replicas(cluster).items() if "1" not in nodes]
     assert len(lacks) == 1
     # The map is ahead of the disk. Killed before this, the node has a replica that lags, and `recover` says where its log ends.
-    cluster.wait_until(lambda: any("its data are deleted here" in e["message"] for e in left.log_events()))
+    cluster.wait_until(lambda: any("its data is deleted here" in e["message"] for e in left.log_events()))
     for node in cluster.nodes:
         node.kill9()
     looked = ctl(left, "--dry-run", "recover", "--data-dir", left.data_dir)
-    assert f"nothing of these shards, and all that tenants had in them is lost: {lacks[0]}." in looked.stderr, looked
+    assert f"no replica of these replication groups, whose tenants' data will be lost: {lacks[0]}." in looked.stderr, looked
     assert ctl(left, "--yes", "recover", "--data-dir", left.data_dir).returncode == 0
     cluster.nodes = [left]
     left.start().client().ok("POST", "/collections/docs/points", {"points": [{"id": 1, "vector": [1, 1]}]})

@@ -405,5 +405,5 @@ def test_where_users_can_go_back_it_stays_at_home(make_cluster):
     client.ok("POST", "/collections/docs/points", some(0, 10))
     assert not groups_of(client)
     done = client.post("/hub/backups/restore", {"lsn": client.ok("GET", "/hub/restore-points")["latest"]["lsn"], "overwrite": True}).json()["restore_result"]
-    assert done["collections_restored"] == ["docs"] and "keep no past" in done["errors"][0]
+    assert done["collections_restored"] == ["docs"] and "has no point-in-time recovery" in done["errors"][0]
     assert len(points_of(client, "before")) == 10

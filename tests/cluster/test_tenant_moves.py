@@ -206,7 +206,7 @@ def test_one_that_is_cancelled_stays_and_the_replicas_go_back(company):
         cancelled = cluster.any().delete(f"/cluster/migrations/{job}")
         done = ended(cluster, job)
         if cancelled.status < 300:
-            assert (done["state"], done["reason"], home(cluster, user)[0]) == ("failed", "It was cancelled", before)
+            assert (done["state"], done["reason"], home(cluster, user)[0]) == ("failed", "The move was cancelled", before)
         else:
             assert (cancelled.status, done["state"]) == (409, "completed"), (cancelled, done)
         return cancelled.status < 300

@@ -26,7 +26,7 @@ class Example:
         as_json = self.takes and self.takes["content"].get("application/json")
         self.body = as_json.get("example") if as_json else None
         self.takes_file = bool(self.takes) and not as_json  # a snapshot of `docs`, which no document can show
-        self.never = operation["summary"].startswith("Not here")  # it only says where else to look
+        self.never = operation["summary"].startswith("Always refused")  # it only says where else to look
 
     @property
     def missing(self):

@@ -61,7 +61,7 @@ def test_a_whole_chain_is_signed_to_its_end(signed, keys):
     assert code == 0 and verdict["signed_seq"] == verdict["seq"] > 14, verdict
     assert verify("--file", file, "--public-key", public)[0] == 0
     code, verdict = verify("--dir", world.node.audit_dir, "--public-key", other)
-    assert code == 1 and verdict["fault"]["line"] == 2 and "not signed" in verdict["fault"]["why"]
+    assert code == 1 and verdict["fault"]["line"] == 2 and "signature does not match" in verdict["fault"]["why"]
     for unusable in (own, file, file.parent / "none"):
         assert verify("--dir", world.node.audit_dir, "--public-key", unusable)[0] == 2
 

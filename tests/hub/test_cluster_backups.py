@@ -67,7 +67,7 @@ def test_a_drill_in_a_scratch_user_takes_nothing_of_the_tenants_quota(start_worl
     code, said = ctl(world, *drill)
     assert code == 1 and "QUOTA_EXCEEDED" in said, said
     code, said = ctl(world, *drill, "--scratch-user", scratch)
-    assert code == 0 and "with 6 vectors came back" in said and "6 sample searches found the same" in said, said
+    assert code == 0 and "with 6 vectors were restored and verified" in said and "6 sample searches gave the same results" in said, said
     assert world.client("birch").ok("GET", "/collections")["total"] == 0 and world.client("birch").ok("GET", "/hub/backups")["backups"] == []
     assert ctl(world, *drill, "--scratch-user", acme)[0] == 6
     assert len(client.ok("GET", "/hub/backups")["backups"]) == 2

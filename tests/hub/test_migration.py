@@ -252,7 +252,7 @@ def test_the_command_line(switch):
     assert told.returncode == 0 and "wide" in told.stdout and "1500" in told.stdout, told
     wish = ("--default-owner", node.users["acme"], "--map", f"wide={node.users['birch']},blank={node.users['birch']}")
     told = run("migrate", "plan", *wish, "--dry-run")
-    assert told.returncode == 0 and "nothing was written down" in told.stdout, told
+    assert told.returncode == 0 and "the plan was not saved" in told.stdout, told
     plan = json.loads(run("--output", "json", "migrate", "plan", *wish).stdout)["id"]
     assert run("migrate", "execute", plan, "--dry-run").stdout == f"would execute plan {plan}\n"
     told = run("migrate", "execute", plan)

@@ -103,8 +103,8 @@ def test_nothing_of_the_target_is_overwritten(world):
     assert told.status == 200 and not told.json()["success"]
     assert statuses(told) == {"docs": "skipped", "more": "completed", "named": "skipped"}
     errors = {c["name"]: c["error"] for c in told.json()["collections"]}
-    assert errors == {"docs": "COLLECTION_ALREADY_EXISTS: The target has a collection 'docs'", "more": None,
-                      "named": "COLLECTION_ALREADY_EXISTS: The target has a collection 'x'"}
+    assert errors == {"docs": "COLLECTION_ALREADY_EXISTS: The target tenant already has a collection 'docs'", "more": None,
+                      "named": "COLLECTION_ALREADY_EXISTS: The target tenant already has a collection 'x'"}
     assert names(birch) == {"docs", "more"} and content(birch) == before == content(birch, "x")
 
 

@@ -239,7 +239,7 @@ def test_another_jobs_files_are_left_alone(world):
     (directory / "one" / "manifest.json").write_text('{"job_id": "another"}')
     world.node.start()
     told = export(world, format="npy", export_path="one").json()
-    assert told.get("code") == "CONFLICT" or [c["error"] for c in told["collections"]] == ["CONFLICT: Another export has that name"], told
+    assert told.get("code") == "CONFLICT" or [c["error"] for c in told["collections"]] == ["CONFLICT: An export with that name exists; choose another export_path"], told
     assert os.listdir(directory / "one") == ["manifest.json"] and os.listdir(directory) == ["one"]
 
 

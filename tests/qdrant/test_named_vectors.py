@@ -32,7 +32,7 @@ def test_in_memory_in_files_and_after_a_restart(node, qdrant, shards):
         api = api or Qdrant(node.restart().client())
         check_searches(api, points)
         check_stored(api, points)
-    assert "does not hold" not in node.log_tail(1000)
+    assert "failed verification" not in node.log_tail(1000)
 
 
 def test_each_dense_vector_gets_a_graph(qdrant):

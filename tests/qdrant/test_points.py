@@ -186,3 +186,13 @@ def test_a_batch_is_checked_before_any_of_it_is_done(qdrant):
         {"delete": {"points": [1]}}, {"update_vectors": {"points": [{"id": 2, "vector": [1]}]}}]})
     assert answer.status == 400
     assert qdrant.ok("POST", "/collections/docs/points/count", {"exact": True}) == {"count": 2}
+
+
+def test_a_refused_upsert_names_its_point(api):
+    api.collection()
+    rows = {"points": [{"id": 1, "vector": [1, 0]}, {"id": 2, "vector": [1, 0, 0]}]}
+    columns = {"batch": {"ids": [1, 2], "vectors": [[1, 0], [1, 0, 0]]}}
+    for body in (rows, columns):
+        told = api.refused("PUT", "/collections/docs/points", body, code="DIMENSION_MISMATCH",
+                           sentence="Wrong input: Vector dimension error: expected dim: 2, got 3")
+        assert told["message"].endswith(" (point at index 1)")

@@ -166,10 +166,10 @@ def test_a_bad_upload_changes_nothing(qdrant):
         (file, "?wait=perhaps", 400, "wait"),
         (file, "?dry_run=true", 400, "dry_run"),
         (tar(), "", 400, "Qdrant's own snapshots"),
-        (b"", "", 400, "no Waggle snapshot"),
-        (file + b"x", "", 400, "follows the end"),
+        (b"", "", 400, "not a Waggle snapshot"),
+        (file + b"x", "", 400, "has trailing data"),
         (qdrant.client.get(f"/hub/backups/{backup}/download").body, "", 400, "2 collections"),
-        *((file[:size], "", 400, "ends too early") for size in range(16, len(file), 23)),
+        *((file[:size], "", 400, "is truncated") for size in range(16, len(file), 23)),
         *((damaged, "", 400, "") for damaged in flipped),
     ]
     for content, query, status, words in cases:

@@ -15,7 +15,7 @@ from waiting import seal
 DIMENSION = 8
 SMALL_ROWS = 160
 GRAPH_ROWS = 4200  # smaller segments have no graph
-REJECTED = "segment file does not hold; its points are read again"
+REJECTED = "segment file failed verification; its points are read again"
 
 
 class Shelf:

@@ -36,7 +36,7 @@ void print_verdict(std::ostream& out, const audit_verdict& verdict, bool with_ke
                     {"files", std::to_string(verdict.files)},
                     {"records", std::to_string(verdict.records)},
                     {"seq", std::to_string(verdict.head.seq)},
-                    {"signed up to seq", with_key ? std::to_string(verdict.signed_seq) : "not looked at (--public-key)"},
+                    {"signed up to seq", with_key ? std::to_string(verdict.signed_seq) : "not verified (pass --public-key)"},
                     {"head", verdict.head.hash}});
 }
 

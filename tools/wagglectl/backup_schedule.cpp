@@ -70,7 +70,7 @@ outcome<exit_code> backup_schedule_command::run(command_context& context, const 
   const std::string path = "/hub/backups/schedule", target = path + (user.empty() ? "" : "?user_id=" + encode_segment(user));
   const bool sets = every_hours_ > 0 || !daily_at_.empty();
   const bool says_how = incremental_ || !format_.empty() || full_every_ > 0 || keep_ > 0 || !collections_.empty();
-  if (says_how && !sets) return command_failure(exit_code::usage, "It takes --every-hours or --daily-at, too");
+  if (says_how && !sets) return command_failure(exit_code::usage, "These options need --every-hours or --daily-at");
   const auto root = off_ ? api.del(target) : sets ? api.put(path, request(user)) : api.get(target);
   if (!root) return root.error();
   if (context.json())

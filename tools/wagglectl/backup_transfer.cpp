@@ -48,7 +48,7 @@ outcome<std::uint64_t> download_backup(command_context& context, const std::stri
     have += response->body.size();
   }
   if (out.flush() && hash.take_hex() != checksum)
-    return command_failure(exit_code::failed, "What came is not what was saved: its checksum is another one");
+    return command_failure(exit_code::failed, "The downloaded backup does not match its checksum");
   return size;
 }
 

@@ -66,7 +66,7 @@ std::string answer_of(json_value job, std::string_view name) {
 }
 
 command_failure why_not(json_value job) {
-  if (text_of(job["state"]) == "cancelled") return {exit_code::failed, "It was cancelled"};
+  if (text_of(job["state"]) == "cancelled") return {exit_code::failed, "The job was cancelled"};
   return {exit_code::failed, shown(job["error"]["message"]) + " (" + shown(job["error"]["code"]) + ")"};
 }
 
@@ -214,7 +214,7 @@ outcome<exit_code> backup_commands::verify(command_context& context) const {
   const auto root = api.post(target("/" + encode_segment(id_) + "/verify"), "{}");
   if (!root) return root.error();
   const bool whole = (*root)["verified"].is_bool() && (*root)["verified"].as_bool();
-  context.io.out << (context.json() ? root->to_text() : whole ? "The backup is whole" : "The backup is damaged") << '\n';
+  context.io.out << (context.json() ? root->to_text() : whole ? "The backup is intact" : "The backup is damaged") << '\n';
   return whole ? exit_code::ok : exit_code::failed;
 }
 
@@ -286,7 +286,7 @@ outcome<exit_code> backup_commands::restore_points(command_context& context) con
     return exit_code::ok;
   }
   if (!(*root)["earliest"].is_object()) {
-    context.io.out << "Nothing is kept of the past\n";
+    context.io.out << "No restore points: backup.pitr.enabled is off, or none has been recorded yet\n";
     return exit_code::ok;
   }
   std::vector<std::vector<std::string>> rows;
@@ -297,7 +297,7 @@ outcome<exit_code> backup_commands::restore_points(command_context& context) con
   for (const auto one : (*root)["marks"].as_array()) add(json_value(one), "");
   add((*root)["latest"], "latest");
   print_table(context.io.out, {"TIME", "LSN", ""}, rows);
-  context.io.out << (*root)["window_hours"].to_text() << " hours are kept; they take " << format_bytes(number_of((*root)["bytes"])) << '\n';
+  context.io.out << (*root)["window_hours"].to_text() << " hours of history are kept, using " << format_bytes(number_of((*root)["bytes"])) << '\n';
   return exit_code::ok;
 }
 
@@ -307,7 +307,7 @@ outcome<exit_code> backup_commands::drill(command_context& context) const {
   const auto there = api.get(backups_target(scratch_user_, ""));
   if (!there) return there.error();
   if ((*there)["backups"].size() > 0)
-    return command_failure(exit_code::conflict, "The scratch user has backups, which those of the drill could push out", "name a user that has none");
+    return command_failure(exit_code::conflict, "The scratch tenant has backups, which the drill's backups could displace", "name a tenant that has no backups");
   std::vector<std::string> copies;
   const auto copied = copy_backup(context, user_, id_, scratch_user_, copies);
   const auto done = copied ? drill(context, scratch_user_, copies.back()) : copied.error();
@@ -341,7 +341,7 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
   if (!report.is_object()) return why_not(*done);
   const bool good = report["errors"].size() == 0 && report["collections_skipped"].size() == 0 && number_of(report["vectors_restored"]) == vectors;
   std::optional<command_failure> wrong;
-  if (!good) wrong = command_failure(exit_code::failed, "The backup did not come back whole: " + names_in(report["errors"]));
+  if (!good) wrong = command_failure(exit_code::failed, "The backup was not restored completely: "]));
   std::vector<std::string> made;
   for (const auto one : report["collections_restored"].as_array()) made.emplace_back(text_of(json_value(one)));
   search_comparison sum;
@@ -350,7 +350,7 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
     if (!found)
       wrong = found.error();
     else if (!found->differs.empty())
-      wrong = command_failure(exit_code::failed, "The neighbours of '" + printable(found->differs) + "' in " + printable(saved[i]) + " are not the same as before");
+      wrong = command_failure(exit_code::failed, "The neighbours of '" + printable(found->differs) + "' in " + printable(saved[i]) + " differ between the original and the restored collection");
     else
       sum.same += found->same, sum.changed += found->changed;
   }
@@ -360,9 +360,9 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
     if (!gone && gone.error().code != exit_code::not_found) return gone.error();
   }
   if (wrong) return *wrong;
-  context.io.out << fresh.size() << " collections with " << vectors << " vectors came back as they were saved, and are removed again\n";
-  context.io.out << sum.same << " sample searches found the same as before";
-  if (sum.changed > 0) context.io.out << ", " << sum.changed << " others: the collections were written to since";
+  context.io.out << fresh.size() << " collections with " << vectors << " vectors were restored and verified, then removed\n";
+  context.io.out << sum.same << " sample searches gave the same results as the original";
+  if (sum.changed > 0) context.io.out << ", " << sum.changed << " differed because the collections have changed since the backup";
   context.io.out << '\n';
   return exit_code::ok;
 }

@@ -364,7 +364,7 @@ outcome<std::string> read_credential(const std::string& option, const std::strin
   if (!in || ::stat(file.c_str(), &info) != 0)
     return command_failure(exit_code::usage, "Cannot read " + option + " " + file);
   if ((info.st_mode & (S_IRGRP | S_IROTH)) != 0)
-    io.err << "warning: others can read " << printable(file) << "; chmod 600 keeps the credential yours\n";
+    io.err << "warning: others can read " << printable(file) << "; restrict it with chmod 600\n";
   std::string token(token_bytes_max + 1, '\0');
   in.read(token.data(), static_cast<std::streamsize>(token.size()));
   token.resize(static_cast<std::size_t>(in.gcount()));
@@ -391,7 +391,7 @@ outcome<command_context> make_context(command_line& line, console& io, const env
   for (const unsigned char c : global.token)
     if (c <= 0x20 || c >= 0x7f || global.token.size() > token_bytes_max)
       return command_failure(exit_code::usage,
-                             "The credential holds characters that no credential has, or is too long");
+                             "The credential contains invalid characters, or is too long");
   if (!(global.token.empty() && global.user.empty()) && !where->tls && !where->loopback())
     io.err << "warning: the credential goes to " << where->text() << " unencrypted; use https\n";
   command_context context{io, global, *where, {global.token, global.ca_cert, global.timeout_seconds * 1000}};

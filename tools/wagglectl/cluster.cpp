@@ -76,7 +76,7 @@ outcome<exit_code> cluster_commands::shards(command_context& context) const {
   if (!root) return root.error();
   if (context.json()) return tell(context, root, "");
   const auto list = (*root)["shard_to_node"];
-  if (!list.is_array()) return command_failure(exit_code::failed, "The node's answer has no list of shards");
+  if (!list.is_array()) return command_failure(exit_code::failed, "The node's answer has no list of replication groups");
   std::vector<std::vector<std::string>> rows;
   for (const auto item : list.as_array()) {
     const json_value s(item);
@@ -115,7 +115,7 @@ outcome<exit_code> cluster_commands::failover(command_context& context) const {
   std::string body;
   json_writer(body).begin_object().member("replica_id", *node).end_object();
   const auto root = api.post("/cluster/failover", std::move(body));
-  return tell(context, root, "node " + printable(node_) + " leads");
+  return tell(context, root, "node " + printable(node_) + " is the leader");
 }
 
 outcome<exit_code> cluster_commands::recover(command_context& context) const {
@@ -135,16 +135,16 @@ outcome<exit_code> cluster_commands::recover(command_context& context) const {
       if (end.index == 0)
         lacks += " " + std::to_string(shard);
       else
-        err << (shard > 0 ? ", " : "") << "in shard " << shard << " with entry " << end.index << " of term " << end.term;
+        err << (shard > 0 ? ", " : "") << "in replication group " << shard << " with entry " << end.index << " of term " << end.term;
     }
-    if (!lacks.empty()) err << ".\nIt has nothing of these shards, and all that tenants had in them is lost:" << lacks;
-    err << ".\nChoose the node where that is latest, the term first; of equals any will do. Where no node is latest in all shards, something is lost with each.\n"
-        << "What others acknowledged behind it is lost. " << (context.global.dry_run ? "Nothing is changed now. It would remove" : "It removes")
-        << " these nodes for good, and they must not be started with their data again:\n";
+    if (!lacks.empty()) err << ".\nIt has no replica of these replication groups, whose tenants' data will be lost:" << lacks;
+    err << ".\nChoose the node whose logs are newest, comparing terms first; if they tie, any will do. If no node is newest in every group, each choice loses some writes.\n"
+        << "Writes acknowledged after these entries are lost. " << (context.global.dry_run ? "This dry run changes nothing. Recovery would remove" : "Recovery removes")
+        << " these nodes permanently; never start them with their old data again:\n";
     for (const auto& other : found->others) err << "  " << other.id << "  " << printable(other.name) << "  " << printable(other.address) << '\n';
   }
   if (!context.global.dry_run) {
-    if (auto agreed = confirm(context.io, "Go on with this node alone", context.global.yes); !agreed) return agreed.error();
+    if (auto agreed = confirm(context.io, "Turn this node into a single-node cluster", context.global.yes); !agreed) return agreed.error();
     found = go_on_alone(data_dir_);
     if (!found) return failed(found.error());
   }
@@ -158,7 +158,7 @@ outcome<exit_code> cluster_commands::recover(command_context& context) const {
     w.end_array().end_object();
     context.io.out << text << '\n';
   } else if (!context.global.dry_run) {
-    context.io.out << "node " << found->member << " is a cluster of one; start it, then let others join with empty data directories\n";
+    context.io.out << "node " << found->member << " is now a single-node cluster; start it, then join other nodes with empty data directories\n";
   }
   return exit_code::ok;
 }

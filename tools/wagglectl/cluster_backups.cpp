@@ -39,7 +39,7 @@ outcome<json_value> wait_for(command_context& context, node_api& api, const std:
     if (root) {
       heard = steady_clock::now();
       const auto job = job_in((*root)["jobs"], id);
-      if (!job.present()) return command_failure(exit_code::not_found, "The cluster knows nothing of this job any more");
+      if (!job.present()) return command_failure(exit_code::not_found, "The cluster no longer has a record of this job");
       const bool ended = text_of(job["state"]) != "running";
       if (context.io.err_is_terminal) context.io.err << "\r\033[K" << (ended ? "" : progress_of(job) + " tenants") << std::flush;
       if (ended) return job;
@@ -126,7 +126,7 @@ outcome<exit_code> cluster_backup_commands::work(command_context& context, const
                                  {"begun", shown(job["created_at"])}, {"ended", shown(job["ended_at"])}});
   if (state == "completed" && number_of(job["progress"]["tenants_missing"]) > 0) return name_missing(context, std::string(text_of(job["backup_id"])));
   if (state == "running" || state == "completed") return exit_code::ok;
-  if (state == "cancelled") return command_failure(exit_code::failed, "It was cancelled");
+  if (state == "cancelled") return command_failure(exit_code::failed, "The job was cancelled");
   return command_failure(exit_code::failed, shown(job["error"]["message"]));
 }
 
@@ -140,7 +140,7 @@ outcome<exit_code> cluster_backup_commands::name_missing(command_context& contex
   if (tenants.is_array())
     for (const auto one : tenants.as_array())
       if (const json_value t(one); t["error"].is_string()) names += "\n  " + shown(t["error"]);
-  return command_failure(exit_code::failed, "The backup is incomplete. It has all but these, which could not be read:" + names);
+  return command_failure(exit_code::failed, "The backup is incomplete. These tenants could not be read and are omitted:" + names);
 }
 
 outcome<exit_code> cluster_backup_commands::list(command_context& context) const {
@@ -167,7 +167,7 @@ outcome<exit_code> cluster_backup_commands::list(command_context& context) const
     if (job["error"].is_object()) out << ": " << shown(job["error"]["message"]);
     out << '\n';
   }
-  for (const auto node : silent.as_array()) out << "node " << shown(json_value(node)) << " does not answer; it may have others\n";
+  for (const auto node : silent.as_array()) out << "node " << shown(json_value(node)) << " is unreachable; it may hold more backups\n";
   return exit_code::ok;
 }
 

@@ -60,7 +60,7 @@ std::string printable(std::string_view text, std::size_t columns) {
 outcome<void> confirm(console& io, const std::string& question, bool yes) {
   if (yes) return {};
   if (!io.in_is_terminal)
-    return command_failure(exit_code::usage, question + " needs a confirmation, and standard input is no terminal",
+    return command_failure(exit_code::usage, question + " needs a confirmation, and standard input is not a terminal",
                            "add --yes");
   io.err << question << "? [y/N] " << std::flush;
   std::string answer;

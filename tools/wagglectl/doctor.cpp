@@ -75,7 +75,7 @@ void examine_node(command_context& context, std::vector<finding>& out) {
   if (open && (open->status == 200 || open->status == 401 || open->status == 403))
     out.push_back(judge_exposure(context.where, open->status == 200));
   else
-    out.push_back({"listener", verdict::skipped, "the node answers no requests for data now", ""});
+    out.push_back({"listener", verdict::skipped, "the node is not serving data requests", ""});
   auto list = api.get("/collections");
   out.push_back(judge_collections(list ? (*list)["collections"] : json_value()));
   auto nodes = api.get("/cluster/nodes");

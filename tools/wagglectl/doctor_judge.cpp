@@ -36,12 +36,12 @@ std::string_view verdict_name(verdict v) {
 }
 
 finding judge_version(std::string_view client, std::string_view server) {
-  if (server.empty()) return {"version", verdict::skipped, "the node does not tell its version", ""};
+  if (server.empty()) return {"version", verdict::skipped, "the node does not report its version", ""};
   const std::string both = "wagglectl " + std::string(client) + ", node " + printable(server);
   if (client == server) return {"version", verdict::ok, both, ""};
   if (major_minor(client) == major_minor(server))
     return {"version", verdict::warning, both, "install the same release on both sides"};
-  return {"version", verdict::fault, both, "use the wagglectl of the node's release; commands may not fit"};
+  return {"version", verdict::fault, both, "use the wagglectl of the node's release; some commands may fail otherwise"};
 }
 
 finding judge_health(int http_status, json_value health) {
@@ -62,11 +62,11 @@ finding judge_space(const disk_space& space) {
   const std::string detail = std::to_string(used) + "% used, " + format_bytes(space.free_bytes) + " free";
   if (used >= limits::storage_full_percent)
     return {"disk space", verdict::fault, detail,
-            "free space or grow the disk: the node refuses writes that grow (507)"};
+            "free space or grow the disk: the node refuses writes that add data (507)"};
   if (used >= space_warning_percent)
     return {
         "disk space", verdict::warning, detail,
-        "plan for more: at " + std::to_string(limits::storage_full_percent) + "% the node refuses writes that grow"};
+        "plan for more space: at " + std::to_string(limits::storage_full_percent) + "% the node refuses writes that add data"};
   return {"disk space", verdict::ok, detail, ""};
 }
 
@@ -144,10 +144,10 @@ finding judge_nodes(json_value nodes) {
   const std::string detail = std::to_string(total) + " nodes, " + std::to_string(down) + " down, " + std::to_string(joining) + " joining" +
                              (lagging.empty() ? "" : "; behind: " + lagging) + (versions.size() > 1 ? "; different versions" : "");
   if (2 * down >= total && down > 0)
-    return {"nodes", verdict::fault, detail, "without a majority nothing is written: start the others, or see `wagglectl recover`"};
-  if (down > 0) return {"nodes", verdict::warning, detail, "start what is down; what is gone for good: `wagglectl remove`"};
+    return {"nodes", verdict::fault, detail, "writes fail without a majority: start the nodes that are down, or see `wagglectl recover`"};
+  if (down > 0) return {"nodes", verdict::warning, detail, "start the nodes that are down, or remove permanently lost ones with `wagglectl remove`"};
   if (versions.size() > 1) return {"nodes", verdict::warning, detail, "run the same version everywhere"};
-  if (joining > 0 || !lagging.empty()) return {"nodes", verdict::warning, detail, "no action unless it stays so"};
+  if (joining > 0 || !lagging.empty()) return {"nodes", verdict::warning, detail, "no action unless it persists"};
   return {"nodes", verdict::ok, detail, ""};
 }
 
@@ -179,13 +179,13 @@ finding judge_shards(json_value shards, const std::set<std::string>& down) {
     auto& list = 2 * shard.live <= shard.all ? stopped : thin;
     if (shard.live < shard.all) list += (list.empty() ? "" : ", ") + printable(id, 20);
   }
-  std::string detail = std::to_string(by_shard.size()) + " shards";
+  std::string detail = std::to_string(by_shard.size()) + " replication groups";
   if (!thin.empty()) detail += "; replicas missing: " + thin;
   if (!stopped.empty()) detail += "; without a majority: " + stopped;
   if (!stopped.empty()) return {"shards", verdict::fault, detail, "start the nodes that are down, or see `wagglectl recover`"};
   if (!different.empty())
-    return {"shards", verdict::fault, detail + "; replicas differ: " + different, "`wagglectl resync NODE` has one copy its state anew from the others"};
-  if (!thin.empty()) return {"shards", verdict::warning, detail, "they are rebuilt when a node stays away (cluster.replace_after_seconds)"};
+    return {"shards", verdict::fault, detail + "; replicas differ: " + different, "`wagglectl resync NODE` rebuilds that node's replicas from their leaders"};
+  if (!thin.empty()) return {"shards", verdict::warning, detail, "the cluster rebuilds missing replicas after cluster.replace_after_seconds"};
   return {"shards", verdict::ok, detail, ""};
 }
 
@@ -197,10 +197,10 @@ finding judge_cluster_backups(json_value answer) {
     const json_value job(item);
     if (text_of(job["kind"]) == "backup" && text_of(job["state"]) == "failed")
       return {name, verdict::warning, "the last one failed: " + printable(std::string(text_of(job["error"]["message"])), 200),
-              "mend what it names, then `wagglectl cluster backup create`"};
+              "fix that cause, then run `wagglectl cluster backup create`"};
     std::uint64_t missing = 0;
     if (text_of(job["kind"]) == "backup" && job["progress"]["tenants_missing"].get_uint64(missing) && missing > 0)
-      return {name, verdict::warning, "the last one has not all: " + std::to_string(missing) + " tenants could not be read",
+      return {name, verdict::warning, "the last one is incomplete: " + std::to_string(missing) + " tenants could not be read",
               "`wagglectl cluster backup show ID` names them"};
   }
   if (schedule["overdue"].is_bool() && schedule["overdue"].as_bool())

@@ -30,7 +30,7 @@ outcome<fs::path> fresh_directory(const settings& node) {
   const auto directory = fs::path(node.data_dir) / "_node";
   std::error_code failed;
   if (fs::exists(directory / "peer.json", failed) || fs::exists(directory / "kv", failed))
-    return command_failure(exit_code::conflict, "'" + node.data_dir + "' has a node already");
+    return command_failure(exit_code::conflict, "'" + node.data_dir + "' already holds a node's data");
   fs::create_directories(directory, failed);
   if (failed) return command_failure(exit_code::failed, "'" + directory.string() + "' can't be made: " + failed.message());
   return directory;
@@ -43,7 +43,7 @@ outcome<exit_code> show(command_context& context, const settings& node, const pe
         .member("shards", card.groups).end_object();
     context.io.out << text << '\n';
   } else {
-    context.io.out << "node " << card.member << " of a cluster with " << card.groups << " shards; start it:\n  waggled --data-dir " << node.data_dir
+    context.io.out << "node " << card.member << " of a cluster with " << card.groups << " replication groups; start it:\n  waggled --data-dir " << node.data_dir
                    << " --set cluster.listen=" << address << '\n';
   }
   return exit_code::ok;

@@ -139,7 +139,7 @@ outcome<void> tell_node(const command_context& context, const hub_link& link, co
   if (response->status != 200) return failure_of(*response);
   json_parser parser;
   const auto root = parser.parse(response->body);
-  if (!root || (*root)["failed"].size() > 0) return command_failure(exit_code::failed, "The node did not take the event");
+  if (!root || (*root)["failed"].size() > 0) return command_failure(exit_code::failed, "The node did not accept the event");
   return {};
 }
 
@@ -164,7 +164,7 @@ outcome<exit_code> run_hub_keys_create(command_context& context, const hub_key_o
   if (!answer) return answer.error();
   const auto key = read_access_key(*answer);
   if (!key) return not_understood(key.error());
-  if (key->secret.empty()) return command_failure(exit_code::failed, "HiveHub made key " + printable(key->id) + " but did not show it");
+  if (key->secret.empty()) return command_failure(exit_code::failed, "HiveHub created key " + printable(key->id) + " but did not return its secret");
   print_key(context, *key);
   if (!context.json()) context.io.err << "keep the key: it is shown once\n";
   return exit_code::ok;
@@ -212,7 +212,7 @@ outcome<exit_code> run_hub_keys_revoke(command_context& context, const hub_key_o
   const auto stake = "key '" + printable(options.id) + "'";
   if (link->node_secrets.empty())
     return command_failure(exit_code::usage, "The node could not be told that the key is revoked: there is no inbound secret",
-                           "set HIVEHUB_INBOUND_SERVICE_SECRET as the node has it");
+                           "set HIVEHUB_INBOUND_SERVICE_SECRET to the node's inbound secret");
   if (context.global.dry_run) {
     context.io.out << "would revoke " << stake << '\n';
     return exit_code::ok;

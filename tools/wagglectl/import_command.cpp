@@ -46,7 +46,7 @@ outcome<exit_code> run_import(command_context& context, const import_options& op
     if (report->resumed_at) out << "; " << report->resumed_at << " were done before";
     out << '\n';
     if (report->stopped_at_limit)
-      context.io.err << "stopped at --limit; the same command with --resume goes on from there\n";
+      context.io.err << "stopped at --limit; the same command with --resume continues from there\n";
     for (const auto& r : report->samples)
       context.io.err << "rejected " << r.position << ": " << printable(r.reason) << '\n';
     if (counts.rejected > report->samples.size())

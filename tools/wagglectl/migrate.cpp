@@ -37,7 +37,7 @@ void print_plan(command_context& context, json_value plan) {
   }
   print_moves(out, plan["collections"]);
   if (plan["dry_run"].is_bool() && plan["dry_run"].as_bool())
-    out << "dry run: nothing was written down\n";
+    out << "dry run: the plan was not saved\n";
   else
     out << "plan " << shown(plan["id"]) << ": " << shown(plan["phase"]) << (has_stopped(plan) ? ", stopped\n" : "\n");
 }
@@ -103,7 +103,7 @@ outcome<exit_code> run_migrate_act(command_context& context, const std::string& 
     return exit_code::ok;
   }
   if (what == "finish")
-    if (auto agreed = confirm(context.io, "Delete the collections that plan " + printable(plan) + " gave to tenants", context.global.yes);
+    if (auto agreed = confirm(context.io, "Delete the original collections that plan " + printable(plan) + " copied to tenants", context.global.yes);
         !agreed)
       return agreed.error();
   auto api = context.api();
@@ -111,7 +111,7 @@ outcome<exit_code> run_migrate_act(command_context& context, const std::string& 
   bool asked = true;
   while (root && (*root)["completed_at"].missing()) {
     if (has_stopped(*root))
-      return command_failure(exit_code::failed, "plan " + printable(plan) + " has stopped; the node's log says why. It goes on with 'migrate " + what + "'");
+      return command_failure(exit_code::failed, "plan " + printable(plan) + " has stopped; the node's log says why. Resume it with 'migrate " + what + "'");
     std::this_thread::sleep_for(between_looks);
     root = api.get("/hub/migration/" + encode_segment(plan));
     asked = false;

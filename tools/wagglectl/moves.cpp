@@ -78,10 +78,10 @@ outcome<exit_code> move_commands::drain(command_context& context) const {
   const auto target = "/cluster/nodes/" + encode_segment(*node) + (undo_ ? "/undrain" : "/drain");
   const auto left = [&](json_value root) -> std::string {
     if (undo_ || text_of(root["status"]) == "removable") return "";
-    return name + " still leads, or has " + number_in(root["shards_to_move"]) + " shards to move";
+    return name + " still leads, or has " + number_in(root["shards_to_move"]) + " replicas to move";
   };
   return follow(context, [&](node_api& a) { return a.post(target, "{}"); }, left,
-                undo_ ? name + " may lead and take shards again" : name + " leads nothing and has nothing that others lack: it can be stopped or removed");
+                undo_ ? name + " may lead and receive replicas again" : name + " is drained and can be stopped or removed");
 }
 
 outcome<exit_code> move_commands::add_groups(command_context& context) const {
@@ -119,7 +119,7 @@ outcome<exit_code> move_commands::rebalance(command_context& context) const {
       if (const auto tenants = number_in((*root)["tenants_to_move"]); dry_run && tenants != "0")
         context.io.out << tenants << " tenants would move\n";
       else if (rows.empty())
-        context.io.out << (dry_run ? "nothing would move" : "paused: no other move begins") << '\n';
+        context.io.out << (dry_run ? "nothing would move" : "paused: no further moves start") << '\n';
       return exit_code::ok;
     }
   }
@@ -136,7 +136,7 @@ outcome<exit_code> move_commands::rebalance(command_context& context) const {
     if (!root || text_of((*root)["status"]) != "completed" || number_in((*root)["tenants_failed"]) == "0") return root;
     return command_failure(exit_code::failed, number_in((*root)["tenants_failed"]) + " tenants did not move; run it again. " + printable(std::string(text_of((*root)["reason"]))));
   };
-  if (!status_) return follow(context, ask, left, "replicas are shared out evenly");
+  if (!status_) return follow(context, ask, left, "replicas are distributed evenly");
   const auto root = api.get("/cluster/rebalance/status");
   if (!root) return root.error();
   const auto now = left(*root);
@@ -163,14 +163,14 @@ outcome<exit_code> move_commands::move(command_context& context) const {
   const bool alone = job.starts_with("tenant-");
   const auto left = [alone](json_value root) -> std::string {
     if (text_of(root["state"]) == "completed") return "";
-    return alone ? "moving" : "moving its shard: " + number_in(root["operations_done"]) + " of " + number_in(root["operations_total"]) + " log entries";
+    return alone ? "moving" : "moving its replication group: " + number_in(root["operations_done"]) + " of " + number_in(root["operations_total"]) + " log entries";
   };
   const auto ask = [&](node_api& a) -> outcome<json_value> {
     auto root = a.get("/cluster/migrations/" + encode_segment(job));
     if (!root || text_of((*root)["state"]) != "failed") return root;
-    return command_failure(exit_code::failed, "the tenant stays where it was: " + printable(std::string(text_of((*root)["reason"]))));
+    return command_failure(exit_code::failed, "the tenant was not moved: " + printable(std::string(text_of((*root)["reason"]))));
   };
-  return follow(context, ask, left, "node " + printable(node_) + (alone ? " leads the tenant" : " leads the tenant's shard"));
+  return follow(context, ask, left, "node " + printable(node_) + (alone ? " leads the tenant" : " leads the tenant's replication group"));
 }
 
 outcome<exit_code> move_commands::resync(command_context& context) const {
@@ -186,10 +186,10 @@ outcome<exit_code> move_commands::resync(command_context& context) const {
   if (!begun) return begun.error();
   const auto job = std::string(text_of((*begun)["job_id"]));
   const auto left = [](json_value root) -> std::string {
-    return text_of(root["state"]) == "completed" ? "" : "copying: " + number_in(root["shards_left"]) + " shards left";
+    return text_of(root["state"]) == "completed" ? "" : "copying: " + number_in(root["shards_left"]) + " replication groups left";
   };
   return follow(context, [&](node_api& a) { return a.get("/cluster/migrations/" + encode_segment(job)); }, left,
-                "node " + printable(node_) + " has copied its state anew");
+                "node " + printable(node_) + " has rebuilt its replicas");
 }
 
 }  // namespace waggle::ctl

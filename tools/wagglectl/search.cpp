@@ -59,7 +59,7 @@ outcome<composed> compose(command_context& context, const search_options& o) {
     json_parser parser;
     std::vector<float> vector;
     auto value = parser.parse(*text);
-    if (!value) return usage("The vector is no JSON array", "to search for words, use --text");
+    if (!value) return usage("The vector is not a JSON array", "to search for words, use --text");
     if (auto read = read_floats(*value, "vector", vector); !read) return usage(read.error().message);
     w.key("vector").value(std::span<const float>(vector));
   }
@@ -68,7 +68,7 @@ outcome<composed> compose(command_context& context, const search_options& o) {
     if (!text) return text.error();
     json_parser parser;
     auto value = parser.parse(*text);
-    if (!value || !value->is_object()) return usage("--filter is no JSON object");
+    if (!value || !value->is_object()) return usage("--filter is not a JSON object");
     w.member_raw("filter", value->to_text());
   }
   if (o.hybrid && o.alpha) w.member("alpha", *o.alpha).member("algorithm", "weighted");

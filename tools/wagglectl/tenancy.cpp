@@ -30,7 +30,7 @@ outcome<void> look_at_clear(const std::string& data_dir) {
   const auto kv = open_as_it_lies(data_dir);
   if (!kv) return failed(kv.error());
   if ((*kv)->has_tenant_databases()) return outcome<void>();
-  return command_failure(exit_code::conflict, "Tenants share one database in '" + data_dir + "'", "First 'wagglectl tenancy convert --to storage'");
+  return command_failure(exit_code::conflict, "Tenants share one database in '" + data_dir + "'", "First run 'wagglectl tenancy convert --to storage'");
 }
 
 /// Files of an index are made again from the points, by who needs them first.
@@ -116,7 +116,7 @@ outcome<exit_code> tenancy_commands::encrypt(command_context& context) const {
   const auto node = config_of_node(data_dir);
   if (!node) return node.error();
   if (node->text("tenancy.encryption.key_file").empty() && node->text("tenancy.encryption.key_command").empty())
-    return command_failure(exit_code::usage, "No key is named", "Name it as for the node: WAGGLE_TENANCY__ENCRYPTION__KEY_FILE, or config.yml");
+    return command_failure(exit_code::usage, "No master key is configured", "Configure it as for the node: WAGGLE_TENANCY__ENCRYPTION__KEY_FILE, or config.yml");
   std::error_code unknown;
   if (!fs::exists(key_ring::file_in(fs::path(data_dir) / "_node"), unknown))  // else it was begun
     if (const auto fit = look_at_clear(data_dir); !fit) return fit.error();
@@ -141,7 +141,7 @@ outcome<exit_code> tenancy_commands::encrypt(command_context& context) const {
 
 outcome<exit_code> tenancy_commands::rotate_key(command_context& context) const {
   if (context.global.dry_run) {
-    context.io.out << "would let the node wrap its data keys with the key that its configuration names\n";
+    context.io.out << "would make the node rewrap its data keys with the configured master key\n";
     return exit_code::ok;
   }
   auto api = context.api();

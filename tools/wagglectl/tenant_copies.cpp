@@ -69,10 +69,10 @@ std::string tenant_copy_commands::request(bool dry_run) const {
 }
 
 outcome<exit_code> tenant_copy_commands::run(command_context& context) const {
-  const auto stake = "all that tenant " + printable(from_) + " has to " + printable(to_);
+  const auto stake = "all collections of tenant " + printable(from_) + " to " + printable(to_);
   const bool dry_run = dry_run_ || context.global.dry_run;
   if (transfer_->parsed() && !dry_run)
-    if (auto agreed = confirm(context.io, "Give " + stake, context.global.yes); !agreed) return agreed.error();
+    if (auto agreed = confirm(context.io, "Transfer " + stake, context.global.yes); !agreed) return agreed.error();
   auto api = context.api();
   json_parser parser;
   const auto root = ask_until_done(api, parser, "/hub/tenant/" + encode_segment(from_) + "/migrate", request(dry_run));

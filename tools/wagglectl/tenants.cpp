@@ -112,7 +112,7 @@ outcome<exit_code> run_tenant_quota(command_context& context, const tenant_quota
 }
 
 outcome<exit_code> run_tenant_cleanup(command_context& context, const std::string& tenant, bool delete_backups) {
-  const auto stake = "tenant " + printable(tenant) + " with everything it has" + (delete_backups ? ", and its backups" : "");
+  const auto stake = "tenant " + printable(tenant) + " and all its data" + (delete_backups ? ", and its backups" : "");
   if (context.global.dry_run) {
     context.io.out << "would erase " << stake << '\n';
     return exit_code::ok;

@@ -44,7 +44,7 @@ outcome<void> unlock_stopped(const std::string& data_dir) {
   if (!node) return node.error();
   if (node->text("tenancy.encryption.key_file").empty() && node->text("tenancy.encryption.key_command").empty())
     return command_failure(exit_code::usage, "The data in '" + data_dir + "' is encrypted",
-                           "Name the key as for the node: WAGGLE_TENANCY__ENCRYPTION__KEY_FILE, or config.yml");
+                           "Configure the master key as for the node: WAGGLE_TENANCY__ENCRYPTION__KEY_FILE, or config.yml");
   const auto open = unlock_data(*node, data_dir);
   if (open) return outcome<void>();
   return command_failure(exit_code::failed, open.error().log_text.empty() ? open.error().message : open.error().log_text);

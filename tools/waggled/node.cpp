@@ -277,7 +277,7 @@ result<void> node::start_actors() {
   recall_ = std::make_unique<recall_sampler>(recall_sampler::parts{
       config_.collections.recall_target,
       [rt = runtime_.get()](std::function<void()> what) { return rt->submit_to(pool_kind::long_work, std::move(what)).has_value(); },
-      [&cell = metrics_.histogram("waggle_recall_sample", "Share of the nearest points that a sampled search had found",
+      [&cell = metrics_.histogram("waggle_recall_sample", "Recall of sampled searches",
                                   {.5, .8, .9, .95, .98, .99, .999, 1})](double recall) { cell.observe(recall); },
       runtime_->stop_flag()});
   services_->recall = recall_.get();
@@ -347,7 +347,7 @@ result<void> node::wait_until_ready() {
       return {};
     }
     if (groups_->any(&group_status::failed) || wants_restart_) break;
-    if (told_to_stop()) return failure(ec::not_ready, "it was told to stop while it started");
+    if (told_to_stop()) return failure(ec::not_ready, "the node was told to stop during startup");
     std::this_thread::sleep_for(std::chrono::milliseconds(step_ms));
   }
   failure f(ec::not_ready, "The log could not be replayed");
@@ -403,7 +403,7 @@ result<void> node::open_front() {
                                                       access_->audit.get(), access_->identity != nullptr, cluster_->forwarder.get(), *memory_);
   const auto options = http_options_of(config_);
   if (!options.site.check_host && !options.site.allowed_hosts.empty())
-    log_event(log_level::warn, "http", "server.allowed_hosts has no effect here: it takes a key to get in, and any Host is served");
+    log_event(log_level::warn, "http", "server.allowed_hosts has no effect with authentication: any Host is served");
   front_->server = std::make_unique<http_server>(options, contexts(), *front_->pipeline);
   return {};
 }

@@ -28,8 +28,9 @@ result<void> node::start_reclaimer() {
   for (std::size_t i = 0; i < memory_use_names.size(); ++i)
     used.sampled({memory_use_names[i]},
                  [this, i] { return static_cast<double>(memory_->used(static_cast<memory_use>(i))); });
-  auto& actions = metrics_.family(metric_kind::counter, "waggle_memory_pressure_total",
-                                  "What the node did to stay within its memory budget", {"action"});
+  auto& actions = metrics_.family(
+      metric_kind::counter, "waggle_memory_pressure_total",
+      "Early seals, unloads, delayed writes and refusals that kept the node within its memory budget", {"action"});
   actions.sampled({"seal"}, [this] { return static_cast<double>(memory_->early_seals); });
   actions.sampled({"unload"}, [this] { return static_cast<double>(memory_->unloads); });
   actions.sampled({"delay"}, [this] { return static_cast<double>(memory_->delayed_writes); });

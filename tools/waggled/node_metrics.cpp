@@ -21,7 +21,7 @@ void node::register_metrics() {
       .set(1);
   gauge("waggle_connections_open", "Open client connections",
         [this] { return front_->server ? static_cast<double>(front_->server->stats().connections_open) : 0; });
-  gauge("waggle_streams_open", "Answers that are sent while they are made",
+  gauge("waggle_streams_open", "Open streamed responses",
         [this] { return front_->server ? static_cast<double>(front_->server->stats().streams_open) : 0; });
   // Refused before a route is looked for, so not by the pipeline.
   metrics_.family(metric_kind::counter, "vectorizer_api_errors_total", "Requests answered with an error",
@@ -32,12 +32,12 @@ void node::register_metrics() {
   gauge("vectorizer_vectors_total", "Stored points", [this] { return number(groups_->sum(&group_status::points)); });
   gauge("vectorizer_memory_usage_bytes", "Resident memory of the process",
         [this] { return static_cast<double>(state_.resident_bytes()); });
-  gauge("waggle_mcp_sessions", "MCP sessions that are remembered", [this] { return number(mcp_.sessions.size()); });
-  metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Points that this node has deleted after their end")
+  gauge("waggle_mcp_sessions", "Open MCP sessions", [this] { return number(mcp_.sessions.size()); });
+  metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Expired points that this node deleted")
       .sampled({}, [this] { return number(tenancy_->expiry->deleted()); });
   register_write_metrics();
   register_cluster_metrics();
-  auto& used = metrics_.family(metric_kind::counter, "waggle_usage_events_total", "What tenants are billed for, all of them together",
+  auto& used = metrics_.family(metric_kind::counter, "waggle_usage_events_total", "Metered usage of all tenants",
                                {"counter"});
   for (std::size_t i = 0; i < billed_counters.size(); ++i)
     used.sampled({billed_counters[i].name}, [this, i] {
@@ -46,18 +46,18 @@ void node::register_metrics() {
       return number(all);
     });
   // the index
-  auto& points = metrics_.family(metric_kind::gauge, "waggle_index_points", "Live points of the awake shards", {"kind"});
+  auto& points = metrics_.family(metric_kind::gauge, "waggle_index_points", "Live points in loaded shards", {"kind"});
   points.sampled({"mutable"}, [this] { return static_cast<double>(index_.live[0]); });
   points.sampled({"sealed"}, [this] { return static_cast<double>(index_.live[1]); });
-  metrics_.family(metric_kind::counter, "waggle_checksum_failures_total", "Files that did not hold", {"kind"})
+  metrics_.family(metric_kind::counter, "waggle_checksum_failures_total", "Files that failed verification", {"kind"})
       .sampled({"segment"}, [this] { return number(index_.segments_rejected); });
-  index_.built = [&cell = metrics_.histogram("waggle_index_build_seconds", "Builds of segments",
+  index_.built = [&cell = metrics_.histogram("waggle_index_build_seconds", "Segment build time",
                                              {.01, .03, .1, .3, 1, 3, 10, 30, 100, 300})](double s) { cell.observe(s); };
   // the runtime
   auto& ready = metrics_.family(metric_kind::gauge, "waggle_actor_mailbox_depth", "Actors and jobs that are ready to run", {"kind"});
   ready.sampled({"ready"}, [this] { return static_cast<double>(runtime_->stats().queue_depth); });
   ready.sampled({"long"}, [this] { return static_cast<double>(runtime_->stats().long_depth); });
-  metrics_.family(metric_kind::counter, "waggle_jobs_gathered_total", "Searches and other jobs that a busy worker ran side by side")
+  metrics_.family(metric_kind::counter, "waggle_jobs_gathered_total", "Searches and other jobs that a busy worker ran as a batch")
       .sampled({}, [this] { return static_cast<double>(runtime_->stats().jobs_gathered); });
   register_door_metrics();
   register_tenant_metrics();
@@ -65,10 +65,10 @@ void node::register_metrics() {
 
 tenant_watch node::watch_tenants() {
   auto& woke = metrics_.histogram("waggle_tenant_wake_seconds",
-                                  "From the first request of a tenant that is not in memory until its actor serves",
+                                  "Time to load a hibernated tenant",
                                   {.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 5});
   auto& restarts = metrics_.family(metric_kind::counter, "waggle_actor_restarts_total",
-                                   "Actors that ended by a fault; the next request starts them again", {"kind"})
+                                   "Actors that failed and restart on the next request", {"kind"})
                        .counter({"tenant"});
   return {[&woke](double seconds) { woke.observe(seconds); }, [&restarts] { restarts.add(); }};
 }
@@ -79,7 +79,7 @@ void node::register_cluster_metrics() {
     metrics_.family(metric_kind::gauge, name, help).sampled({}, std::move(read));
   };
   const auto behind = [](std::uint64_t ahead, std::uint64_t own) { return ahead - std::min(ahead, own); };
-  gauge("vectorizer_replication_lag_ms", "For how long the oldest replica on this node may have lacked something", [this] {
+  gauge("vectorizer_replication_lag_ms", "Staleness bound of this node's stalest replica, in milliseconds", [this] {
     std::int64_t lag_us = 0;
     for (const auto& group : *groups_)
       if (!groups_->leads(group) && !group.status->elsewhere)
@@ -91,9 +91,9 @@ void node::register_cluster_metrics() {
     for (const auto& group : *groups_) pending += group.status->elsewhere ? 0 : behind(group.status->committed, group.status->applied);
     return number(pending);
   });
-  metrics_.family(metric_kind::counter, "waggle_fenced_writes_total", "Writes that came under a lead, or to a place, that was over")
+  metrics_.family(metric_kind::counter, "waggle_fenced_writes_total", "Writes rejected because of an outdated leader or placement")
       .sampled({}, [this] { return number(groups_->sum(&group_status::fenced)); });
-  gauge("waggle_under_replicated_units", "Groups that this node leads, and that have fewer replicas that vote and answer than they should", [this] {
+  gauge("waggle_under_replicated_units", "Replication groups led by this node that have too few responsive voters", [this] {
     if (!card_) return 0.0;
     const auto view = cluster_->controller->places.view();
     return static_cast<double>(std::count_if(groups_->begin(), groups_->end(), [&](const auto& group) {
@@ -102,7 +102,7 @@ void node::register_cluster_metrics() {
       return static_cast<std::size_t>(there) < view.wanted(group.id).size();
     }));
   });
-  metrics_.family(metric_kind::gauge, "waggle_replica_lag_operations", "Committed entries that a node lacks, of the groups that this one leads", {"peer"})
+  metrics_.family(metric_kind::gauge, "waggle_replica_lag_operations", "Committed entries that a peer lacks, in the replication groups led by this node", {"peer"})
       .sampled_list([this, behind] {
         std::map<std::uint64_t, std::uint64_t> lags;
         for (const auto& group : *groups_)
@@ -117,9 +117,9 @@ void node::register_cluster_metrics() {
 /// Who asks is asked only where it matters.
 void node::register_door_metrics() {
   if (!config_.auth.enabled && !config_.cluster.enabled) return;
-  metrics_.family(metric_kind::counter, "waggle_auth_blocked_total", "Blocks of addresses with too many failed authentications")
+  metrics_.family(metric_kind::counter, "waggle_auth_blocked_total", "Times that an address was blocked for too many failed authentications")
       .sampled({}, [this] { return static_cast<double>(access_->door->counts().blocks); });
-  metrics_.family(metric_kind::counter, "waggle_spoofed_user_id_total", "Requests for a user whom who asks may not act for")
+  metrics_.family(metric_kind::counter, "waggle_spoofed_user_id_total", "Unauthorised attempts to act for another tenant")
       .sampled({}, [this] { return static_cast<double>(access_->door->counts().spoofed_user_ids); });
 }
 
@@ -131,9 +131,9 @@ void node::register_write_metrics() {
   const auto counter = [this](std::string_view name, std::string_view help, std::function<double()> read) {
     metrics_.family(metric_kind::counter, name, help).sampled({}, std::move(read));
   };
-  metrics_.family(metric_kind::gauge, "vectorizer_upsert_in_flight", "Writes that wait for their answer", {"collection"})
+  metrics_.family(metric_kind::gauge, "vectorizer_upsert_in_flight", "Writes awaiting acknowledgement", {"collection"})
       .sampled({""}, [this] { return static_cast<double>(data_->db->writes_in_flight()); });
-  counter("waggle_write_stalls_total", "Large writes that waited for graphs of a collection that is being searched",
+  counter("waggle_write_stalls_total", "Large writes that waited for the indexing of a collection that is being searched",
           [this] { return number(data_->db->writes_stalled()); });
   metrics_.family(metric_kind::gauge, "vectorizer_upsert_queue_depth", "Log entries that wait for a log write",
                   {"collection"})
@@ -145,23 +145,23 @@ void node::register_write_metrics() {
   });
   gauge("waggle_raft_log_bytes", "Log entries held in memory", [this] { return number(groups_->sum(&group_status::log_bytes)); });
   counter("waggle_log_batches_total", "Log writes, each one fsync", [this] { return number(groups_->sum(&group_status::batches)); });
-  counter("waggle_log_entries_total", "Entries in them", [this] { return number(groups_->sum(&group_status::entries)); });
+  counter("waggle_log_entries_total", "Entries written to the log", [this] { return number(groups_->sum(&group_status::entries)); });
   metrics_.before_each([this] { kv_stats_ = kv_->stats(); });
-  metrics_.family(metric_kind::summary, "waggle_wal_fsync_seconds", "Syncs of the write-ahead log").sampled_summary([this] {
+  metrics_.family(metric_kind::summary, "waggle_wal_fsync_seconds", "Fsync latency of the write-ahead log").sampled_summary([this] {
     const auto& s = kv_stats_;
     return summary_values{s.wal_syncs_total, static_cast<double>(s.wal_sync_micros_total) / 1e6,
                           {{.5, s.wal_sync_micros_p50 / 1e6}, {.99, s.wal_sync_micros_p99 / 1e6}}};
   });
   counter("waggle_wal_bytes_total", "Bytes written to the write-ahead log",
           [this] { return static_cast<double>(kv_stats_.wal_bytes_total); });
-  gauge("waggle_disk_free_bytes", "Free bytes where the data is",
+  gauge("waggle_disk_free_bytes", "Free bytes on the data volume",
         [this] { return static_cast<double>(kv_stats_.disk_free_bytes); });
-  gauge("waggle_data_encrypted", "1 where what lies on the disk is ciphertext", [this] { return guard_of(config_.data_dir) ? 1.0 : 0.0; });
-  gauge("waggle_tenant_quarantined", "Tenants whose database can't be used",
+  gauge("waggle_data_encrypted", "1 if the data is encrypted at rest", [this] { return guard_of(config_.data_dir) ? 1.0 : 0.0; });
+  gauge("waggle_tenant_quarantined", "Tenants whose database is unusable",
         [this] { return static_cast<double>(kv_stats_.tenants_quarantined); });
-  gauge("waggle_tenant_stores_open", "Databases of tenants that are open",
+  gauge("waggle_tenant_stores_open", "Open per-tenant databases",
         [this] { return static_cast<double>(kv_stats_.tenants_open); });
-  gauge("waggle_storage_full", "1 while growth is refused", [this] { return groups_->any(&group_status::disk_full) ? 1.0 : 0.0; });
+  gauge("waggle_storage_full", "1 while writes that add data are refused because the disk is full", [this] { return groups_->any(&group_status::disk_full) ? 1.0 : 0.0; });
 }
 
 /// Tenants without series of their own are one series, so these need no cap of the family's.
@@ -175,36 +175,36 @@ void node::register_tenant_metrics() {
   const auto* counts = tenant_metrics_.get();
   list(counter, "waggle_tenant_cpu_seconds_total", "Worker time spent for a tenant", {"tenant_id"},
        [this, counts] { return counts->seconds(runtime_->totals(), &tenant_time::cpu_us); });
-  list(counter, "waggle_tenant_queue_seconds_total", "Time that a tenant's work was ready and had to wait", {"tenant_id"},
+  list(counter, "waggle_tenant_queue_seconds_total", "Time that a tenant's work waited for a worker", {"tenant_id"},
        [this, counts] { return counts->seconds(runtime_->totals(), &tenant_time::queued_us); });
-  list(counter, "waggle_tenant_bytes_total", "Bytes in bodies of a tenant's requests and their answers", {"tenant_id", "direction"},
+  list(counter, "waggle_tenant_bytes_total", "Body bytes of a tenant's requests and responses", {"tenant_id", "direction"},
        [counts] { return counts->transferred(); });
-  list(counter, "vectorizer_tenant_requests_total", "Requests that count as a tenant's", {"tenant_id", "operation"},
+  list(counter, "vectorizer_tenant_requests_total", "Requests of a tenant, by operation", {"tenant_id", "operation"},
        [counts] { return counts->requests(); });
-  list(counter, "vectorizer_tenant_rate_limit_exceeded_total", "Requests refused as too fast or too many at once", {"tenant_id"},
+  list(counter, "vectorizer_tenant_rate_limit_exceeded_total", "Requests refused by a rate or concurrency limit", {"tenant_id"},
        [counts] { return counts->rate_limits(); });
-  list(counter, "waggle_auth_failures_total", "Requests of somebody who was not let in; without a tenant when nobody knows whose",
+  list(counter, "waggle_auth_failures_total", "Failed authentications; tenant_id is empty if the tenant is unknown",
        {"tenant_id", "reason"}, [counts] { return counts->auth_failures(); });
   list(counter, "vectorizer_tenant_quota_exceeded_total", "Requests refused by a quota", {"tenant_id", "quota_type"},
        [counts] { return counts->quota_refusals(); });
-  list(gauge, "vectorizer_tenant_storage_bytes", "Logical bytes of a tenant", {"tenant_id"},
+  list(gauge, "vectorizer_tenant_storage_bytes", "Logical bytes that a tenant stores", {"tenant_id"},
        [this, counts] { return counts->storage(accounts_); });
-  list(gauge, "waggle_tenant_memory_bytes", "Index and rows of a tenant in memory, mapped segment files included", {"tenant_id"},
+  list(gauge, "waggle_tenant_memory_bytes", "Memory used by a tenant's points and indexes, including mapped segment files", {"tenant_id"},
        [counts] { return counts->memory(); });
-  metrics_.family(gauge, "waggle_tenant_accounts_in_memory", "Tenants that have asked or written of late")
+  metrics_.family(gauge, "waggle_tenant_accounts_in_memory", "Recently active tenants whose accounts are loaded")
       .sampled({}, [this] { return static_cast<double>(accounts_.size()); });
-  auto& states = metrics_.family(gauge, "waggle_tenants", "Tenants that ever wrote or were counted, by state", {"state"});
+  auto& states = metrics_.family(gauge, "waggle_tenants", "Known tenants, by state", {"state"});
   for (std::size_t i = 0; i < rest::tenant_census::states.size(); ++i)
     states.sampled({rest::tenant_census::states[i]}, [this, i] { return tenancy_->census ? static_cast<double>(tenancy_->census->in_state(i)) : 0; });
   if (!config_.cluster.enabled) return;
   if (config_.metrics.hub_unprefixed) metrics_.also_without("vectorizer_hub_", std::string_view("vectorizer_").size());
-  list(counter, "vectorizer_hub_api_requests_total", "Requests that count as a tenant's, by their answers",
+  list(counter, "vectorizer_hub_api_requests_total", "Requests of a tenant, by response status",
        {"tenant_id", "endpoint", "method", "status"}, [counts] { return counts->answers(); });
-  list(counter, "vectorizer_hub_quota_checks_total", "Decisions about a tenant's growth", {"tenant_id", "quota_type", "result"},
+  list(counter, "vectorizer_hub_quota_checks_total", "Quota checks of a tenant's writes, by result", {"tenant_id", "quota_type", "result"},
        [counts] { return counts->quota_checks(); });
   list(counter, "vectorizer_hub_quota_exceeded_total", "Requests refused by a quota", {"tenant_id", "quota_type"},
        [counts] { return counts->quota_refusals(); });
-  list(gauge, "vectorizer_hub_quota_usage", "What of a quota is used", {"tenant_id", "quota_type"},
+  list(gauge, "vectorizer_hub_quota_usage", "Quota in use", {"tenant_id", "quota_type"},
        [this, counts] { return counts->quota_use(accounts_, utc_month(clock_.unix_ms())); });
   metrics_.family(gauge, "vectorizer_hub_active_tenants", "Tenants with a request in the last five minutes")
       .sampled({}, [this] { return static_cast<double>(data_->usage->ledgers.active_since(clock_.unix_ms() - 300'000)); });

@@ -159,14 +159,14 @@ result<void> node::hear_peers() {
                                       std::ofstream(std::filesystem::path(config_.data_dir) / "_node" / removed_mark) << "\n";
                                       state_.ready = false;
                                       cluster_->forwarder->close();
-                                      log_event(log_level::error, "cluster", "this node was removed from its cluster; it answers nobody any more");
+                                      log_event(log_level::error, "cluster", "this node was removed from its cluster and no longer serves requests");
                                     },
                                     [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm, join_token_};
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {
       auto dropped = drop_group(*kv_, config_.data_dir, group, groups_->hashed(), is_at_home);
-      if (dropped) log_event(log_level::info, "cluster", "other nodes have the shard: its data are deleted here", {{"shard", group.value}});
+      if (dropped) log_event(log_level::info, "cluster", "a replication group has moved to other nodes; its data is deleted here", {{"shard", group.value}});
       return dropped;
     };
     return tenancy_->keeper->exchange_state(group, std::move(how), true);

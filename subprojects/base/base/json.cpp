@@ -56,10 +56,24 @@ void append_element(std::string& out, const simdjson::dom::element& e) {
 /// simdjson refuses a value at its maximum depth itself (an empty array or object it does not count).
 constexpr std::size_t parser_depth = limits::json_depth_max + 1;
 
-failure parse_failure(simdjson::error_code code) {
+/// Python's json module, among others, writes these words, and simdjson blames a missing comma for them.
+bool has_nan_or_infinity(std::string_view text) {
+  bool in_string = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '"')
+      in_string = !in_string;
+    else if (in_string)
+      i += text[i] == '\\' ? 1 : 0;
+    else if (text.substr(i).starts_with("NaN") || text.substr(i).starts_with("Infinity"))
+      return true;
+  }
+  return false;
+}
+
+failure parse_failure(simdjson::error_code code, std::string_view body = {}) {
   if (code == simdjson::DEPTH_ERROR) return failure(ec::parse_error, "The body is nested deeper than 64 levels");
   std::string text = "The body is not valid JSON: ";
-  text += simdjson::error_message(code);
+  text += has_nan_or_infinity(body) ? "it contains NaN or Infinity; send finite numbers only" : simdjson::error_message(code);
   return failure(ec::parse_error, std::move(text));
 }
 }  // namespace
@@ -151,7 +165,7 @@ result<json_value> json_parser::parse(std::string_view text) {
       if (const auto error = parser.parse_into_document(parser_.doc, largest.data(), largest.size(), true).get(root)) return parse_failure(error);
     }
   }
-  if (const auto error = parser.parse_into_document(parser_.doc, text.data(), text.size(), true).get(root)) return parse_failure(error);
+  if (const auto error = parser.parse_into_document(parser_.doc, text.data(), text.size(), true).get(root)) return parse_failure(error, text);
   if (empty_container_too_deep(text)) return parse_failure(simdjson::DEPTH_ERROR);
   return json_value(root);
 }
@@ -160,7 +174,7 @@ result<json_value> json_parser::parse_padded(std::string_view text) {
   if (parser_.max_depth() != parser_depth)
     if (const auto error = parser_.allocate(text.size() + 1, parser_depth)) return parse_failure(error);
   simdjson::dom::element root;
-  if (const auto error = parser_.parse(text.data(), text.size(), false).get(root)) return parse_failure(error);
+  if (const auto error = parser_.parse(text.data(), text.size(), false).get(root)) return parse_failure(error, text);
   return json_value(root);
 }
 

@@ -186,7 +186,7 @@ class config_loader {
     const bool asked = std::ranges::any_of(cluster_mode_asked_, [](const auto& said) { return said.second; });
     if (asked && hub_disabled_ && made_.text("cluster.trust") != "local")
       problems_.push_back({"environment", 0, "HIVEHUB_DISABLED",
-                           "is refused, because the configuration asks for cluster mode without cluster.trust: local"});
+                           "is refused, because the configuration asks for multi-tenant mode without cluster.trust: local"});
   }
 
   const config_sources& sources_;

@@ -71,7 +71,7 @@ class rule_checker {
     if (required.set && required.boolean && !c_.flag("auth.enabled") && !cluster_mode_)
       refuse("auth.require_authentication", "contradicts auth.enabled: false");
     if (required.set && !required.boolean && cluster_mode_)
-      refuse("auth.require_authentication", "can't be false in cluster mode");
+      refuse("auth.require_authentication", "can't be false in multi-tenant mode");
     else if (required.set && !required.boolean && c_.flag("auth.enabled"))
       refuse("auth.require_authentication", "contradicts auth.enabled: true");
   }
@@ -84,7 +84,7 @@ class rule_checker {
     if (!host)
       refuse("server.liveness.listen", "'" + listen + "' must be address:port, [address]:port or unix:/path");
     else if (!loopback(*host) && !c_.flag("auth.enabled") && !cluster_mode_)
-      refuse("server.liveness.listen", "'" + *host + "' is not a loopback address; that takes authentication");
+      refuse("server.liveness.listen", "'" + *host + "' is not a loopback address; listening on it needs authentication");
   }
 
   void check_qdrant() {
@@ -103,7 +103,7 @@ class rule_checker {
     if (!host)
       refuse(key, "'" + listen + "' must be address:port or [address]:port");
     else if (!loopback(*host) && !c_.flag("auth.enabled") && !cluster_mode_)
-      refuse(key, "'" + *host + "' is not a loopback address; that takes authentication");
+      refuse(key, "'" + *host + "' is not a loopback address; listening on it needs authentication");
     if (!c_.flag("qdrant.enabled")) refuse(key, "needs qdrant.enabled: true");
   }
 
@@ -113,7 +113,7 @@ class rule_checker {
     if (!host)
       refuse("cluster.listen", "'" + listen + "' must be address:port or [address]:port");
     else if (any_address(*host) && c_.text("cluster.advertise").empty())
-      refuse("cluster.advertise", "must say where the others reach this node, which listens on every address");
+      refuse("cluster.advertise", "must give the address at which other nodes reach this one, because cluster.listen is a wildcard address");
     const auto& peers = c_.get("cluster.peers");
     if (!peers.list.empty() && c_.text("cluster.join_token_file").empty() && c_.text("cluster.join_secret").empty())
       refuse("cluster.peers", "needs cluster.join_token_file or cluster.join_secret");
@@ -123,19 +123,19 @@ class rule_checker {
       if (const auto other = listen_host(peer); host && loopback(*host) && other && !loopback(*other) && c_.text("cluster.advertise").empty())
         refuse("cluster.listen", "'" + listen + "' can't be reached from '" + peer + "'");
     if (of_several_nodes() && c_.text("hub.tenant_isolation") == "storage")
-      refuse("hub.tenant_isolation", "can't be storage with several nodes");
+      refuse("hub.tenant_isolation", "can't be storage in a cluster");
   }
 
   bool of_several_nodes() const { return !c_.get("cluster.peers").list.empty() || c_.origin("cluster.listen").layer != config_layer::standard; }
 
   void check_encryption() {
     const bool file = !c_.text("tenancy.encryption.key_file").empty(), command = !c_.text("tenancy.encryption.key_command").empty();
-    if (file && command) refuse("tenancy.encryption.key_command", "can't be beside tenancy.encryption.key_file: one says the key");
+    if (file && command) refuse("tenancy.encryption.key_command", "can't be combined with tenancy.encryption.key_file; set one of them");
     if (!c_.flag("tenancy.encryption.enabled")) return;
     if (!file && !command) refuse("tenancy.encryption.enabled", "needs tenancy.encryption.key_file or tenancy.encryption.key_command");
     if (!of_several_nodes() && c_.text("hub.tenant_isolation") != "storage")
-      refuse("tenancy.encryption.enabled", "needs hub.tenant_isolation: storage on a node that is alone, where each tenant has files of its own");
-    if (c_.flag("backup.shared")) refuse("backup.shared", "can't be with tenancy.encryption.enabled: each node has keys of its own");
+      refuse("tenancy.encryption.enabled", "needs hub.tenant_isolation: storage on a single node, so that each tenant has its own files");
+    if (c_.flag("backup.shared")) refuse("backup.shared", "can't be combined with tenancy.encryption.enabled: each node has its own keys");
   }
 
   /// The address of "127.0.0.1:1" or "[::1]:1".
@@ -173,17 +173,17 @@ class rule_checker {
     if (!cluster_mode_) return;
     const bool local = c_.text("cluster.trust") == "local";
     if (!local && (c_.text("hub.api_url").empty() || !c_.get("hub.service_api_key").set))
-      refuse("hub.service_api_key", "cluster mode needs hub.api_url and hub.service_api_key (or cluster.trust: local)");
+      refuse("hub.service_api_key", "multi-tenant mode needs hub.api_url and hub.service_api_key (or cluster.trust: local)");
     const auto& isolation = c_.get("hub.tenant_isolation");
     if (isolation.set && isolation.text == "none" && !c_.flag("hub.allow_no_isolation"))
-      refuse("hub.tenant_isolation", "none in cluster mode needs hub.allow_no_isolation: true");
-    if (!c_.flag("durability.fsync")) refuse("durability.fsync", "can't be false in cluster mode");
+      refuse("hub.tenant_isolation", "none in multi-tenant mode needs hub.allow_no_isolation: true");
+    if (!c_.flag("durability.fsync")) refuse("durability.fsync", "can't be false in multi-tenant mode");
     const auto& audit = c_.get("audit.enabled");
-    if (audit.set && !audit.boolean) refuse("audit.enabled", "can't be false in cluster mode");
+    if (audit.set && !audit.boolean) refuse("audit.enabled", "can't be false in multi-tenant mode");
     for (const std::string_view key :
          {"quotas.defaults.collection_count", "quotas.defaults.vector_count", "quotas.defaults.storage_bytes"})
       if (!c_.get(key).set && c_.origin(key).layer != config_layer::standard)
-        refuse(key, "can't be unlimited in cluster mode");
+        refuse(key, "can't be unlimited in multi-tenant mode");
   }
 
   void check_hub_trust() {
@@ -296,7 +296,7 @@ class rule_checker {
     const auto& tenants = c_.get("mcp.multi_tenant");
     if (tenants.set && tenants.boolean != cluster_mode_)
       refuse("mcp.multi_tenant",
-             cluster_mode_ ? "can't be false in cluster mode" : "can't be true outside cluster mode");
+             cluster_mode_ ? "can't be false in multi-tenant mode" : "can't be true outside multi-tenant mode");
     const auto& auth = c_.get("mcp.require_auth");
     const bool required = cluster_mode_ || c_.flag("auth.enabled");
     if (auth.set && auth.boolean != required)
@@ -308,11 +308,11 @@ class rule_checker {
   void check_audit() {
     const auto& audit = c_.get("audit.enabled");
     if (audit.set && audit.boolean && !cluster_mode_ && !c_.flag("auth.enabled"))
-      refuse("audit.enabled", "needs auth.enabled or cluster mode");
+      refuse("audit.enabled", "needs auth.enabled or multi-tenant mode");
     if (c_.text("audit.dir").empty()) refuse("audit.dir", "must not be empty");
     const auto& key = c_.text("audit.signing_key_file");
     if (key.empty()) return;
-    if (!cluster_mode_ && !c_.flag("auth.enabled")) refuse("audit.signing_key_file", "needs auth.enabled or cluster mode");
+    if (!cluster_mode_ && !c_.flag("auth.enabled")) refuse("audit.signing_key_file", "needs auth.enabled or multi-tenant mode");
     if (::access(key.c_str(), R_OK) != 0) refuse("audit.signing_key_file", "'" + key + "' can't be read");
     check_own("audit.signing_key_file");
   }
@@ -329,7 +329,7 @@ class rule_checker {
       return std::ranges::all_of(text, [marks](unsigned char c) { return std::isalnum(c) || marks.find(static_cast<char>(c)) != marks.npos; });
     };
     if (!url.starts_with("https://") && !url.starts_with("http://")) refuse("backup.s3.endpoint", "must begin with https:// or http://");
-    if (url.starts_with("http://") && !loopback(host_of(url))) refuse("backup.s3.endpoint", "needs https:// where it is not on this machine");
+    if (url.starts_with("http://") && !loopback(host_of(url))) refuse("backup.s3.endpoint", "needs https:// unless it is a loopback address");
     if (bucket.empty()) refuse("backup.s3.endpoint", "needs backup.s3.bucket");
     if (!only(bucket, ".-")) refuse("backup.s3.bucket", "'" + bucket + "' is not the name of a bucket");
     if (const auto& file = c_.text("backup.s3.credentials_file"); !file.empty()) {

@@ -133,7 +133,7 @@ boost::system::result<void, fault> check_cost(const schema& types, const documen
                                               const variable_values* variables, const request_limits& limits) {
   const auto whole = measurer(types, request, variables).measure(of.selections, *types.root(of.kind));
   if (whole.fields > limits.root_fields_max)
-    return fault{"The operation begins with more than " + std::to_string(limits.root_fields_max) + " fields", of.at};
+    return fault{"The operation has more than " + std::to_string(limits.root_fields_max) + " root fields", of.at};
   if (whole.depth > limits.depth_max) return too_much("deep", limits.depth_max, of.at);
   if (whole.introspection_depth > limits.introspection_depth_max) return too_much("deep", limits.introspection_depth_max, of.at);
   if (whole.cost > static_cast<double>(limits.complexity_max)) return too_much("complex", limits.complexity_max, of.at);
@@ -143,7 +143,7 @@ boost::system::result<void, fault> check_cost(const schema& types, const documen
 boost::system::result<void, fault> check_merging(const document& request, const operation& of) {
   const auto* found = merge_checker(request).conflict({&of.selections});
   if (!found) return {};
-  return fault{"'" + found->response_name() + "' would have two meanings; give one of them an alias", found->at};
+  return fault{"'" + found->response_name() + "' names two different fields or argument lists; give one of them an alias", found->at};
 }
 
 }  // namespace waggle::graphql

@@ -86,7 +86,7 @@ class planner {
 boost::system::result<const operation*, fault> choose(const document& request, std::string_view name) {
   if (name.empty()) {
     if (request.operations.size() == 1) return &request.operations.front();
-    return fault{"The document has several operations; operationName says which one is meant", 0};
+    return fault{"The document has several operations; choose one with operationName", 0};
   }
   const auto found = std::ranges::find(request.operations, name, &operation::name);
   if (found == request.operations.end()) return fault{"There is no operation '" + std::string(name) + "'", 0};

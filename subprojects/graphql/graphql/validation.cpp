@@ -40,10 +40,10 @@ class validator {
     std::set<std::string_view> operations, fragments;
     for (const auto& one : request_.operations) {
       if (one.name.empty() && request_.operations.size() > 1) refuse("An operation without a name must be the only one", one.at);
-      if (!operations.insert(one.name).second) refuse("Operation '" + one.name + "' is there twice", one.at);
+      if (!operations.insert(one.name).second) refuse("Operation '" + one.name + "' is defined twice", one.at);
     }
     for (const auto& one : request_.fragments)
-      if (!fragments.insert(one.name).second) refuse("Fragment '" + one.name + "' is there twice", one.at);
+      if (!fragments.insert(one.name).second) refuse("Fragment '" + one.name + "' is defined twice", one.at);
   }
 
   void check_fragment(const fragment& one) {
@@ -74,11 +74,11 @@ class validator {
         }
         spreads_->push_back(target);
         if (types_.find(target->on) && target->on != of.name)
-          refuse("Fragment '" + one.name + "' is on '" + target->on + "', which '" + of.name + "' never is", one.at);
+          refuse("Fragment '" + one.name + "' on '" + target->on + "' cannot apply to type '" + of.name + "'", one.at);
       } else {
         check_directives(one.directives, "INLINE_FRAGMENT");
         const auto* type = one.on.empty() ? &of : condition(one.on, one.at);
-        if (type && type != &of) refuse("'" + of.name + "' is never '" + one.on + "'", one.at);
+        if (type && type != &of) refuse("A fragment on '" + one.on + "' cannot apply to type '" + of.name + "'", one.at);
         if (type) check_selections(one.selections, *type);
       }
     }
@@ -93,8 +93,8 @@ class validator {
     if (auto fine = reader_.read(one.arguments, definition->arguments, "'" + one.name + "'", one.at); !fine)
       refuse(fine.error().message, fine.error().at);
     const auto& type = types_.named(definition->type);
-    if (type.is_leaf() && !one.selections.empty()) refuse("'" + one.name + "' has no fields to choose from", one.at);
-    if (!type.is_leaf() && one.selections.empty()) refuse("'" + one.name + "' needs a choice of fields: { … }", one.at);
+    if (type.is_leaf() && !one.selections.empty()) refuse("'" + one.name + "' has no subfields to select", one.at);
+    if (!type.is_leaf() && one.selections.empty()) refuse("'" + one.name + "' needs a selection of subfields: { … }", one.at);
     if (!type.is_leaf()) check_selections(one.selections, type);
   }
 
@@ -108,8 +108,8 @@ class validator {
         continue;
       }
       if (std::ranges::find(definition->locations, where) == definition->locations.end())
-        refuse("'@" + one.name + "' may not stand here", one.at);
-      if (!seen.insert(one.name).second) refuse("'@" + one.name + "' is there twice", one.at);
+        refuse("'@" + one.name + "' is not allowed here", one.at);
+      if (!seen.insert(one.name).second) refuse("'@" + one.name + "' is used twice", one.at);
       if (auto fine = reader_.read(one.arguments, definition->arguments, "'@" + one.name + "'", one.at); !fine)
         refuse(fine.error().message, fine.error().at);
     }
@@ -121,7 +121,7 @@ class validator {
     const auto visit = [&](const auto& self, const fragment& one) -> bool {
       if (clean.contains(one.name)) return true;
       if (std::ranges::find(path, &one) != path.end()) {
-        refuse("Fragment '" + one.name + "' holds itself", one.at);
+        refuse("Fragment '" + one.name + "' includes itself", one.at);
         return false;
       }
       path.push_back(&one);
@@ -141,12 +141,12 @@ class validator {
     spreads_ = &spreads;
     std::map<std::string_view, const variable_definition*> known;
     for (const auto& variable : one.variables) {
-      if (!known.emplace(variable.name, &variable).second) refuse("Variable $" + variable.name + " is there twice", variable.at);
+      if (!known.emplace(variable.name, &variable).second) refuse("Variable $" + variable.name + " is defined twice", variable.at);
       check_variable(variable);
     }
     check_directives(one.directives, one.kind == "query" ? "QUERY" : one.kind == "mutation" ? "MUTATION" : "SUBSCRIPTION");
     const auto* root = types_.root(one.kind);
-    if (!root) return refuse("There is nothing for a " + one.kind, one.at);
+    if (!root) return refuse("The schema does not support a " + one.kind, one.at);
     check_selections(one.selections, *root);
     std::set<std::string_view> seen;
     for (std::size_t i = 0; i < spreads.size(); ++i) {

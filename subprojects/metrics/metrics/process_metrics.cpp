@@ -68,7 +68,7 @@ void register_process_metrics(metric_registry& registry) {
   gauge("process_virtual_memory_bytes", "Virtual memory size, bytes", [] { return statm_bytes(0); });
   gauge("process_resident_memory_bytes", "Resident memory size, bytes", [] { return statm_bytes(1); });
   gauge("process_open_fds", "Open file descriptors", open_descriptors);
-  gauge("process_max_fds", "Most file descriptors the process may open", descriptor_limit);
+  gauge("process_max_fds", "Maximum number of open file descriptors", descriptor_limit);
   gauge("process_start_time_seconds", "Start of the process, unix seconds",
         [start = start_time_seconds()] { return start; });
 }

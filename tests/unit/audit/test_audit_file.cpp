@@ -130,7 +130,7 @@ TEST_CASE("audit file: nothing is written behind a record that does not hold") {
   audit_file file({w.dir.path, "n1", 0});
   const auto opened = file.open();
   REQUIRE_FALSE(opened.has_value());
-  CHECK(has(opened.error().log_text, "does not hold"));
+  CHECK(has(opened.error().log_text, "fails verification"));
   CHECK(text_of(w.day("01")) == text);
 }
 

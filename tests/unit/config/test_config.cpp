@@ -309,7 +309,7 @@ TEST_CASE("lists in variables and arguments") {
 TEST_CASE("features of later releases are refused, not ignored") {
   loader l;
   CHECK(has(l.problems("rate_limiting: {standalone: true}"), "is not available in this release"));
-  CHECK(has(l.problems("hub: {enabled: true}"), "cluster mode needs"));
+  CHECK(has(l.problems("hub: {enabled: true}"), "multi-tenant mode needs"));
   CHECK(l.loads("hub: {enabled: true, service_api_key: 0123456789}"));
   CHECK(
       l.loads("hub: {enabled: false}\naudit: {enabled: false}\ncluster: {peers: []}\nquotas: {defaults: {vector_count: "
@@ -325,12 +325,12 @@ TEST_CASE("several nodes: reachable, with a token, without databases of tenants"
   loader l;
   CHECK(l.loads("cluster: {listen: '[::1]:15003'}"));
   CHECK(l.loads("cluster: {listen: '10.0.0.2:15003'}"));
-  CHECK(has(l.problems("cluster: {listen: '0.0.0.0:15003'}"), "must say where the others reach this node"));
+  CHECK(has(l.problems("cluster: {listen: '0.0.0.0:15003'}"), "must give the address at which other nodes reach this one"));
   CHECK(has(l.problems("cluster: {listen: localhost}"), "must be address:port"));
   CHECK(has(l.problems("cluster: {peers: ['127.0.0.1:15003']}"), "needs cluster.join_token_file"));
   CHECK(has(l.problems("cluster: {join_token_file: t}"), "needs cluster.peers"));
   CHECK(has(l.problems("cluster: {peers: ['10.0.0.2:15003'], join_token_file: t}"), "can't be reached from '10.0.0.2:15003'"));
-  CHECK(has(l.problems("cluster: {listen: '127.0.0.1:15004'}\nhub: {tenant_isolation: storage}"), "can't be storage with several nodes"));
+  CHECK(has(l.problems("cluster: {listen: '127.0.0.1:15004'}\nhub: {tenant_isolation: storage}"), "can't be storage in a cluster"));
   CHECK(l.loads("hub: {tenant_isolation: storage}"));
 }
 
@@ -361,22 +361,22 @@ TEST_CASE("what a node refuses to start with") {
   refused("backup: {s3: {endpoint: 'http://10.0.0.1:9000', bucket: b}}", "needs https://");
   refused("backup: {s3: {endpoint: 'https://s3.example', bucket: b}}", "needs backup.s3.access_key_id");
   refused("backup: {s3: {endpoint: 'https://s3.example', bucket: 'a/b', prefix: '/a'}}", "is not the name of a bucket");
-  refused("cluster: {enabled: true}", "cluster mode needs hub.api_url and hub.service_api_key");
+  refused("cluster: {enabled: true}", "multi-tenant mode needs hub.api_url and hub.service_api_key");
   refused("cluster: {trust: local}", "local needs cluster.enabled: true");
   refused("cluster: {enabled: true, trust: local}", "local needs auth.enabled: true");
   refused("hub: {enabled: true}\ncluster: {trust: local}\nauth: {enabled: true}", "local contradicts hub.enabled: true");
   refused("auth: {enabled: true, root_user: 'a b'}", "auth.root_user: must be 3 to 64");
   refused("auth: {enabled: true}\nhub: {signing: {required: all}}", "can't be all with auth.enabled");
-  refused("audit: {enabled: true}", "needs auth.enabled or cluster mode");
-  refused("audit: {signing_key_file: /none}", "audit.signing_key_file: needs auth.enabled or cluster mode");
+  refused("audit: {enabled: true}", "needs auth.enabled or multi-tenant mode");
+  refused("audit: {signing_key_file: /none}", "audit.signing_key_file: needs auth.enabled or multi-tenant mode");
   refused("auth: {enabled: true}\naudit: {signing_key_file: /none}", "audit.signing_key_file: '/none' can't be read");
   refused("auth: {enabled: true}\naudit: {signing_key_file: /etc/hostname}", "must not be accessible by group or others");
-  refused("hub: {enabled: true}", "cluster mode needs hub.api_url and hub.service_api_key");
+  refused("hub: {enabled: true}", "multi-tenant mode needs hub.api_url and hub.service_api_key");
   refused("hub: {enabled: true, tenant_isolation: none}", "needs hub.allow_no_isolation");
-  refused("hub: {enabled: true}\ndurability: {fsync: false}", "can't be false in cluster mode");
+  refused("hub: {enabled: true}\ndurability: {fsync: false}", "can't be false in multi-tenant mode");
   refused("hub: {enabled: true}\nquotas: {defaults: {storage_bytes: null}}", "can't be unlimited");
-  refused("cluster: {enabled: true}\nauth: {require_authentication: false}", "can't be false in cluster mode");
-  refused("cluster: {enabled: true}\naudit: {enabled: false}", "can't be false in cluster mode");
+  refused("cluster: {enabled: true}\nauth: {require_authentication: false}", "can't be false in multi-tenant mode");
+  refused("cluster: {enabled: true}\naudit: {enabled: false}", "can't be false in multi-tenant mode");
   refused("hub: {inbound: {allow_literal_true: true}}", "needs hub.inbound.allowed_peers");
   refused("hub: {api_url: 'http://hub.example'}", "needs hub.allow_plain_http");
   refused("hub: {api_url: 'ftp://hub.example'}", "must begin with https://");
@@ -393,7 +393,7 @@ TEST_CASE("what a node refuses to start with") {
   refused("security: {forwarded_header: 'X: Y'}", "is not a header name");
   refused("security: {forwarded_header: forwarded}", "as X-Forwarded-For does");
   refused("server: {cors: {allowed_origins: [app.example.com]}}", "is not an origin");
-  refused("mcp: {multi_tenant: true}", "can't be true outside cluster mode");
+  refused("mcp: {multi_tenant: true}", "can't be true outside multi-tenant mode");
   refused("mcp: {require_auth: true}", "can't be true without auth.enabled");
   refused("data_dir: ''", "must not be empty");
   refused("data_dir: " + l.dir.write("plain_file", "x"), "is not a directory");

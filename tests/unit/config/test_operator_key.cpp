@@ -13,8 +13,8 @@ TEST_CASE("encryption needs a key, one way to get it, and files for each tenant"
   CHECK(has(l.problems("tenancy: {encryption: {enabled: true, key_file: /k}}"), "needs hub.tenant_isolation: storage"));
   const std::string of_several = "cluster: {listen: \"127.0.0.1:15003\"}\ntenancy: {encryption: {enabled: true, key_file: /k}}\n";
   CHECK(l.loads(of_several));
-  CHECK(has(l.problems(of_several + "backup: {shared: true}"), "each node has keys of its own"));
-  CHECK(has(l.problems("tenancy: {encryption: {key_command: cat, key_file: /k}}"), "can't be beside"));
+  CHECK(has(l.problems(of_several + "backup: {shared: true}"), "each node has its own keys"));
+  CHECK(has(l.problems("tenancy: {encryption: {key_command: cat, key_file: /k}}"), "can't be combined with tenancy.encryption.key_file"));
   for (const char* key : {"key_file: /k", "key_command: cat"})
     CHECK(l.loads("hub: {tenant_isolation: storage}\ntenancy: {encryption: {enabled: true, " + std::string(key) + "}}"));
 }

@@ -115,8 +115,8 @@ TEST_CASE("variables that do not fit") {
 TEST_CASE("documents that can't be carried out") {
   const std::pair<const char*, const char*> bad[] = {
       {"{wasp}", "'Query' has no field 'wasp'"},
-      {"{hello {x}}", "'hello' has no fields to choose from"},
-      {"{bee(id: 1)}", "'bee' needs a choice of fields: { … }"},
+      {"{hello {x}}", "'hello' has no subfields to select"},
+      {"{bee(id: 1)}", "'bee' needs a selection of subfields: { … }"},
       {"{bee {id}}", "'bee' needs 'id' of type ID!"},
       {"{bee(id: 1, x: 2) {id}}", "'bee' has no 'x'"},
       {"{bee(id: 1, id: 2) {id}}", "'id' is given twice"},
@@ -134,8 +134,8 @@ TEST_CASE("documents that can't be carried out") {
       {"{...A} fragment A on Wasp {id}", "There is no type 'Wasp'"},
       {"{hello @skip}", "'@skip' needs 'if' of type Boolean!"},
       {"{hello @sting}", "There is no directive '@sting'"},
-      {"query @skip(if: true) {hello}", "'@skip' may not stand here"},
-      {"{hello @skip(if: true) @skip(if: true)}", "'@skip' is there twice"},
+      {"query @skip(if: true) {hello}", "'@skip' is not allowed here"},
+      {"{hello @skip(if: true) @skip(if: true)}", "'@skip' is used twice"},
       {"query($a: Int) {hello}", "Variable $a is not used"},
       {"{bee(id: $a) {id}}", "There is no variable $a"},
       {"query($a: Int) {bee(id: $a) {id}}", "Variable $a is Int, not ID!"},
@@ -145,13 +145,13 @@ TEST_CASE("documents that can't be carried out") {
       {"query($a: Int = $a) {bee(id: 1, age: $a) {id}}", "A default can't hold a variable"},
       {"query($a: Float!) {bees(input: {near: $a}) {id}}", "Variable $a is Float!, not [Float!]"},
       {"{hello} {hello}", "An operation without a name must be the only one"},
-      {"query A {hello} query A {hello}", "Operation 'A' is there twice"},
-      {"query A {hello} query B {hello}", "The document has several operations; operationName says which one is meant"},
-      {"subscription {hello}", "There is nothing for a subscription"},
+      {"query A {hello} query A {hello}", "Operation 'A' is defined twice"},
+      {"query A {hello} query B {hello}", "The document has several operations; choose one with operationName"},
+      {"subscription {hello}", "The schema does not support a subscription"},
       {"{hello} type A {b: Int}", "Type 'A' can't be defined in a request"},
-      {"{a: hello a: __typename}", "'a' would have two meanings; give one of them an alias"},
-      {"{bee(id: 1) {id} bee(id: 2) {id}}", "'bee' would have two meanings; give one of them an alias"},
-      {"{bee(id: 1) {x: id} bee(id: 1) {...A}} fragment A on Bee {x: name}", "'x' would have two meanings; give one of them an alias"},
+      {"{a: hello a: __typename}", "'a' names two different fields or argument lists; give one of them an alias"},
+      {"{bee(id: 1) {id} bee(id: 2) {id}}", "'bee' names two different fields or argument lists; give one of them an alias"},
+      {"{bee(id: 1) {x: id} bee(id: 1) {...A}} fragment A on Bee {x: name}", "'x' names two different fields or argument lists; give one of them an alias"},
       {"{__Meta}", "'Query' has no field '__Meta'"},
       {"{bee(id: 1) {__schema {types {name}}}}", "'Bee' has no field '__schema'"},
   };
@@ -187,7 +187,7 @@ TEST_CASE("limits") {
   }
   CHECK(why_not(aliases + "}") == "More than 50 aliases");
   CHECK(why_not(directives + "}") == "More than 50 directives");
-  CHECK(why_not(roots + "}") == "The operation begins with more than 20 fields");
+  CHECK(why_not(roots + "}") == "The operation has more than 20 root fields");
   for (int i = 0; i < 101; ++i) many += "query Q" + std::to_string(i) + " {hello} ";
   CHECK(why_not(many) == "The document has more than 100 definitions");
   CHECK(why_not("{hello}" + std::string(document_bytes_max, ' ')) == "The document is longer than 65536 bytes");

@@ -26,9 +26,9 @@ scripted_node::handler node_whose_copy(std::string found, std::string payload) {
 
 TEST_CASE("drill: other neighbours need a reason") {
   const std::pair<scripted_node::handler, std::pair<int, std::string>> table[] = {
-      {node_whose_copy("b", "null"), {0, "2 sample searches found the same as before"}},
-      {node_whose_copy("c", "null"), {1, "The neighbours of 'a' in docs are not the same as before"}},
-      {node_whose_copy("c", R"({"n":1})"), {0, "0 sample searches found the same as before, 2 others"}}};
+      {node_whose_copy("b", "null"), {0, "2 sample searches gave the same results as the original"}},
+      {node_whose_copy("c", "null"), {1, "The neighbours of 'a' in docs differ between the original and the restored collection"}},
+      {node_whose_copy("c", R"({"n":1})"), {0, "0 sample searches gave the same results as the original, 2 differed"}}};
   for (const auto& [handler, expected] : table) {
     scripted_node node(handler);
     const auto r = run(node.url(), {"backup", "drill", "66666666-6666-4666-8666-666666666666"});

@@ -221,7 +221,7 @@ TEST_CASE("import: --limit leaves the rest for --resume") {
   const std::vector<std::string> part{"import", file, "--collection", "c", "--limit", "15", "--resume"};
   const auto first = run(node.url(), part);
   CHECK(first.code == 0);
-  CHECK(first.err.find("with --resume goes on") != std::string::npos);
+  CHECK(first.err.find("with --resume continues") != std::string::npos);
   CHECK(db.points.size() == 15);
   CHECK(run(node.url(), part).code == 0);
   CHECK(db.points.size() == 30);

@@ -126,7 +126,7 @@ csv_reader::row_status csv_reader::read_row() {
     if (*c == '\n') ++consumed_;
     const auto step = state.take(static_cast<char>(*c));
     if (step == scan::step::done) return row_status::row;
-    if (step == scan::step::quoting_error) return bad("a quote stands where RFC 4180 allows none");
+    if (step == scan::step::quoting_error) return bad("a quote appears where RFC 4180 does not allow one");
     if (step == scan::step::too_many_columns)
       return bad("it has more than " + std::to_string(csv_columns_max) + " cells");
     if (++state.bytes > record_bytes_max)
@@ -191,7 +191,7 @@ result<void> csv_reader::assign_roles() {
 bool csv_reader::read_vector(std::string_view json, import_record& out) {
   auto value = parser_.parse(json);
   if (!value) {
-    reason_ = "its vector is no JSON array";
+    reason_ = "its vector is not a JSON array";
     return false;
   }
   if (auto floats = read_floats(*value, "vector", out.vector); !floats) {
@@ -208,7 +208,7 @@ bool csv_reader::read_component(std::string_view text, import_record& out) {
   if (text.starts_with('+')) text.remove_prefix(1);
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), v);
   if (error != std::errc{} || end != text.data() + text.size()) {
-    reason_ = "component " + std::to_string(out.vector.size()) + " of its vector is no number";
+    reason_ = "component " + std::to_string(out.vector.size()) + " of its vector is not a number";
     return false;
   }
   out.vector.push_back(static_cast<float>(v));
@@ -218,7 +218,7 @@ bool csv_reader::read_component(std::string_view text, import_record& out) {
 bool csv_reader::read_payload(std::string_view json, std::string& out) {
   auto value = parser_.parse(json);
   if (!value || !value->is_object()) {
-    reason_ = "its payload is no JSON object";
+    reason_ = "its payload is not a JSON object";
     return false;
   }
   json_writer writer(out);

@@ -170,12 +170,12 @@ outcome<void> importer::preview_dimension() {
   while (event == read_event::reject) event = reader->next(record);
   if (event != read_event::record) {
     if (reader->reason().empty())
-      return usage("The dimension of '" + options_.collection + "' cannot be told from the source", "add --dimension N");
+      return usage("The dimension of '" + options_.collection + "' cannot be inferred from the source", "add --dimension N");
     return usage("No record of " + options_.source + " can be imported: " + reader->reason(),
-                 "say where they have it with --text-field or --vector-field");
+                 "name their text or vector field with --text-field or --vector-field");
   }
   if (record.has_named_vectors)
-    return usage("The named vectors of '" + options_.collection + "' cannot be told from the source",
+    return usage("The named vectors of '" + options_.collection + "' cannot be inferred from the source",
                  "create the collection first, or import the file from its export's directory");
   // Text only: the node's default dimension.
   options_.reader.dimension = reader->dimension();
@@ -197,7 +197,7 @@ command_failure importer::damaged_source() const {
   command_failure out(exit_code::failed, (text ? "Line " : "Record ") + std::to_string(reader_->position()) + " of " +
                                              options_.source + " is damaged: " + reader_->reason());
   out.remedy = "repair the source and import it again";
-  if (!from_stdin_) out.remedy += " without --resume, because it has changed then";
+  if (!from_stdin_) out.remedy += " without --resume, because the file will have changed";
   out.remedy += "; records with the same ids are overwritten";
   return out;
 }

@@ -21,7 +21,7 @@ read_event jsonl_reader::read(import_record& out) {
     if (why.starts_with("The body ")) why.replace(0, 9, "it ");
     return reject(std::move(why));
   }
-  if (!value->is_object()) return reject("it is no JSON object");
+  if (!value->is_object()) return reject("it is not a JSON object");
   return convert(*value, out);
 }
 
@@ -62,13 +62,13 @@ read_event jsonl_reader::convert(json_value object, import_record& out) {
     if (!out.has_vectors()) return reject("its vector is empty");
   }
   if (const auto text = object[options_.text_field]; !text.missing()) {
-    if (!text.is_string()) return reject("its text is no string");
+    if (!text.is_string()) return reject("its text is not a string");
     out.text = text.as_string();
     out.has_text = true;
   }
   json_value payload = object["payload"];
   if (payload.missing()) payload = object["metadata"];
-  if (!payload.missing() && !payload.is_object()) return reject("its payload is no object");
+  if (!payload.missing() && !payload.is_object()) return reject("its payload is not an object");
   const bool explicit_payload = payload.is_object();
   out.payload = collect_payload(explicit_payload ? payload : object, explicit_payload, vector_name);
   for (const std::string_view name : {"expires_at", "sparse", "named_vectors"})

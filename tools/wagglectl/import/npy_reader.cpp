@@ -114,7 +114,7 @@ result<void> npy_reader::parse_header(std::string_view header) {
   if (order->starts_with("True"))
     return failure(
         ec::validation_error,
-        "The array is in Fortran order, one row is spread over the whole file; save numpy.ascontiguousarray(a)");
+        "The array is in Fortran order, which is not supported; save numpy.ascontiguousarray(a)");
   if (!order->starts_with("False")) return damaged("fortran_order is neither True nor False");
   if (descr->empty() || (descr->front() != '\'' && descr->front() != '"'))
     return failure(ec::validation_error, "The array has a structured type; save a plain 2-D array of numbers");
@@ -124,9 +124,9 @@ result<void> npy_reader::parse_header(std::string_view header) {
     width_ = row.width;
     convert_ = row.convert;
   }
-  if (convert_ == nullptr) return failure(ec::validation_error, "The array's type is not served; save a.astype('<f4')");
+  if (convert_ == nullptr) return failure(ec::validation_error, "The array's type is not supported; save a.astype('<f4')");
   const auto shape = parse_shape(*shape_text);
-  if (!shape) return damaged("shape is no tuple of integers");
+  if (!shape) return damaged("shape is not a tuple of integers");
   if (shape->size() != 2)
     return failure(ec::validation_error,
                    "The array has " + std::to_string(shape->size()) + " dimensions; it needs 2 (rows, components)");

@@ -163,7 +163,7 @@ def allowed(area, target):
 
 
 def product_sources():
-    return [f for f in tracked(".cpp", ".hpp") if not f.startswith("tests/") and not f.startswith(("tools/bench/", "tools/precompiled/"))]
+    return [f for f in tracked(".cpp", ".hpp") if not f.startswith("tests/") and not f.startswith(("tools/bench/", "tools/dev/", "tools/precompiled/"))]
 
 
 def complain(problems):

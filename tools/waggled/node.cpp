@@ -8,6 +8,7 @@
 #include <future>
 #include <thread>
 
+#include "actors/identity/local_permissions.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "cluster/control/added_groups.hpp"
@@ -86,6 +87,16 @@ result<std::string> cluster_id_of(const std::string& data_dir) {
 bool held_by_another(const failure& opening) {
   return opening.log_text.find("While lock file: ") != std::string::npos &&
          opening.log_text.find("Resource temporarily unavailable") != std::string::npos;
+}
+
+/// An application's key from before the switch to multi-tenant mode looks like an operator's, so a person must check them.
+void report_operator_accounts(const identity_book& book) {
+  constexpr std::string_view warning = "this account has no tenant and can act for every tenant; remove it unless it is an operator's";
+  for (const auto& key : book.keys())
+    if (!key->record.tenant) log_event(log_level::warn, "auth", warning, {{"key_id", key->id}, {"name", key->record.name}});
+  for (const auto& user : book.users())
+    if (!user->record.tenant && !rights_of_roles(user->record.roles).permissions.has(permission::admin))
+      log_event(log_level::warn, "auth", warning, {{"user", user->name}});
 }
 
 failure in_use(const std::string& data_dir) {
@@ -171,6 +182,7 @@ result<void> node::open_identity() {
   auto identity = local_identity::open(*known_.identities, *data_->records, *runtime_, config_, clock_, metrics_);
   if (!identity) return identity.error();
   access_->identity = std::move(*identity);
+  if (config_.cluster.enabled) report_operator_accounts(*known_.identities);
   return {};
 }
 

@@ -10,5 +10,6 @@ subdir('qdrant')
 subdir('grpc')
 subdir('mcp')
 subdir('graphql_front')
+subdir('console')
 
-routes_dep = declare_dependency(dependencies: [rest_dep, admin_dep, qdrant_dep, grpc_dep, mcp_dep, graphql_front_dep])
+routes_dep = declare_dependency(dependencies: [rest_dep, admin_dep, qdrant_dep, grpc_dep, mcp_dep, graphql_front_dep, console_dep])

@@ -197,6 +197,9 @@ constexpr route_schema schemas[] = {
     {"POST /graphql", "{data?: object | null, errors?: [object]}", "{query: string, operationName?: string | null, variables?: object | null, extensions?: object | null}", ""},
     {"GET /graphql", "{data?: object | null, errors?: [object]}", "", "query: string, operationName?: string, variables?: string"},
     {"GET /graphiql", "text", "", ""},
+    // the web console
+    {"GET /ui", "text", "", ""},
+    {"GET /ui/{file}", "text", "", ""},
     // local identity
     {"POST /auth/login", "Session", "{username: string, password: string}", ""},
     {"GET /auth/me", "{kind: string, user_id: string, username: string, roles: [string], permissions: [string], tenant_id: string | null, key_id?: string}", "", ""},

@@ -37,12 +37,13 @@ class Route:
         return f"{self.method} {self.path}"
 
 
-def routes_of(world):
+def routes_of(world, console=False):
+    """The console's files, or all other routes: only those files are for everybody."""
     document = world.client("acme").ok("GET", "/openapi.json")
     found = [Route(method.upper(), path, operation) for path, operations in document["paths"].items()
              for method, operation in operations.items() if method in METHODS]
     assert len(found) > 90
-    return found
+    return [route for route in found if (route.function == "console") == console]
 
 
 def fill(client, name="docs"):
@@ -72,6 +73,22 @@ def test_nobody_gets_through_without_a_good_key(world):
             assert answer.headers["WWW-Authenticate"] == "Bearer"
         for method, path in (("GET", "/no/such/route"), ("DELETE", "/health"), ("GET", "/")):
             assert client.request(method, path).status == 401, f"{who}: {method} {path}"
+
+
+def test_the_consoles_files_are_the_same_for_everybody(world):
+    routes = routes_of(world, console=True)
+    assert [repr(route) for route in routes] == ["GET /ui", "GET /ui/{file}"]
+    nobody = world.node.client()
+    before = {path: nobody.get(path) for path in ("/ui", "/ui/main.js")}
+    fill(world.client("acme"))
+    world.hub.act("users", world.users["birch"], "suspend")
+    for path, first in before.items():
+        assert first.status == 200 and "X-Tenant-ID" not in first.headers
+        for client in (nobody, world.client("acme"), world.client("birch"), world.client({"key": "secret"}), world.service()):
+            answer = client.get(path)
+            assert (answer.status, answer.text) == (200, first.text), path
+    for method, path in (("POST", "/ui"), ("GET", "/ui/../collections"), ("GET", "/ui/a/b")):
+        assert nobody.request(method, path).status == 401, path
 
 
 def test_a_suspended_user_is_refused_everywhere(world):

@@ -62,6 +62,7 @@ DIRECTIONS = {
     "net/grpc": ["base", "net/http"],
     "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
     "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],
+    "net/console": ["base", "net/http", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
     "tools/wagglectl": ["base", "config", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests

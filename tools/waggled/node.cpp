@@ -12,6 +12,7 @@
 #include "base/uuid.hpp"
 #include "cluster/control/added_groups.hpp"
 #include "net/admin/services.hpp"
+#include "net/console/routes.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/grpc/connection.hpp"
 #include "net/identity/hub_authenticator.hpp"
@@ -385,6 +386,7 @@ rest::route_table node::routes() {
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
   rest::add_graphql_routes(table);
+  console::add_routes(table);
   return table;
 }
 

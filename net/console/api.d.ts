@@ -1,0 +1,167 @@
+// The members of the API's responses that the console reads. /openapi.json has the rest.
+
+declare namespace Api {
+  type Payload = Record<string, unknown>;
+  type Sparse = { indices: number[]; values: number[] };
+  type AnyVector = number[] | number[][] | Sparse;
+  type NamedVector = { type: "dense" | "sparse" | "multi"; dimension?: number; metric?: string; datatype?: string };
+
+  interface Collection {
+    name: string;
+    description: string;
+    dimension: number;
+    metric: string;
+    datatype?: string;
+    named_vectors?: Record<string, NamedVector>;
+    vector_count: number;
+    size_bytes: number;
+    status: string;
+    indexing_status: { progress: number };
+    embedding_provider: string;
+    quantization: { type: string };
+    hnsw: { m: number; ef_construction: number; ef_search: number };
+    sharding: { shard_count: number };
+    write_consistency_factor: number;
+    created_at: string;
+    updated_at: string;
+  }
+  type Collections = { collections: Collection[]; total: number };
+
+  interface Point {
+    id: string;
+    payload?: Payload | null;
+    vector?: number[];
+    named_vectors?: Record<string, AnyVector>;
+    version?: number;
+  }
+  type Points = { vectors: Point[]; total: number; next_cursor?: string };
+
+  interface Trace {
+    total_ms: number;
+    visited_nodes: number;
+    distances: number;
+    ef_search: number;
+    payload_filter_evals: number;
+    runs: { plan: string; rows: number; matches: number | null }[];
+  }
+  type Found = { results: (Point & { score: number })[]; duration_ms?: number; trace?: Trace };
+
+  type Me = { kind: string; username: string; permissions: string[]; tenant_id: string | null; key_id?: string };
+  type ValidKey = { tenant_id: string | null; tenant_name: string; permissions: string[]; allowed_functions: string[] | null };
+  interface Key {
+    id: string;
+    name: string;
+    tenant_id: string | null;
+    permissions: string[];
+    scopes: { collection: string }[] | null;
+    allowed_functions: string[] | null;
+    created_at: number;
+    last_used: number | null;
+    expires_at: number | null;
+    rotation_status: string;
+  }
+
+  type Limit = { limit: number | null; used: number };
+  type Quota = Record<"storage" | "vectors" | "collections", Limit> & { monthly: Limit & { period_end: string } };
+  type Rates = Record<"requests_per_minute" | "requests_per_hour" | "requests_per_day", Limit>;
+  type Statistics = Record<"api_requests" | "search_count" | "vectors_inserted" | "vectors_deleted" | "bytes_in" | "bytes_out", number> & {
+    collections: { name: string; vectors: number; storage: number }[];
+  };
+
+  interface Backup {
+    id: string;
+    name: string;
+    created_at: string;
+    collections: string[];
+    vector_count: number;
+    size_bytes: number;
+    status: string;
+    format: "json" | "native";
+    kind: string;
+  }
+  interface Schedule {
+    every_hours: number | null;
+    daily_at: string | null;
+    next_at: string;
+    last: { error?: { message: string } } | null;
+  }
+  interface Job {
+    id: string;
+    kind: string;
+    state: string;
+    collections: string[];
+    progress: { points_done: number; points_total: number };
+    created_at: string;
+    restore_result?: { collections_restored: string[]; collections_skipped: string[]; errors: string[] };
+    error?: { message: string };
+  }
+  type Indexing = { collections: { collection_name: string; status: string; progress: number }[] };
+  interface ClusterJob {
+    kind: string;
+    backup_id: string;
+    state: string;
+    progress: { tenants_done: number; tenants_total: number; tenants_missing: number };
+    created_at: string;
+    error?: { message: string };
+  }
+  interface Move {
+    shard_id: string | null;
+    tenant_id?: string | null;
+    from: string | null;
+    to: string | null;
+    state: string;
+    operations_done?: number;
+    operations_total?: number;
+    started_at?: string;
+    reason?: string;
+  }
+  type Rebalancing = { status: string; reason?: string } & Partial<
+    Record<"shards_to_move" | "shards_moved" | "tenants_to_move" | "tenants_moved", number>
+  >;
+
+  type Health = { status: string; hivehub_connection: string; tenant_count: number; total_storage_gb: number };
+  interface Node {
+    id: string;
+    name: string;
+    address: string;
+    grpc_port: number;
+    status: string;
+    role: string;
+    shard_count: number;
+    lag_operations: number;
+    metadata: { version: string };
+  }
+  type Placement = { shard_id: string; node_id: string; role: string; epoch: number; compared_at: string | null; differs: boolean };
+  type Replica = { id: string; status: string; lag_operations: number; lag_ms: number; offset: number; last_heartbeat: string | null };
+  interface Tenant {
+    tenant_id: string;
+    storage_used_bytes: number;
+    storage_quota_bytes: number | null;
+    collections: number;
+    vectors: number;
+    state: string;
+    leader: string;
+  }
+  type Tenants = { tenants: Tenant[]; total: number; next_cursor?: string };
+
+  interface AuditEntry {
+    at: string;
+    actor: { kind: string; id: string; key_prefix: string };
+    event: string;
+    action: string;
+    function: string;
+    target?: string;
+    tenant_id?: string | null;
+    status: number;
+    result: string;
+    client_ip?: string;
+  }
+  type Audit = { entries: AuditEntry[]; complete?: boolean; next_cursor?: string };
+}
+
+// ES2026, which TypeScript's library does not have yet.
+interface JSON {
+  rawJSON(text: string): { rawJSON: string };
+  isRawJSON(value: unknown): value is { rawJSON: string };
+  parse(text: string, reviver: (key: string, value: unknown, context: { source?: string }) => unknown): unknown;
+}

@@ -1,0 +1,174 @@
+// The search playground: by text, by vector, like a stored point, or hybrid.
+import { path, root } from "./api.js";
+import { spaceOptions, vectorOf, vectorSpaces } from "./collection.js";
+import { fill, h } from "./dom.js";
+import { filterField } from "./filter.js";
+import { count, milliseconds, plural } from "./format.js";
+import { checkbox, codeArea, field, form, input, optionalNumber, segmented, select, submitButton } from "./forms.js";
+import { icon } from "./icons.js";
+import { parseField } from "./json.js";
+import { loadPoint, openPoint, pointColumns } from "./point.js";
+import { card, copyButton, emptyState, loadingState, table, tiles } from "./widgets.js";
+
+/** @import {Context} from "./pages.js" */
+
+/** @type {Record<string, string>} */
+const PLANS = {
+  scan: "Scan of the matching points",
+  walk: "Graph search",
+  walk_matches: "Graph search among the matches",
+  walk_then_scan: "Graph search, then a scan",
+};
+
+const EXAMPLES = { dense: "[0.1, 0.2, …]", multi: "[[0.1, 0.2, …], [0.3, 0.4, …]]", sparse: '{"indices": [7, 90], "values": [0.5, 2]}' };
+
+/** @param {Api.Trace} trace */
+function explanation(trace) {
+  const figures = tiles([
+    ["Nodes visited", count(trace.visited_nodes)],
+    ["Distances", count(trace.distances)],
+    ["Filter checks", count(trace.payload_filter_evals)],
+    ["ef", count(trace.ef_search)],
+  ]);
+  const segments = table(trace.runs, [
+    ["Segment", (run) => count(trace.runs.indexOf(run) + 1)],
+    ["Plan", (run) => PLANS[run.plan] ?? run.plan],
+    ["Points", (run) => count(run.rows), "number"],
+    ["Filter matches", (run) => (run.matches === null ? "Not counted" : count(run.matches)), "number"],
+  ]);
+  return card("Query plan", [figures, segments]);
+}
+
+/**
+ * @param {string} route
+ * @param {object} body
+ * @param {Context} context
+ */
+function asCurl(route, body, { api, actingFor }) {
+  const quoted = (/** @type {string} */ text) => `'${text.replaceAll("'", "'\\''")}'`;
+  const url = new URL("." + route + (actingFor ? `?user_id=${actingFor}` : ""), root);
+  const lines = [`curl ${quoted(url.href)}`, api.settings.token && '-H "Authorization: Bearer $WAGGLE_TOKEN"', `--json ${quoted(JSON.stringify(body))}`];
+  const command = lines.filter(Boolean).join(" \\\n  ");
+  return h("details", { class: "card padded" }, h("summary", {}, "This request with curl"), h("pre", { tabindex: 0 }, command), copyButton(command));
+}
+
+/**
+ * The form's controls, and the request that they describe.
+ * @param {Context} context
+ * @param {Api.Collection} collection
+ */
+function searchControls({ api, who, query }, collection) {
+  const spaces = vectorSpaces(collection);
+  const sparseSpaces = spaces.filter((space) => space.type === "sparse");
+  /** @type {[mode: string, label: string, name: string][]} */
+  const allModes = [["vector", "Vector", "search"], ["like", "Similar", "search"], ["text", "Text", "search_semantic"], ["hybrid", "Hybrid", "search_hybrid"]];
+  const modes = allModes.filter(([, , name]) => who.may("R", name));
+  let mode = query.has("like") ? "like" : (modes[0]?.[0] ?? "vector");
+
+  const using = select(spaceOptions(spaces), query.get("using") ?? "");
+  const sparseUsing = select(spaceOptions(sparseSpaces));
+  const text = input({ type: "search", placeholder: 'words, "a phrase" or a prefix*' });
+  const like = input({ required: true, value: query.get("like") ?? "" });
+  const vector = codeArea({});
+  const sparse = codeArea({ rows: 2, placeholder: EXAMPLES.sparse });
+  const filter = filterField(3);
+  const limit = input({ type: "number", min: 1, value: 10, required: true });
+  const threshold = input({ type: "number", step: "any", placeholder: "None" });
+  const ef = input({ type: "number", min: 1, placeholder: String(collection.hnsw.ef_search || "Auto") });
+  const [exact, explain] = [input(), input()];
+  const explainBox = checkbox("Explain", explain);
+
+  /** @type {[HTMLElement, () => boolean][]} */
+  const conditional = [
+    [field("Query text", text), () => mode === "text" || mode === "hybrid"],
+    [field("Point ID", like), () => mode === "like"],
+    [field("Compare with", using), () => mode !== "text" && spaces.length > 1],
+    [field("Query vector", vector), () => mode === "vector" || mode === "hybrid"],
+    [field("Sparse vector", sparseUsing), () => mode === "hybrid" && sparseSpaces.length > 1],
+    [field("Sparse query", sparse, "Takes the place of the text's words."), () => mode === "hybrid" && sparseSpaces.length > 0],
+  ];
+
+  function showMode() {
+    for (const [element, isShown] of conditional) element.hidden = !isShown();
+    like.disabled = mode !== "like";
+    text.required = mode === "text";
+    vector.required = mode === "vector";
+    const example = EXAMPLES[spaces.find((space) => space.name === using.value)?.type ?? "dense"];
+    vector.placeholder = mode === "hybrid" ? `Optional: ${example}` : example;
+    explain.disabled = mode === "text" || mode === "hybrid" || using.value !== "" || !who.may("R", "explain_search");
+    explainBox.title = explain.disabled ? "Only a search of the default vector can be explained" : "";
+  }
+  using.addEventListener("change", showMode);
+  showMode();
+
+  async function queryVector() {
+    if (mode !== "like") return parseField("The query vector", vector.value);
+    const stored = vectorOf(await loadPoint(api, collection, like.value.trim()), using.value);
+    if (!stored) throw new Error(`Point ${like.value} has no ${using.value || "default"} vector`);
+    return stored;
+  }
+
+  /** @returns {Promise<[route: string, body: object]>} */
+  async function request() {
+    const base = path`/collections/${collection.name}`;
+    const params = ef.value || exact.checked ? { ef: optionalNumber(ef), exact: exact.checked || undefined } : undefined;
+    const options = { limit: limit.valueAsNumber, filter: filter.read(), threshold: optionalNumber(threshold), params };
+    const shown = { ...options, include_vectors: false, compact: true };
+    if (mode === "text") return [`${base}/search/text`, { query: text.value, ...shown }];
+    const given = await queryVector();
+    const dense = given === undefined ? {} : { vector: given, using: using.value || undefined };
+    if (mode !== "hybrid") return explain.checked && !explain.disabled ? [`${base}/explain`, { ...dense, ...options }] : [`${base}/search`, { ...dense, ...shown }];
+    const terms = parseField("The sparse query", sparse.value);
+    const words = terms === undefined ? {} : { query_sparse: terms, sparse_using: sparseUsing.value };
+    return [`${base}/hybrid_search`, { query: text.value || undefined, ...dense, ...words, ...shown }];
+  }
+
+  const elements = [
+    segmented("Search by", modes.map(([value, label]) => [value, label]), mode, (chosen) => {
+      mode = chosen;
+      showMode();
+    }),
+    ...conditional.map(([element]) => element),
+    filter.element,
+    h("div", { class: "row" }, field("Limit", limit), field("Min. score", threshold), field("ef", ef)),
+    h("div", { class: "actions" }, checkbox("Exact", exact), explainBox),
+  ];
+  return { elements, request };
+}
+
+/**
+ * @param {Context} context
+ * @param {Api.Collection} collection
+ */
+export function searchPage(context, collection) {
+  const controls = searchControls(context, collection);
+  const idle = () => h("div", { class: "card" }, emptyState("search", "Run a search", "The results appear here. Ctrl+Enter searches from any field."));
+  const output = h("div", { class: "stack" }, idle());
+
+  /** @param {Api.Found} found */
+  function results({ results: hits, duration_ms: duration, trace }) {
+    const columns = pointColumns(hits, 4, (id) => openPoint(context, collection, id, () => panel.requestSubmit()));
+    const body =
+      hits.length > 0
+        ? table(hits, [["Score", (hit) => h("span", { class: "score", title: hit.score }, hit.score.toFixed(4))], ...columns])
+        : emptyState("search", "No results", "No point matches the query, the filter and the minimum score.");
+    const summary = h("span", { role: "status" }, `${plural(hits.length, "result")} in ${milliseconds(duration ?? trace?.total_ms ?? 0)}`);
+    return [card("Results", body, summary), trace && explanation(trace)];
+  }
+
+  async function search() {
+    fill(output, h("div", { class: "card" }, loadingState()));
+    try {
+      const [route, body] = await controls.request();
+      fill(output, results(await context.api.post(route, body)), asCurl(route, body, context));
+    } catch (error) {
+      fill(output, idle());
+      throw error;
+    }
+  }
+
+  const panel = form("card padded stack", search, controls.elements, submitButton([icon("search"), "Search"]));
+  // A form submits only once it is in the document.
+  if (context.query.has("like")) queueMicrotask(() => panel.requestSubmit());
+  return h("div", { class: "playground" }, panel, output);
+}

@@ -1,0 +1,61 @@
+// A collection's configuration, and deleting it.
+import { path } from "./api.js";
+import { vectorSpaces } from "./collection.js";
+import { confirmAction, toast } from "./dialogs.js";
+import { h } from "./dom.js";
+import { count, plural, sentenceCase, time } from "./format.js";
+import { button, card, properties, table } from "./widgets.js";
+
+/**
+ * @param {import("./api.js").Client} api
+ * @param {Api.Collection} collection
+ */
+function deleteCollection(api, { name, vector_count: points }) {
+  const action = async () => {
+    await api.send("DELETE", path`/collections/${name}`);
+    location.hash = "#/collections";
+    toast(`${name} was deleted`);
+  };
+  const consequence = `${name} and its ${plural(points, "point")} are deleted for good.`;
+  confirmAction({ title: "Delete this collection?", consequence, verb: "Delete collection", typed: name, action });
+}
+
+/**
+ * @param {import("./pages.js").Context} context
+ * @param {Api.Collection} collection
+ */
+export function settingsPage({ api, who }, collection) {
+  const { hnsw } = collection;
+  const vectors = table(vectorSpaces(collection), [
+    ["Name", (space) => space.name || h("span", { class: "muted" }, "Default vector")],
+    ["Type", (space) => sentenceCase(space.type)],
+    ["Metric", (space) => space.metric ?? "Dot"],
+    ["Data type", (space) => space.datatype ?? "float32"],
+    ["Dimension", (space) => (space.dimension ? count(space.dimension) : "–"), "number"],
+  ]);
+  const index = properties([
+    ["HNSW m", count(hnsw.m)],
+    ["ef_construction", count(hnsw.ef_construction)],
+    ["ef_search", hnsw.ef_search ? count(hnsw.ef_search) : "Automatic"],
+    ["Quantization", collection.quantization.type],
+    ["Embedding provider", collection.embedding_provider],
+  ]);
+  const storage = properties([
+    ["Shards", count(collection.sharding.shard_count)],
+    ["Write consistency factor", count(collection.write_consistency_factor)],
+    ["Points", count(collection.vector_count)],
+    ["Created", time(collection.created_at)],
+    ["Updated", time(collection.updated_at)],
+  ]);
+  const deletion = h(
+    "footer",
+    {},
+    h("span", {}, "Deletes the collection and all of its points."),
+    button("Delete collection", () => deleteCollection(api, collection), { class: "danger" }),
+  );
+  return [
+    card("Vectors", vectors),
+    h("div", { class: "columns" }, card("Index", index), card("Storage", storage)),
+    who.may("C", "delete_collection") && card("Delete", deletion),
+  ];
+}

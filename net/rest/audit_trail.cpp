@@ -49,7 +49,7 @@ std::string_view refused_prefix(const http_request& request) {
 std::string_view named_target(const route_match& match) {
   const bool named = match.found && !match.values.empty() &&
                      (match.found->path.starts_with("/collections/{name}") || match.found->path.starts_with("/qdrant/collections/{name}") || match.found->path.starts_with("/auth/") ||
-                      match.found->path.starts_with("/hub/tenant/"));
+                      match.found->path.starts_with("/vectorizer/collections/{name}") || match.found->path.starts_with("/hub/tenant/"));
   return named ? std::string_view(match.values.front()) : std::string_view();
 }
 

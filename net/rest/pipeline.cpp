@@ -18,6 +18,7 @@
 #include "net/rest/response_compression.hpp"
 #include "net/rest/route_place.hpp"
 #include "net/rest/route_shapes.hpp"
+#include "net/rest/vectorizer_prefix.hpp"
 #include "storage/apply/annex.hpp"
 
 namespace waggle::rest {
@@ -112,6 +113,7 @@ boost::asio::awaitable<http_response> pipeline::handle_encoded(http_request& req
 boost::asio::awaitable<http_response> pipeline::serve(http_request& request, encoded_request* encoded) {
   request.memory = budget_.open(request);
   in_flight_.add(1);
+  resolve_vectorizer_prefix(table_, request);
   const bool off = !config_.qdrant.enabled && !request.segments.empty() && request.segments.front() == "qdrant";
   auto match = off ? route_match() : table_.match(request.method, request.segments);
   request_outcome outcome;

@@ -10,6 +10,7 @@ namespace {
 #define WAGGLE_MATCHING " filter?: Filter, threshold|score_threshold|similarity_threshold?: number, params?: {ef|hnsw_ef?: integer, exact?: boolean}, exact?: boolean,"
 #define WAGGLE_SHOWING " include_vectors|include_vector|with_vector|with_vectors?: boolean, include_metadata|include_payload|with_payload?: boolean, compact?: boolean"
 #define WAGGLE_SEARCHING " limit|k|top_k?: integer, offset?: integer," WAGGLE_MATCHING WAGGLE_SHOWING
+#define WAGGLE_VECTORIZER_MATCHING " threshold|score_threshold|similarity_threshold?: number, filter?: object"
 #define WAGGLE_CHANGING " vector|data|embedding?: [number], payload?: object, metadata?: object, text?: string, sparse?: SparseVector, named_vectors?: object, if_version?: integer"
 
 // clang-format off
@@ -97,6 +98,15 @@ constexpr named_schema named[] = {
     {"QdrantGroups", "{result: {groups: [{id: any, hits: [QdrantHit], lookup?: QdrantPoint}]}, status: string, time: number}"},
     {"QdrantAccepted", "{result: any, status: string, time: number}"},
     {"QdrantSnapshot", "{name: string, creation_time: string | null, size: integer, checksum?: string | null}"},
+    // Vectorizer's SDKs
+    {"VectorizerCollection", "{name: string, dimension: integer, metric: string, embedding_provider: string, vector_count: integer, document_count: integer, size: CollectionSize, quantization: object,"
+     " normalization: object, status: string, created_at: string, updated_at: string, indexing_status: object, vector_count_history?: [{at: integer, count: integer}]}"},
+    {"VectorizerBatch", "{collection: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, results: [BatchItem]}"},
+    {"VectorizerHit", "{id: string, score: number, vector: [number], payload: object, metadata: object, content?: string}"},
+    {"VectorizerFound", "{results: [VectorizerHit], total_results: integer, limit: integer, collection: string, query?: string, query_type?: string, file_path?: string,"
+     " query_sparse?: SparseVector | null, alpha?: number, algorithm?: string, duration_ms?: integer}"},
+    {"VectorizerTexts", "{results: [TextHit], total_results: integer, duration_ms: integer, collection?: string, context_filters?: object | null, collections_searched?: [string],"
+     " results_per_collection?: {*: integer}, queries_generated?: [string], metadata?: object}"},
     // nodes
     {"Node", "{id: string, name: string, address: string, grpc_port: integer, status: string, role: string, shard_count: integer, lag_operations: integer, metadata: {version: string, capabilities: [string]},"
      " audit?: {seq: integer, hash: string, at: string, losses: integer, lost?: {seq: integer, hash: string}}}"},
@@ -110,6 +120,11 @@ constexpr named_schema named[] = {
 };
 
 constexpr std::string_view text_batch = "{collection: string, texts: [NewText | string], config?: BatchOptions, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}";
+constexpr std::string_view one_text = "{collection: string, text: string, id|client_id?: Id, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}";
+constexpr std::string_view vector_batch_request = "{collection: string, vectors|points: [NewVector], config?: BatchOptions}";
+constexpr std::string_view update_batch = "{collection: string, updates: [{id: Id," WAGGLE_CHANGING "}], config?: BatchOptions}";
+constexpr std::string_view delete_batch = "{collection: string, ids|vector_ids: [Id], config?: BatchOptions}";
+constexpr std::string_view embedding_request = "{text: string, model?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean, max_length?: integer}}";
 
 // The order is that of the route table, and so of /docs and of the header Allow.
 constexpr route_schema schemas[] = {
@@ -149,11 +164,10 @@ constexpr route_schema schemas[] = {
      "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
     {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
     // insert
-    {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}",
-     "{collection: string, text: string, id|client_id?: Id, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}", ""},
+    {"POST /insert", "{message: string, vectors_created: integer, vector_ids: [string], collection: string, chunked: boolean}", one_text, ""},
     {"POST /insert_texts", "Batch", text_batch, ""},
     {"POST /batch_insert", "Batch", text_batch, ""},
-    {"POST /insert_vectors", "Batch", "{collection: string, vectors|points: [NewVector], config?: BatchOptions}", ""},
+    {"POST /insert_vectors", "Batch", vector_batch_request, ""},
     {"POST /collections/{name}/vectors", "Batch", "{vectors|points: [NewVector], config?: BatchOptions}", ""},
     {"POST /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
     {"PUT /collections/{name}/points", "Upserted", "Upsert", "create?: boolean"},
@@ -171,9 +185,9 @@ constexpr route_schema schemas[] = {
     {"POST /vector", "Vector", "{collection: string, id|vector_id: Id}", ""},
     {"POST /update", "Vector", "{collection: string, id|vector_id: Id," WAGGLE_CHANGING "}", ""},
     {"POST /delete", "Done", "{collection: string, id|vector_id: Id}", ""},
-    {"POST /batch_update", "Batch", "{collection: string, updates: [{id: Id," WAGGLE_CHANGING "}], config?: BatchOptions}", ""},
-    {"POST /batch_delete", "Batch", "{collection: string, ids|vector_ids: [Id], config?: BatchOptions}", ""},
-    {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", "{text: string, model?: string, dimension?: integer, normalize?: boolean, parameters?: {normalize?: boolean, max_length?: integer}}", ""},
+    {"POST /batch_update", "Batch", update_batch, ""},
+    {"POST /batch_delete", "Batch", delete_batch, ""},
+    {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", embedding_request, ""},
     // search
     {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: AnyVector, using?: string," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},
@@ -366,11 +380,40 @@ constexpr route_schema schemas[] = {
     {"POST /qdrant/collections/{name}/snapshots/upload", "QdrantTrue", "form {snapshot: string}", "wait?: boolean, priority?: string, checksum?: string", "QdrantAccepted"},
     {"PUT /qdrant/collections/{name}/snapshots/recover", "QdrantTrue", "{location: string, checksum?: string | null}", "wait?: boolean", "QdrantAccepted"},
     {"POST /qdrant/collections/{name}/snapshots/recover", "QdrantTrue", "{location: string, checksum?: string | null}", "wait?: boolean", "QdrantAccepted"},
+    // Vectorizer's SDKs
+    {"GET /vectorizer/stats", "{collections: integer, vectors: integer, total_vectors: integer, uptime_seconds: integer, version: string, default_quantization: string, compression_ratio: number,"
+     " providers: [{name: string, dimension: integer, default: boolean}], default_provider: string}", "", ""},
+    {"GET /vectorizer/collections", "{collections: [VectorizerCollection], total_collections: integer}", "", "limit?: integer, offset?: integer"},
+    {"POST /vectorizer/collections", "{message: string, collection: string, name: string, dimension: integer, metric: string, config: {dimension: integer, metric: string}} | VectorizerCollection", "NewCollection", ""},
+    {"GET /vectorizer/collections/{name}", "VectorizerCollection", "", ""},
+    {"POST /vectorizer/insert", "{message: string, vectors_created: integer, vector_ids: [string], vector_id?: string, collection: string, chunked: boolean}", one_text, ""},
+    {"POST /vectorizer/insert_texts", "VectorizerBatch", text_batch, ""},
+    {"POST /vectorizer/batch_insert", "VectorizerBatch", text_batch, ""},
+    {"POST /vectorizer/insert_vectors", "VectorizerBatch", vector_batch_request, ""},
+    {"POST /vectorizer/batch_update", "VectorizerBatch", update_batch, ""},
+    {"POST /vectorizer/batch_delete", "VectorizerBatch", delete_batch, ""},
+    {"POST /vectorizer/embed", "{embedding: [number], text: string, dimension: integer, model: string, provider: string}", embedding_request, ""},
+    {"POST /vectorizer/collections/{name}/search", "VectorizerFound", "{vector?: [number], query?: string, limit?: integer," WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/collections/{name}/search/text", "VectorizerFound", "{query: string, limit?: integer," WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/collections/{name}/search/file", "VectorizerFound", "{file_path: string, limit?: integer," WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/collections/{name}/hybrid_search", "VectorizerFound", "{query: string, query_sparse?: SparseVector, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
+     " dense_k?: integer, sparse_k?: integer, final_k?: integer," WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/batch_search", "{collection: string, count: integer, succeeded: integer, failed: integer,"
+     " results: [{index: integer, status: string, query?: string, results?: [VectorizerHit], total_results?: integer, limit?: integer, collection?: string, error?: string} | [VectorizerHit]]}",
+     "{collection: string, queries: [{query?: string, vector?: [number], limit?: integer," WAGGLE_VECTORIZER_MATCHING "} | string], limit?: integer, filter?: object}", ""},
+    {"POST /vectorizer/semantic_search", "VectorizerTexts", "{query: string, collection: string, max_results?: integer, semantic_reranking?: boolean," WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/contextual_search", "VectorizerTexts", "{query: string, collection: string, context_filters?: object, max_results?: integer, context_weight?: number, context_reranking?: boolean,"
+     WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/multi_collection_search", "VectorizerTexts", "{query: string, collections: [string], max_per_collection?: integer, max_total_results?: integer, cross_collection_reranking?: boolean,"
+     WAGGLE_VECTORIZER_MATCHING "}", ""},
+    {"POST /vectorizer/intelligent_search", "VectorizerTexts", "{query: string, collections?: [string], max_results?: integer, domain_expansion?: boolean, mmr_enabled?: boolean, mmr_lambda?: number,"
+     " technical_focus?: boolean," WAGGLE_VECTORIZER_MATCHING "}", ""},
 };
 // clang-format on
 #undef WAGGLE_MATCHING
 #undef WAGGLE_SHOWING
 #undef WAGGLE_SEARCHING
+#undef WAGGLE_VECTORIZER_MATCHING
 #undef WAGGLE_CHANGING
 
 }  // namespace

@@ -25,7 +25,7 @@ class Route:
         content = operation.get("requestBody", {}).get("content", {})
         self.example = content.get("application/json", {}).get("example")
         self.named = "{name}" in path or '"docs"' in json.dumps(self.example)
-        self.creating = path in CREATING and method in ("POST", "PUT")  # may make the collection that it names
+        self.creating = path.removeprefix("/vectorizer") in CREATING and method in ("POST", "PUT")  # may make the collection that it names
 
     def ask(self, client, name="docs", id="v1", **headers):
         """The route with `name` wherever a collection is named."""

@@ -59,6 +59,7 @@ DIRECTIONS = {
     "net/rest": [*API, "actors/*", "net/identity", "net/peers"],
     "net/admin": [*API, "storage/audit", "storage/backup", "storage/seal", "actors/*", "net/identity", "net/rest"],
     "net/qdrant": [*API, "storage/segment", "storage/shard", "actors/backup", "actors/operations", "net/rest"],
+    "net/vectorizer": [*API, "actors/operations", "net/rest"],
     "net/grpc": ["base", "net/http"],
     "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
     "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],

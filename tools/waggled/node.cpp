@@ -19,6 +19,7 @@
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/vectorizer/routes.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/shard/recall_sampler.hpp"
@@ -383,6 +384,7 @@ rest::route_table node::routes() {
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_);
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
+  vectorizer::add_routes(table, {state_, metrics_, front_->tenants->slow});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
   rest::add_graphql_routes(table);
   return table;

@@ -4,6 +4,8 @@ import time
 
 import pytest
 
+from cluster_nodes import Cluster
+
 NOTES = "/vectorizer/collections/notes"
 TEXTS = [
     {"id": "bees", "text": "bees make honey", "metadata": {"kind": "x", "file_path": "a.md", "legs": 6, "g": 0.1}},
@@ -31,6 +33,7 @@ def test_collections_and_stats(client):
     listed = client.ok("GET", "/vectorizer/collections")
     assert listed.keys() == {"collections", "total_collections"}
     assert [one.keys() for one in listed["collections"]] == [COLLECTION]
+    Cluster.wait_until(lambda: client.ok("GET", NOTES)["vector_count_history"])
     shown = client.ok("GET", NOTES)
     assert shown.keys() == {*COLLECTION, "vector_count_history"}
     assert None not in shown["indexing_status"].values()

@@ -39,7 +39,7 @@ std::string_view example_of_part(std::string_view path, std::string_view part) {
       {"/collections/", "docs"}, {"/vectors/", "v1"}, {"/points/", "v1"}, {"/users/", "annie"}, {"/nodes/", "2"}, {"/replicas/", "2"}, {"/index/", "kind"}, {"/migrations/", "shard-1"},
       {"/keys/", "hrdQ7IN3w3UW"}, {"/tenant/", "11111111-1111-4111-8111-111111111111"}, {"/tenants/", "11111111-1111-4111-8111-111111111111"},
       {"/migration/", "44444444-4444-4444-8444-444444444444"}, {"/snapshots/", "55555555-5555-4555-8555-555555555555"},
-      {"/backups/", "66666666-6666-4666-8666-666666666666"}, {"/jobs/", "66666666-6666-4666-8666-666666666666"}};
+      {"/backups/", "66666666-6666-4666-8666-666666666666"}, {"/jobs/", "66666666-6666-4666-8666-666666666666"}, {"/ui/", "main.js"}};
   const auto before = path.substr(0, path.find("{" + std::string(part) + "}"));
   for (const auto& [word, value] : values)
     if (before.ends_with(word)) return value;
@@ -127,7 +127,7 @@ void write_operation(json_writer& w, const route& r) {
   if (schema.answer != "text" && !silent) write_content(w, schema.answer.substr(begun ? accepted.size() : 0), "");
   w.end_object();
   if (!schema.begun.empty()) {
-    const std::string_view when = r.path.starts_with("/qdrant") ? "The answer to wait=false" : "Begun: the answer to Prefer: respond-async";
+    const std::string_view when = r.path.starts_with("/qdrant") ? "The response to wait=false" : "Accepted: the response to Prefer: respond-async";
     w.key("202").begin_object().member("description", when);
     write_content(w, schema.begun, "");
     w.end_object();
@@ -135,7 +135,7 @@ void write_operation(json_writer& w, const route& r) {
   const std::string_view error = calls_routes(r) ? "any" : "Error";  // in the protocol's own words
   w.key("4XX").begin_object().member("description", "Refused");
   write_content(w, error, "");
-  w.end_object().key("5XX").begin_object().member("description", "Not possible now");
+  w.end_object().key("5XX").begin_object().member("description", "Server error, or temporarily unavailable");
   write_content(w, error, "");
   w.end_object().end_object().end_object();
 }
@@ -201,8 +201,8 @@ std::string openapi_json(const route_table& table, std::string_view version) {
 std::string openapi_page(const route_table& table, std::string_view version, std::string_view document) {
   std::string out = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Waggle API</title><h1>Waggle ";
   append_html(out, version);
-  out += "</h1><p>The same as data: <a href=\"" + std::string(document) + "\">openapi.json</a>. A <code>?</code> stands behind what may be missing; "
-         "a capital begins a name that is <a href=\"#types\">below</a>.</p>";
+  out += "</h1><p>As JSON: <a href=\"" + std::string(document) + "\">openapi.json</a>. A <code>?</code> marks an optional field; "
+         "a capitalised name is a type defined <a href=\"#types\">below</a>.</p>";
   std::map<std::string_view, std::string> by_subject;
   for (const auto& r : table.all())
     if (is_delivered(r)) append_route(by_subject[tag_of(r.path)], r);

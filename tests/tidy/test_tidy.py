@@ -59,9 +59,11 @@ DIRECTIONS = {
     "net/rest": [*API, "actors/*", "net/identity", "net/peers"],
     "net/admin": [*API, "storage/audit", "storage/backup", "storage/seal", "actors/*", "net/identity", "net/rest"],
     "net/qdrant": [*API, "storage/segment", "storage/shard", "actors/backup", "actors/operations", "net/rest"],
+    "net/vectorizer": [*API, "actors/operations", "net/rest"],
     "net/grpc": ["base", "net/http"],
     "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
     "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],
+    "net/console": ["base", "net/http", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
     "tools/wagglectl": ["base", "config", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests
@@ -163,7 +165,7 @@ def allowed(area, target):
 
 
 def product_sources():
-    return [f for f in tracked(".cpp", ".hpp") if not f.startswith("tests/") and not f.startswith(("tools/bench/", "tools/precompiled/"))]
+    return [f for f in tracked(".cpp", ".hpp") if not f.startswith("tests/") and not f.startswith(("tools/bench/", "tools/dev/", "tools/precompiled/"))]
 
 
 def complain(problems):

@@ -8,10 +8,13 @@
 #include <future>
 #include <thread>
 
+#include "actors/identity/local_permissions.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "cluster/control/added_groups.hpp"
+#include "cluster/control/bootstrap_protocol.hpp"
 #include "net/admin/services.hpp"
+#include "net/console/routes.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/grpc/connection.hpp"
 #include "net/identity/hub_authenticator.hpp"
@@ -19,6 +22,7 @@
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/handlers.hpp"
+#include "net/vectorizer/routes.hpp"
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/shard/recall_sampler.hpp"
@@ -87,6 +91,16 @@ bool held_by_another(const failure& opening) {
          opening.log_text.find("Resource temporarily unavailable") != std::string::npos;
 }
 
+/// An application's key from before the switch to multi-tenant mode looks like an operator's, so a person must check them.
+void report_operator_accounts(const identity_book& book) {
+  constexpr std::string_view warning = "this account has no tenant and can act for every tenant; remove it unless it is an operator's";
+  for (const auto& key : book.keys())
+    if (!key->record.tenant) log_event(log_level::warn, "auth", warning, {{"key_id", key->id}, {"name", key->record.name}});
+  for (const auto& user : book.users())
+    if (!user->record.tenant && !rights_of_roles(user->record.roles).permissions.has(permission::admin))
+      log_event(log_level::warn, "auth", warning, {{"user", user->name}});
+}
+
 failure in_use(const std::string& data_dir) {
   failure f(ec::not_ready, "data_dir '" + data_dir + "' is already in use by another process");
   f.log_text = f.message;
@@ -95,8 +109,9 @@ failure in_use(const std::string& data_dir) {
 
 }  // namespace
 
-node::node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen)
+node::node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen, const std::string& join_secret)
     : config_(std::move(config)), kept_(std::move(kept)), grpc_listen_(std::move(grpc_listen)),
+      join_token_(join_secret.empty() ? "" : token_of_secret(join_secret)),
       embeddings_(std::make_unique<embeddings>(std::move(providers))) {
   state_.version = waggle_version;
   state_.node_id = config_.cluster.node_id.empty() ? host_name() : config_.cluster.node_id;
@@ -169,6 +184,7 @@ result<void> node::open_identity() {
   auto identity = local_identity::open(*known_.identities, *data_->records, *runtime_, config_, clock_, metrics_);
   if (!identity) return identity.error();
   access_->identity = std::move(*identity);
+  if (config_.cluster.enabled) report_operator_accounts(*known_.identities);
   return {};
 }
 
@@ -275,7 +291,7 @@ result<void> node::start_actors() {
   recall_ = std::make_unique<recall_sampler>(recall_sampler::parts{
       config_.collections.recall_target,
       [rt = runtime_.get()](std::function<void()> what) { return rt->submit_to(pool_kind::long_work, std::move(what)).has_value(); },
-      [&cell = metrics_.histogram("waggle_recall_sample", "Share of the nearest points that a sampled search had found",
+      [&cell = metrics_.histogram("waggle_recall_sample", "Recall of sampled searches",
                                   {.5, .8, .9, .95, .98, .99, .999, 1})](double recall) { cell.observe(recall); },
       runtime_->stop_flag()});
   services_->recall = recall_.get();
@@ -345,7 +361,7 @@ result<void> node::wait_until_ready() {
       return {};
     }
     if (groups_->any(&group_status::failed) || wants_restart_) break;
-    if (told_to_stop()) return failure(ec::not_ready, "it was told to stop while it started");
+    if (told_to_stop()) return failure(ec::not_ready, "the node was told to stop during startup");
     std::this_thread::sleep_for(std::chrono::milliseconds(step_ms));
   }
   failure f(ec::not_ready, "The log could not be replayed");
@@ -383,8 +399,10 @@ rest::route_table node::routes() {
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_);
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
+  vectorizer::add_routes(table, {state_, metrics_, front_->tenants->slow});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
   rest::add_graphql_routes(table);
+  console::add_routes(table);
   return table;
 }
 
@@ -401,7 +419,7 @@ result<void> node::open_front() {
                                                       access_->audit.get(), access_->identity != nullptr, cluster_->forwarder.get(), *memory_);
   const auto options = http_options_of(config_);
   if (!options.site.check_host && !options.site.allowed_hosts.empty())
-    log_event(log_level::warn, "http", "server.allowed_hosts has no effect here: it takes a key to get in, and any Host is served");
+    log_event(log_level::warn, "http", "server.allowed_hosts has no effect with authentication: any Host is served");
   front_->server = std::make_unique<http_server>(options, contexts(), *front_->pipeline);
   return {};
 }

@@ -1,0 +1,142 @@
+// The C# SDK's scenario program: see ../../README.md.
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Waggle;
+
+var json = new JsonSerializerOptions
+{
+    PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+    Converters = { new JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower) },
+};
+WaggleClient? connected = null;
+while (Console.ReadLine() is { } line)
+{
+    object reply;
+    try
+    {
+        reply = new { Ok = await TakeAsync(JsonNode.Parse(line)!) };
+    }
+    catch (WaggleException error)
+    {
+        reply = new { Error = Describe(error) };
+    }
+    catch (ArgumentException error)
+    {
+        reply = new { Error = new { Kind = "Argument", error.Message } };
+    }
+    catch (OperationCanceledException)
+    {
+        reply = new { Error = new { Kind = "Cancelled" } };
+    }
+    Console.WriteLine(JsonSerializer.Serialize(reply, json));
+}
+
+T Native<T>(JsonNode? value) => value.Deserialize<T>(json)!;
+
+static object Describe(WaggleException error) => new
+{
+    Kind = error.GetType().Name[..^"Exception".Length],
+    error.Message,
+    error.Code,
+    error.Status,
+    error.Details,
+    RetryAfter = error.RetryAfter?.TotalSeconds,
+    error.CorrelationId,
+    error.OutcomeUnknown,
+    error.RequestId,
+    error.Partial,
+    (error as BatchException)?.Failures,
+    (error as BatchException)?.Results,
+};
+
+static ClientOptions Configure(ClientOptions options, JsonNode step)
+{
+    foreach (var (name, value) in step["options"]!.AsObject())
+    {
+        options = name switch
+        {
+            "api_key" => options with { ApiKey = (string?)value },
+            "consistency" => options with { Consistency = Consistency.Parse($"{value}") },
+            "write_concern" => options with { WriteConcern = WriteConcern.Parse($"{value}") },
+            "timeout" => options with { Timeout = TimeSpan.FromSeconds((double)value!) },
+            "retries" => options with { Retries = (int)value! },
+            "max_retry_after" => options with { MaxRetryAfter = TimeSpan.FromSeconds((double)value!) },
+            _ => throw new InvalidDataException($"Unknown option {name}"),
+        };
+    }
+    return options with { BatchSize = (int?)step["args"]!["batch_size"] ?? options.BatchSize };
+}
+
+static SslClientAuthenticationOptions Tls(JsonNode files)
+{
+    var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+    policy.CustomTrustStore.ImportFromPemFile((string)files["ca"]!);
+    var tls = new SslClientAuthenticationOptions { CertificateChainPolicy = policy };
+    if ((string?)files["certificate"] is { } certificate)
+    {
+        tls.ClientCertificates = [X509Certificate2.CreateFromPemFile(certificate, (string?)files["key"])];
+    }
+    return tls;
+}
+
+async Task<object?> TakeAsync(JsonNode step)
+{
+    var (op, arguments) = ((string?)step["op"], step["args"]!);
+    if (op == "connect")
+    {
+        connected?.Dispose();
+        var tls = arguments["tls"] is { } files ? Tls(files) : null;
+        connected = new WaggleClient(Native<string[]>(arguments["endpoints"]), Configure(new(), step), tls);
+        return null;
+    }
+    using var cancellation = new CancellationTokenSource();
+    if ((double?)step["cancel_after"] is { } seconds)
+    {
+        cancellation.CancelAfter(TimeSpan.FromSeconds(seconds));
+    }
+    // Disposing a derived client must leave the connections to its parent.
+    using var client = connected!.WithOptions(options => Configure(options, step));
+    return await RunAsync(client, op, arguments, cancellation.Token);
+}
+
+async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments, CancellationToken token)
+{
+    var name = (string?)(arguments["collection"] ?? arguments["name"]) ?? "";
+    var requestId = (string?)arguments["request_id"];
+    if (op == "delete_collection")
+    {
+        await client.DeleteCollectionAsync(name, requestId, token);
+        return null;
+    }
+    if (op == "request")
+    {
+        var path = (string?)arguments["path"]
+            ?? string.Concat(Native<string[]>(arguments["segments"]).Select(segment => $"/{WaggleClient.PathSegment(segment)}"));
+        var response = await client.RequestAsync(new((string)arguments["method"]!), path, Native<RequestOptions>(arguments), requestId, token);
+        return new { response.Status, Body = response.Json<JsonNode>() };
+    }
+    return op switch
+    {
+        "create_collection" => await client.CreateCollectionAsync(name, Native<CollectionConfig>(arguments), requestId, token),
+        "get_collection" => await client.GetCollectionAsync(name, token),
+        "list_collections" => await client.ListCollectionsAsync(token),
+        "upsert" => await client.UpsertAsync(name, Native<Point[]>(arguments["points"]), requestId, token),
+        "upsert_texts" => await client.UpsertTextsAsync(name, Native<Document[]>(arguments["texts"]), requestId, token),
+        "delete" => await client.DeleteAsync(name, Native<PointId[]>(arguments["ids"]), requestId, token),
+        "delete_by_filter" => await client.DeleteByFilterAsync(name, arguments["filter"]!.AsObject(), requestId, token),
+        "get" => await client.GetAsync(name, Native<PointId>(arguments["id"]), token),
+        "update" => await client.UpdateAsync(name, Native<PointId>(arguments["id"]), Native<Changes>(arguments), requestId, token),
+        "page" => await client.PageAsync(name, Native<PageOptions>(arguments), token),
+        "scroll" => await client.ScrollAsync(name, Native<PageOptions>(arguments) with { Limit = (int?)arguments["page_size"] ?? 100 }, token).ToListAsync(token),
+        "search" => await client.SearchAsync(name, Native<VectorData>(arguments["vector"]), Native<SearchOptions>(arguments), token),
+        "search_text" => await client.SearchTextAsync(name, (string)arguments["query"]!, Native<SearchOptions>(arguments), token),
+        "search_hybrid" => await client.SearchHybridAsync(name, Native<HybridQuery>(arguments), token),
+        "search_batch" => await client.SearchBatchAsync(name, Native<Query[]>(arguments["queries"]), token),
+        "usage" => await client.UsageAsync(token),
+        "quota" => await client.QuotaAsync(token),
+        _ => throw new InvalidDataException($"Unknown op {op}"),
+    };
+}

@@ -1,0 +1,25 @@
+namespace Waggle;
+
+public sealed record Usage(
+    string UserId,
+    ulong TotalCollections,
+    ulong TotalVectors,
+    ulong TotalStorage,
+    ulong ApiRequests,
+    ulong SearchCount,
+    ulong VectorsInserted,
+    ulong VectorsDeleted,
+    ulong BytesIn,
+    ulong BytesOut,
+    ulong CpuUs);
+
+/// <summary>Null means unlimited.</summary>
+public sealed record Allowance(ulong? Limit, ulong Used, ulong? Remaining);
+
+public sealed record Quota(
+    string TenantId,
+    Allowance Collections,
+    Allowance Vectors,
+    Allowance Storage,
+    Allowance Monthly,
+    IReadOnlyDictionary<string, ulong?> RateLimits);

@@ -1,0 +1,3 @@
+module waggle.example/waggle
+
+go 1.19

@@ -1,0 +1,176 @@
+// The Go SDK's scenario program: see ../../README.md.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/url"
+	"os"
+	"time"
+
+	"waggle.example/waggle"
+)
+
+type members = map[string]any
+
+type step struct {
+	Op          string
+	Args        json.RawMessage
+	Options     map[string]json.RawMessage
+	CancelAfter *float64 `json:"cancel_after"`
+}
+
+func orNull(text string) any {
+	if text == "" {
+		return nil
+	}
+	return text
+}
+
+func batchResult(result waggle.BatchResult, err error) (any, error) {
+	failures, missing := append([]waggle.ItemFailure{}, result.Failures...), append([]string{}, result.Missing...)
+	return members{"ids": mapped(result.IDs, orNull), "failures": failures, "missing": missing}, err
+}
+
+func request(ctx context.Context, client *waggle.Client, raw json.RawMessage, options []waggle.WriteOption) (any, error) {
+	args := parse[struct {
+		Method, Path string
+		Segments     []string
+		Body         any
+		Params       map[string]string
+		Idempotent   bool
+	}](raw)
+	for _, segment := range args.Segments {
+		encoded, err := waggle.PathSegment(segment)
+		if err != nil {
+			return nil, err
+		}
+		args.Path += "/" + encoded
+	}
+	parts := waggle.RequestOptions{Body: args.Body, Params: url.Values{}, Idempotent: args.Idempotent}
+	for name, value := range args.Params {
+		parts.Params.Set(name, value)
+	}
+	response, err := client.Request(ctx, args.Method, args.Path, parts, options...)
+	if err != nil {
+		return nil, err
+	}
+	var body any
+	err = response.JSON(&body)
+	return members{"status": response.Status, "body": body}, err
+}
+
+func run(ctx context.Context, client *waggle.Client, s step, args arguments) (any, error) {
+	var write []waggle.WriteOption
+	if args.RequestID != nil {
+		write = append(write, waggle.WithRequestID(*args.RequestID))
+	}
+	paging := waggle.PageOptions{Cursor: args.Cursor, Limit: args.Limit, Filter: args.Filter, IncludeVectors: args.IncludeVectors}
+	switch s.Op {
+	case "create_collection":
+		return client.CreateCollection(ctx, args.Name, parse[waggle.CollectionConfig](s.Args), write...)
+	case "get_collection":
+		return client.GetCollection(ctx, args.Name)
+	case "list_collections":
+		return client.ListCollections(ctx)
+	case "delete_collection":
+		return nil, client.DeleteCollection(ctx, args.Name, write...)
+	case "upsert":
+		return batchResult(client.Upsert(ctx, args.Collection, mapped(args.Points, point.native), write...))
+	case "upsert_texts":
+		return batchResult(client.UpsertTexts(ctx, args.Collection, mapped(args.Texts, document.native), write...))
+	case "delete":
+		return batchResult(client.Delete(ctx, args.Collection, mapped(args.IDs, idOf), write...))
+	case "delete_by_filter":
+		return client.DeleteByFilter(ctx, args.Collection, args.Filter, write...)
+	case "get":
+		return client.Get(ctx, args.Collection, idOf(args.ID))
+	case "update":
+		return client.Update(ctx, args.Collection, idOf(args.ID), parse[waggle.Changes](s.Args), write...)
+	case "page":
+		page, err := client.Page(ctx, args.Collection, paging)
+		return members{"points": page.Points, "next_cursor": orNull(page.NextCursor), "staleness_ms": page.StalenessMs}, err
+	case "scroll":
+		points, failure := []waggle.StoredPoint{}, error(nil)
+		paging.Limit = args.PageSize
+		client.Scroll(ctx, args.Collection, paging)(func(point waggle.StoredPoint, err error) bool {
+			points, failure = append(points, point), err
+			return true
+		})
+		return points, failure
+	case "search":
+		q := parse[query](s.Args).native()
+		return client.Search(ctx, args.Collection, q.Vector, q.SearchOptions)
+	case "search_text":
+		q := parse[query](s.Args).native()
+		return client.SearchText(ctx, args.Collection, q.Text, q.SearchOptions)
+	case "search_hybrid":
+		return client.SearchHybrid(ctx, args.Collection, parse[query](s.Args).hybrid())
+	case "search_batch":
+		return client.SearchBatch(ctx, args.Collection, mapped(args.Queries, query.native))
+	case "usage":
+		return client.Usage(ctx)
+	case "quota":
+		return client.Quota(ctx)
+	case "request":
+		return request(ctx, client, s.Args, write)
+	}
+	panic("unknown op " + s.Op)
+}
+
+func reply(result any, err error) members {
+	var e *waggle.Error
+	switch {
+	case err == nil:
+		return members{"ok": result}
+	case errors.Is(err, context.Canceled):
+		return members{"error": members{"kind": "Cancelled"}}
+	case !errors.As(err, &e) || !errors.Is(err, e.Kind):
+		panic(err)
+	}
+	return members{"error": members{
+		"kind": e.Kind, "message": e.Message, "code": orNull(e.Code), "status": e.Status, "details": e.Details,
+		"retry_after": e.RetryAfter.Seconds(), "correlation_id": orNull(e.CorrelationID),
+		"outcome_unknown": e.OutcomeUnknown, "request_id": orNull(e.RequestID),
+		"failures": e.Failures, "partial": result, "results": result,
+	}}
+}
+
+var connected *waggle.Client
+
+func take(s step) (_ any, err error) {
+	args := parse[arguments](s.Args)
+	if s.Op == "connect" {
+		connected, err = waggle.New(args.Endpoints, clientOptions(s.Options, args)...)
+		return nil, err
+	}
+	client, err := connected.With(clientOptions(s.Options, args)...)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	if s.CancelAfter != nil {
+		time.AfterFunc(time.Duration(*s.CancelAfter*float64(time.Second)), cancel)
+	}
+	return run(ctx, client, s, args)
+}
+
+func main() {
+	input, output := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	for {
+		var s step
+		err := input.Decode(&s)
+		if err == io.EOF {
+			return
+		}
+		if err == nil {
+			err = output.Encode(reply(take(s)))
+		}
+		if err != nil {
+			panic(err)
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package waggle
+
+import "context"
+
+// Usage is a tenant's metered usage.
+type Usage struct {
+	UserID           string `json:"user_id"`
+	TotalCollections uint64 `json:"total_collections"`
+	TotalVectors     uint64 `json:"total_vectors"`
+	TotalStorage     uint64 `json:"total_storage"`
+	APIRequests      uint64 `json:"api_requests"`
+	SearchCount      uint64 `json:"search_count"`
+	VectorsInserted  uint64 `json:"vectors_inserted"`
+	VectorsDeleted   uint64 `json:"vectors_deleted"`
+	BytesIn          uint64 `json:"bytes_in"`
+	BytesOut         uint64 `json:"bytes_out"`
+	CPUMicroseconds  uint64 `json:"cpu_us"`
+}
+
+// Limit is one quota. Nil means unlimited.
+type Limit struct {
+	Limit     *uint64 `json:"limit"`
+	Used      uint64  `json:"used"`
+	Remaining *uint64 `json:"remaining"`
+}
+
+// Quota has a tenant's limits.
+type Quota struct {
+	TenantID    string             `json:"tenant_id"`
+	Collections Limit              `json:"collections"`
+	Vectors     Limit              `json:"vectors"`
+	Storage     Limit              `json:"storage"`
+	Monthly     Limit              `json:"monthly"`
+	RateLimits  map[string]*uint64 `json:"rate_limits"`
+}
+
+type usageReply struct{ Stats *Usage }
+
+func (r usageReply) complete() bool { return r.Stats != nil }
+
+// Usage returns the tenant's metered usage.
+func (c *Client) Usage(ctx context.Context) (Usage, error) {
+	body, err := read[usageReply](c.get(ctx, "/hub/usage/statistics"))
+	if err != nil {
+		return Usage{}, err
+	}
+	return *body.Stats, nil
+}
+
+type quotaReply struct{ Quota Quota }
+
+func (r quotaReply) complete() bool { return r.Quota.TenantID != "" }
+
+// Quota returns the tenant's limits, and how much of each is used.
+func (c *Client) Quota(ctx context.Context) (Quota, error) {
+	body, err := read[quotaReply](c.get(ctx, "/hub/usage/quota"))
+	return body.Quota, err
+}

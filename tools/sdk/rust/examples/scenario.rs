@@ -1,0 +1,150 @@
+//! The Rust SDK's scenario program: see ../../README.md.
+
+use std::time::Duration;
+use std::{fs, io};
+
+use waggle_client::serde_json::{self, from_value};
+use waggle_client::{
+    Client, Error, Id, Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value, json, path_segment,
+};
+
+/// Converts JSON to the type that the place of the call asks for.
+macro_rules! native {
+    ($value:expr) => {
+        from_value($value.clone()).expect("an argument has the wrong type")
+    };
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().expect("an argument is not a string")
+}
+
+fn describe(error: Error) -> Value {
+    json!({
+        "kind": format!("{:?}", error.kind()),
+        "message": error.to_string(),
+        "code": error.code(),
+        "status": error.status(),
+        "details": error.details(),
+        "retry_after": error.retry_after().map(|wait| wait.as_secs_f64()),
+        "correlation_id": error.correlation_id(),
+        "outcome_unknown": error.outcome_unknown(),
+        "request_id": error.request_id(),
+        "failures": error.failures(),
+        "partial": error.partial(),
+        "results": error.results(),
+    })
+}
+
+fn configure(options: &mut Options, step: &Value) -> Result<()> {
+    for (name, value) in step["options"].as_object().into_iter().flatten() {
+        match name.as_str() {
+            "api_key" => options.api_key = native!(value),
+            "consistency" => options.consistency = text(value).parse()?,
+            "write_concern" => options.write_concern = Some(value.to_string().trim_matches('"').parse()?),
+            "timeout" => options.timeout = Duration::from_secs_f64(native!(value)),
+            "retries" => options.retries = native!(value),
+            "max_retry_after" => options.max_retry_after = Duration::from_secs_f64(native!(value)),
+            _ => panic!("unknown option {name}"),
+        }
+    }
+    if let Some(size) = step["args"].get("batch_size") {
+        options.batch_size = native!(size);
+    }
+    Ok(())
+}
+
+fn connect(step: &Value) -> Result<Client> {
+    let mut options = Options::default();
+    configure(&mut options, step)?;
+    let endpoints: Vec<String> = native!(step["args"]["endpoints"]);
+    let Some(files) = step["args"].get("tls") else { return Client::new(endpoints, options) };
+    let read = |name: &str| fs::read(text(&files[name])).expect("a TLS file cannot be read");
+    let mut tls = Tls::default().trust(&read("ca"))?;
+    if files.get("certificate").is_some() {
+        tls = tls.identity(&read("certificate"), &read("key"))?;
+    }
+    Client::with_tls(endpoints, options, tls)
+}
+
+fn request(args: &Value) -> Result<Request> {
+    let mut path = args["path"].as_str().unwrap_or_default().to_owned();
+    for segment in args["segments"].as_array().into_iter().flatten() {
+        path = format!("{path}/{}", path_segment(text(segment))?);
+    }
+    let mut request = Request::new(text(&args["method"]), &path)?;
+    if let Some(body) = args.get("body") {
+        request = request.json(body)?;
+    }
+    for (name, value) in args["params"].as_object().into_iter().flatten() {
+        request = request.param(name, text(value));
+    }
+    Ok(if args["idempotent"] == true { request.idempotent() } else { request })
+}
+
+fn run(connected: &Client, step: &Value) -> Result<Value> {
+    let mut configured = Ok(());
+    let client = connected.with_options(|options| configured = configure(options, step))?;
+    configured?;
+    let args = &step["args"];
+    let name = args["collection"].as_str().or(args["name"].as_str()).unwrap_or_default();
+    let id = || -> Id { native!(args["id"]) };
+    let query = || -> Query { native!(args) };
+    let write = args["request_id"].as_str().map_or_else(|| Ok(client.write()), |id| client.with_request_id(id))?;
+    Ok(match text(&step["op"]) {
+        "create_collection" => json!(write.create_collection(name, &native!(args))?),
+        "get_collection" => json!(client.get_collection(name)?),
+        "list_collections" => json!(client.list_collections()?),
+        "delete_collection" => write.delete_collection(name).map(|()| Value::Null)?,
+        "upsert" => {
+            let points: Vec<Point> = native!(args["points"]);
+            json!(write.upsert(name, points)?)
+        }
+        "upsert_texts" => {
+            let texts: Vec<Text> = native!(args["texts"]);
+            json!(write.upsert_texts(name, &texts)?)
+        }
+        "delete" => {
+            let ids: Vec<Id> = native!(args["ids"]);
+            json!(write.delete(name, ids)?)
+        }
+        "delete_by_filter" => json!(write.delete_by_filter(name, &args["filter"])?),
+        "get" => json!(client.get(name, id())?),
+        "update" => json!(write.update(name, id(), &native!(args))?),
+        "page" => json!(client.page(name, &native!(args))?),
+        "scroll" => {
+            let options = PageOptions { limit: native!(args["page_size"]), ..native!(args) };
+            json!(client.scroll(name, options).collect::<Result<Vec<_>>>()?)
+        }
+        "search" => json!(client.search(name, query().vector.expect("a search has no vector"), &query().options)?),
+        "search_text" => json!(client.search_text(name, text(&args["query"]), &query().options)?),
+        "search_hybrid" => json!(client.search_hybrid(name, &native!(args))?),
+        "search_batch" => {
+            let queries: Vec<Query> = native!(args["queries"]);
+            json!(client.search_batch(name, &queries)?)
+        }
+        "usage" => json!(client.usage()?),
+        "quota" => json!(client.quota()?),
+        "request" => {
+            let response = write.request(request(args)?)?;
+            json!({"status": response.status, "body": response.json::<Value>()?})
+        }
+        op => panic!("unknown op {op}"),
+    })
+}
+
+fn main() -> io::Result<()> {
+    let mut connected = None;
+    for line in io::stdin().lines() {
+        let step: Value = serde_json::from_str(&line?)?;
+        let outcome = if step["options"]["retries"].as_i64().is_some_and(i64::is_negative) {
+            Err(json!({"kind": "Argument", "message": "the type of retries has no negative value"}))
+        } else if step["op"] == "connect" {
+            connect(&step).map(|client| connected = Some(client)).map(|()| Value::Null).map_err(describe)
+        } else {
+            run(connected.as_ref().expect("the first step is not connect"), &step).map_err(describe)
+        };
+        println!("{}", outcome.map_or_else(|error| json!({"error": error}), |result| json!({"ok": result})));
+    }
+    Ok(())
+}

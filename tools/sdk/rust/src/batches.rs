@@ -1,0 +1,233 @@
+//! Writes of any number of items.
+
+use std::borrow::Borrow;
+use std::collections::BTreeMap;
+use std::mem;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use ureq::http::Method;
+
+use crate::values::finite;
+use crate::wire::{Call, encode};
+use crate::{Client, Error, Hit, Id, Response, Result, Sparse, Vector, Write};
+
+const MAX_BATCH_BYTES: usize = 8 << 20;
+
+/// A point to write. Without an id it gets a UUID.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Point {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<Id>,
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "finite")]
+    pub vector: Option<Vec<f32>>,
+    /// A JSON object.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub payload: Option<Value>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub named_vectors: BTreeMap<String, Vector>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sparse: Option<Sparse>,
+    /// In Unix milliseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<u64>,
+}
+
+impl Point {
+    pub fn new(id: impl Into<Id>, vector: impl Into<Vec<f32>>) -> Self {
+        Self { id: Some(id.into()), vector: Some(vector.into()), ..Self::default() }
+    }
+
+    #[must_use]
+    pub fn with_payload(self, payload: Value) -> Self {
+        Self { payload: Some(payload), ..self }
+    }
+}
+
+/// A text to embed and store. A long one is split into chunks.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Text {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<Id>,
+    pub text: String,
+    /// A JSON object.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub metadata: Option<Value>,
+    /// In Unix milliseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub auto_chunk: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub chunk_size: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub chunk_overlap: Option<u32>,
+}
+
+impl Text {
+    pub fn new(id: impl Into<Id>, text: impl Into<String>) -> Self {
+        Self { id: Some(id.into()), text: text.into(), ..Self::default() }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ItemFailure {
+    /// Counts from the start of the call's input.
+    pub index: usize,
+    /// The node gives none for a failed query.
+    pub code: Option<String>,
+    pub message: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct BatchResult {
+    /// An entry for each item, in order: its id, or `None` if it failed or was not found.
+    pub ids: Vec<Option<String>>,
+    pub failures: Vec<ItemFailure>,
+    /// The ids to delete that did not exist.
+    pub missing: Vec<String>,
+}
+
+impl Client {
+    /// Writes any number of points, and creates a missing collection. Ends with [`crate::ErrorKind::Batch`] if some
+    /// failed.
+    pub fn upsert(&self, collection: &str, points: impl IntoIterator<Item: Borrow<Point>>) -> Result<BatchResult> {
+        self.write().upsert(collection, points)
+    }
+
+    /// Like [`Client::upsert`], for texts. A text's id stands for all its chunks.
+    pub fn upsert_texts(&self, collection: &str, texts: impl IntoIterator<Item: Borrow<Text>>) -> Result<BatchResult> {
+        self.write().upsert_texts(collection, texts)
+    }
+
+    /// Deletes points and texts. Ids that do not exist are no error, and are listed in `missing`.
+    pub fn delete(&self, collection: &str, ids: impl IntoIterator<Item: Into<Id>>) -> Result<BatchResult> {
+        self.write().delete(collection, ids)
+    }
+}
+
+impl Write<'_> {
+    /// See [`Client::upsert`].
+    pub fn upsert(self, collection: &str, points: impl IntoIterator<Item: Borrow<Point>>) -> Result<BatchResult> {
+        let items = points.into_iter().map(|point| encode::<Point>(point.borrow()));
+        self.in_batches("/insert_vectors", "vectors", collection, items)
+    }
+
+    /// See [`Client::upsert_texts`].
+    pub fn upsert_texts(self, collection: &str, texts: impl IntoIterator<Item: Borrow<Text>>) -> Result<BatchResult> {
+        let items = texts.into_iter().map(|text| encode::<Text>(text.borrow()));
+        self.in_batches("/insert_texts", "texts", collection, items)
+    }
+
+    /// See [`Client::delete`].
+    pub fn delete(self, collection: &str, ids: impl IntoIterator<Item: Into<Id>>) -> Result<BatchResult> {
+        self.in_batches("/batch_delete", "ids", collection, ids.into_iter().map(|id| encode::<Id>(&id.into())))
+    }
+
+    fn in_batches(
+        self,
+        path: &str,
+        member: &str,
+        collection: &str,
+        mut items: impl Iterator<Item = Result<Vec<u8>>>,
+    ) -> Result<BatchResult> {
+        let result = BatchResult::default();
+        let mut writer =
+            BatchWriter { write: &self, path, member, collection, result, sent: 0, items: vec![], indexes: vec![] };
+        let outcome = items.try_for_each(|item| writer.add(item)).and_then(|()| writer.flush());
+        let mut result = writer.result;
+        result.failures.sort_by_key(|failure| failure.index);
+        let Some(mut error) = outcome.err().or_else(|| Error::of_items(&result.failures, result.ids.len())) else {
+            return Ok(result);
+        };
+        error.facts.partial = Some(result);
+        error.facts.request_id = Some(self.request_id);
+        Err(error)
+    }
+}
+
+/// What the node reports on one item.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Row {
+    pub status: String,
+    pub id: Option<String>,
+    pub client_id: Option<String>,
+    pub error: String,
+    pub error_type: Option<String>,
+    pub results: Vec<Hit>,
+}
+
+pub(crate) fn rows(response: &Response, count: usize) -> Result<Vec<Row>> {
+    #[derive(Deserialize)]
+    struct Reply {
+        results: Vec<Row>,
+    }
+    let Reply { results } = response.json()?;
+    if results.len() == count { Ok(results) } else { Err(response.unexpected()) }
+}
+
+/// Collects encoded items, and sends them when a batch is full.
+struct BatchWriter<'a> {
+    write: &'a Write<'a>,
+    path: &'a str,
+    member: &'a str,
+    collection: &'a str,
+    result: BatchResult,
+    sent: usize,
+    /// Separated by commas.
+    items: Vec<u8>,
+    indexes: Vec<usize>,
+}
+
+impl BatchWriter<'_> {
+    fn add(&mut self, item: Result<Vec<u8>>) -> Result<()> {
+        let index = self.result.ids.len();
+        self.result.ids.push(None);
+        let encoded = match item {
+            Ok(encoded) => encoded,
+            Err(error) => {
+                // An item that JSON cannot hold fails alone, as it would on the node.
+                let code = Some("VALIDATION_ERROR".to_owned());
+                self.result.failures.push(ItemFailure { index, code, message: error.to_string() });
+                return Ok(());
+            }
+        };
+        if self.items.len() + encoded.len() > MAX_BATCH_BYTES {
+            self.flush()?;
+        }
+        if !self.items.is_empty() {
+            self.items.push(b',');
+        }
+        self.items.extend(encoded);
+        self.indexes.push(index);
+        if self.indexes.len() == self.write.client.options.batch_size { self.flush() } else { Ok(()) }
+    }
+
+    fn flush(&mut self) -> Result<()> {
+        let (items, indexes) = (mem::take(&mut self.items), mem::take(&mut self.indexes));
+        if indexes.is_empty() {
+            return Ok(());
+        }
+        let opening = format!(r#"{{"collection":{},"{}":["#, Value::from(self.collection), self.member);
+        let body = [opening.as_bytes(), &items, b"]}"].concat();
+        let request_id = Some(format!("{}.{}", self.write.request_id, self.sent));
+        let response = self.write.client.send(Call { body, request_id, ..Call::new(Method::POST, self.path) })?;
+        self.sent += 1;
+        for (row, index) in rows(&response, indexes.len())?.into_iter().zip(indexes) {
+            let code = row.error_type.map(|name| name.to_ascii_uppercase());
+            if row.status == "ok" {
+                self.result.ids[index] = row.id.or(row.client_id);
+            } else if code.as_deref() == Some("VECTOR_NOT_FOUND") && self.member == "ids" {
+                self.result.missing.extend(row.id);
+            } else {
+                self.result.failures.push(ItemFailure { index, code, message: row.error });
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,32 @@
+//! A blocking client of Waggle's REST API. It fails over between nodes, retries without writing twice, and splits large
+//! writes into batches. Start with [`Client`].
+
+mod batches;
+mod client;
+mod collections;
+mod connection;
+mod error;
+mod options;
+mod points;
+mod request;
+mod retry;
+mod search;
+mod usage;
+mod values;
+mod wire;
+
+pub use batches::{BatchResult, ItemFailure, Point, Text};
+pub use client::{Client, Write};
+pub use collections::{
+    Collection, CollectionConfig, Datatype, Hnsw, Metric, Quantization, Sharding, VectorConfig, VectorType,
+};
+pub use connection::Tls;
+pub use error::{Error, ErrorKind, Result};
+pub use options::{Consistency, Options, WriteConcern};
+pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};
+pub use request::Request;
+pub use search::{Algorithm, Hit, HybridQuery, Query, SearchOptions, SearchParams, SearchResult};
+pub use serde_json::{self, Value, json};
+pub use usage::{Limit, Quota, Usage};
+pub use values::{Id, Sparse, Vector};
+pub use wire::{Response, path_segment};

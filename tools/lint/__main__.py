@@ -11,6 +11,7 @@ from . import linters
 from .clang_tidy import clang_tidy
 from .exempt import exempt_files
 from .process import LintError, Result, output_of
+from .projects import PROJECT_LINTERS, lint_projects
 from .sources import Language, find_sources, is_test
 
 
@@ -49,6 +50,11 @@ def lint(scope: list[Path], build_dir: Path, fix: bool) -> list[Result]:
         *report("shellcheck", linters.shellcheck(files[Language.SHELL])),
         *report("clang-format", linters.clang_format(files[Language.CPP], fix)),
         *report("clang-tidy", clang_tidy(files[Language.CPP], build_dir)),
+        *(
+            result
+            for linter in PROJECT_LINTERS
+            for result in report(linter.name, lint_projects(linter, files[linter.language], fix))
+        ),
     ]
 
 

@@ -11,6 +11,9 @@ class Language(Enum):
     CPP = auto()
     PYTHON = auto()
     SHELL = auto()
+    GO = auto()
+    RUST = auto()
+    CSHARP = auto()
 
 
 SUFFIXES = {
@@ -19,6 +22,9 @@ SUFFIXES = {
     ".py": Language.PYTHON,
     ".sh": Language.SHELL,
     ".bash": Language.SHELL,
+    ".go": Language.GO,
+    ".rs": Language.RUST,
+    ".cs": Language.CSHARP,
 }
 SHEBANGS = {rb"#!.*\b(ba|da)?sh\b": Language.SHELL, rb"#!.*\bpython3\b": Language.PYTHON}
 

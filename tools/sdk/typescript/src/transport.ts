@@ -126,13 +126,16 @@ function errorOf(response: RawResponse): errors.WaggleError {
   });
 }
 
+// Node.js has a code for each way in which a certificate can fail, and they have no common prefix.
+const UNCONNECTED_CODES = /CERT|^UNABLE_TO_VERIFY_LEAF_SIGNATURE$|^UND_ERR_CONNECT_TIMEOUT$/;
+
 /** Whether a failure of fetch, or its cause, shows that nothing was sent. */
 function neverConnected(failure: unknown): boolean {
   if (failure instanceof AggregateError) return failure.errors.every(neverConnected);
   if (!(failure instanceof Error)) return false;
   const { syscall, code, cause } = failure as Error & { syscall?: string; code?: string };
   return (
-    syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT" || neverConnected(cause)
+    syscall === "connect" || syscall === "getaddrinfo" || UNCONNECTED_CODES.test(code ?? "") || neverConnected(cause)
   );
 }
 

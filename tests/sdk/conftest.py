@@ -7,13 +7,16 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from node_fixtures import make_node, node, pytest_runtest_makereport  # noqa: F401
 from scenario_program import ScenarioProgram
-from sdk_packages import install_python, install_typescript
+from sdk_packages import install_csharp, install_go, install_python, install_rust, install_typescript
 
 # Each scenario program, as the fixture that installs its SDK and its extra arguments.
 PROGRAMS = [
     pytest.param(("python_sdk",), id="python"),
     pytest.param(("python_sdk", "--async"), id="python-async"),
     pytest.param(("typescript_sdk",), id="typescript"),
+    pytest.param(("go_sdk",), id="go", marks=pytest.mark.full),
+    pytest.param(("rust_sdk",), id="rust", marks=pytest.mark.full),
+    pytest.param(("csharp_sdk",), id="csharp", marks=pytest.mark.full),
 ]
 
 
@@ -25,6 +28,21 @@ def python_sdk(tmp_path_factory):
 @pytest.fixture(scope="session")
 def typescript_sdk(tmp_path_factory):
     return install_typescript(tmp_path_factory.mktemp("typescript"))
+
+
+@pytest.fixture(scope="session")
+def go_sdk(tmp_path_factory):
+    return install_go(tmp_path_factory.mktemp("go"))
+
+
+@pytest.fixture(scope="session")
+def rust_sdk(tmp_path_factory):
+    return install_rust(tmp_path_factory.mktemp("rust"))
+
+
+@pytest.fixture(scope="session")
+def csharp_sdk(tmp_path_factory):
+    return install_csharp(tmp_path_factory.mktemp("csharp"))
 
 
 @pytest.fixture(scope="module", params=PROGRAMS)

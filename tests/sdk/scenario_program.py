@@ -7,15 +7,17 @@ import subprocess
 
 
 class ScenarioProgram:
-    def __init__(self, project, arguments):
+    def __init__(self, project, arguments, environment=None):
+        self.project, self.arguments = project, arguments
         # It refuses connections, so an SDK that takes a proxy from the environment fails every test.
         self._proxy = socket.socket()
         self._proxy.bind(("127.0.0.1", 0))
-        proxy = {"http_proxy": f"http://127.0.0.1:{self._proxy.getsockname()[1]}", "no_proxy": "", "NO_PROXY": ""}
+        url = f"http://127.0.0.1:{self._proxy.getsockname()[1]}"
+        proxy = {"http_proxy": url, "https_proxy": url, "no_proxy": "", "NO_PROXY": ""}
         self._process = subprocess.Popen(
             [*project.scenario, *arguments],
             cwd=project.directory,
-            env=os.environ | project.environment | proxy,
+            env=os.environ | project.environment | proxy | (environment or {}),
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             encoding="utf-8",
@@ -29,8 +31,9 @@ class ScenarioProgram:
         self._process.communicate()
         self._proxy.close()
 
-    def step(self, op, options=None, **args):
-        print(json.dumps({"op": op, "args": args, "options": options or {}}), file=self._process.stdin, flush=True)
+    def step(self, op, options=None, cancel_after=None, **args):
+        step = {"op": op, "args": args, "options": options or {}, "cancel_after": cancel_after}
+        print(json.dumps(step), file=self._process.stdin, flush=True)
         line = self._process.stdout.readline()
         assert line, f"the scenario program ended during {op}"
         return json.loads(line)

@@ -9,8 +9,10 @@ from node import REPOSITORY
 from sdk_packages import SOURCES, built_typescript, run
 from tools.lint.python_tools import python_tool
 
+COMPILED = [pytest.param(f"{language}_sdk", marks=pytest.mark.full) for language in ("go", "rust", "csharp")]
 
-@pytest.mark.parametrize("fixture", ["python_sdk", "typescript_sdk"])
+
+@pytest.mark.parametrize("fixture", ["python_sdk", "typescript_sdk", *COMPILED])
 def test_readme_example(request, node, fixture):
     project = request.getfixturevalue(fixture)
     assert not project.directory.is_relative_to(REPOSITORY)
@@ -83,3 +85,72 @@ def test_typescript_has_no_dependency_and_names_no_registry(typescript_sdk):
     installed = [path.name for path in (typescript_sdk.directory / "node_modules").glob("[!.]*")]
     assert installed == ["waggle-client"]
     assert '"resolved"' not in (SOURCES / "typescript" / "package-lock.json").read_text()
+
+
+def output_of(project, source, node):
+    return project.run(*project.compile("particular", source), WAGGLE_URL=f"http://127.0.0.1:{node.port}")
+
+
+@pytest.mark.full
+def test_go_refuses_invalid_utf8_stops_a_scroll_and_hides_the_key(go_sdk, node):
+    program = r"""
+        package main
+
+        import ("context"; "errors"; "fmt"; "os"; "strings"; "waggle.example/waggle")
+
+        func main() {
+            ctx := context.Background()
+            client, _ := waggle.New([]string{os.Getenv("WAGGLE_URL")})
+            var points []waggle.Point
+            for _, id := range []waggle.StringID{"a", "b\xff", "c"} {
+                points = append(points, waggle.Point{ID: id, Vector: []float32{1, 2}})
+            }
+            result, err := client.Upsert(ctx, "c", points)
+            fmt.Printf("%q %v %v ", result.IDs, errors.Is(err, waggle.ErrBatch), errors.Is(err, waggle.ErrServer))
+            client.Scroll(ctx, "c", waggle.PageOptions{})(func(point waggle.StoredPoint, err error) bool {
+                fmt.Print(point.ID, " ")
+                return false
+            })
+            keyed, _ := client.With(waggle.WithAPIKey("secret"))
+            fmt.Print(strings.Contains(fmt.Sprintf("%+v %#v", keyed, keyed), "secret"))
+        }
+    """
+    assert output_of(go_sdk, program, node) == '["a" "" "c"] true false a false'
+
+
+@pytest.mark.full
+def test_rust_refuses_nan_is_shared_by_threads_and_hides_the_key(rust_sdk, node):
+    program = """
+        use waggle_client::{Client, Options, Point, SearchOptions};
+
+        fn main() -> waggle_client::Result<()> {
+            let client = Client::new(std::env::var("WAGGLE_URL"), Options::default())?;
+            let points = (0..3).map(|id| Point::new(id, [1.0, 2.0]));
+            let written = std::thread::scope(|scope| scope.spawn(|| client.upsert("c", points)).join().unwrap())?;
+            let options = SearchOptions { threshold: Some(f32::NAN), ..Default::default() };
+            let refused = client.search("c", [1.0, 2.0], &options).unwrap_err().kind();
+            let keyed = client.with_options(|options| options.api_key = Some("secret".into()))?;
+            print!("{} {refused:?} {}", written.ids.len(), format!("{keyed:?}").contains("secret"));
+            Ok(())
+        }
+    """
+    assert output_of(rust_sdk, program, node) == "3 Argument false"
+
+
+@pytest.mark.full
+def test_csharp_refuses_half_a_surrogate_pair_and_hides_the_key(csharp_sdk, node):
+    program = r"""
+        using Waggle;
+
+        using var client = new WaggleClient([Environment.GetEnvironmentVariable("WAGGLE_URL")!]);
+        try
+        {
+            await client.UpsertAsync("c", [new Point("b\ud800", [1, 2]), new Point(7, [1, 2])]);
+        }
+        catch (BatchException error)
+        {
+            Console.Write($"{error.Failures.Single().Index} {error.Partial?.Ids[1]} ");
+        }
+        Console.Write($"{new ClientOptions { ApiKey = "secret" }}".Contains("secret"));
+    """
+    assert output_of(csharp_sdk, program, node) == "0 7 False"

@@ -218,6 +218,57 @@ def test_another_route_is_repeated_only_if_that_is_safe(sdk, serve):
     assert (server.requests[-1].path, server.requests[-1].body) == ("/auth/keys?a=b%26c", {"someName": 1})
 
 
+def test_the_http_library_does_not_repeat_a_write_without_a_body(sdk, serve):
+    server = serve(response({}), drop, response({}))
+    sdk.connect(server.url)
+    sdk.ok("request", method="GET", path="/health")  # Libraries suspect a reused connection of having been stale.
+    assert sdk.fails("Transport", "request", method="POST", path="/collections/c/snapshot")["outcome_unknown"]
+    assert len(server.requests) == 2
+
+
+def test_every_option_reaches_the_node_under_its_name(sdk, serve):
+    index = {"dimension": 2, "metric": "manhattan", "datatype": "float16", "quantization": {"type": "sq8"}}
+    index["hnsw"] = {"m": 8, "ef_construction": 50, "ef_search": 60}
+    config = {"name": "c", "description": "d", "embedding_provider": "bm25", "write_consistency_factor": 2, **index}
+    config |= {"sharding": {"shard_count": 2}, "named_vectors": {"a": index, "b": {"type": "sparse", "idf": True}}}
+    sparse = {"indices": [1], "values": [0.5]}
+    point = {**POINT, "payload": {"a": None}, "sparse": sparse, "expires_at": 2**42}
+    text = {"id": 1, "text": "t", "expires_at": 2**42, "auto_chunk": False, "chunk_size": 9, "chunk_overlap": 0}
+    query = {"query": "q", "vector": [1], "using": "a", "query_sparse": sparse, "sparse_using": "b", "alpha": 0}
+    query |= {"algorithm": "weighted", "dense_k": 3, "sparse_k": 4, "limit": 5, "offset": 6, "threshold": 0}
+    query |= {"params": {"ef": 7, "exact": True}, "include_vectors": True, "include_payload": False}
+    server = serve(refusal(400, "VALIDATION_ERROR"))
+    sdk.connect(server.url)
+    sdk.fails("InvalidRequest", "create_collection", **config)
+    sdk.fails("InvalidRequest", "upsert", collection="c", points=[point])
+    sdk.fails("InvalidRequest", "upsert_texts", collection="c", texts=[text])
+    sdk.fails("InvalidRequest", "search_hybrid", collection="c", **query)
+    batches = [{"collection": "c", "vectors": [point]}, {"collection": "c", "texts": [text]}]
+    assert [request.body for request in server.requests] == [config, *batches, {**query, "compact": True}]
+
+
+def test_an_update_sends_empty_and_zero_values(sdk, serve):
+    server = serve(response({"id": "a", "version": 1}))
+    sdk.connect(server.url)
+    change = {"collection": "c", "id": "a", "payload": {}, "if_version": 0, "named_vectors": {"gone": None}}
+    sdk.ok("update", **change)
+    assert server.requests[0].body == change
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("sdk", [("go_sdk",), ("csharp_sdk",)], ids=["go", "csharp"], indirect=True)
+def test_cancelling_ends_an_attempt_and_a_wait(sdk, serve):
+    finished = threading.Event()
+    silent = serve(lambda request: finished.wait(600) and drop(request))
+    try:
+        for server in (silent, serve(refusal(429, "RATE_LIMIT_EXCEEDED", 3600))):
+            sdk.connect(server.url, timeout=3600, max_retry_after=3600)
+            sdk.fails("Cancelled", "upsert", cancel_after=0.5, **UPSERT)
+            assert len(server.requests) <= 1
+    finally:
+        finished.set()
+
+
 def test_a_name_never_selects_another_route(sdk, serve):
     server = serve(response({}))
     sdk.connect(server.url)

@@ -4,6 +4,7 @@ import asyncio
 import dataclasses
 import inspect
 import json
+import ssl
 import sys
 from typing import Any
 
@@ -32,6 +33,10 @@ def to_native(members: dict[str, Any]) -> dict[str, Any]:
             native[name] = [Text(text.pop("id", None), **text) for text in value]
         elif name == "queries":
             native[name] = [to_native(query) for query in value]
+        elif name == "tls":
+            native[name] = ssl.create_default_context(cafile=value["ca"])
+            if "certificate" in value:
+                native[name].load_cert_chain(value["certificate"], value["key"])
         elif name == "segments":
             native["path"] = "".join(f"/{path_segment(segment)}" for segment in native.pop(name))
     return native
@@ -66,7 +71,9 @@ async def main() -> None:
         reply: dict[str, Any]
         try:
             if step["op"] == "connect":
-                client = (AsyncClient if "--async" in sys.argv else Client)(**step["args"], **step["options"])
+                client = (AsyncClient if "--async" in sys.argv else Client)(
+                    **to_native(step["args"]), **step["options"]
+                )
                 reply = {"ok": None}
             else:
                 assert client

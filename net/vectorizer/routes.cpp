@@ -8,6 +8,7 @@ namespace {
 
 using rest::needs;
 
+// NOLINTBEGIN(bugprone-throwing-static-initialization): rows are built at compile time
 // clang-format off
 constinit const rest::route_group<rest::server_context> server_routes = {
     {"GET", "/vectorizer/stats", needs::read, "get_database_stats", get_stats, "Count collections and points", ""},
@@ -51,6 +52,7 @@ constinit const rest::route_group<handler_context> data_routes = {
      R"({"query":"honeybee dance"})"},
 };
 // clang-format on
+// NOLINTEND(bugprone-throwing-static-initialization)
 
 }  // namespace
 

@@ -1,6 +1,6 @@
 #pragma once
 // Vectorizer's SDKs put one base URL before every path. Below /vectorizer, a route that net/vectorizer does not replace
-// is therefore the ordinary one (ADR 0091). Pure; any thread.
+// is therefore the ordinary one (ADR 0078). Pure; any thread.
 #include "net/rest/routes.hpp"
 
 namespace waggle::rest {

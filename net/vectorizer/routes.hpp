@@ -1,5 +1,5 @@
 #pragma once
-// The routes below /vectorizer, for Vectorizer's Python, Go and Rust SDKs (ADR 0091).
+// The routes below /vectorizer, for Vectorizer's Python, Go and Rust SDKs (ADR 0078).
 #include "net/rest/handlers.hpp"
 
 namespace waggle::vectorizer {

@@ -341,7 +341,7 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
   if (!report.is_object()) return why_not(*done);
   const bool good = report["errors"].size() == 0 && report["collections_skipped"].size() == 0 && number_of(report["vectors_restored"]) == vectors;
   std::optional<command_failure> wrong;
-  if (!good) wrong = command_failure(exit_code::failed, "The backup was not restored completely: "]));
+  if (!good) wrong = command_failure(exit_code::failed, "The backup was not restored completely: " + names_in(report["errors"]));
   std::vector<std::string> made;
   for (const auto one : report["collections_restored"].as_array()) made.emplace_back(text_of(json_value(one)));
   search_comparison sum;

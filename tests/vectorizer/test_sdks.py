@@ -9,6 +9,7 @@ import pytest
 
 from node import REPOSITORY
 from python_clients import installed
+from tools.lint import toolchains
 
 HERE = Path(__file__).resolve().parent
 
@@ -27,7 +28,8 @@ def test_python(endpoint):
 @pytest.fixture(scope="session")
 def rust_scenario():
     target = REPOSITORY / "build/cargo/vectorizer"
-    subprocess.run(["cargo", "build", "--quiet", "--locked", "--target-dir", target], cwd=HERE / "rust", check=True)
+    command = ["cargo", "build", "--quiet", "--locked", "--target-dir", target]
+    subprocess.run(command, cwd=HERE / "rust", env={**os.environ, **toolchains.rust().environment}, check=True)
     return target / "debug/vectorizer-scenario"
 
 

@@ -18,7 +18,8 @@ bool saves_or_drops_backups(std::string_view function) {
 
 bool admission::is_open(char permission_class, std::string_view function) const {
   if (is_log_in(function)) return mode_.local_users;
-  if (function == "console") return true;  // its files are constants of the program, and a browser loads them before it has a key
+  // The console's files are constants of the program, and a browser loads them before it has a key.
+  if (function == "console") return true;
   if (config_.cluster.enabled) return is_probe(function) && !config_.auth.protect_health;
   return mode_.public_routes_open && permission_class == 'P';
 }

@@ -140,7 +140,7 @@ def test_what_a_model_can_mend_is_an_answer(filled):
     assert filled.fault("create_collection", name="g", dimension=2, graph={"enabled": True})["code"] == "NOT_IMPLEMENTED"
     nothing = filled.fault("delete_vector", collection="vectors", vector_ids=["no", "none"])
     assert nothing["details"] == {"failed": 2}
-    assert "between" in filled.fault("search", collection="docs", query="x", filter={"must": 1})["message"] or True
+    assert filled.fault("search", collection="docs", query="x", filter={"must": 1})["details"]["field"] == "filter.must"
     some = filled.use("batch_delete", collection="vectors", ids=["v1", "none"])
     assert some["success"] is False and some["count"] == 2 and some["failed"] == 1
     assert filled.fault("search", collection="docs", query="x", limit=101)["message"] == "limit: must be at most 100"

@@ -58,10 +58,16 @@ membership::reply<void> membership::evict_predecessor(const join_request& asked)
   constexpr std::int64_t start_ms_max = 10'000;
   constexpr int answer_ms_max = 1000;
   const auto members = with_.book.all();
+  const auto name = asked.name.substr(0, name_bytes_max);
   const auto old = std::find_if(members.begin(), members.end(), [&](const cluster_member& m) {
-    return !m.removed && m.name == asked.name.substr(0, name_bytes_max) && m.address == asked.address;
+    return !m.removed && (m.name == name || m.address == asked.address);
   });
   if (old == members.end()) co_return result<void>();
+  if (old->name != name || old->address != asked.address) {
+    const auto number = std::to_string(old->id);
+    co_return failure(ec::forbidden, "Join refused: node " + number + " is " + old->name + " at " + old->address +
+                                         ". Choose another cluster.node_id and address, or run: wagglectl remove " + number);
+  }
   const failure in_use(ec::not_ready, "Node " + std::to_string(old->id) + " has the name " + old->name + " and the address " + old->address +
                                           ", and may still be running");
   if (with_.lines.reaches(old->id) || std::abs(with_.time.unix_ms() - old->joined_ms) < start_ms_max) co_return in_use;
@@ -74,6 +80,9 @@ membership::reply<void> membership::evict_predecessor(const join_request& asked)
 }
 
 membership::reply<proven_text> membership::admit(proven_text request, std::string mode) {
+  // The leader sees only the mode of the node that passes the request on. The sender is unproven, so it is not told the cluster's.
+  if (!status().leads && mode != with_.lines.mode())
+    co_return failure(ec::forbidden, "All nodes of a cluster must authenticate clients the same way; the cluster differs from the joining node, which has " + mode);
   if (!status().leads) co_return co_await pass_on(std::move(request));
   auto asked = read_join_request(request.text);
   if (!asked) co_return asked.error();

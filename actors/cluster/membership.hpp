@@ -90,7 +90,7 @@ class membership {
  private:
   /// A node that joins has asked one that does not lead.
   reply<proven_text> pass_on(proven_text asked);
-  /// Evicts the member whose name and address an empty node has. NOT_READY while that member may be running.
+  /// Evicts the member whose name and address an empty node has. NOT_READY while that member may be running; FORBIDDEN if only one of them is its.
   reply<void> evict_predecessor(const join_request& asked);
   /// Gives a node that is taken in the replicas that are missing.
   void make_room(std::uint64_t fresh, std::int64_t joined_ms, std::vector<operation>& changes) const;

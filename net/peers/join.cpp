@@ -117,13 +117,17 @@ result<std::optional<peer_card>> ask_in_turn(const std::vector<std::string>& pee
       }
       const auto& why = answer.error();
       if (why.code == ec::forbidden) return why;
-      if (const auto text = why.message + why.log_text; std::exchange(logged[peer], text) != text)
-        log_event(log_level::warn, "cluster", "can't join yet; it is tried again", {{"peer", peer}, {"why", why.log_text.empty() ? why.message : why.log_text}});
-      if (!agrees || who.address != founder) last = why;
+      const auto& text = why.log_text.empty() ? why.message : why.log_text;
+      if (std::exchange(logged[peer], text) != text) log_event(log_level::warn, "cluster", "can't join yet; it is tried again", {{"peer", peer}, {"why", text}});
+      last = why;
     }
     if (all_agree && who.address == founder) return std::optional<peer_card>();
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
   } while (steady::now() < until && !give_up());
+  if (logged.empty()) return last;
+  last.message = "The node at " + who.address + " could not join through any of cluster.peers";
+  for (const auto& [peer, text] : logged) last.message += ". " + (text.starts_with(peer) ? text : peer + ": " + text);
+  last.log_text = last.message;
   return last;
 }
 }  // namespace

@@ -238,7 +238,7 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
         co_return failure(ec::not_ready, "The leader refused this node: it was removed from the cluster, or its authentication settings differ from the other nodes'");
       if (reply && reply->status != 421) co_return place{.answer = response_of(std::move(*reply))};
       retries = true;
-      sent = sent || !reply;
+      sent = sent || (!reply && request.method != "GET");
       if (sent && (permission == 'T' || permission == 'O')) co_return nobody_leads(true);
     }
     if (now_us() >= until) co_return nobody_leads(sent && (writes || !reads));

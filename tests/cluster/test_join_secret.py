@@ -76,6 +76,37 @@ def test_nodes_form_and_grow_a_cluster(make_node):
     assert not any(SECRET in node.log_tail(1000) for node in cluster.nodes)
 
 
+def test_a_misconfigured_node_is_refused_before_it_becomes_a_member(make_node, tmp_path):
+    cluster = Unattended(make_node, 3).form()
+    follower = next(node for node in cluster.nodes if node is not cluster.leader())
+    for name in ("one", "other"):
+        command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
+        files = ["-keyout", tmp_path / f"{name}.key", "-out", tmp_path / f"{name}.crt"]
+        subprocess.run([*command, "-subj", "/CN=localhost", *files], check=True, capture_output=True)
+    tls = {"enabled": "true", "cert_path": tmp_path / "one.crt", "key_path": tmp_path / "other.key"}
+    mistakes = {
+        "must authenticate clients the same way": {"auth.enabled": "true"},
+        "is n2 at": {"cluster.node_id": "n2"},
+        "is n3 at": {"cluster.advertise": cluster.addresses[2]},
+        "key values mismatch": {f"server.tls.{key}": value for key, value in tls.items()},
+    }
+    for message, settings in mistakes.items():
+        node = cluster.configure(cluster.add(start=False))
+        node.settings |= {"cluster.peers": follower.settings["cluster.listen"], **settings}
+        with pytest.raises(NodeFailed, match=message):
+            node.start()
+        assert len(cluster.members()) == 3
+    check = subprocess.run([*node.command(), "--check-config"], env=node.environment, capture_output=True, check=False)
+    assert check.returncode == 78
+    assert b"key values mismatch" in check.stderr
+
+
+def test_members_are_listed_during_a_failover(make_node):
+    cluster = Unattended(make_node, 3).form()
+    cluster.leader().kill9()
+    assert len(cluster.members()) == 3
+
+
 def test_a_single_peer_creates_the_cluster_and_tokens_still_work(make_node):
     cluster = Unattended(make_node, 1).form()
     token = cluster.token()
@@ -95,6 +126,8 @@ def test_the_first_node_waits_for_every_peer(make_node):
     cluster.configure(third, secret=SECRET + "x").spawn()
     cluster.wait_for_log(first, "has another cluster.join_secret")
     assert [node.stop() for node in cluster.nodes] == [0, 0, 0]
+    (last_words,) = (event["why"] for event in first.log_events() if event["message"] == "can't start")
+    assert all(text in last_words for text in ("cluster.peers", *cluster.addresses))
     assert not any(has_identity(node) for node in cluster.nodes)
 
 
@@ -174,5 +207,5 @@ def test_peers_need_a_token_or_a_secret_of_32_bytes(make_node):
     with pytest.raises(NodeFailed, match="at least 32 bytes"):
         node.start()
     del node.environment[VARIABLE]
-    with pytest.raises(NodeFailed, match=r"needs cluster\.join_token_file or cluster\.join_secret"):
+    with pytest.raises(NodeFailed, match=r"needs cluster\.join_token_file, or a valid cluster\.join_secret"):
         node.start()

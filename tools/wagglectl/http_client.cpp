@@ -16,7 +16,7 @@ using boost::system::error_code;
 namespace {
 std::string tls_remedy(bool own_ca) {
   return own_ca ? "check that --ca-cert is the CA that signed the node's certificate and that the host name matches"
-                : "if the node's certificate is signed by its own CA, pass it with --ca-cert";
+                : "if the node's certificate is signed by its own CA, pass it with --ca-cert; also check that the certificate names this host";
 }
 }  // namespace
 
@@ -58,7 +58,7 @@ class http_client::connection {
       why = why.substr(0, why.find(':')) + ": no answer within " + std::to_string(options_.timeout_ms) + " ms";
     return {exit_code::unreachable, "Cannot reach " + where_.text() + " (" + why + ")",
             why.starts_with("TLS") ? tls_remedy(!options_.ca_cert.empty())
-                                   : "check that waggled is running there and that --endpoint is right"};
+                                   : "check that waggled is running there and that --endpoint is right, with https:// if the node uses TLS"};
   }
 
   outcome<void> make_client() {

@@ -200,6 +200,10 @@ int main(int argc, char** argv) {
       std::cerr << "waggled: " << providers.error().message << '\n';
       return config_exit_code;
     }
+    if (const auto usable = check_tls_files(loaded->settings()); !usable) {
+      std::cerr << "waggled: " << (usable.error().log_text.empty() ? usable.error().message : usable.error().log_text) << '\n';
+      return config_exit_code;
+    }
     for (const auto& w : loaded->warnings()) std::cerr << "warning: " << to_string(w) << '\n';
     std::cout << loaded->dump();
     return 0;

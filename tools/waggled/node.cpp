@@ -109,6 +109,13 @@ failure in_use(const std::string& data_dir) {
 
 }  // namespace
 
+result<void> check_tls_files(const settings& config) {
+  const auto tls = http_options_of(config).tls;
+  if (!tls.enabled) return {};
+  const auto context = make_tls_context(tls);
+  return context ? result<void>() : context.error();
+}
+
 node::node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen, const std::string& join_secret)
     : config_(std::move(config)), kept_(std::move(kept)), grpc_listen_(std::move(grpc_listen)),
       join_token_(join_secret.empty() ? "" : token_of_secret(join_secret)),
@@ -128,6 +135,7 @@ result<void> node::start() {
     return result<void>();
   };
   return supervisor_.start({
+      {"tls_files", [this] { return check_tls_files(config_); }},  // first: a node that fails after its join costs the cluster a voter
       {"node_identity", by(&node::find_company)},
       {"store", by(&node::open_store), by(&node::close_store)},
       {"actors", by(&node::start_actors), by(&node::stop_actors)},

@@ -116,7 +116,7 @@ class rule_checker {
       refuse("cluster.advertise", "must give the address at which other nodes reach this one, because cluster.listen is a wildcard address");
     const auto& peers = c_.get("cluster.peers");
     if (!peers.list.empty() && c_.text("cluster.join_token_file").empty() && c_.text("cluster.join_secret").empty())
-      refuse("cluster.peers", "needs cluster.join_token_file or cluster.join_secret");
+      refuse("cluster.peers", "needs cluster.join_token_file, or a valid cluster.join_secret or cluster.join_secret_file");
     if (peers.list.empty() && !c_.text("cluster.join_token_file").empty())
       refuse("cluster.join_token_file", "needs cluster.peers: the nodes to join");
     for (const auto& peer : peers.list)

@@ -179,6 +179,18 @@ def test_hub_keys_see_only_their_pages(make_node):
 
 
 @pytest.mark.full
+def test_only_operators_create_keys_beside_hivehub(make_node):
+    with MockHub() as hub:
+        local = IdentityWorld(make_node(settings=hub.settings(), environment=hub.environment)).start()
+        world = World(hub, local.node)
+        key, tenant = world.keys["acme"]["key"], world.users["acme"]
+        add_articles(local.client(key), 6)
+        browse("account.keysBesideHub", local.node, key=key, login=local.root_credentials(), tenant=tenant)
+        made = local.root().ok("GET", "/auth/keys")["keys"]
+        assert [(one["name"], one["tenant_id"]) for one in made] == [("monitoring", None)]
+
+
+@pytest.mark.full
 def test_failures_and_keyboard(world):
     key = world.key(tenant_id=ACME, permissions=["ADMIN"])
     add_articles(world.client(key["api_key"]), 6)

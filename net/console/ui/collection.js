@@ -72,7 +72,7 @@ export function collectionFrame(context, allTabs) {
   const header = h("div");
   /** @param {Api.Collection} collection */
   const showHeader = (collection) => {
-    const summary = [plural(collection.vector_count, "point"), bytes(collection.size_bytes), collection.description];
+    const summary = [plural(collection.vector_count, "point"), `${bytes(collection.size_bytes)} of data and index`, collection.description];
     fill(header, pageHeader(collection.name, summary.filter(Boolean).join(" · "), badge(collection.status)));
     return header;
   };

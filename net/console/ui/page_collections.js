@@ -61,7 +61,7 @@ function collectionTable(collections) {
     ["Status", (one) => badge(one.status)],
     ["Vectors", (one) => tags(vectorSpaces(one).map(describeSpace))],
     ["Points", (one) => count(one.vector_count), "number"],
-    ["Size", (one) => bytes(one.size_bytes), "number"],
+    ["Data and index", (one) => bytes(one.size_bytes), "number"],
     ["Created", (one) => time(one.created_at)],
   ]);
   return [rows, collections.length > ROWS_MAX && h("footer", {}, `The first ${ROWS_MAX} of ${plural(collections.length, "collection")}. Find the others by name.`)];
@@ -78,7 +78,7 @@ function overview(collections) {
     tiles([
       ["Collections", count(collections.length)],
       ["Points", count(collections.reduce((sum, one) => sum + one.vector_count, 0))],
-      ["Size", bytes(collections.reduce((sum, one) => sum + one.size_bytes, 0))],
+      ["Data and indexes", bytes(collections.reduce((sum, one) => sum + one.size_bytes, 0)), "Indexes do not count towards the storage quota"],
     ]),
     card("All collections", list, find),
   ];

@@ -25,7 +25,7 @@ function showSecret(secret, remark) {
  * @param {Context} context
  * @param {() => unknown} refresh
  */
-function createKey({ api, access, actingFor }, refresh) {
+function createKey({ api, who, access, actingFor }, refresh) {
   const name = input({ required: true, maxlength: 128 });
   const permission = select([["READ_ONLY", "Read only"], ["READ_WRITE", "Read and write"], ["ADMIN", "Administer"]]);
   const lifetime = select([["7", "In 7 days"], ["30", "In 30 days"], ["90", "In 90 days"], ["365", "In a year"], ["", "Never"]], "90");
@@ -50,7 +50,8 @@ function createKey({ api, access, actingFor }, refresh) {
     field("Name", name),
     h("div", { class: "row" }, field("Permission", permission), field("Expires", lifetime)),
     field("Collections", collections, "One name per line. Blank allows all."),
-    access.has("tenants") && !actingFor && field("Tenant", tenant, "A new UUID starts a new tenant."),
+    access.has("tenants") && !actingFor && !who.hubIssuesKeys && field("Tenant", tenant, "A new UUID starts a new tenant."),
+    who.hubIssuesKeys && warning("This key belongs to no tenant, so it can act for every tenant. HiveHub issues tenants' keys."),
   ];
   formDialog({ title: "New API key", body, verb: "Create", submit });
 }
@@ -93,8 +94,10 @@ function rights({ permissions, scopes, allowed_functions: functions }) {
 /** @param {Context} context */
 export function keysPage(context) {
   const { api, who, access, actingFor, signal } = context;
+  const fromHub = who.hubIssuesKeys && Boolean(who.tenant ?? actingFor);
   /** @type {(list: {keys: Api.Key[]}) => HTMLElement} */
   const render = ({ keys }) => {
+    if (keys.length === 0 && fromHub) return emptyState("key", "HiveHub issues this tenant's keys", "Create and revoke them there.");
     if (keys.length === 0) return emptyState("key", "No API keys yet", "Create one for each program that uses this database.");
     const rows = table(keys, [
       ["Name", (key) => [h("strong", {}, key.name), h("small", {}, key.id === who.keyId ? `${key.id} (this session)` : key.id)], "text"],
@@ -108,6 +111,6 @@ export function keysPage(context) {
     return h("div", {}, rows, h("footer", {}, "Each node knows only the uses that it has seen since it started."));
   };
   const view = live(signal, () => api.get("/auth/keys"), render);
-  const create = who.may("T", "auth.keys.create") && createButton("New key", () => createKey(context, view.refresh));
+  const create = !fromHub && who.may("T", "auth.keys.create") && createButton("New key", () => createKey(context, view.refresh));
   return [pageHeader("API keys", "Give each program its own key, with only the rights it needs.", create), h("div", { class: "card" }, view.element)];
 }

@@ -54,7 +54,7 @@ function byCollection({ collections }) {
   const rows = table(collections.toSorted((a, b) => b.storage - a.storage), [
     ["Collection", (one) => one.name, "text"],
     ["Points", (one) => count(one.vectors), "number"],
-    ["Storage", (one) => h("span", { class: "gauge" }, bytes(one.storage), bar(`Share of ${one.name}`, one.storage / total, "meter")), "number"],
+    ["Storage, without index", (one) => h("span", { class: "gauge" }, bytes(one.storage), bar(`Share of ${one.name}`, one.storage / total, "meter")), "number"],
   ]);
   return collections.length > 0 && card("Storage by collection", rows);
 }

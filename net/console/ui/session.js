@@ -52,6 +52,7 @@ export class Identity {
     this.tenant = (me ?? key)?.tenant_id ?? undefined;
     this.permissions = (me ?? key)?.permissions;
     this.functions = key?.allowed_functions;
+    this.hubIssuesKeys = me?.kind === "hub_key";
   }
 
   /**
@@ -82,5 +83,11 @@ export async function identify(api, session) {
   const me = await api.send("GET", "/auth/me", options).catch(unknown);
   /** @type {Api.ValidKey | undefined} */
   const key = session.token && !session.isLogin ? await api.send("POST", "/hub/validate-key", options).catch(unknown) : undefined;
-  return new Identity(session, me, key);
+  const who = new Identity(session, me, key);
+  if (me && !who.hubIssuesKeys && who.may("O", "cluster.health")) {
+    /** @type {Api.Health | undefined} */
+    const health = await api.send("GET", "/cluster/health", options).catch(unknown);
+    who.hubIssuesKeys = health !== undefined && health.hivehub_connection !== "disabled";
+  }
+  return who;
 }

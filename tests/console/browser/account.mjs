@@ -28,6 +28,28 @@ export async function keys(ui, { key }) {
   return { created, rotated, revoked };
 }
 
+export async function keysBesideHub(ui, { key, login, tenant }) {
+  const offersNoKey = async () => {
+    await ui.follow("API keys");
+    await ui.showsText(/HiveHub issues this tenant's keys/);
+    assert.equal(await ui.page.getByRole("button", { name: "New key" }).count(), 0);
+  };
+  await ui.signIn(key);
+  await offersNoKey();
+  await ui.signOut();
+
+  await ui.signIn(login);
+  await ui.follow("API keys");
+  await ui.click("New key");
+  await ui.fill("Name", "monitoring");
+  await ui.submit("Create");
+  await ui.submit("Done");
+  await ui.follow("Tenants");
+  await ui.click(`Open ${tenant}`);
+  await ui.page.getByRole("button", { name: "Leave tenant" }).waitFor();
+  await offersNoKey();
+}
+
 export async function usageAndBackups(ui, { key, download }) {
   const { page } = ui;
   const jobsAreDone = (count) => ui.showsColumn("State", Array(count).fill("Completed"));

@@ -150,6 +150,11 @@ def restore_acme(site, acme, birch):
     assert contents(operator, acme) == {"smoke": ["a", "mistake"], "smoke_restored": ["a"]}
     operator.run(block("runbooks", "--overwrite"), replace=uploaded)
     assert contents(operator, acme) == {"smoke": ["a"], "smoke_restored": ["a"]}
+    operator.run(
+        'curl -s -X DELETE $WAGGLE_ENDPOINT/collections/smoke_restored -H "Authorization: Bearer $WAGGLE_TOKEN"'
+        ' -H "x-hivehub-user-id: $TENANT"'
+    )
+    assert contents(operator, acme) == {"smoke": ["a"]}
     assert any(any(node.root.glob("var/lib/waggle/_node/exports/**/*.backup.gz")) for node in site.nodes.values())
 
 

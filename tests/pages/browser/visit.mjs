@@ -50,7 +50,7 @@ const visits = {
         for (const path of ['/docs', '/docs/', '/api/v1/docs'])
             await visit(path, async (page, answer) => {
                 assert.equal(answer.status(), 200);
-                const route = page.locator('details', {hasText: 'POST /collections/{name}/search Nearest'});
+                const route = page.locator('details', {hasText: 'POST /collections/{name}/search Search by vector'});
                 assert.equal(await route.locator('ul').isVisible(), false);
                 await route.locator('summary').click();
                 assert.match(await route.locator('ul').innerText(), /for example POST \/collections\/docs\/search \{"vector"/);

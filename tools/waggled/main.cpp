@@ -15,6 +15,7 @@
 #include "tools/waggled/node.hpp"
 #include "tools/waggled/providers.hpp"
 #include "tools/waggled/reload.hpp"
+#include "tools/waggled/start_checks.hpp"
 #include "tools/waggled/version.hpp"
 
 namespace {

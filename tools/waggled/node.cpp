@@ -8,7 +8,6 @@
 #include <future>
 #include <thread>
 
-#include "actors/identity/local_permissions.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "cluster/control/added_groups.hpp"
@@ -26,6 +25,7 @@
 #include "storage/apply/layout.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/shard/recall_sampler.hpp"
+#include "tools/waggled/start_checks.hpp"
 #include "tools/waggled/version.hpp"
 
 namespace waggle {
@@ -91,16 +91,6 @@ bool held_by_another(const failure& opening) {
          opening.log_text.find("Resource temporarily unavailable") != std::string::npos;
 }
 
-/// An application's key from before the switch to multi-tenant mode looks like an operator's, so a person must check them.
-void report_operator_accounts(const identity_book& book) {
-  constexpr std::string_view warning = "this account has no tenant and can act for every tenant; remove it unless it is an operator's";
-  for (const auto& key : book.keys())
-    if (!key->record.tenant) log_event(log_level::warn, "auth", warning, {{"key_id", key->id}, {"name", key->record.name}});
-  for (const auto& user : book.users())
-    if (!user->record.tenant && !rights_of_roles(user->record.roles).permissions.has(permission::admin))
-      log_event(log_level::warn, "auth", warning, {{"user", user->name}});
-}
-
 failure in_use(const std::string& data_dir) {
   failure f(ec::not_ready, "data_dir '" + data_dir + "' is already in use by another process");
   f.log_text = f.message;
@@ -108,13 +98,6 @@ failure in_use(const std::string& data_dir) {
 }
 
 }  // namespace
-
-result<void> check_tls_files(const settings& config) {
-  const auto tls = http_options_of(config).tls;
-  if (!tls.enabled) return {};
-  const auto context = make_tls_context(tls);
-  return context ? result<void>() : context.error();
-}
 
 node::node(settings config, keeping kept, std::vector<embedding_provider> providers, std::string grpc_listen, const std::string& join_secret)
     : config_(std::move(config)), kept_(std::move(kept)), grpc_listen_(std::move(grpc_listen)),

@@ -14,9 +14,6 @@
 
 namespace waggle {
 
-/// Whether the certificate, key and CA of `server.tls` can be used.
-result<void> check_tls_files(const settings& config);
-
 class node {
  public:
   /// `grpc_listen`, `join_secret`: the values of qdrant.grpc_listen and cluster.join_secret.

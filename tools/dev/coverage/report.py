@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tools.dev.coverage import scope
-from tools.dev.process import CORES, CommandError, run_logged
+from tools.dev.process import CommandError, run_logged
 
 GCOVR_SECONDS_MAX = 1800
 
@@ -37,7 +37,8 @@ def measure(build: Path, source: Path) -> dict[str, Lines]:
     folder = build / "report"
     folder.mkdir(exist_ok=True)
     summary, log = folder / "summary.json", folder / "gcovr.log"
-    command = ["gcovr", "-j", str(CORES), "--root", str(source), "--object-directory", str(build)]
+    # Counters that are written while other threads run can disagree, and gcov then derives a negative count.
+    command = ["gcovr", "--gcov-ignore-parse-errors", "--root", str(source), "--object-directory", str(build)]
     command += ["--filter", f"{source}/({scope.pattern()})", "--exclude-throw-branches"]
     command += ["--json-summary", str(summary), "--txt", str(folder / "missing.txt")]
     command += ["--html-details", str(folder / "index.html"), str(build)]

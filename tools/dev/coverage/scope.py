@@ -40,7 +40,15 @@ AREAS = {
 }
 
 NATIVE_SUITES = ("apply", "auth", "backups", "data", "hub", "identity", "rest", "tenants", "usage")
-BLACK_BOX_TESTS = ("tests/auth", "tests/backups", "tests/cluster", "tests/faults", "tests/hub", "tests/released")
+BLACK_BOX_TESTS = (
+    "tests/auth",
+    "tests/backups",
+    "tests/cluster",
+    "tests/faults",
+    "tests/hub",
+    "tests/recovery/test_reclaim.py",
+    "tests/released",
+)
 
 
 def area_of(path: str) -> str | None:

@@ -1,5 +1,6 @@
 """The linters of Go, Rust and C# fail on a fault of their kind, and a cached pass hides no later fault."""
 
+import os
 import shutil
 
 import pytest
@@ -44,6 +45,9 @@ def test_a_fault_fails_its_linter(project, files, path, formatter, linter, fault
         try:
             project.environment["PATH"] = toolchains.dotnet().environment["PATH"]
         except toolchains.NoInstallerError as error:
+            # As the linter itself: a bare Debian 12 has no source of .NET, but CI must have one.
+            if os.environ.get("CI"):
+                raise
             pytest.skip(str(error))
     write(project, files)
     assert project.failures() == []
@@ -63,9 +67,12 @@ def test_a_source_outside_a_project_fails(project):
     assert project.failures() == ["rustfmt src/a.rs", "clippy src/a.rs"]
 
 
-@pytest.mark.skipif(bool(shutil.which("dotnet")), reason="dotnet is on PATH")
-def test_a_missing_dotnet_is_shown_and_fails_in_ci(project):
+def test_a_missing_dotnet_is_shown_and_fails_in_ci(project, tmp_path_factory):
     write(project, CSHARP)
+    # A program that fails hides the machine's own dotnet.
+    hiding = tmp_path_factory.mktemp("bin")
+    (hiding / "dotnet").symlink_to(shutil.which("false"))
+    project.environment["PATH"] = f"{hiding}{os.pathsep}{os.environ['PATH']}"
     project.environment |= {"NO_SETUP": "1", "CI": ""}
     assert project.failures() == []
     assert "SKIPPED dotnet-build sdk" in project.output

@@ -12,8 +12,6 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import pytest
-
 import npm_packages
 import python_clients
 from node import REPOSITORY
@@ -168,11 +166,8 @@ def install_rust(directory):
 
 def install_csharp(directory):
     """The package is a .nupkg file in a folder, which is the only package source."""
-    try:
-        # The version stays the same when the sources change, so the user's package cache must not keep it.
-        environment = {**toolchains.dotnet().environment, "NUGET_PACKAGES": str(directory / "packages")}
-    except toolchains.NoInstallerError as error:
-        pytest.skip(str(error))
+    # The version stays the same when the sources change, so the user's package cache must not keep it.
+    environment = {**toolchains.dotnet().environment, "NUGET_PACKAGES": str(directory / "packages")}
     package = built("csharp", lambda sources: run(sources, "dotnet", "pack", "src", "--output=feed", **environment))
     for settings in ("nuget.config", "Directory.Build.props"):
         shutil.copy(package / settings, directory)

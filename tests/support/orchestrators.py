@@ -9,5 +9,5 @@ PROGRAMS = REPOSITORY / "build/kubernetes/bin"
 
 def program(name):
     if not (PROGRAMS / name).exists():
-        pytest.skip(f"{name} is not in {PROGRAMS}; ./waggle check --full installs it if micromamba is there")
+        pytest.fail(f"{name} is not in {PROGRAMS}; ./waggle check --full installs it if micromamba is there")
     return PROGRAMS / name

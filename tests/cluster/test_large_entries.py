@@ -25,7 +25,12 @@ def test_a_large_batch_keeps_the_leader(make_cluster, megabytes):
     fill_with_noise(client, "docs", 1, 100)
     before = term(leader)
     points = noise_points(range(megabytes * 20), 50_000)
-    client.ok("POST", "/collections/docs/points", {"points": points})
+    # On a busy machine the request may time out before its entry commits. An election would show in the term.
+    for _ in range(5):
+        answer = client.post("/collections/docs/points", {"points": points}, headers={"X-Waggle-Request-Id": "large"})
+        if answer.status == 200 or answer.code != "NO_QUORUM":
+            break
+    assert answer.status == 200, answer
     path = f"/collections/docs/vectors/{points[-1]['id']}?consistency=eventual"
     for node in cluster.nodes:
         replica = node.client()

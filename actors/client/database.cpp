@@ -331,12 +331,31 @@ database::reply<std::vector<std::vector<float>>> database::embed(call_context& s
   vectors all;
   while (all.size() < texts.size()) {
     if (auto go_on = scope.reached(all.size(), texts.size()); !go_on) co_return go_on.error();
-    auto batch = co_await embeddings_.fetch(provider, std::span(texts).subspan(all.size()), scope.deadline_ms(), scope.traceparent());
+    const embedder::caller who{scope.who().tenant(), scope.deadline_ms(), scope.traceparent()};
+    auto batch = co_await embeddings_.fetch(provider, std::span(texts).subspan(all.size()), who);
     if (!batch) co_return batch.error();
     auto work = compute(scope, std::move(*batch));
     auto read = co_await std::move(work);
     if (!read) co_return read.error();
-    for (auto& v : *read) all.push_back(std::move(v));
+    for (auto& v : *read) {
+      scope.used_models({.embedded_texts = 1, .embedded_bytes = texts[all.size()].size()});
+      all.push_back(std::move(v));
+    }
+  }
+  co_return all;
+}
+
+database::reply<std::vector<float>> database::rerank(call_context& scope, const std::string& reranker, std::string_view query,
+                                                     std::span<const std::string> texts) {
+  std::vector<float> all;
+  while (all.size() < texts.size()) {
+    const embedder::caller who{scope.who().tenant(), scope.deadline_ms(), scope.traceparent()};
+    const auto scores = co_await embeddings_.score(reranker, query, texts.subspan(all.size()), who);
+    if (!scores) co_return scores.error();
+    for (const float score : *scores) {
+      scope.used_models({.reranked_texts = 1, .reranked_bytes = query.size() + texts[all.size()].size()});
+      all.push_back(score);
+    }
   }
   co_return all;
 }

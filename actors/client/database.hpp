@@ -62,6 +62,9 @@ class database {
   /// One vector per text, of `dimension` floats: computed in the tenant's queue, or asked of an endpoint.
   reply<std::vector<std::vector<float>>> embed(call_context& scope, std::string provider,
                                                std::vector<std::string> texts, std::size_t dimension);
+  /// One score per text. `reranker` is one that `providers().reranker` has returned.
+  reply<std::vector<float>> rerank(call_context& scope, const std::string& reranker, std::string_view query,
+                                   std::span<const std::string> texts);
 
   /// CPU work in the tenant's queue; `fn` returns result<T>. It stops at the deadline. What is not done in one turn of a
   /// worker begins again beside the workers, where the jobs of a tenant with long ones begin: so `fn` may run twice.

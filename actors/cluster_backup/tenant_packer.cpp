@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/backup/graph_source.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/checksum.hpp"
 #include "storage/apply/account.hpp"
@@ -14,7 +15,7 @@ constexpr auto own_pool = pool_kind::cluster_backup;  ///< all that takes long: 
 
 saved_account account_of(const tenant_record& record) {
   const auto& used = record.now.total;
-  return {record.month, record.month_requests, used.api_requests, used.search_count, used.cpu_us, used.bytes_in, used.bytes_out};
+  return {record.month, record.month_requests, used.api_requests, used.search_count, used.cpu_us, used.bytes_in, used.bytes_out, used.models};
 }
 
 result<saved_tenant> write_file(const node_services& node, const std::string& backup, const tenant_context& who, const std::filesystem::path& into,
@@ -237,6 +238,7 @@ tenant_packer::reply<void> tenant_packer::bring_usage(const std::string& backup,
   const one_moment before(0), month(first_ms_of(used.month));
   ledger then(with_.node.rt, with_.book.groups(), before), later(with_.node.rt, with_.book.groups(), month);
   count_reads_op first{{{saved.tenant, used.searches, used.requests - in_month, used.cpu_us, used.bytes_in, used.bytes_out}}};
+  if (with_.node.all_speak(peer_wire::models_since)) first.lines.front().models = used.models;
   const auto first_id = usage_entry(backup, saved.tenant, "before");
   auto entered = co_await then.enter_reads(group, std::move(first), first_id);
   if (!entered || !entered->ids.empty()) co_return entered ? moved : entered.error();

@@ -9,6 +9,7 @@
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/text/analysis_settings.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
 
@@ -115,6 +116,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.hnsw = c.hnsw;
     config.vectors_as = vectors_as();
     config.spaces = c.vectors.named;
+    config.analysis = text_analysis_in(record_->notes);
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     builder_.fit_to_budget(config);
@@ -252,6 +254,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     core_->set_hnsw(record_->config.hnsw);
     core_->set_encoding(vectors_as());
     core_->set_spaces(record_->config.vectors.named);
+    core_->set_analysis(text_analysis_in(record_->notes));
     core_->set_indexes(declared_indexes(record_->notes, &word_tokens, &make_field_analyzer));
   }
 

@@ -3,7 +3,7 @@
 namespace waggle {
 
 void usage_meter::add(const count_reads_op::line& more) {
-  if (more.searches + more.requests + more.bytes_in + more.bytes_out == 0) return;
+  if (more.searches + more.requests + more.bytes_in + more.bytes_out == 0 && !more.models.any()) return;
   auto& p = part_of(more.tenant);
   const std::lock_guard guard(p.lock);
   const auto [it, first] = p.tenants.try_emplace(more.tenant, more);
@@ -12,6 +12,7 @@ void usage_meter::add(const count_reads_op::line& more) {
   it->second.requests += more.requests;
   it->second.bytes_in += more.bytes_in;
   it->second.bytes_out += more.bytes_out;
+  it->second.models += more.models;
 }
 
 std::uint64_t usage_meter::unwritten_requests(const tenant_id& tenant) {

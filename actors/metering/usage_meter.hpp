@@ -16,6 +16,7 @@ class usage_meter {
   void count_searches(const tenant_id& tenant, std::uint64_t searches) { add({.tenant = tenant, .searches = searches}); }
   /// Of the bodies of a request and its answer.
   void count_bytes(const tenant_id& tenant, std::uint64_t in, std::uint64_t out) { add({.tenant = tenant, .bytes_in = in, .bytes_out = out}); }
+  void count_models(const tenant_id& tenant, const model_usage& used) { add({.tenant = tenant, .models = used}); }
   std::uint64_t unwritten_requests(const tenant_id& tenant);
 
   /// What was counted since the last call, a part per call so that an entry stays small.

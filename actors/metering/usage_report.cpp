@@ -30,7 +30,11 @@ void write_deltas(json_writer& w, const usage_counters& a, const usage_counters&
   w.member("collections_created", b.collections_created - a.collections_created);
   w.member("collections_deleted", b.collections_deleted - a.collections_deleted);
   w.member("api_requests", b.api_requests - a.api_requests).member("cpu_us", b.cpu_us - a.cpu_us);
-  w.member("bytes_in", b.bytes_in - a.bytes_in).member("bytes_out", b.bytes_out - a.bytes_out).end_object();
+  w.member("bytes_in", b.bytes_in - a.bytes_in).member("bytes_out", b.bytes_out - a.bytes_out);
+  // Not otherwise: a report that an earlier version began is repeated with the same bytes.
+  if (b.models.any())
+    for (const auto& [name, value] : model_counters) w.member(name, b.models.*value - a.models.*value);
+  w.end_object();
 }
 
 /// `name`: of the stretch; `end_ms`: of the period.

@@ -157,6 +157,7 @@ reply<std::vector<operation>> plan_text_update(context& c, const collection_read
   const auto& config = reader.record().config;
   if (contents.size() * config.dimension * sizeof(float) > limits::log_entry_bytes_max)
     co_return failure(ec::payload_too_large, "The vectors of text '" + update.id + "' exceed 256 MiB; split the text");
+  if (auto same = check_embedding_model(c, reader.record()); !same) co_return same.error();
   const auto vector_bytes = contents.size() * config.dimension * sizeof(float);
   if (const auto room = co_await c.scope.reserve_points(vector_bytes); !room) co_return room.error();
   auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(contents), config.dimension);

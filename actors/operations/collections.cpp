@@ -34,6 +34,7 @@ reply<write_outcome> create_collection(context& c, wanted_collection& wanted) {
     if (auto may = all_know_newest_operations(c, peer_wire::named_vectors_since); !may) co_return may.error();
   if (wanted.strict_replication)
     if (auto fits = rest::check_replication_factor(config.replication_factor, c.config); !fits) co_return fits.error();
+  if (auto added = add_creation_notes(c, config, wanted.notes); !added) co_return added.error();
   auto notes = wanted.notes.text();
   if (!notes) co_return notes.error();
   if (!notes->empty())
@@ -73,12 +74,13 @@ reply<void> change_collection(context& c, const std::string& name, const collect
   co_return result<void>();
 }
 
-reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after) {
+reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after,
+                    std::string_view step) {
   const auto& before = reader.record().config.hnsw;
   const auto files = co_await files_of(c, reader);
   if (!files) co_return files.error();
   // Every replica sees by its segments what is to be built again, also after a restart.
-  auto altering = alter_collection(c, name, set_index_op{after});
+  auto altering = alter_collection(c, name, set_index_op{after}, step);
   if (const auto done = co_await std::move(altering); !done) co_return done.error();
   co_return (after.m != before.m || after.ef_construction != before.ef_construction) && files->graphs > 0;
 }

@@ -15,11 +15,18 @@ struct collection_notes {
       params;  ///< JSON of what was asked for and has no other place, by name: hnsw_config, on_disk_payload, …
   std::string metadata;                        ///< JSON object, or ""
   std::map<std::string, std::string> indexes;  ///< JSON of the schema, by key
+  std::string text_analysis;                   ///< JSON of the settings; "": the basic analysis
+  std::string embedding_model;                 ///< of its provider when it was created; "": not known
 
   /// "" when there is nothing to keep. VALIDATION_ERROR: it could not be read again.
   result<std::string> text() const;
 };
 result<collection_notes> notes_of(const collection_record& record);
+/// Adds what every new collection notes: the default text analysis unless it has one, and its provider's model. While a
+/// node runs an earlier version, it adds nothing, and is CONFLICT for a chosen analysis.
+result<void> add_creation_notes(const context& c, const collection_config& config, collection_notes& notes);
+/// "" if the collection does not know it.
+std::string embedding_model_of(const collection_record& record);
 inline vector_catalog catalog_of(const collection_config& config, const collection_notes& notes) {
   return {config, notes.vector_deleted ? std::nullopt : std::optional(notes.vector)};
 }
@@ -52,8 +59,12 @@ struct collection_change {
 };
 reply<void> change_collection(context& c, const std::string& name, const collection_config& now,
                               const collection_change& wanted);
+/// Returns whether its texts will be indexed again.
+reply<bool> change_text_analysis(context& c, const std::string& name, const collection_reader& reader,
+                                 json_value settings);
 /// Both return whether segments will be rebuilt. `reader` has views; `quantization` is a valid name.
-reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after);
+reply<bool> reindex(context& c, const std::string& name, const collection_reader& reader, const hnsw_params& after,
+                    std::string_view step = {});
 reply<bool> reencode(context& c, const std::string& name, const std::string& quantization);
 /// All or none. `known_by`: names under which an affected collection may exist.
 reply<void> change_aliases(context& c, change_aliases_op& op, const std::vector<std::string>& known_by,

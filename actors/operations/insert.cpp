@@ -13,7 +13,7 @@ using text_ids = std::vector<std::vector<std::string>>;
 /// embedded leaves no empty collection behind. `ids` gets the points of each item.
 reply<write_outcome> write_texts(context& c, const std::string& name, const std::vector<text_item*>& items,
                                  text_ids& ids) {
-  auto config = co_await config_or_defaults(c, name);
+  auto config = co_await embedding_config(c, name);
   if (!config) co_return config.error();
   if (auto has = check_has_default_vector(*config); !has) co_return has.error();
   std::size_t vector_bytes = 0, other_bytes = 0;

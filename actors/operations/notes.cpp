@@ -1,8 +1,10 @@
 // The notes of a collection: their stored form, and changes to them.
 #include "actors/operations/collections.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "base/text_out.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/text/analysis_settings.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -21,7 +23,8 @@ void read_members(const json_value& object, std::map<std::string, std::string>& 
 }  // namespace
 
 result<std::string> collection_notes::text() const {
-  if (vector.empty() && !vector_deleted && params.empty() && metadata.empty() && indexes.empty()) return std::string();
+  if (vector.empty() && !vector_deleted && params.empty() && metadata.empty() && indexes.empty() && text_analysis.empty() && embedding_model.empty())
+    return std::string();
   std::string out;
   json_writer w(out);
   w.begin_object();
@@ -30,6 +33,8 @@ result<std::string> collection_notes::text() const {
   write_members(w, "params", params);
   if (!metadata.empty()) w.member_raw("metadata", metadata);
   write_members(w, "indexes", indexes);
+  if (!text_analysis.empty()) w.member_raw("text_analysis", text_analysis);
+  if (!embedding_model.empty()) w.member("embedding_model", embedding_model);
   w.end_object();
   // They lie deeper here than they came.
   json_parser parser;
@@ -48,7 +53,35 @@ result<collection_notes> notes_of(const collection_record& record) {
   notes.vector_deleted = (*root)["vector_deleted"].is_bool();
   read_members((*root)["params"], notes.params);
   read_members((*root)["indexes"], notes.indexes);
+  if (const auto analysis = (*root)["text_analysis"]; analysis.is_object()) notes.text_analysis = analysis.to_text();
+  if (const auto model = (*root)["embedding_model"]; model.is_string()) notes.embedding_model = model.as_string();
   return notes;
+}
+
+std::string embedding_model_of(const collection_record& record) {
+  if (record.config.embedding_provider == "bm25") return {};
+  auto notes = notes_of(record);
+  return notes ? std::move(notes->embedding_model) : std::string();
+}
+
+result<void> add_creation_notes(const context& c, const collection_config& config, collection_notes& notes) {
+  if (auto known = all_know_newest_operations(c, peer_wire::text_analysis_since); !known) return notes.text_analysis.empty() ? result<void>() : known;
+  if (notes.text_analysis.empty()) notes.text_analysis = "{}";
+  notes.embedding_model = c.db.providers().model(config.embedding_provider);
+  return {};
+}
+
+reply<bool> change_text_analysis(context& c, const std::string& name, const collection_reader& reader, json_value settings) {
+  if (auto known = all_know_newest_operations(c, peer_wire::text_analysis_since); !known) co_return known.error();
+  const auto wanted = read_text_analysis(settings);
+  if (!wanted) co_return wanted.error();
+  const auto before = reader.record().notes;
+  auto changing = change_notes(c, name, [settings](collection_notes& notes) {
+    notes.text_analysis = settings.to_text();
+    return result<void>();
+  });
+  if (const auto done = co_await std::move(changing); !done) co_return done.error();
+  co_return !wanted->indexes_like(text_analysis_in(before));
 }
 
 reply<std::uint64_t> change_notes(context& c, const std::string& name, std::function<result<void>(collection_notes&)> change) {

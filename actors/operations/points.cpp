@@ -120,7 +120,7 @@ reply<std::vector<operation>> plan_update(context& c, const collection_reader& r
     if (!merged) co_return merged.error();
     op.payload = std::move(*merged);
     if (!op.vector) {
-      auto vector = co_await embed_one(c, reader.record().config, *text);
+      auto vector = co_await embed_one(c, reader.record(), *text);
       if (!vector) co_return vector.error();
       op.vector = std::move(*vector);
     }

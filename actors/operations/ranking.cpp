@@ -83,7 +83,7 @@ class left_out {
   /// False: the whole search fails.
   bool take(const std::string& collection, const std::string& provider, const failure& why) {
     const bool embeds = why.code == ec::not_ready || why.code == ec::unsupported_provider || is_provider_rejection(why);
-    if (!embeds && why.code != ec::collection_not_found) return false;
+    if (!embeds && why.code != ec::collection_not_found && why.code != ec::unsupported_model) return false;
     if (embeds && provider != "bm25") providers_.emplace(provider, why);
     collections_.emplace(collection, why);
     return true;

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "actors/operations/collections.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/index/vector_scorer.hpp"
 #include "storage/json/vector_request.hpp"
@@ -163,7 +164,7 @@ reply<search_hits> search_by_text(context& c, reader_ptr reader, std::string tex
   const auto& config = reader->record().config;
   c.scope.asked_for(options.limit);
   bind_vector_name(options.accept, options.filter_json, reader->record().notes);
-  if (config.embedding_provider == "bm25") {
+  if (config.embedding_provider == "bm25" || options.keyword_only) {
     auto work = c.db.compute(c.scope, [reader, text = std::move(text), options = std::move(options)] {
       text_query q{.text = text, .limit = options.offset + options.limit, .threshold = options.threshold};
       if (options.accept) q.accept = &*options.accept;
@@ -177,7 +178,7 @@ reply<search_hits> search_by_text(context& c, reader_ptr reader, std::string tex
     if (hits) c.scope.saw_results(hits->hits.size(), 0);
     co_return hits;
   }
-  const auto vector = co_await embed_one(c, config, std::move(text));
+  const auto vector = co_await embed_one(c, reader->record(), std::move(text));
   if (!vector) co_return vector.error();
   co_return co_await search_by_vector(c, *reader, vector_query_of(*vector, options));
 }
@@ -336,7 +337,7 @@ reply<search_result> search_text(context& c, const std::string& name, std::strin
   auto reader = co_await c.db.open(c.scope, name, true);
   if (!reader) co_return reader.error();
   const auto& config = (*reader)->record().config;
-  if (model && *model != config.embedding_provider)
+  if (model && *model != config.embedding_provider && (model->empty() || *model != embedding_model_of((*reader)->record())))
     co_return failure(ec::unsupported_model, "This collection uses the embedding provider '" + config.embedding_provider + "'; omit `model`, or name that provider");
   auto searching = search_by_text(c, *reader, std::move(text), std::move(options));
   auto hits = co_await std::move(searching);
@@ -352,7 +353,7 @@ reply<search_result> search_hybrid(context& c, const std::string& name, hybrid_q
   const auto plan = plan_hybrid(q, record);
   if (!plan) co_return plan.error();
   if (!q.vector && !q.named) {
-    auto vector = co_await embed_one(c, record.config, q.text);
+    auto vector = co_await embed_one(c, record, q.text);
     if (!vector) co_return vector.error();
     q.vector = std::move(*vector);
   }

@@ -38,7 +38,7 @@ reply<std::string> search(context& c, const std::string& name, vector_search& re
 /// Near the centroid of the points that have this `file_path`: among them, or among all others.
 reply<std::string> search_by_file(context& c, const std::string& name, const std::string& path, bool within_file,
                                   const search_options& options, const encoder<search_result>& encode);
-/// BM25 for the built-in provider, else by the provider's vector. `model`, if given, must be the collection's provider.
+/// BM25 for the built-in provider, else by the provider's vector. `model`, if given, must be the collection's provider or model.
 reply<search_result> search_text(context& c, const std::string& name, std::string text, search_options options,
                                  const std::string* model = nullptr);
 

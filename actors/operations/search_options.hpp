@@ -1,6 +1,7 @@
 #pragma once
 // The options that all searches share. Pure; any thread.
 #include <optional>
+#include <string>
 
 #include "base/json.hpp"
 #include "storage/payload/filter.hpp"
@@ -22,6 +23,15 @@ struct search_options {
   result_options show;
   std::size_t offset = 0;
   json_value filter_json = {};  ///< what `accept` was parsed from
+  bool keyword_only = false;    ///< of a text search: BM25, whatever the collection's provider
+};
+
+/// The second stage of a search, whose own limit is then the number of candidates.
+struct rerank_options {
+  std::string provider;  ///< "": the only reranker
+  std::string query;
+  std::string field = "content";  ///< the payload member that has the text
+  std::size_t offset = 0, limit = 0;
 };
 
 }  // namespace waggle::ops

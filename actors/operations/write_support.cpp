@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "actors/client/refusal.hpp"
+#include "actors/operations/collections.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
 #include "storage/json/decoder.hpp"
@@ -39,15 +40,22 @@ reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const
   if (!config) co_return config.error();
   std::erase_if(coming, [&config](const point* p) { return !check_vector(*config, p->vector); });
   if (const auto room = co_await check_room_for(c, std::move(coming), nullptr); !room) co_return room.error();
-  auto made = co_await make_collection(c, std::move(*config), "create");
+  collection_notes notes;
+  if (auto added = add_creation_notes(c, *config, notes); !added) co_return added.error();
+  auto noted = notes.text();
+  if (!noted) co_return noted.error();
+  auto made = co_await make_collection(c, std::move(*config), "create", std::move(*noted));
   // Somebody else may have made it meanwhile: then it is there.
   if (!made && made.error().code != ec::collection_already_exists) co_return made.error();
   co_return co_await c.db.open(c.scope, std::move(name), false);
 }
 
-reply<collection_config> config_or_defaults(context& c, std::string name) {
+reply<collection_config> embedding_config(context& c, std::string name) {
   auto reader = co_await c.db.open(c.scope, name, false);
-  if (reader) co_return (*reader)->record().config;
+  if (reader) {
+    if (auto same = check_embedding_model(c, (*reader)->record()); !same) co_return same.error();
+    co_return (*reader)->record().config;
+  }
   if (reader.error().code != ec::collection_not_found) co_return reader.error();
   co_return default_config(c, name, c.config.collections.dimension);
 }
@@ -118,7 +126,14 @@ void batch_result::settle(const write_outcome& outcome) {
   }
 }
 
-reply<std::vector<float>> embed_one(context& c, const collection_config& config, std::string text) {
+result<void> check_embedding_model(const context& c, const collection_record& record) {
+  const auto model = embedding_model_of(record);
+  return model.empty() ? result<void>() : c.db.providers().check_model(record.config.embedding_provider, model);
+}
+
+reply<std::vector<float>> embed_one(context& c, const collection_record& record, std::string text) {
+  const auto& config = record.config;
+  if (auto same = check_embedding_model(c, record); !same) co_return same.error();
   if (auto has = check_has_default_vector(config); !has) co_return has.error();
   std::vector<std::string> texts;
   texts.push_back(std::move(text));

@@ -38,8 +38,8 @@ reply<void> check_room_for(context& c, std::vector<const point*> points, reader_
 /// Opens the collection. If it is missing, and the tenant has room for the points that are `coming`, it is made with the configured defaults and
 /// the dimension of the first of them.
 reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming);
-/// The configuration of the collection, or the one that `open_or_create` would give it.
-reply<collection_config> config_or_defaults(context& c, std::string name);
+/// The configuration of the collection, or the one that `open_or_create` would give it, for embedding texts: see `check_embedding_model`.
+reply<collection_config> embedding_config(context& c, std::string name);
 /// Dimension (400 DIMENSION_MISMATCH with details{expected,actual}) and, for cosine, a length that is not zero.
 result<void> check_vector(const collection_config& config, const std::vector<float>& vector);
 /// The same for all vectors of a point, which gets their layouts. It may lack those that are optional.
@@ -49,8 +49,10 @@ result<void> check_has_default_vector(const collection_config& config);
 /// Before an atomic batch is written: refuses it if an item is invalid, or if the write could reach only some shards.
 reply<void> check_atomic(context& c, const std::string& name, const batch_result& batch);
 
+/// UNSUPPORTED_MODEL if the collection's provider has another model than it had when the collection was created.
+result<void> check_embedding_model(const context& c, const collection_record& record);
 /// The collection's embedding of one text.
-reply<std::vector<float>> embed_one(context& c, const collection_config& config, std::string text);
+reply<std::vector<float>> embed_one(context& c, const collection_record& record, std::string text);
 
 /// Each write of a request that has several needs an idempotency key of its own: `step` is appended to the client's.
 std::shared_ptr<write_command> command_of(context& c, std::string_view step = {});

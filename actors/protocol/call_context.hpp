@@ -125,6 +125,7 @@ class call_context {
     std::size_t results = 0;
     std::size_t k = 0;  ///< results that the last query asked for
     std::uint64_t visited_nodes = 0;
+    model_usage models;
     quota_decisions quotas;
     std::uint32_t calls = 0;                   ///< of other routes: they have records of their own
     std::optional<std::int64_t> staleness_ms;  ///< of the oldest shard that answered without leading
@@ -144,6 +145,7 @@ class call_context {
     ++by_type[static_cast<std::size_t>(type)];
   }
   void saw_staleness(std::int64_t ms) { seen_.staleness_ms = std::max(seen_.staleness_ms.value_or(0), ms); }
+  void used_models(const model_usage& used) { seen_.models += used; }
   void asked_for(std::size_t k) { seen_.k = k; }
   /// Of one query.
   void saw_results(std::size_t results, std::uint64_t visited_nodes) {

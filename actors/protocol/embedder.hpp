@@ -1,5 +1,6 @@
 #pragma once
-// Embedding providers by name, as the actors see them. net/embedding implements it. Owned by the node; any thread.
+// Embedding and reranking providers by name, as the actors see them. net/embedding implements it. Owned by the node;
+// any thread.
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <span>
@@ -7,6 +8,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "base/ids.hpp"
 
 namespace waggle {
 
@@ -19,6 +21,12 @@ class embedder {
     std::string name;
     std::size_t dimension;
   };
+  /// Tenants take turns at a provider.
+  struct caller {
+    tenant_id tenant;
+    int deadline_ms = 0;
+    std::string_view traceparent;
+  };
 
   virtual std::vector<listed> list(std::size_t default_dimension) const = 0;
   /// UNSUPPORTED_PROVIDER with details{requested,available}, or INVALID_DIMENSION for an endpoint with another
@@ -27,11 +35,21 @@ class embedder {
   virtual result<std::size_t> dimension(const std::string& provider, std::size_t default_dimension) const = 0;
   /// False for the built-in provider, `bm25`.
   virtual bool is_remote(const std::string& provider) const = 0;
+  /// The model that the provider is configured with; "" if it names none, or is unknown.
+  virtual std::string_view model(const std::string& provider) const = 0;
+  /// UNSUPPORTED_MODEL if the provider's vectors cannot be compared with those of `model`.
+  virtual result<void> check_model(const std::string& provider, std::string_view model) const = 0;
   /// Sends a remote provider as many of `texts`, from the first, as fit into one call. NOT_READY when the provider
-  /// fails, VALIDATION_ERROR when it rejects the texts, DEADLINE_EXCEEDED after `deadline_ms`. `trace`: the caller's
-  /// traceparent.
+  /// fails, VALIDATION_ERROR when it rejects the texts, DEADLINE_EXCEEDED after the caller's deadline.
   virtual boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts,
-                                                      int deadline_ms, std::string_view trace) = 0;
+                                                      const caller& who) = 0;
+
+  /// The reranker of that name or, for "", the only one. Else UNSUPPORTED_PROVIDER with details{requested,available}.
+  virtual result<std::string> reranker(const std::string& wanted) const = 0;
+  /// As `fetch`: the relevance to `query` of the first texts, higher for better ones.
+  virtual boost::asio::awaitable<result<std::vector<float>>> score(const std::string& reranker, std::string_view query,
+                                                                   std::span<const std::string> texts,
+                                                                   const caller& who) = 0;
 
  protected:
   ~embedder() = default;

@@ -2,6 +2,7 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/data/write_split.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "actors/sharding/change_page.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/apply/write_overlay.hpp"
@@ -38,6 +39,7 @@ struct spreader::copying {
   std::optional<shard_counters> counted = {};  ///< what the shards must have; none while changes are left
   std::size_t changes_max = 0;                 ///< of one round: as many as the collection had at first
   std::uint64_t last_version = 0;              ///< none of its points had a higher one then
+  std::string sent_notes = {};
 };
 
 boost::asio::awaitable<std::vector<result<shard_reply>>> spreader::call_shards(kind what, tenant_id owner, const spread_state& state, const spread_step* step) {
@@ -86,6 +88,8 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
     auto cutting = record.spread ? cut_over_shards(work) : cut_over(work);
     done = co_await std::move(cutting);
   }
+  // A change from before the switch has no revision that would bring it to the shards.
+  if (done) static_cast<void>(co_await send_notes(work));
   co_return done;
 }
 
@@ -125,24 +129,46 @@ spreader::reply<void> spreader::fence(const collection_record& of, spread_step::
   co_return unless_failed(replies);
 }
 
-spreader::reply<void> spreader::found_shards(copying& work) {
-  // No version that a client may remember comes again, however many are given out while the points are copied.
-  spread_step found{spread_step::kind::found, {}};
-  found.seq = work.last_version == 0 ? 0 : (work.last_version / shard_version_gap + 2) * shard_version_gap;
-  // The schema may have changed until the `begin` step, and stays from then on.
+spreader::reply<collection_record> spreader::current_record(const copying& work) {
   const auto current = [this, &work]() -> result<collection_record> {
     std::string bytes;
     const auto there = node_.kv.get(kv_family::meta, tenant_keyspace(work.who).collection_record(work.record.id), bytes);
     if (!there || !*there) return there ? failure(ec::collection_not_found) : there.error();
     return decode_collection(bytes);
   };
-  const auto record = co_await run_blocking(node_.rt, current);
+  co_return co_await run_blocking(node_.rt, current);
+}
+
+spreader::reply<void> spreader::send_notes(copying& work) {
+  if (!node_.all_speak(peer_wire::text_analysis_since)) co_return result<void>();
+  const auto record = co_await current_record(work);
+  if (!record) co_return record.error();
+  if (record->notes == work.sent_notes) co_return result<void>();
+  shard_terms terms;
+  terms.notes = record->notes;
+  std::vector<shard_call> calls;
+  for (std::uint32_t s = 0; s < work.state.shards.size(); ++s)
+    calls.push_back(spread_writer::write_call(call_to(kind::write, work.record.owner, work.state, s), {}, terms));
+  const auto replies = co_await calls_.call_all(std::move(calls), in_time());
+  for (const auto& one : replies)
+    if (!one || one->outcome.code != ec::ok) co_return one ? refusal_of(one->outcome) : one.error();
+  work.sent_notes = record->notes;
+  co_return result<void>();
+}
+
+spreader::reply<void> spreader::found_shards(copying& work) {
+  // No version that a client may remember comes again, however many are given out while the points are copied.
+  spread_step found{spread_step::kind::found, {}};
+  found.seq = work.last_version == 0 ? 0 : (work.last_version / shard_version_gap + 2) * shard_version_gap;
+  // The schema may have changed until the `begin` step, and stays from then on.
+  const auto record = co_await current_record(work);
   if (!record) co_return record.error();
   work.record.config.vectors = record->config.vectors;
   found.config = work.record.config;
   found.founded_ms = node_.time.unix_ms();
   const auto replies = co_await call_shards(kind::step, work.record.owner, work.state, &found);
-  co_return unless_failed(replies);
+  if (const auto founded = unless_failed(replies); !founded) co_return founded;
+  co_return co_await send_notes(work);
 }
 
 spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t most, pool_kind where) {
@@ -238,6 +264,7 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
 }
 
 spreader::reply<void> spreader::switch_over(copying& work) {
+  if (const auto sent = co_await send_notes(work); !sent) co_return sent;
   if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   const auto replies = co_await call_shards(kind::look, work.record.owner, work.state, nullptr);

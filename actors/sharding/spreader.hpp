@@ -28,7 +28,11 @@ class spreader {
   reply<void> measure(copying& work);
   /// Sends `fence` or `unfence` to the collection's present shards.
   reply<void> fence(const collection_record& of, spread_step::kind what, collection_id attempt);
+  /// The collection's record as it is now.
+  reply<collection_record> current_record(const copying& work);
   reply<void> found_shards(copying& work);
+  /// Gives the new shards the collection's notes, if those have changed: they say how to index texts and payloads.
+  reply<void> send_notes(copying& work);
   /// Until none is left, or about `most` were copied; tells how many.
   reply<std::size_t> copy_changes(copying& work, std::size_t most, pool_kind where);
   reply<void> build_graphs(const copying& work);

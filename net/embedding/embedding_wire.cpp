@@ -6,6 +6,9 @@
 #include "base/text_out.hpp"
 
 namespace waggle {
+namespace {
+std::string title_of(const embedding_provider& p) { return (p.reranks() ? "Reranker '" : "Embedding provider '") + p.name + "'"; }
+}  // namespace
 
 std::size_t embedding_batch_size(const embedding_provider& p, std::span<const std::string> texts) {
   std::size_t count = 0, bytes = 0;
@@ -43,7 +46,7 @@ failure provider_rejected(const embedding_provider& p, int status, std::span<con
   std::string details;
   json_writer(details).begin_object().member("provider", p.name).member("reason", reason).end_object();
   return failure(ec::validation_error,
-                 "Embedding provider '" + p.name + "' rejected the input: " + reason + ". " + hint + ". The node's log has the provider's explanation",
+                 title_of(p) + " rejected the input: " + reason + ". " + hint + ". The node's log has the provider's explanation",
                  std::move(details));
 }
 
@@ -67,7 +70,7 @@ std::size_t embedding_answer_bytes_max(const embedding_provider& p, std::size_t 
 failure provider_failed(const embedding_provider& p, const std::string& reason, const std::string& detail) {
   std::string details;
   json_writer(details).begin_object().member("provider", p.name).member("reason", reason).end_object();
-  failure f(ec::not_ready, "Embedding provider '" + p.name + "' failed: " + reason, std::move(details));
+  failure f(ec::not_ready, title_of(p) + " failed: " + reason, std::move(details));
   f.log_text = "embedding provider " + p.name + ": " + reason;
   if (!detail.empty()) f.log_text += " (" + detail + ")";
   f.retry_after_seconds = 1;

@@ -1,5 +1,6 @@
 #include "net/embedding/embeddings.hpp"
 
+#include <algorithm>
 #include <random>
 
 #include "actors/runtime/async_event.hpp"
@@ -7,17 +8,18 @@
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "net/embedding/embedding_wire.hpp"
+#include "net/embedding/fair_semaphore.hpp"
+#include "net/embedding/rerank_wire.hpp"
 #include "net/http/retry_after.hpp"
 
 namespace waggle {
 namespace {
 constexpr int embedding_attempts_max = 3;
 
-http_client_request embedding_http_request(const embedding_provider& p, std::span<const std::string> texts, std::string_view trace) {
+http_client_request embedding_http_request(const embedding_provider& p, std::string body, std::string_view trace) {
   http_client_request request;
   request.url = p.url;
-  request.body = embedding_request(p, texts);
-  request.answer_bytes_max = embedding_answer_bytes_max(p, texts.size());
+  request.body = std::move(body);
   if (!p.api_key_header.empty())
     request.headers.push_back({p.api_key_header, p.api_key});
   else if (!p.api_key.empty())
@@ -37,7 +39,8 @@ int embedding_backoff_ms(int attempt) {
 embeddings::embeddings(std::vector<embedding_provider> providers) {
   for (auto& p : providers) {
     auto name = p.name;
-    providers_.emplace(std::move(name), std::move(p));
+    turns_.emplace(name, std::make_shared<fair_semaphore>(p.concurrency));
+    (p.reranks() ? rerankers_ : providers_).emplace(std::move(name), std::move(p));
   }
 }
 
@@ -66,28 +69,86 @@ result<std::size_t> embeddings::dimension(const std::string& provider, std::size
   return failure(ec::unsupported_provider, "Embedding provider '" + provider + "' is not available", std::move(details));
 }
 
-boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::string& provider, std::span<const std::string> texts,
-                                                                  int deadline_ms, std::string_view trace) {
+std::size_t embeddings::calls_waiting() const {
+  std::size_t all = 0;
+  for (const auto& [name, turns] : turns_) all += turns->waiting();
+  return all;
+}
+
+std::string_view embeddings::model(const std::string& provider) const {
+  const auto it = providers_.find(provider);
+  return it == providers_.end() ? std::string_view() : it->second.model;
+}
+
+result<void> embeddings::check_model(const std::string& provider, std::string_view model) const {
+  const auto it = providers_.find(provider);
+  if (it == providers_.end()) return {};  // `check` tells that
+  const auto& p = it->second;
+  if (p.model == model || std::ranges::count(p.model_aliases, model) != 0) return {};
+  std::string details;
+  json_writer(details).begin_object().member("provider", provider).member("expected", model).member("actual", p.model).end_object();
+  return failure(ec::unsupported_model,
+                 "The collection was embedded with model '" + std::string(model) + "', but provider '" + provider + "' now uses '" + p.model +
+                     "', whose vectors cannot be compared with it. Restore the provider's model, or import the texts into a new collection",
+                 std::move(details));
+}
+
+result<std::string> embeddings::reranker(const std::string& wanted) const {
+  if (rerankers_.contains(wanted)) return wanted;
+  if (wanted.empty() && rerankers_.size() == 1) return rerankers_.begin()->first;
+  std::string details;
+  json_writer w(details);
+  w.begin_object().member("requested", wanted).key("available").begin_array();
+  for (const auto& [name, p] : rerankers_) w.value(name);
+  w.end_array().end_object();
+  const std::string message = rerankers_.empty() ? "No reranker is configured; an operator adds one to embedding.providers_file"
+                              : wanted.empty()   ? "Several rerankers are configured; name one in rerank.provider"
+                                                 : "Reranker '" + wanted + "' is not available";
+  return failure(ec::unsupported_provider, message, std::move(details));
+}
+
+boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) {
   const auto& p = providers_.at(provider);
   texts = texts.first(embedding_batch_size(p, texts));
+  auto request = embedding_http_request(p, embedding_request(p, texts), who.traceparent);
+  request.answer_bytes_max = embedding_answer_bytes_max(p, texts.size());
+  auto answer = co_await post(p, request, texts, who);
+  if (!answer) co_return answer.error();
+  batch decode = [&p, body = std::move(*answer), count = texts.size()] { return read_embedding_answer(p, body, count); };
+  co_return decode;
+}
+
+boost::asio::awaitable<result<std::vector<float>>> embeddings::score(const std::string& reranker, std::string_view query,
+                                                                     std::span<const std::string> texts, const caller& who) {
+  const auto& p = rerankers_.at(reranker);
+  texts = texts.first(embedding_batch_size(p, texts));
+  auto request = embedding_http_request(p, rerank_request_body(p, query, texts), who.traceparent);
+  request.answer_bytes_max = rerank_answer_bytes_max(request.body.size(), texts.size());
+  const auto answer = co_await post(p, request, texts, who);
+  if (!answer) co_return answer.error();
+  co_return read_rerank_answer(p, *answer, texts.size());
+}
+
+boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_provider& p, const http_client_request& request,
+                                                             std::span<const std::string> texts, const caller& who) {
   const auto now_ms = [] { return system_clock().steady_us() / 1000; };
-  const auto until_ms = now_ms() + deadline_ms;
+  const auto until_ms = now_ms() + who.deadline_ms;
   for (int attempt = 1;; ++attempt) {
+    std::optional<fair_semaphore::ticket> turn(std::in_place, turns_.at(p.name), who.tenant);
+    const bool granted = co_await turn->wait(std::chrono::milliseconds(std::max<std::int64_t>(until_ms - now_ms(), 0)));
     const auto left_ms = static_cast<int>(until_ms - now_ms());
-    if (left_ms <= 0) co_return failure(ec::deadline_exceeded);
-    auto request = embedding_http_request(p, texts, trace);
-    request.timeout_ms = std::min(p.timeout_ms, left_ms);
-    auto reply = co_await client_.call(std::move(request));
+    if (!granted || left_ms <= 0) co_return failure(ec::deadline_exceeded);
+    auto timed = request;
+    timed.timeout_ms = std::min(p.timeout_ms, left_ms);
+    auto reply = co_await client_.call(std::move(timed));
+    turn.reset();
     if (!reply) {
       const auto& why = reply.error();
       if (why.code == ec::deadline_exceeded && left_ms <= p.timeout_ms) co_return failure(ec::deadline_exceeded);
       co_return provider_failed(p, why.message, why.log_text);
     }
     const int status = reply->status;
-    if (status == 200) {
-      batch decode = [&p, body = std::move(reply->body), count = texts.size()] { return read_embedding_answer(p, body, count); };
-      co_return decode;
-    }
+    if (status == 200) co_return std::move(reply->body);
     if (status == 400 || status == 413 || status == 422) {
       log_event(log_level::warn, "embeddings", "the provider rejected the input",
                 {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", embedding_error_text(p, reply->body)}});

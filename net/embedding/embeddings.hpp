@@ -1,9 +1,10 @@
 #pragma once
-// Embedding providers by name: `bm25`, built in, and any number of OpenAI-compatible endpoints, read from the file that
-// the key `embedding.providers_file` names (docs/reference/configuration.md). Owned by the node; the list is immutable after
+// Embedding providers by name: `bm25`, built in, and any number of OpenAI-compatible endpoints; and rerankers. They are read
+// from the file that the key `embedding.providers_file` names (docs/reference/configuration.md). Owned by the node; the list is immutable after
 // start; any thread.
 #include <boost/asio/awaitable.hpp>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -12,6 +13,11 @@
 #include "net/http/client.hpp"
 
 namespace waggle {
+
+class fair_semaphore;
+
+/// OpenAI's embeds; the others rerank.
+enum class provider_protocol : std::uint8_t { openai, cohere, tei };
 
 struct embedding_provider {
   std::string name;
@@ -25,6 +31,11 @@ struct embedding_provider {
   std::size_t batch_bytes_max = 256 * 1024;
   std::string api_key_header;    ///< carries the bare key; "" = Authorization, as a bearer token
   bool send_dimensions = false;  ///< asks the model to shorten its vectors to `dimension`
+  provider_protocol protocol = provider_protocol::openai;
+  std::size_t concurrency = 64;            ///< calls in flight
+  std::vector<std::string> model_aliases;  ///< other names of the same model
+
+  bool reranks() const { return protocol != provider_protocol::openai; }
 };
 
 class embeddings final : public embedder {
@@ -35,12 +46,23 @@ class embeddings final : public embedder {
   result<void> check(const std::string& provider, std::size_t dimension) const override;
   result<std::size_t> dimension(const std::string& provider, std::size_t default_dimension) const override;
   bool is_remote(const std::string& provider) const override { return providers_.contains(provider); }
-  /// On the caller's context, also within the provider's own timeout. Statuses 408, 429 and 5xx are retried.
-  boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts,
-                                              int deadline_ms, std::string_view trace) override;
+  std::string_view model(const std::string& provider) const override;
+  result<void> check_model(const std::string& provider, std::string_view model) const override;
+  boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) override;
+  result<std::string> reranker(const std::string& wanted) const override;
+  boost::asio::awaitable<result<std::vector<float>>> score(const std::string& reranker, std::string_view query,
+                                                           std::span<const std::string> texts, const caller& who) override;
+  /// Calls that wait for their turn, at all providers.
+  std::size_t calls_waiting() const;
 
  private:
-  std::map<std::string, embedding_provider> providers_;
+  /// The body of the answer to `request`, which is about `texts`. On the caller's context, in the tenant's turn, also within the
+  /// provider's own timeout. Statuses 408, 429 and 5xx are retried.
+  boost::asio::awaitable<result<std::string>> post(const embedding_provider& p, const http_client_request& request,
+                                                   std::span<const std::string> texts, const caller& who);
+
+  std::map<std::string, embedding_provider> providers_, rerankers_;
+  std::map<std::string, std::shared_ptr<fair_semaphore>> turns_;  ///< of both
   http_client client_;
 };
 

@@ -83,7 +83,7 @@ constexpr std::array cleanup_out{output{"deleted_count", is_count}, output{"coll
 constexpr std::array contextual_in{query, collection,
     argument{"context_filters", is_object, R"(Payload values that boost the results that have them: {"kind":"a"})"},
     argument{"context_weight", R"("type":"number","minimum":0,"maximum":1,"default":0.3)", "Weight of the boost"},
-    argument{"context_reranking", is_flag, "Accepted, but has no effect: the node has no reranking model"},
+    argument{"context_reranking", is_flag, "Accepted, but has no effect"},
     argument{"max_results", is_1_to_100, "Maximum number of results"}, skipped, threshold, filter};
 
 constexpr std::array create_in{

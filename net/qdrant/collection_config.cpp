@@ -191,7 +191,9 @@ std::string write_collection_info(const collection_summary& summary, const colle
     const bool detailed = root && root->is_object();
     const auto points = state.points_with.find(key);
     w.key(key).begin_object().member_raw("data_type", detailed ? (*root)["type"].to_text() : schema);
-    if (detailed) w.member_raw("params", schema);
+    // Qdrant's clients reject `params` with options that they do not know.
+    const bool extended = detailed && (!(*root)["language"].missing() || (*root)["tokenizer"].to_text() == R"("code")");
+    if (detailed) w.member_raw(extended ? "waggle_params" : "params", schema);
     w.member("points", points == state.points_with.end() ? 0 : points->second).end_object();
   }
   w.end_object().end_object();

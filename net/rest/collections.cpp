@@ -7,6 +7,7 @@
 #include "net/rest/shapes.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
+#include "storage/text/analysis_settings.hpp"
 
 namespace waggle::rest {
 answer list_collections(handler_context& c) {
@@ -33,6 +34,10 @@ answer create_collection_route(handler_context& c) {
   auto config = read_config(body->root(), c.config.collections, reduce);
   if (!config) co_return config.error();
   ops::wanted_collection wanted{std::move(*config), {}, true};
+  if (const auto analysis = body->root()["text_analysis"]; !analysis.missing()) {
+    if (const auto valid = read_text_analysis(analysis); !valid) co_return valid.error();
+    wanted.notes.text_analysis = analysis.to_text();
+  }
   auto made = co_await ops::create_collection(c, wanted);
   if (!made) co_return made.error();
   collection_summary summary;
@@ -89,6 +94,9 @@ answer update_collection(handler_context& c) {
     fields.refuse(fields.used({"new_name", "name"}), "can't be changed here; use the rename route");
   if (const auto provider = fields.optional_text({"embedding_provider"}); provider && *provider != config.embedding_provider)
     fields.refuse("embedding_provider", "can't be changed");
+  if (const auto analysis = body->root()["text_analysis"]; !analysis.missing())
+    if (!read_text_analysis(analysis) || complete_text_analysis(analysis) != complete_text_analysis_in((*reader)->record().notes))
+      fields.refuse("text_analysis", "can't be changed here; use the reindex route");
   if (const auto factor = fields.optional_integer({"write_consistency_factor"}); factor && *factor != config.write_consistency_factor)
     fields.refuse("write_consistency_factor", "can't be changed; send write_concern with each write");
   if (fields.failed()) co_return fields.fault();
@@ -181,8 +189,14 @@ answer reindex_collection(handler_context& c) {
   decoder fields(body->root());
   read_hnsw(fields, after);
   if (fields.failed()) co_return fields.fault();
-  const auto builds = co_await ops::reindex(c, c.scope.path_value(0), **reader, after);
+  result<bool> analyses = false;
+  const auto analysis = body->root()["text_analysis"];
+  if (!analysis.missing()) analyses = co_await ops::change_text_analysis(c, c.scope.path_value(0), **reader, analysis);
+  if (!analyses) co_return analyses.error();
+  const std::string_view step = analysis.missing() ? "" : "graph";
+  auto builds = co_await ops::reindex(c, c.scope.path_value(0), **reader, after, step);
   if (!builds) co_return builds.error();
+  *builds = *builds || *analyses;
   std::string out;
   json_writer w(out);
   w.begin_object().member("job_id", ops::new_id(c)).member("collection", c.scope.path_value(0)).member("state", *builds ? "running" : "completed");

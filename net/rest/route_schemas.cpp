@@ -19,15 +19,17 @@ constexpr named_schema named[] = {
     {"Done", "{success?: boolean, status?: string, message: string}"},
     // collections
     {"Collection", "{name: string, full_name: string, collection_id: string, owner_id: string | null, dimension: integer, metric: string, similarity_metric: string,"
-     " description: string, embedding_provider: string, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
+     " description: string, embedding_provider: string, provider_model?: string, text_analysis: TextAnalysis, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
      " normalization: {enabled: boolean, level: string}, hnsw: Hnsw, indexing_status: IndexingStatus, status: \"ready\" | \"indexing\" | \"degraded\","
      " replication_factor: integer, write_consistency_factor: integer, created_at: string, updated_at: string,"
      " named_vectors?: object, datatype?: string, optional_vector?: boolean}"},
     {"CollectionSize", "{total: string, total_bytes: integer, index: string, index_bytes: integer, payload: string, payload_bytes: integer}"},
     {"Hnsw", "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer}"},
+    {"TextAnalysis", "{language?: string, tokenizer?: \"standard\" | \"code\" | \"basic\", accent_folding?: boolean, stop_words?: boolean | [string]}"},
+    {"Rerank", "{provider?: string, candidates?: integer, field?: string, query?: string}"},
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
     {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\" | \"manhattan\", description?: string, embedding_provider?: string,"
-     " named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
+     " text_analysis?: TextAnalysis, named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
      " hnsw|hnsw_config?: Hnsw, config?: VectorSpace, vectors?: VectorSpace, graph?: {enabled?: boolean},"
      " quantization?: {type: \"none\" | \"sq8\" | \"pq\" | \"binary\"}, sharding?: {shard_count: integer}, replication_factor?: integer, write_consistency_factor?: integer}"},
     {"VectorSpace", "{dimension|size?: integer, metric|similarity_metric|distance?: string | integer}"},
@@ -52,8 +54,8 @@ constexpr named_schema named[] = {
     {"Filter", "{must?: any, should?: any, must_not?: any, min_should?: {conditions: [object], min_count: integer}}"},
     {"Hit", "{id: string, score: number, vector?: [number], data?: [number], named_vectors?: object, payload?: object | null, metadata?: object | null}"},
     {"Found", "{results: [Hit], total: integer, total_results: integer, limit: integer, collection: string, query_type: string, query?: string | null, duration_ms: number}"},
-    {"VectorSearch", "{vector|query_vector|embedding: AnyVector, using?: string," WAGGLE_SEARCHING "}"},
-    {"TextSearch", "{query|text: string, model?: string," WAGGLE_SEARCHING "}"},
+    {"VectorSearch", "{vector|query_vector|embedding: AnyVector, using?: string, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}"},
+    {"TextSearch", "{query|text: string, model?: string, keyword_only?: boolean, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}"},
     {"TextHit", "{id: string, score: number, content: string, metadata: object, collection: string, query_used?: string}"},
     {"TextsFound", "{results: [TextHit], total_results: integer, duration_ms: number, metadata: object, tool_metadata: {ignored_options: [string]}, api_version: string, timestamp: string}"},
     // identity
@@ -150,7 +152,7 @@ constexpr route_schema schemas[] = {
     {"DELETE /collections/cleanup", "{success: boolean, status: string, message: string, deleted_count: integer, removed: integer, collections: [string], dry_run: boolean}", "", "dry_run?: boolean"},
     {"GET /collections/{name}", "Collection", "", ""},
     {"PUT /collections/{name}", "Collection", "{description?: string, hnsw|hnsw_config?: {ef_search: integer}, replication_factor?: integer,"
-     " name|new_name?: string, dimension?: integer, metric|similarity_metric?: string, embedding_provider?: string, write_consistency_factor?: integer}", ""},
+     " name|new_name?: string, dimension?: integer, metric|similarity_metric?: string, embedding_provider?: string, text_analysis?: TextAnalysis, write_consistency_factor?: integer}", ""},
     {"PATCH /collections/{name}", "Collection", "{owner_id: string}", ""},
     {"DELETE /collections/{name}", "{message: string, success: boolean, vectors_deleted: integer, bytes_freed: integer}", "", ""},
     {"POST /collections/{name}/force-save", "{success: boolean, message: string, flushed: boolean}", "", ""},
@@ -159,7 +161,8 @@ constexpr route_schema schemas[] = {
     {"GET /collections/{name}/snapshots", "{collection: string, snapshots: [Snapshot], incomplete?: [{id: string}], total: integer}", "", ""},
     {"DELETE /collections/{name}/snapshots/{id}", "{collection: string, snapshot_id: string, status: string}", "", ""},
     {"POST /collections/{name}/snapshots/{id}/restore", "{collection: string, snapshot_id: string, status: string}", "", ""},
-    {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, progress: number}", "Hnsw", ""},
+    {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, progress: number}",
+     "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer, text_analysis?: TextAnalysis}", ""},
     {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
      "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},
     {"POST /collections/{name}/ttl", "{collection: string, ttl_secs: integer | null, status: string}", "{ttl_secs: integer | null}", ""},
@@ -189,11 +192,11 @@ constexpr route_schema schemas[] = {
     {"POST /batch_delete", "Batch", delete_batch, ""},
     {"POST /embed", "{embedding: [number], text: string, dimension: integer, model: string}", embedding_request, ""},
     // search
-    {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: AnyVector, using?: string," WAGGLE_SEARCHING "}", ""},
+    {"POST /search", "Found", "{collection: string, vector|query_vector|embedding: AnyVector, using?: string, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search", "Found", "VectorSearch", ""},
     {"POST /collections/{name}/search/text", "Found", "TextSearch", ""},
     {"POST /collections/{name}/hybrid_search", "Found", "{query|text?: string, vector?: AnyVector, using?: string, query_sparse?: SparseVector, sparse_using?: string, alpha?: number, algorithm?: \"rrf\" | \"weighted\" | \"alpha\","
-     " dense_k?: integer, sparse_k?: integer, final_k?: integer," WAGGLE_SEARCHING "}", ""},
+     " dense_k?: integer, sparse_k?: integer, final_k?: integer, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/search/file", "Found", "{file_path: string, within_file?: boolean," WAGGLE_SEARCHING "}", ""},
     {"POST /collections/{name}/explain", "{collection: string, k: integer, results: [Hit], trace: {visited_nodes: integer, ef_search: integer, total_ms: number}}", "{vector: [number]," WAGGLE_MATCHING " k|limit|top_k?: integer, offset?: integer}", ""},
     {"POST /batch_search", "{collection: string, success: boolean, count: integer, succeeded: integer, failed: integer, total_queries: integer, successful_queries: integer, failed_queries: integer,"

@@ -1,4 +1,5 @@
 // Searches on one collection (contract rest.md §6, explain §3, batch_search §5).
+#include "actors/operations/rerank.hpp"
 #include "base/limits.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
@@ -36,6 +37,20 @@ void read_optional_vector(decoder& fields, Query& q) {
   if (!q.named) q.vector = fields.optional_floats({"vector"});
 }
 
+answer search_vector_reranked(handler_context& c, const std::string& name, ops::vector_search& request, const ops::rerank_options& rerank,
+                              const stopwatch& watch) {
+  ops::search_result found;
+  const ops::encoder<ops::search_result> keep = [&found](const ops::search_result& candidates) {
+    found = candidates;
+    return result<std::string>(std::string());
+  };
+  if (const auto searched = co_await ops::search(c, name, request, keep); !searched) co_return searched.error();
+  if (const auto ranked = co_await ops::rerank(c, rerank, found.hits); !ranked) co_return ranked.error();
+  auto text = write_search(c.scope, found, {.query_type = "vector", .limit = rerank.limit}, request.options.show, watch.us());
+  if (!text) co_return text.error();
+  co_return json_response(std::move(*text));
+}
+
 /// `named`: the body says which collection; else the path.
 answer search_vector(handler_context& c, bool named) {
   auto body = co_await read_body(c);
@@ -48,7 +63,9 @@ answer search_vector(handler_context& c, bool named) {
   ops::vector_search request;
   read_query_vector(fields, {"vector", "query_vector", "embedding"}, request);
   request.options = read_search_options(fields, c.config.limits.search_limit_max);
+  const auto rerank = read_rerank(fields, {}, c.config.limits.search_limit_max, request.options);
   if (fields.failed()) co_return fields.fault();
+  if (rerank) co_return co_await search_vector_reranked(c, name, request, *rerank, watch);
   const ops::encoder<ops::search_result> encode = [&c, &request, &watch](const ops::search_result& found) {
     return write_search(c.scope, found, {.query_type = "vector", .limit = request.options.limit}, request.options.show, watch.us());
   };
@@ -70,11 +87,16 @@ answer search_text(handler_context& c) {
   const auto query = read_query_text(fields, {"query", "text"});
   auto options = read_search_options(fields, c.config.limits.search_limit_max);
   const auto model = fields.optional_text({"model"});
+  options.keyword_only = fields.boolean({"keyword_only"}, false);
+  const auto limit = options.limit;
+  const auto rerank = read_rerank(fields, query, c.config.limits.search_limit_max, options);
   if (fields.failed()) co_return fields.fault();
   auto searching = ops::search_text(c, c.scope.path_value(0), query, options, model ? &*model : nullptr);
-  const auto found = co_await std::move(searching);
+  auto found = co_await std::move(searching);
   if (!found) co_return found.error();
-  auto text = write_search(c.scope, *found, {.query_type = "text", .query = query, .limit = options.limit}, options.show, watch.us());
+  if (rerank)
+    if (const auto ranked = co_await ops::rerank(c, *rerank, found->hits); !ranked) co_return ranked.error();
+  auto text = write_search(c.scope, *found, {.query_type = "text", .query = query, .limit = limit}, options.show, watch.us());
   if (!text) co_return text.error();
   co_return json_response(std::move(*text));
 }
@@ -146,10 +168,14 @@ answer search_hybrid(handler_context& c) {
   q.options = read_search_options(fields, limit_max);
   auto& options = q.options;
   options.limit = fields.integer({"final_k"}, options.limit, 1, limit_max, true);
+  const auto limit = options.limit;
+  const auto rerank = read_rerank(fields, q.text, limit_max, options);
   if (fields.failed()) co_return fields.fault();
-  const auto found = co_await ops::search_hybrid(c, c.scope.path_value(0), q);
+  auto found = co_await ops::search_hybrid(c, c.scope.path_value(0), q);
   if (!found) co_return found.error();
-  search_answer answer{.query_type = "hybrid", .query = q.text, .limit = options.limit, .extra = {}};
+  if (rerank)
+    if (const auto ranked = co_await ops::rerank(c, *rerank, found->hits); !ranked) co_return ranked.error();
+  search_answer answer{.query_type = "hybrid", .query = q.text, .limit = limit, .extra = {}};
   json_writer extra(answer.extra);
   if (q.sparse.empty()) {
     extra.key("query_sparse").null();

@@ -1,6 +1,7 @@
 #include "net/rest/search_request.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/limits.hpp"
 #include "storage/payload/filter_context.hpp"
@@ -61,6 +62,35 @@ ops::search_options read_search_options(decoder& fields, std::size_t limit_max) 
   o.show.metadata = fields.boolean({"include_metadata", "include_payload", "with_payload"}, true);
   o.show.vectors = fields.boolean({"include_vectors", "include_vector", "with_vector", "with_vectors"}, true);
   o.show.compact = fields.boolean({"compact"}, false);
+  return o;
+}
+
+std::optional<ops::rerank_options> read_rerank(decoder& fields, std::string_view query, std::size_t limit_max, ops::search_options& first_stage) {
+  constexpr std::size_t candidates_default = 50, candidates_max = 1000;
+  const auto given = fields.member({"rerank"});
+  if (given.missing() || (given.is_bool() && !given.as_bool())) return std::nullopt;
+  ops::rerank_options o;
+  o.query = query;
+  const auto most = std::min(candidates_max, limit_max);
+  auto candidates = std::min(std::max(candidates_default, first_stage.limit), most);
+  if (given.is_object()) {
+    for (const auto [name, value] : given.as_object())
+      if (name != "provider" && name != "candidates" && name != "field" && name != "query")
+        fields.refuse("rerank", "takes only provider, candidates, field and query");
+    decoder r(given);
+    o.provider = r.optional_text({"provider"}).value_or("");
+    o.field = r.optional_text({"field"}).value_or(o.field);
+    if (!given["query"].missing()) o.query = read_query_text(r, {"query"});
+    candidates = r.integer({"candidates"}, candidates, 1, most);
+    if (r.failed()) fields.refuse(r.fault());
+  } else if (!given.is_bool()) {
+    fields.refuse("rerank", R"(must be true, or an object such as {"candidates": 100})");
+  }
+  if (o.query.empty()) fields.refuse("rerank.query", "is required when the search has no query text");
+  if (first_stage.offset + first_stage.limit > candidates)
+    fields.refuse("rerank.candidates", "must be at least offset + limit, and at most " + std::to_string(most));
+  o.offset = std::exchange(first_stage.offset, 0);
+  o.limit = std::exchange(first_stage.limit, candidates);
   return o;
 }
 

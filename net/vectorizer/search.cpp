@@ -253,7 +253,7 @@ answer semantic_search(handler_context& c) {
   request.options.threshold = request.options.threshold.value_or(default_threshold);
   const auto collection = co_await c.db.open(c.scope, *name, false);
   if (!collection) co_return collection.error();
-  auto embedding = ops::embed_one(c, (*collection)->record().config, query);
+  auto embedding = ops::embed_one(c, (*collection)->record(), query);
   auto vector = co_await std::move(embedding);
   if (!vector) co_return vector.error();
   request.vector = std::move(*vector);

@@ -196,6 +196,7 @@ result<std::optional<recounted>> find_drift(const kv_store& kv, const tenant_id&
   if (!after) return after.error();
   const auto written = [](usage_counters used) {
     used.search_count = used.api_requests = used.cpu_us = used.bytes_in = used.bytes_out = 0;
+    used.models = {};
     return used;
   };
   if (!*after || !(written((*after)->now.total) == written(now.total))) return std::optional<recounted>();

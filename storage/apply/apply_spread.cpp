@@ -284,8 +284,14 @@ result<void> state_machine::runner::operator()(const shard_terms_op& op) {
   if (!account) return account.error();
   if (!terms || !*account) return refuse(ec::bad_request, "The shard's quota lease is malformed, or the shard has no usage account");
   terms_ = std::move(*terms);
-  if (terms_.revision <= (*account)->revision) return {};
+  const bool first_notes = terms_.notes && terms_.revision == 0 && (*account)->revision == 0;
+  if (terms_.revision <= (*account)->revision && !first_notes) return {};
   collection_record record = *collection_;
+  if (first_notes) {  // the other settings came when the shard was founded
+    record.notes = *terms_.notes;
+    change_collection(std::move(record));
+    return {};
+  }
   record.config.hnsw = terms_.hnsw;
   record.config.quantization = terms_.quantization;
   record.ttl_seconds = terms_.ttl_seconds;

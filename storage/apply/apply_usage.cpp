@@ -79,6 +79,7 @@ result<void> state_machine::runner::operator()(const count_reads_op& op) {
     record.now.total.cpu_us += line.cpu_us;
     record.now.total.bytes_in += line.bytes_in;
     record.now.total.bytes_out += line.bytes_out;
+    record.now.total.models += line.models;
     ++record.now.position;
     record.now.time_ms = entry_.time_ms;
     if (record.month != month) record.month_requests = 0;

@@ -191,6 +191,7 @@ constexpr std::uint8_t tenant_version = 3;
 constexpr std::uint8_t expiring_tenant_version = 4;  // says no more than that by its number
 constexpr std::uint8_t tenant_version_with_backups = 5;
 constexpr std::uint8_t tenant_version_with_annexes = 6;
+constexpr std::uint8_t tenant_version_with_models = 7;
 
 template <class Counters, class Each>
 void each_counter(Counters& u, std::uint8_t record_version, Each each) {
@@ -199,11 +200,13 @@ void each_counter(Counters& u, std::uint8_t record_version, Each each) {
     each(*v);
   if (record_version >= 3)
     for (auto* v : {&u.cpu_us, &u.bytes_in, &u.bytes_out}) each(*v);
+  if (record_version >= tenant_version_with_models)
+    for (const auto& counter : model_counters) each(u.models.*counter.value);
 }
-void put(byte_writer& w, const usage_mark& m) {
+void put(byte_writer& w, const usage_mark& m, std::uint8_t record_version) {
   w.varint(m.position);
   w.fixed(m.time_ms);
-  each_counter(m.total, tenant_version, [&](std::uint64_t v) { w.varint(v); });
+  each_counter(m.total, record_version, [&](std::uint64_t v) { w.varint(v); });
   for (const auto v : {m.collections, m.points, m.bytes}) w.varint(v);
 }
 usage_mark get_mark(byte_reader& r, std::uint8_t record_version) {
@@ -219,15 +222,16 @@ usage_mark get_mark(byte_reader& r, std::uint8_t record_version) {
 std::string encode_mark(const usage_mark& mark) {
   std::string out;
   byte_writer w(out);
-  w.fixed(tenant_version);
-  put(w, mark);
+  const auto written = mark.total.models.any() ? tenant_version_with_models : tenant_version;
+  w.fixed(written);
+  put(w, mark, written);
   return out;
 }
 
 result<usage_mark> decode_mark(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found < 3 || found > tenant_version) return corrupt("usage mark version");
+  if (found != tenant_version && found != tenant_version_with_models) return corrupt("usage mark version");
   const auto mark = get_mark(r, found);
   if (!r.done()) return corrupt("usage mark");
   return mark;
@@ -236,19 +240,21 @@ result<usage_mark> decode_mark(std::string_view bytes) {
 std::string encode_tenant(const tenant_record& record) {
   std::string out;
   byte_writer w(out);
-  const auto written = record.annexes != 0       ? tenant_version_with_annexes
+  // The other marks are older, and counters only grow.
+  const auto written = record.now.total.models.any() ? tenant_version_with_models
+                       : record.annexes != 0     ? tenant_version_with_annexes
                        : record.backup_bytes > 0 ? tenant_version_with_backups
                        : record.expires          ? expiring_tenant_version
                                                  : tenant_version;
   w.fixed(written);
   w.fixed(record.last_collection.value);
-  put(w, record.now);
+  put(w, record.now, written);
   w.fixed(record.month);
   w.varint(record.month_requests);
   encode_limits(w, record.limits);
-  put(w, record.reported);
+  put(w, record.reported, written);
   w.fixed(static_cast<std::uint8_t>(record.reporting.has_value()));
-  if (record.reporting) put(w, *record.reporting);
+  if (record.reporting) put(w, *record.reporting, written);
   if (written >= tenant_version_with_backups) {
     w.fixed(static_cast<std::uint8_t>(record.expires));
     w.varint(record.backup_bytes);
@@ -261,7 +267,7 @@ std::string encode_tenant(const tenant_record& record) {
 result<decoded_tenant> decode_tenant(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found < 1 || found > tenant_version_with_annexes) return corrupt("tenant version");
+  if (found < 1 || found > tenant_version_with_models) return corrupt("tenant version");
   decoded_tenant out;
   auto& record = out.record;
   record.expires = found == expiring_tenant_version;

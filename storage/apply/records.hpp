@@ -100,6 +100,7 @@ struct usage_counters {
   std::uint64_t cpu_us = 0;
   std::uint64_t bytes_in = 0;   ///< of requests' bodies
   std::uint64_t bytes_out = 0;  ///< of answers'
+  model_usage models = {};
   bool operator==(const usage_counters&) const = default;
 };
 

@@ -55,7 +55,10 @@ void write_saved_tenant(json_writer& w, const saved_tenant& t) {
   const auto& a = t.account;
   w.end_array().key("usage").begin_object().member("month", a.month).member("month_requests", a.month_requests);
   w.member("requests", a.requests).member("searches", a.searches).member("cpu_us", a.cpu_us);
-  w.member("bytes_in", a.bytes_in).member("bytes_out", a.bytes_out).end_object().end_object();
+  w.member("bytes_in", a.bytes_in).member("bytes_out", a.bytes_out);
+  if (a.models.any())
+    for (const auto& [name, value] : model_counters) w.member(name, a.models.*value);
+  w.end_object().end_object();
 }
 
 result<saved_tenant> read_saved_tenant(json_value from) {
@@ -84,6 +87,7 @@ result<saved_tenant> read_saved_tenant(json_value from) {
   a.cpu_us = usage.number<std::uint64_t>("cpu_us");
   a.bytes_in = usage.number<std::uint64_t>("bytes_in");
   a.bytes_out = usage.number<std::uint64_t>("bytes_out");
+  for (const auto& [name, value] : model_counters) a.models.*value = usage.number_or_none<std::uint64_t>(name).value_or(0);
   if (!usage.ok()) in.fail();
   return in.finish(std::move(out), "a tenant in a cluster backup");
 }

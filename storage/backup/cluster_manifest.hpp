@@ -11,6 +11,7 @@
 #include "base/text_out.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/backup/backup_file.hpp"
+#include "storage/model_usage.hpp"
 
 namespace waggle {
 
@@ -19,6 +20,7 @@ struct saved_account {
   std::uint32_t month = 0;  ///< of `month_requests`: 202611
   std::uint64_t month_requests = 0;
   std::uint64_t requests = 0, searches = 0, cpu_us = 0, bytes_in = 0, bytes_out = 0;  ///< in all
+  model_usage models = {};
 };
 struct saved_collection {
   std::string name;

@@ -10,7 +10,7 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t format_version = 4, format_version_with_vectors = 5;
+constexpr std::uint8_t format_version = 4, format_version_with_vectors = 5, format_version_with_models = 6;
 constexpr std::uint8_t format_version_oldest = 1;
 constexpr std::uint8_t flag_lz4 = 1;
 constexpr std::size_t compress_bytes_min = 2048;  // LZ4 clears 16 KiB for each entry: most of an upsert's cost here
@@ -141,6 +141,8 @@ struct op_writer {
     for (const auto& line : op.lines) {
       put(w, line.tenant);
       for (const auto n : {line.searches, line.requests, line.cpu_us, line.bytes_in, line.bytes_out}) w.varint(n);
+      if (version >= format_version_with_models)
+        for (const auto& counter : model_counters) w.varint(line.models.*counter.value);
     }
   }
   void operator()(const begin_report_op& op) {
@@ -236,6 +238,8 @@ count_reads_op get_count_reads(byte_reader& r, std::uint8_t version) {
     for (auto* n : {&line.searches, &line.requests}) *n = r.varint();
     if (version >= 3)
       for (auto* n : {&line.cpu_us, &line.bytes_in, &line.bytes_out}) *n = r.varint();
+    if (version >= format_version_with_models)
+      for (const auto& counter : model_counters) line.models.*counter.value = r.varint();
     op.lines.push_back(line);
   }
   return op;
@@ -377,7 +381,7 @@ struct entry_body {
 result<entry_body> body_of(std::string_view bytes) {
   byte_reader head(bytes);
   const auto version = head.fixed<std::uint8_t>();
-  if (version < format_version_oldest || version > format_version_with_vectors) return corrupt("unknown version");
+  if (version < format_version_oldest || version > format_version_with_models) return corrupt("unknown version");
   const auto flags = head.fixed<std::uint8_t>();
   const auto size = head.fixed<std::uint32_t>();
   const auto crc = head.fixed<std::uint32_t>();
@@ -434,10 +438,16 @@ bool needs_entry_version_5(const operation& op) {
   return std::holds_alternative<change_vectors_op>(op);
 }
 
+static std::uint8_t oldest_version_for(const operation& op) {
+  const auto* reads = std::get_if<count_reads_op>(&op);
+  if (reads && std::any_of(reads->lines.begin(), reads->lines.end(), [](const auto& line) { return line.models.any(); })) return format_version_with_models;
+  return needs_entry_version_5(op) ? format_version_with_vectors : format_version;
+}
+
 std::string encode_entry(const log_entry& entry) {
   auto version = format_version;
   for (const auto& part : entry.parts)
-    if (std::any_of(part.ops.begin(), part.ops.end(), needs_entry_version_5)) version = format_version_with_vectors;
+    for (const auto& op : part.ops) version = std::max(version, oldest_version_for(op));
   std::string out(head_bytes, '\0');
   byte_writer w(out);
   put(w, entry.owner);

@@ -11,6 +11,7 @@
 #include "base/ids.hpp"
 #include "storage/log/collection_config.hpp"
 #include "storage/log/snapshot_operations.hpp"
+#include "storage/model_usage.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -102,6 +103,7 @@ struct count_reads_op {
     std::uint64_t cpu_us = 0;
     std::uint64_t bytes_in = 0;   ///< of bodies
     std::uint64_t bytes_out = 0;  ///< likewise
+    model_usage models = {};
   };
   std::vector<line> lines;
 };

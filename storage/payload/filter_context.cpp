@@ -9,7 +9,9 @@ namespace waggle {
 
 filter_context filter_context::of_collection(std::string_view notes, tokenizer words, analyzer_factory analyzers) {
   filter_context out{.words = std::move(words), .analyzers = analyzers};
-  if (notes.empty()) return out;
+  // Nearly every collection has notes, and every request with a filter comes here.
+  const auto mentions = [notes](std::string_view name) { return notes.find(name) != std::string_view::npos; };
+  if (!mentions(R"("vector")") && !mentions(R"("indexes")")) return out;
   json_parser parser;
   const auto root = parser.parse(notes);
   if (!root) return out;

@@ -179,13 +179,13 @@ class writer {
       const auto content = text_content(rows_[i].source->row(rows_[i].number).payload);
       if (!content || !*content) continue;
       const auto keep = [&](std::string_view word, std::uint64_t) { words.add(i, word); };
-      const auto terms = analyze_document(**content, keep);
+      const auto terms = analyze_document(**content, keep, plan_.analysis);
       if (terms.terms.empty()) continue;
       builder.add(i, terms);
       any = true;
     }
     if (!any) return;
-    const auto postings = builder.finish(words.finish());
+    const auto postings = builder.finish(words.finish(), plan_.analysis);
     write_section(section::text, [&](auto&& out) { out(postings.bytes); });
   }
 

@@ -9,6 +9,7 @@
 #include "base/error.hpp"
 #include "storage/segment/row_source.hpp"
 #include "storage/segment/segment_format.hpp"
+#include "storage/text/analysis.hpp"
 
 namespace waggle {
 
@@ -33,6 +34,7 @@ struct segment_plan {
   std::span<const vector_space> indexed = {};
   std::size_t graph_rows_min = 0;
   std::span<const segment* const> sources = {};  ///< files with some of the rows: a space's graph begins with one of theirs
+  text_analysis analysis = {};
 };
 
 /// Rows by ascending seq, whose default vectors have one dimension and metric. The file appears under `path` whole and durable, or not at

@@ -53,6 +53,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   plan.indexed = indexed;
   plan.graph_rows_min = config_.bounds.graph_rows_min;
   plan.sources = files;
+  plan.analysis = config_.analysis;
   const auto written = write_segment(path, plan, rows, cancel);
   for (const auto& source : sources_)
     if (const auto* file = source.run->file()) file->let_go();

@@ -46,13 +46,14 @@ struct mutable_segment::chunk {
   std::unique_ptr<entry[]> entries;
 };
 
-mutable_segment::mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max, bool default_column)
+mutable_segment::mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max, bool default_column, text_analysis analysis)
     : measure_(default_column && dimension != 0 ? measure : metric::dot),
       dimension_(default_column ? dimension : 0),
       rows_max_(std::max<std::size_t>(1, rows_max)),
       chunk_rows_(rows_per_chunk(dimension_, rows_max_)),
       chunks_((rows_max_ + chunk_rows_ - 1) / chunk_rows_),
-      layout_(default_layout(measure, dimension)) {}
+      layout_(default_layout(measure, dimension)),
+      analysis_(std::move(analysis)) {}
 
 mutable_segment::~mutable_segment() = default;
 
@@ -143,7 +144,7 @@ void mutable_segment::append(waggle::row&& r) {
   e.payload = texts_.store(r.data.payload, segment_payload_padding);
   e.sparse = std::move(r.data.sparse);
   const auto keep = [&](std::string_view word, std::uint64_t hash) { lists_.as_written.add(number, word, hash); };
-  if (const auto content = text_content(e.payload); content && *content) e.terms = analyze_document(**content, keep);
+  if (const auto content = text_content(e.payload); content && *content) e.terms = analyze_document(**content, keep, analysis_);
   add_document(lists_.words, number, e.terms);
   for (std::size_t n = 0; n < e.sparse.indices.size(); ++n)
     lists_.sparse.add(e.sparse.indices[n], number, e.sparse.values[n]);

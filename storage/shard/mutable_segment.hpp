@@ -15,7 +15,7 @@ namespace waggle {
 class mutable_segment final : public row_run, private named_vector_source {
  public:
   /// Without `default_column` it also takes rows that lack the default vector.
-  mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max, bool default_column = true);
+  mutable_segment(metric measure, std::size_t dimension, std::size_t rows_max, bool default_column = true, text_analysis analysis = {});
   ~mutable_segment() override;
 
   /// `r.seq` is greater than every seq before; the vector has `dimension` floats, or none; not full().
@@ -31,6 +31,7 @@ class mutable_segment final : public row_run, private named_vector_source {
   const segment* file() const override { return nullptr; }
   const memory_lists* lists() const override { return &lists_; }
   std::uint32_t text_length(std::size_t row) const override;
+  const text_analysis* analysis() const override { return &analysis_; }
   /// Writer only.
   run_bytes bytes() const override;
 
@@ -63,6 +64,7 @@ class mutable_segment final : public row_run, private named_vector_source {
   const mutable_segment* whole_ = nullptr;                ///< of a space
   std::string name_;                                      ///< likewise
   vector_layout layout_;                                  ///< of a space; else of the default vector
+  text_analysis analysis_;
 };
 
 }  // namespace waggle

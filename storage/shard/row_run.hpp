@@ -53,6 +53,8 @@ class row_run : public row_source {
   virtual const segment* file() const = 0;
   /// Words of the row's text; 0 = no text.
   virtual std::uint32_t text_length(std::size_t row) const = 0;
+  /// What made the terms of its texts; null for a file without any.
+  virtual const text_analysis* analysis() const = 0;
   /// Writer only, once per row. `at` is not 0.
   void mark_deleted(std::size_t row, std::uint64_t at);
   /// Those of its spaces included.
@@ -113,6 +115,7 @@ class sealed_run final : public row_run {
   match_cache& matches() const;
   value_order_cache& value_orders() const;
   std::uint32_t text_length(std::size_t row) const override;
+  const text_analysis* analysis() const override { return file_->text() ? &file_->text()->analysis() : nullptr; }
   run_bytes bytes() const override;
 
  private:

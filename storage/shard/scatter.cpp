@@ -237,7 +237,8 @@ search_hits search_text(const shard_line& line, const text_query& q) {
     whole.with_term.resize(std::max(whole.with_term.size(), one.with_term.size()));
     for (std::size_t t = 0; t < one.with_term.size(); ++t) whole.with_term[t] += one.with_term[t];
   });
-  if (std::ranges::all_of(whole.with_term, [](auto documents) { return documents == 0; })) return {};
+  // No document with a term proves nothing: the counts leave out segments that a reindex has not reached.
+  if (whole.documents == 0) return {};
   const auto rest = [&whole](byte_writer& w) { write_statistics(w, whole); };
   return best_of(line, written({asked::text, or_all(q.accept), q.limit, q.threshold, q.vectors, q.text}, rest), q.limit);
 }

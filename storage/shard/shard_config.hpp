@@ -10,6 +10,7 @@
 #include "storage/index/encoding.hpp"
 #include "storage/payload/declared_index.hpp"
 #include "storage/segment/segment_format.hpp"
+#include "storage/text/analysis.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -44,6 +45,7 @@ struct shard_config {
   recall_sampler* sampler = nullptr;  ///< of the node; outlives the shard's views. Without one an automatic ef stays what it begins with
   std::vector<declared_index> indexes = {};
   std::vector<vector_space> spaces = {};  ///< how named vectors are indexed; rows may have others
+  text_analysis analysis = {};            ///< of new rows and files; older ones may have another
 };
 
 /// A segment file that the owner has on record. `file` is a name inside the shard's directory.

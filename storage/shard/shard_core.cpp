@@ -53,13 +53,21 @@ shard_core::shard_core(shard_config config)
 }
 
 std::shared_ptr<mutable_segment> shard_core::new_run() const {
-  return std::make_shared<mutable_segment>(config_.measure, config_.dimension, config_.bounds.seal_rows, default_column_);
+  return std::make_shared<mutable_segment>(config_.measure, config_.dimension, config_.bounds.seal_rows, default_column_, config_.analysis);
 }
 
 void shard_core::start_active() {
   active_ = new_run();
   const seq_no first(last_row_.value + 1);
   active_unit_ = unit{active_, {}, {first, first}, 0, 0};
+}
+
+void shard_core::set_analysis(text_analysis analysis) {
+  const bool same_terms = analysis.indexes_like(config_.analysis);
+  config_.analysis = std::move(analysis);
+  if (same_terms) return;
+  freeze();
+  start_active();
 }
 
 bool shard_core::active_is_full() const {
@@ -128,6 +136,11 @@ void shard_core::count_row(const row_run& run, std::size_t row, bool added) {
   } else {
     live_.rows -= 1, live_.bytes -= bytes, live_.text_length -= length, live_.text_rows -= length != 0;
   }
+}
+
+void shard_core::count_live_rows(const unit& u, bool added) {
+  for (std::size_t row = 0; row < u.rows; ++row)
+    if (!is_dead(*u.run, row)) count_row(*u.run, row, added);
 }
 
 result<void> shard_core::insert(row&& r) {
@@ -305,6 +318,11 @@ bool shard_core::is_opened_otherwise(const unit& u) const {
   return !u.file.empty() && (u.run->file()->vectors_as() != config_.vectors_as || state_of_spaces(*u.run->file(), config_).opened_otherwise);
 }
 
+bool shard_core::has_outdated_terms(const unit& u) const {
+  const auto* analysis = u.run->analysis();
+  return analysis && !analysis->indexes_like(config_.analysis);
+}
+
 bool shard_core::opens_as_wanted(const segment& file) const { return file.opens_as(config_.vectors_as) && !state_of_spaces(file, config_).lacks_codes; }
 
 shard_view::space_views shard_core::views_of_spaces(const std::vector<shard_view::part>& parts) {
@@ -351,13 +369,13 @@ shard_view::space_views shard_core::views_of_spaces(const std::vector<shard_view
 std::shared_ptr<const shard_view> shard_core::publish() {
   std::vector<shard_view::part> parts;
   parts.reserve(units_.size() + 1);
-  for (const auto& u : units_) parts.push_back({u.run, u.rows, u.live(), is_outdated(u) || is_opened_otherwise(u)});
+  for (const auto& u : units_) parts.push_back({u.run, u.rows, u.live(), is_outdated(u) || is_opened_otherwise(u) || has_outdated_terms(u)});
   if (active_unit_.rows != 0) parts.push_back({active_, active_unit_.rows, active_unit_.live()});
   published_ = last_seq_;
   walk_lessons lessons{config_.hnsw.ef_search == 0 ? choice_ : nullptr, config_.sampler};
   auto spaces = views_of_spaces(parts);
   return std::make_shared<const shard_view>(config_.measure, config_.dimension, config_.hnsw.ef_search, last_seq_,
-                                            std::move(parts), live_, memory(), std::move(lessons), std::move(spaces));
+                                            std::move(parts), live_, memory(), std::move(lessons), std::move(spaces), config_.analysis);
 }
 
 std::optional<build_job> shard_core::next_job(bool new_files) {
@@ -381,7 +399,7 @@ std::optional<build_job> shard_core::next_build() {
   for (const auto& u : units_) {
     const auto* file = u.run->file();
     const bool outdated = is_outdated(u), linked = file && (file->graph() || state_of_spaces(*file, config_).any_graph);
-    runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || (file && !opens_as_wanted(*file)), linked && !outdated});
+    runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || has_outdated_terms(u) || (file && !opens_as_wanted(*file)), linked && !outdated});
   }
   auto bounds = config_.bounds;
   if (carried_) bounds.step_rows = bounds.segment_rows_max;  // a carried graph is of use only as a whole
@@ -422,6 +440,12 @@ void shard_core::install(built_segment built) {
   }
   unit made{std::make_shared<sealed_run>(built.file), built.ref.file, built.ref.range, built.file->rows(), 0};
   for (auto u = first; u != last; ++u) carry_over_deletes(*u, made);
+  const auto* analysis = made.run->analysis();
+  const auto analysed_otherwise = [analysis](const unit& u) { return u.run->analysis() && !u.run->analysis()->indexes_like(*analysis); };
+  if (analysis && std::any_of(first, last, analysed_otherwise)) {  // the lengths of the texts may differ
+    for (auto u = first; u != last; ++u) count_live_rows(*u, false);
+    count_live_rows(made, true);
+  }
   const auto place = units_.erase(first, last);
   units_.insert(place, std::move(made));
 }

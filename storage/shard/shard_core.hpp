@@ -44,6 +44,8 @@ class shard_core {
   void set_encoding(encoding vectors_as) { config_.vectors_as = vectors_as; }
   /// As `set_hnsw` and `set_encoding`, for the named vectors.
   void set_spaces(std::vector<vector_space> spaces) { config_.spaces = std::move(spaces); }
+  /// Files whose terms another analysis made are due again, and are searched by theirs until then.
+  void set_analysis(text_analysis analysis);
   /// Files that have others are due to get these.
   void set_indexes(std::vector<declared_index> indexes) { config_.indexes = std::move(indexes); }
 
@@ -116,6 +118,8 @@ class shard_core {
   void note_end(seq_no row, std::int64_t at_ms);
   bool is_outdated(const unit& u) const;
   bool is_opened_otherwise(const unit& u) const;
+  bool has_outdated_terms(const unit& u) const;
+  void count_live_rows(const unit& u, bool added);
   std::optional<build_job> next_build();
   void adopt(segment_ref ref, std::shared_ptr<const segment> file);
   static void carry_over_deletes(const unit& from, unit& to);

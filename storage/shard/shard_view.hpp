@@ -14,6 +14,7 @@
 #include "storage/payload/filter.hpp"
 #include "storage/segment/row_source.hpp"
 #include "storage/shard/run_bytes.hpp"
+#include "storage/text/analysis.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
@@ -156,7 +157,7 @@ class shard_view {
   using space_views = std::vector<space_view>;
 
   shard_view(metric measure, std::size_t dimension, std::size_t ef_search, seq_no as_of, std::vector<part> parts,
-             totals live, run_bytes memory, walk_lessons lessons, space_views spaces = {})
+             totals live, run_bytes memory, walk_lessons lessons, space_views spaces = {}, text_analysis analysis = {})
       : measure_(measure),
         dimension_(dimension),
         ef_search_(ef_search),
@@ -165,7 +166,8 @@ class shard_view {
         live_(live),
         memory_(memory),
         lessons_(std::move(lessons)),
-        spaces_(std::move(spaces)) {}
+        spaces_(std::move(spaces)),
+        analysis_(std::move(analysis)) {}
   shard_view(metric measure, std::size_t dimension, std::shared_ptr<const shard_line> line)
       : measure_(measure), dimension_(dimension), ef_search_(0), line_(std::move(line)) {}
 
@@ -185,6 +187,8 @@ class shard_view {
   const run_bytes& memory() const { return memory_; }
   const std::vector<part>& parts() const { return parts_; }
   const space_views& spaces() const { return spaces_; }
+  /// The collection's; some parts may still have another.
+  const text_analysis& analysis() const { return analysis_; }
 
   /// Nearest rows. With or without a filter and however many rows are deleted: exactly min(limit, matches) hits.
   /// Which rows: approximate where a segment has a graph, unless the query is `exact`; order and scores are exact always.
@@ -240,6 +244,7 @@ class shard_view {
   walk_lessons lessons_;
   std::shared_ptr<const shard_line> line_;
   space_views spaces_;
+  text_analysis analysis_;
 };
 
 }  // namespace waggle

@@ -33,7 +33,8 @@ result<segment_ref> write_spill(const shard_config& config, seq_range range, std
   char name[40];
   std::snprintf(name, sizeof name, "%016" PRIx64 "-%016" PRIx64 "-0", range.first.value, range.last.value);
   segment_ref ref{std::string(name).append(spill_ending), range};
-  const segment_plan plan{config.key, config.measure, config.dimension, range, std::nullopt};
+  segment_plan plan{config.key, config.measure, config.dimension, range, std::nullopt};
+  plan.analysis = config.analysis;
   const std::atomic<bool> never{false};
   if (auto written = write_segment(config.directory + "/" + ref.file, plan, picked, never); !written)
     return written.error();

@@ -2,6 +2,7 @@
 //
 //   text ─┬─ words and begin* ─┬─ bm25_search ─ hits
 //         └─ "phrases" ────────┘ their words are required; rows that get so far are asked for their text
+#include <algorithm>
 #include <deque>
 #include <functional>
 
@@ -55,23 +56,41 @@ class text_part {
   bm25_source source_;
 };
 
-/// Some shards, as bm25 looks at them for one query.
+/// The parts of some shards that have one analysis, as bm25 looks at them for one query.
 struct text_sources {
-  text_sources(std::span<const shard_view* const> shards, const text_query& query, std::uint64_t& filter_evaluations)
-      : phrases(phrases_in(query.text)), matcher(phrases), accept(query.accept, filter_evaluations), parts(parts_of(shards, query.accept)),
-        terms(analyze_query(query.text, phrases)) {
+  text_sources(std::span<const shard_view* const> shards, const text_query& query, const text_analysis& analysis, std::uint64_t& filter_evaluations)
+      : phrases(phrases_in(query.text)), matcher(phrases, analysis), accept(query.accept, filter_evaluations), every_part(parts_of(shards, query.accept)),
+        terms(analyze_query(query.text, phrases, analysis)) {
     for (const auto* view : shards) stats.documents += view->live().text_rows, stats.total_length += view->live().text_length;
-    for (const auto& part : parts) all.push_back(text_parts.emplace_back(part, accept, matcher).source());
+    for (const auto& part : every_part) {
+      if (const auto* own = part.rows().analysis(); !own || !own->indexes_like(analysis)) continue;
+      parts.push_back(&part);
+      all.push_back(text_parts.emplace_back(part, accept, matcher).source());
+    }
   }
   const decltype(phrases_in({})) phrases;
   const phrase_matcher matcher;
   const row_acceptor accept;
-  const std::vector<searched_part> parts;
+  const std::vector<searched_part> every_part;
   const query_terms terms;
   corpus_stats stats;
+  std::vector<const searched_part*> parts;
   std::deque<text_part> text_parts;
   std::vector<bm25_source> all;
 };
+
+/// The collection's first, then those of parts that a reindex has not reached. Never empty.
+std::vector<text_analysis> analyses_of(std::span<const shard_view* const> shards) {
+  std::vector<text_analysis> all{shards.empty() ? text_analysis() : shards.front()->analysis()};
+  for (const auto* view : shards)
+    for (const auto& part : view->parts()) {
+      const auto* own = part.rows->analysis();
+      if (!own || std::ranges::any_of(all, [own](const auto& known) { return known.indexes_like(*own); })) continue;
+      all.push_back(*own);
+      all.back().stop_words = all.front().stop_words;
+    }
+  return all;
+}
 
 std::vector<const shard_view*> raw_views(shard_view::views shards) {
   std::vector<const shard_view*> out;
@@ -79,21 +98,33 @@ std::vector<const shard_view*> raw_views(shard_view::views shards) {
   return out;
 }
 
-search_hits search_views(std::span<const shard_view* const> shards, const text_query& query) {
-  search_hits out;
-  if (query.limit == 0) return out;
-  text_sources in(shards, query, out.explain.filter_evaluations);
+void add_text_hits(std::span<const shard_view* const> shards, const text_query& query, const text_analysis& analysis, search_hits& out) {
+  text_sources in(shards, query, analysis, out.explain.filter_evaluations);
   if (const auto* whole = query.whole; whole && whole->with_term.size() == in.terms.terms.size()) in.stats = {whole->documents, whole->length, whole->with_term};
   const auto& parts = in.parts;
-  const auto id_of = [&](const bm25_hit& hit) { return parts[hit.source].rows().row(hit.row).id; };
+  const auto id_of = [&](const bm25_hit& hit) { return parts[hit.source]->rows().row(hit.row).id; };
   const auto before = [&](const bm25_hit& a, const bm25_hit& b) { return id_of(a) < id_of(b); };
   for (const auto& found : bm25_search(in.all, in.terms, query.limit, in.stats, before)) {
     search_hit hit;
     hit.score = text_score(found.score, found.exact);
     if (query.threshold && hit.score < *query.threshold) break;
-    hit.owner = parts[found.source].part->rows;
+    hit.owner = parts[found.source]->part->rows;
     hit.row = hit.owner->row(found.row);
     out.hits.push_back(std::move(hit));
+  }
+}
+
+search_hits search_views(std::span<const shard_view* const> shards, const text_query& query) {
+  search_hits out;
+  if (query.limit == 0) return out;
+  const auto analyses = analyses_of(shards);
+  add_text_hits(shards, query, analyses.front(), out);
+  if (analyses.size() > 1) {
+    auto local = query;
+    local.whole = nullptr;  // those are of other terms
+    for (const auto& analysis : std::span(analyses).subspan(1)) add_text_hits(shards, local, analysis, out);
+    std::ranges::sort(out.hits, hit_precedes);
+    if (out.hits.size() > query.limit) out.hits.resize(query.limit);
   }
   if (query.vectors) read_vectors(out.hits);
   return out;
@@ -110,7 +141,8 @@ text_statistics shard_view::statistics(views shards, std::string_view text) {
   std::uint64_t unused = 0;
   text_query query;
   query.text = text;
-  const text_sources in(raw_views(shards), query, unused);
+  const auto here = raw_views(shards);
+  const text_sources in(here, query, analyses_of(here).front(), unused);
   return {in.stats.documents, in.stats.total_length, count_documents(in.all, in.terms)};
 }
 

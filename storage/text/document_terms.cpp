@@ -12,12 +12,14 @@ namespace {
 struct term_sequence {
   std::vector<std::uint64_t> terms;  // with repetitions, in text order
   std::uint64_t fingerprint = 0;
+  std::size_t words = 0;
 
   /// The hash of the word.
-  std::uint64_t add(std::string_view word, std::string_view stem) {
+  std::uint64_t add(std::string_view word, std::string_view stem, token_kind kind = token_kind::word) {
     const auto word_hash = hash_term(word);
     terms.push_back(word == stem ? word_hash : hash_term(stem));
-    fingerprint = finish_hash(fingerprint * 0x9E3779B97F4A7C15ull + word_hash);
+    if (kind != token_kind::variant) fingerprint = finish_hash(fingerprint * 0x9E3779B97F4A7C15ull + word_hash);
+    words += kind == token_kind::word;
     return word_hash;
   }
 };
@@ -35,23 +37,24 @@ void add_symbol_runs(std::string_view text, term_sequence& out) {
 using heard_word = callable_ref<void(std::string_view word, std::uint64_t hash)>;
 
 /// The result lives until the thread's next call.
-term_sequence& analyze(std::string_view utf8, heard_word heard = {}) {
+term_sequence& analyze(std::string_view utf8, const text_analysis& analysis, heard_word heard = {}) {
   thread_local term_sequence sequence;
   sequence.terms.clear();
   sequence.fingerprint = 0;
-  auto add = [&](std::string_view word, std::string_view stem) {
-    const auto hash = sequence.add(word, stem);
-    if (heard) heard(word, hash);
+  sequence.words = 0;
+  auto add = [&](std::string_view word, std::string_view stem, token_kind kind) {
+    const auto hash = sequence.add(word, stem, kind);
+    if (heard && !word.empty()) heard(word, hash);
   };
-  scan_terms(utf8, add);
-  if (sequence.terms.empty()) add_symbol_runs(utf8, sequence);
+  scan_tokens(utf8, analysis, text_role::document, add);
+  if (sequence.words == 0) add_symbol_runs(utf8, sequence);
   if (!sequence.terms.empty() && sequence.fingerprint == 0) sequence.fingerprint = 1;
   return sequence;
 }
 
 std::uint32_t length_of(const term_sequence& sequence) {
   return static_cast<std::uint32_t>(
-      std::min<std::size_t>(sequence.terms.size(), std::numeric_limits<std::uint32_t>::max()));
+      std::min<std::size_t>(sequence.words, std::numeric_limits<std::uint32_t>::max()));
 }
 
 }  // namespace
@@ -60,8 +63,8 @@ std::uint64_t hash_term(std::string_view stem) { return finish_hash(fnv1a(stem))
 
 document_terms analyze_document(std::string_view utf8) { return analyze_document(utf8, {}); }
 
-document_terms analyze_document(std::string_view utf8, heard_word heard) {
-  auto& sequence = analyze(utf8, heard);
+document_terms analyze_document(std::string_view utf8, heard_word heard, const text_analysis& analysis) {
+  auto& sequence = analyze(utf8, analysis, heard);
   document_terms out;
   out.length = length_of(sequence);
   out.fingerprint = sequence.fingerprint;
@@ -79,11 +82,10 @@ document_terms analyze_document(std::string_view utf8, heard_word heard) {
   return out;
 }
 
-query_terms analyze_query(std::string_view utf8) {
-  const auto& sequence = analyze(utf8);
+namespace {
+
+query_terms unique_terms(const term_sequence& sequence) {
   query_terms out;
-  out.length = length_of(sequence);
-  out.fingerprint = sequence.fingerprint;
   // Sorting positions by (term, position) finds first uses in n log n: a query may be as long as a document.
   struct use {
     std::uint64_t term;
@@ -109,6 +111,30 @@ query_terms analyze_query(std::string_view utf8) {
     out.terms.push_back(u.term);
     out.counts.push_back(u.count);
   }
+  return out;
+}
+
+}  // namespace
+
+query_terms analyze_query_parts(std::string_view phrases, std::string_view rest, const text_analysis& analysis) {
+  term_sequence sequence;
+  auto add = [&](std::string_view word, std::string_view stem, token_kind kind) { sequence.add(word, stem, kind); };
+  scan_tokens(phrases, analysis, text_role::phrase, add);
+  const auto required = unique_terms(sequence).terms.size();
+  scan_tokens(rest, analysis, text_role::query, add);
+  auto out = unique_terms(sequence);
+  out.required = required;
+  return out;
+}
+
+query_terms analyze_plain_query(std::string_view utf8, const text_analysis& analysis) {
+  bool has_words = false;
+  auto note = [&has_words](std::string_view, std::uint64_t) { has_words = true; };
+  const auto& as_document = analyze(utf8, analysis, note);
+  const bool differs = has_words && (analysis.tokenizer != text_tokenizer::basic || analysis.stop_words);
+  auto out = differs ? analyze_query_parts({}, utf8, analysis) : unique_terms(as_document);
+  out.length = length_of(as_document);
+  out.fingerprint = as_document.fingerprint;
   return out;
 }
 

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/text/analysis.hpp"
 #include "storage/text/callable_ref.hpp"
 
 namespace waggle {
@@ -45,7 +46,12 @@ std::uint64_t hash_term(std::string_view stem);
 document_terms analyze_document(std::string_view utf8);
 /// The same, and tells of each word, in text order, with its hash_term. The word is valid during the call only.
 document_terms analyze_document(std::string_view utf8,
-                                callable_ref<void(std::string_view word, std::uint64_t hash)> heard);
-query_terms analyze_query(std::string_view utf8);
+                                callable_ref<void(std::string_view word, std::uint64_t hash)> heard,
+                                const text_analysis& analysis = {});
+/// Of a query without phrases and prefixes.
+query_terms analyze_plain_query(std::string_view utf8, const text_analysis& analysis);
+inline query_terms analyze_query(std::string_view utf8) { return analyze_plain_query(utf8, {}); }
+/// Only the terms, of a query in two parts: those of `phrases` come first and are required.
+query_terms analyze_query_parts(std::string_view phrases, std::string_view rest, const text_analysis& analysis);
 
 }  // namespace waggle

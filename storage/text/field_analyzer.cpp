@@ -5,14 +5,16 @@
 #include <utility>
 
 #include "base/json.hpp"
+#include "storage/text/analysis.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/stopwords.hpp"
 #include "storage/text/token_steps.hpp"
+#include "storage/text/word_forms.hpp"
 
 namespace waggle {
 namespace {
 
-enum class tokenizer_kind : std::uint8_t { word, whitespace, prefix, multilingual };
+enum class tokenizer_kind : std::uint8_t { word, whitespace, prefix, multilingual, code };
 
 struct analyzer_options {
   tokenizer_kind kind = tokenizer_kind::word;
@@ -22,6 +24,7 @@ struct analyzer_options {
   std::uint64_t max_length = std::numeric_limits<std::uint64_t>::max();
   std::vector<std::string> stopwords;  ///< sorted
   std::string stemmer_language;        ///< empty: no stemming
+  std::string language;                ///< empty: no rules of a language
 };
 
 failure invalid_option(std::string_view name, std::string_view reason) {
@@ -48,9 +51,10 @@ result<void> read_flags(const json_value& schema, analyzer_options& out) {
 
 result<void> read_tokenizer(const json_value& schema, analyzer_options& out) {
   if (schema["tokenizer"].missing()) return {};
-  constexpr std::array<std::string_view, 4> names{"word", "whitespace", "prefix", "multilingual"};
+  constexpr std::array<std::string_view, 5> names{"word", "whitespace", "prefix", "multilingual", "code"};
   const auto found = std::ranges::find(names, string_or_empty(schema["tokenizer"]));
-  if (found == names.end()) return invalid_option("tokenizer", "must be word, whitespace, prefix or multilingual");
+  if (found == names.end())
+    return invalid_option("tokenizer", "must be word, whitespace, prefix, multilingual or code");
   out.kind = static_cast<tokenizer_kind>(found - names.begin());
   if (out.kind == tokenizer_kind::multilingual && !out.lowercase)
     return unsupported_option("lowercase", "the multilingual tokenizer always ignores case; use the word tokenizer");
@@ -116,8 +120,17 @@ result<void> read_stopwords(const json_value& schema, analyzer_options& out) {
   return added;
 }
 
+result<void> read_language(const json_value& schema, analyzer_options& out) {
+  if (schema["language"].missing()) return {};
+  out.language = string_or_empty(schema["language"]);
+  if (std::ranges::count(text_languages(), out.language) == 0)
+    return invalid_option("language", "must be a Snowball language in lowercase, such as turkish, or korean or none");
+  return {};
+}
+
 result<void> read_stemmer(const json_value& schema, analyzer_options& out) {
   const auto stemmer = schema["stemmer"];
+  if (stemmer.missing() && has_stemmer(out.language)) out.stemmer_language = out.language;
   const auto type = string_or_empty(stemmer["type"]);
   if (stemmer.missing() || type == "none") return {};
   if (type != "snowball") return invalid_option("stemmer.type", "must be snowball or none");
@@ -138,7 +151,21 @@ class field_analyzer final : public text_analyzer {
       if (std::string token(word); normalize(token, kind)) out.push_back(std::move(token));
     };
     auto add_parts = [&](std::string_view word) { split_text(word, token_separator::punctuation, add); };
+    auto add_identifier = [&](std::string_view run) {
+      const auto signs = name_signs(run, utf8.substr(run.data() + run.size() - utf8.data()));
+      if (!signs.empty()) return add({run.data(), run.size() + signs.size()});
+      while (!run.empty()) {
+        const auto part = camel_case_part(run, true);
+        add(part);
+        run.remove_prefix(part.size());
+      }
+    };
+    const bool turkish = options_.lowercase && options_.language == "turkish";
+    // The code tokenizer needs the capitals.
+    const auto recased = turkish && options_.kind != tokenizer_kind::code ? with_turkish_i(utf8) : std::string();
+    if (!recased.empty()) utf8 = recased;
     switch (options_.kind) {
+      case tokenizer_kind::code: split_text(utf8, token_separator::non_alphanumeric, add_identifier); break;
       case tokenizer_kind::word:
       case tokenizer_kind::prefix: split_text(utf8, token_separator::non_alphanumeric, add); break;
       case tokenizer_kind::whitespace: split_text(utf8, token_separator::whitespace, add); break;
@@ -156,6 +183,9 @@ class field_analyzer final : public text_analyzer {
   bool normalize(std::string& token, input kind) const {
     if (options_.ascii_folding) fold_token_to_ascii(token);
     if (options_.lowercase) lowercase_token(token);
+    if (!options_.language.empty()) token = without_dot_on_i(without_elision(token));
+    if (options_.language == "korean")
+      for (std::string_view noun = token; strip_korean_particle(noun);) token.resize(noun.size());
     // In a prefix query, a stopword may be the start of a longer word.
     const bool incomplete = matches_prefixes() && kind == input::query;
     if (!incomplete && std::ranges::binary_search(options_.stopwords, token)) return false;
@@ -180,7 +210,7 @@ class field_analyzer final : public text_analyzer {
 result<std::shared_ptr<const text_analyzer>> make_field_analyzer(const json_value& schema) {
   analyzer_options options;
   // The flags come first: the tokenizer and the stopwords depend on `lowercase`.
-  for (const auto read : {read_flags, read_tokenizer, read_token_lengths, read_stopwords, read_stemmer})
+  for (const auto read : {read_flags, read_tokenizer, read_token_lengths, read_stopwords, read_language, read_stemmer})
     if (const auto done = read(schema, options); !done) return done.error();
   return std::shared_ptr<const text_analyzer>(std::make_shared<field_analyzer>(std::move(options), schema.to_text()));
 }

@@ -23,8 +23,15 @@ std::size_t count_words(std::string_view text) {
   return words;
 }
 
-/// Takes the beginnings out of the text, folded as word_tokens does it; each once.
-std::vector<std::string> take_beginnings(std::string& text) {
+std::vector<std::string> normalized_words(std::string_view text, const text_analysis& analysis) {
+  std::vector<std::string> words;
+  auto keep = [&](std::string_view word) { words.emplace_back(word); };
+  scan_normalized_words(text, analysis, keep);
+  return words;
+}
+
+/// Takes the beginnings out of the text, normalized; each once.
+std::vector<std::string> take_beginnings(std::string& text, const text_analysis& analysis) {
   std::vector<std::string> found;
   std::string plain;
   for (std::size_t at = text.find_first_not_of(blanks); at != text.npos; at = text.find_first_not_of(blanks, at)) {
@@ -34,7 +41,7 @@ std::vector<std::string> take_beginnings(std::string& text) {
     const auto star = piece.find('*');
     const bool begins = star != 0 && star == piece.size() - 1 && is_in_word(piece[star - 1]);
     auto words =
-        begins && found.size() < beginnings_max ? word_tokens(piece.substr(0, star)) : std::vector<std::string>();
+        begins && found.size() < beginnings_max ? normalized_words(piece.substr(0, star), analysis) : std::vector<std::string>();
     if (words.empty()) {
       plain.append(piece) += ' ';
       continue;
@@ -66,8 +73,8 @@ std::vector<std::string_view> phrases_in(std::string_view text) {
   return found;
 }
 
-query_terms analyze_query(std::string_view text, std::span<const std::string_view> phrases) {
-  auto whole = analyze_query(text);
+query_terms analyze_query(std::string_view text, std::span<const std::string_view> phrases, const text_analysis& analysis) {
+  auto whole = analyze_plain_query(text, analysis);
   if (phrases.empty() && text.find('*') == text.npos) return whole;
   std::string required, plain;
   const char* from = text.data();
@@ -77,11 +84,9 @@ query_terms analyze_query(std::string_view text, std::span<const std::string_vie
     from = phrase.data() + phrase.size();
   }
   plain.append(from, text.data() + text.size());
-  auto beginnings = take_beginnings(plain);
+  auto beginnings = take_beginnings(plain, analysis);
   if (phrases.empty() && beginnings.empty()) return whole;
-  // Signs are terms only of a text that has no word at all.
-  auto out = count_words(required + plain) != 0 ? analyze_query(required + plain) : query_terms();
-  out.required = analyze_query(required).terms.size();
+  auto out = analyze_query_parts(required, plain, analysis);
   out.length = whole.length;
   out.fingerprint = whole.fingerprint;
   for (const auto& beginning : beginnings) {
@@ -92,9 +97,9 @@ query_terms analyze_query(std::string_view text, std::span<const std::string_vie
   return out;
 }
 
-phrase_matcher::phrase_matcher(std::span<const std::string_view> phrases) {
+phrase_matcher::phrase_matcher(std::span<const std::string_view> phrases, text_analysis analysis) : analysis_(std::move(analysis)) {
   for (const auto text : phrases) {
-    auto& p = phrases_.emplace_back(phrase{word_tokens(text), {0}});
+    auto& p = phrases_.emplace_back(phrase{normalized_words(text, analysis_), {0}});
     for (std::size_t i = 1; i < p.words.size(); ++i) p.borders.push_back(p.next(p.borders.back(), p.words[i]));
   }
 }
@@ -111,7 +116,7 @@ bool phrase_matcher::matches(std::string_view text) const {
     for (std::size_t i = 0; i < matched.size(); ++i)
       if (matched[i] != phrases_[i].words.size()) matched[i] = phrases_[i].next(matched[i], word);
   };
-  scan_words(text, see);
+  scan_normalized_words(text, analysis_, see);
   return std::equal(matched.begin(), matched.end(), phrases_.begin(),
                     [](std::size_t n, const phrase& p) { return n == p.words.size(); });
 }

@@ -28,12 +28,13 @@ std::vector<std::string_view> phrases_in(std::string_view text);
 
 /// The terms of a text with these phrases: theirs come first and are required, those of beginnings come last. Length
 /// and fingerprint are of the whole text, so that a document equal to it is known.
-query_terms analyze_query(std::string_view text, std::span<const std::string_view> phrases);
+query_terms analyze_query(std::string_view text, std::span<const std::string_view> phrases,
+                          const text_analysis& analysis = {});
 
 /// Looks for phrases in texts, in one pass over the words of each (Knuth, Morris, Pratt 1977).
 class phrase_matcher {
  public:
-  explicit phrase_matcher(std::span<const std::string_view> phrases);
+  explicit phrase_matcher(std::span<const std::string_view> phrases, text_analysis analysis = {});
   bool empty() const { return phrases_.empty(); }
   /// Whether all of them are in the text.
   bool matches(std::string_view text) const;
@@ -44,6 +45,7 @@ class phrase_matcher {
     std::vector<std::size_t> borders;  ///< for each word: how many of the first words end there, too
     std::size_t next(std::size_t matched, std::string_view word) const;
   };
+  text_analysis analysis_;
   std::vector<phrase> phrases_;
 };
 

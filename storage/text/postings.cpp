@@ -11,9 +11,15 @@ namespace waggle {
 namespace {
 
 constexpr std::uint64_t postings_magic = 0x010054534F504757ull;  // "WGPOST\0\1" in memory
-constexpr std::uint32_t without_words = 1, with_words = 2;
+constexpr std::uint32_t without_words = 1, with_words = 2, with_analysis = 3;
 constexpr std::size_t header_bytes = 32;
 constexpr std::uint64_t row_limit = std::numeric_limits<std::uint32_t>::max();
+
+bool read_analysis(byte_reader& in, text_analysis& out) {
+  const auto tokenizer = in.fixed<std::uint8_t>(), folding = in.fixed<std::uint8_t>();
+  out = {static_cast<text_tokenizer>(tokenizer), folding != 0, std::string(in.text())};
+  return in.ok() && out.tokenizer <= text_tokenizer::code && folding <= 1 && std::ranges::count(text_languages(), out.language) != 0;
+}
 
 }  // namespace
 
@@ -49,7 +55,7 @@ void postings_builder::add(std::uint32_t row, const document_terms& document) {
   for (const auto& [term, count] : document.terms) lists_[term].add(row, count);
 }
 
-postings_data postings_builder::finish(std::string_view words) {
+postings_data postings_builder::finish(std::string_view words, const text_analysis& analysis) {
   std::vector<const decltype(lists_)::value_type*> sorted;
   sorted.reserve(lists_.size());
   for (const auto& entry : lists_) sorted.push_back(&entry);
@@ -67,10 +73,16 @@ postings_data postings_builder::finish(std::string_view words) {
   data.bytes.reserve(header_bytes + offsets.size() * 16 + lengths_.size() * 12 + lists.size() + words.size());
   byte_writer out(data.bytes);
   out.fixed(postings_magic);
-  out.fixed(words.empty() ? without_words : with_words);
+  const bool names_analysis = !analysis.indexes_like({});
+  out.fixed(names_analysis ? with_analysis : words.empty() ? without_words : with_words);
   out.fixed(static_cast<std::uint32_t>(lengths_.size()));
   out.fixed(static_cast<std::uint64_t>(sorted.size()));
   out.fixed(static_cast<std::uint64_t>(lists.size()));
+  if (names_analysis) {
+    out.fixed(static_cast<std::uint8_t>(analysis.tokenizer));
+    out.fixed(static_cast<std::uint8_t>(analysis.accent_folding));
+    out.text(analysis.language);
+  }
   for (const auto* entry : sorted) out.fixed(entry->first);
   for (const auto offset : offsets) out.fixed(offset);
   for (const auto fingerprint : fingerprints_) out.fixed(fingerprint);
@@ -127,32 +139,34 @@ void posting_cursor::skip_blocks(std::uint32_t row) {
 
 result<postings_view> postings_view::open(std::span<const std::byte> bytes) {
   const char* at = reinterpret_cast<const char*>(bytes.data());
-  byte_reader header(std::string_view(at, std::min(bytes.size(), header_bytes)));
+  byte_reader header(std::string_view(at, bytes.size()));
   const auto magic = header.fixed<std::uint64_t>();
   const auto version = header.fixed<std::uint32_t>();
   const auto rows = header.fixed<std::uint32_t>();
   const auto terms = header.fixed<std::uint64_t>();
   const auto list_bytes = header.fixed<std::uint64_t>();
-  if (!header.done() || magic != postings_magic) return failure(ec::corrupt_data, "not a postings section");
-  if (version != without_words && version != with_words)
+  if (!header.ok() || magic != postings_magic) return failure(ec::corrupt_data, "not a postings section");
+  if (version < without_words || version > with_analysis)
     return failure(ec::corrupt_data, "unknown version of a postings section");
+  postings_view view;
+  if (version == with_analysis && !read_analysis(header, view.analysis_))
+    return failure(ec::corrupt_data, "a postings section has an unknown text analysis");
   // Each count is bounded by the size first, so the sum cannot wrap.
-  const std::uint64_t size = bytes.size() - header_bytes;
+  const std::uint64_t size = header.left();
   const bool fits = terms <= size / 16 && rows <= size / 12 && list_bytes <= size;
   const std::uint64_t used = fits ? terms * 16 + 8 + std::uint64_t{rows} * 12 + list_bytes : size + 1;
   if (used > size || (version == without_words && used != size))
     return failure(ec::corrupt_data, "a postings section has the wrong size");
 
-  postings_view view;
   view.rows_ = rows;
   view.terms_ = static_cast<std::size_t>(terms);
-  view.term_ids_ = at + header_bytes;
+  view.term_ids_ = at + (bytes.size() - size);
   view.offsets_ = view.term_ids_ + terms * 8;
   view.fingerprints_ = view.offsets_ + (terms + 1) * 8;
   view.lengths_ = view.fingerprints_ + std::size_t{rows} * 8;
   view.lists_ = view.lengths_ + std::size_t{rows} * 4;
   if (!view.read_lists(list_bytes)) return failure(ec::corrupt_data, "a posting list is damaged");
-  if (version == without_words) return view;
+  if (version == without_words || (version == with_analysis && used == size)) return view;
   auto words = word_lists::open({view.lists_ + list_bytes, static_cast<std::size_t>(size - used)}, rows);
   if (!words) return words.error();
   view.words_ = std::move(*words);

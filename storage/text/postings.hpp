@@ -4,7 +4,9 @@
 // Integrity (checksum, owner) is the segment file's; `open` makes sure that no bytes whatever can lead a reader astray.
 //
 // Layout, little endian, no alignment required:
-//   header        u64 magic "WGPOST\0\1" · u32 version (2) · u32 rows · u64 terms · u64 list bytes
+//   header        u64 magic "WGPOST\0\1" · u32 version (2 or 3) · u32 rows · u64 terms · u64 list bytes
+//   analysis      u8 tokenizer · u8 accent folding · varint size · language; only in version 3, which any analysis but
+//                 `text_analysis{}` gets
 //   terms         u64[terms]      ascending hash_term values
 //   offsets       u64[terms + 1]  into lists; list t is [offsets[t], offsets[t+1])
 //   fingerprints  u64[rows]       document_terms::fingerprint, 0 for a row without text
@@ -54,7 +56,7 @@ class postings_builder {
   /// Rows ascending, each at most once; rows left out have no text. `document` as analyze_document makes it.
   void add(std::uint32_t row, const document_terms& document);
   /// `words`: what a word_lists_builder made of the same texts. The builder is empty afterwards.
-  postings_data finish(std::string_view words = {});
+  postings_data finish(std::string_view words = {}, const text_analysis& analysis = {});
 
  private:
   std::unordered_map<std::uint64_t, growing_postings> lists_;
@@ -140,6 +142,8 @@ class postings_view {
   /// The bytes must outlive the view.
   static result<postings_view> open(std::span<const std::byte> bytes);
 
+  /// What made the terms; without stop words.
+  const text_analysis& analysis() const { return analysis_; }
   std::uint32_t rows() const { return rows_; }
   std::size_t terms() const { return terms_; }
   /// 0 for rows that have no text.
@@ -184,6 +188,7 @@ class postings_view {
     std::size_t first_block;
   };
 
+  text_analysis analysis_;
   const char* term_ids_ = nullptr;
   const char* offsets_ = nullptr;
   const char* fingerprints_ = nullptr;

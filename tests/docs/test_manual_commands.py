@@ -16,7 +16,7 @@ from node import REPOSITORY, build_dir
 from ports import free_port
 
 # The embeddings guide needs an external endpoint; tests/contract/test_embeddings.py covers its requests.
-GUIDES = ["import", "search", "clients", "qdrant", "qdrant-queries", "qdrant-snapshots", "graphql", "mcp"]
+GUIDES = ["import", "search", "languages", "clients", "qdrant", "qdrant-queries", "qdrant-snapshots", "graphql", "mcp"]
 GUIDES += ["vectorizer"]
 
 

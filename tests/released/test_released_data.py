@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from deployment import seal
+from deployment import seal, wait_for
 from node import built
 from released_checks import check_deployment, check_points, scores_of
 from tenant_writer import TenantWriter
@@ -59,3 +59,18 @@ def test_new_writes_join_the_released_data_and_survive_a_restart(upgraded):
     assert upgraded.node.stop() == 0
     wagglectl = built("tools/wagglectl/wagglectl")
     subprocess.run([wagglectl, "audit", "verify", "--dir", upgraded.node.audit_dir], check=True)
+
+
+def test_a_collection_keeps_its_text_analysis_until_it_is_reindexed(upgraded):
+    _, client = upgraded.tenants()[0]
+    client.ok("POST", "/insert", {"collection": "texts", "id": "accent", "text": "crème"})
+
+    def found(query):
+        return {hit["id"] for hit in client.ok("POST", "/collections/texts/search/text", {"query": query})["results"]}
+
+    dancing = found("dances")
+    assert dancing and not found("creme")
+    assert client.ok("GET", "/collections/texts")["text_analysis"]["tokenizer"] == "basic"
+    client.ok("POST", "/collections/texts/reindex", {"text_analysis": {}})
+    wait_for(lambda: found("creme") == {"accent"}, "the reindex")
+    assert found("dances") == dancing

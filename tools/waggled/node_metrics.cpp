@@ -32,6 +32,8 @@ void node::register_metrics() {
   gauge("vectorizer_vectors_total", "Stored points", [this] { return number(groups_->sum(&group_status::points)); });
   gauge("vectorizer_memory_usage_bytes", "Resident memory of the process",
         [this] { return static_cast<double>(state_.resident_bytes()); });
+  gauge("waggle_model_calls_waiting", "Calls that wait for their turn at an embedding or reranking provider",
+        [this] { return number(embeddings_->calls_waiting()); });
   gauge("waggle_mcp_sessions", "Open MCP sessions", [this] { return number(mcp_.sessions.size()); });
   metrics_.family(metric_kind::counter, "vectorizer_ttl_vectors_expired_total", "Expired points that this node deleted")
       .sampled({}, [this] { return number(tenancy_->expiry->deleted()); });

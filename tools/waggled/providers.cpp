@@ -51,13 +51,16 @@ class provider_reader {
     p.name = text("name");
     if (p.name.empty() || p.name == "bm25") return wrong(file_, "each provider needs a name other than bm25");
     where_ = "'" + p.name + "': ";
-    refuse_unknown();
+    p.protocol = protocol();
+    refuse_unknown(p.reranks());
     if (auto url = parse_http_url(text("url")))
       p.url = std::move(*url);
     else
       refuse(url.error().message);
     p.model = text("model");
-    p.dimension = static_cast<std::uint32_t>(number("dimension", 0, limits::dimension_max));
+    p.model_aliases = aliases();
+    if (!p.reranks()) p.dimension = static_cast<std::uint32_t>(number("dimension", 0, limits::dimension_max));
+    p.concurrency = number("concurrency", p.concurrency, 4096);
     p.timeout_ms = static_cast<int>(number("timeout_ms", p.timeout_ms, 300'000));
     p.batch_max = number("batch_max", p.batch_max, 2048);
     p.batch_bytes_max = number("batch_bytes_max", p.batch_bytes_max, 1u << 30);
@@ -78,10 +81,31 @@ class provider_reader {
   void refuse(const std::string& what) {
     if (fault_.empty()) fault_ = where_ + what;
   }
-  void refuse_unknown() {
+  provider_protocol protocol() {
+    const auto type = text("type"), name = text("protocol");
+    if (type.empty() || type == "embedding") {
+      if (!name.empty() && name != "openai") refuse(R"(protocol must be openai, unless type is "rerank")");
+      return provider_protocol::openai;
+    }
+    if (type != "rerank") refuse("type must be embedding or rerank");
+    if (!name.empty() && name != "cohere" && name != "tei") refuse("protocol must be cohere or tei");
+    return name == "tei" ? provider_protocol::tei : provider_protocol::cohere;
+  }
+  std::vector<std::string> aliases() {
+    const auto list = from_["model_aliases"];
+    std::vector<std::string> names;
+    if (list.is_array())
+      for (const auto element : list.as_array())
+        if (const json_value name(element); name.is_string()) names.emplace_back(name.as_string());
+    if (list.present() && (!list.is_array() || names.size() != list.size())) refuse("model_aliases must be an array of strings");
+    return names;
+  }
+  void refuse_unknown(bool reranks) {
+    for (const auto* name : {"dimension", "send_dimensions", "model_aliases"})
+      if (reranks && from_[name].present()) refuse(std::string(name) + " does not apply to a reranker");
     static constexpr std::string_view known[] = {"name",         "url",        "model",    "dimension",
                                                  "api_key_file", "timeout_ms", "batch_max", "batch_bytes_max",
-                                                 "api_key_header", "send_dimensions"};
+                                                 "api_key_header", "send_dimensions", "type", "protocol", "concurrency", "model_aliases"};
     for (const auto member : from_.as_object())
       if (std::find(std::begin(known), std::end(known), member.key) == std::end(known))
         refuse("unknown member '" + std::string(member.key) + "'");
@@ -122,10 +146,11 @@ class provider_reader {
 result<void> check_default(const config& loaded, const std::vector<embedding_provider>& list) {
   const auto& name = loaded.text("collections.defaults.embedding_provider");
   if (name == "bm25") return {};
-  const auto it = std::find_if(list.begin(), list.end(), [&](const auto& p) { return p.name == name; });
+  const auto it = std::find_if(list.begin(), list.end(), [&](const auto& p) { return p.name == name && !p.reranks(); });
   if (it == list.end()) {
     std::string known = "bm25";
-    for (const auto& p : list) known += ", " + p.name;
+    for (const auto& p : list)
+      if (!p.reranks()) known += ", " + p.name;
     return failure(ec::validation_error, "collections.defaults.embedding_provider: '" + name +
                                              "' is not a configured provider; known: " + known);
   }

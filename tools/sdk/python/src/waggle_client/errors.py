@@ -80,6 +80,10 @@ class BatchError(WaggleError):
         self.results: list[SearchResult | None] = []
 
 
+class TableError(WaggleError, ValueError):
+    """A table cannot be read, or its columns are ambiguous. `partial` is set if rows were being written."""
+
+
 def batch_error(failures: list[ItemFailure], count: int) -> BatchError:
     first = failures[0]
     error = BatchError(f"{len(failures)} of {count} items failed; item {first.index}: {first.message}")

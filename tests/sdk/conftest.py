@@ -8,6 +8,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from node_fixtures import make_node, node, pytest_runtest_makereport  # noqa: F401
 from scenario_program import ScenarioProgram
 from sdk_packages import install_csharp, install_go, install_python, install_rust, install_typescript
+from table_session import TableSession
 
 # Each scenario program, as the fixture that installs its SDK and its extra arguments.
 PROGRAMS = [
@@ -23,6 +24,12 @@ PROGRAMS = [
 @pytest.fixture(scope="session")
 def python_sdk(tmp_path_factory):
     return install_python(tmp_path_factory.mktemp("python"))
+
+
+@pytest.fixture(scope="session")
+def tables(python_sdk):
+    with TableSession(python_sdk) as session:
+        yield session
 
 
 @pytest.fixture(scope="session")

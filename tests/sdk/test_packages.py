@@ -24,15 +24,18 @@ def test_python_types(python_sdk):
     program = """
         from typing import assert_type
 
-        from waggle_client import AsyncClient, Client, SearchResult
+        from waggle_client import AsyncClient, Client, SearchResult, TableResult
 
         async def use(client: Client, other: AsyncClient) -> None:
             assert_type(client.search("c", [1.0], limit=1), SearchResult)
             assert_type(await other.search_text("c", "bees"), SearchResult)
+            assert_type(await other.upsert_table("c", "rows.parquet", id_column=False), TableResult)
+            client.upsert_table("c", [1.0])  # type: ignore[arg-type]
             client.search("c", [1.0], limt=1)  # type: ignore[call-arg]
             await other.get("c", 1.5)  # type: ignore[arg-type]
     """
     (python_sdk.directory / "typed.py").write_text(textwrap.dedent(program))
+    (python_sdk.directory / "mypy.ini").write_text("[mypy]\n[mypy-pyarrow.*,pandas]\nignore_missing_imports = True\n")
     mypy = [python_tool("mypy"), "--strict", f"--python-executable={python_sdk.example[0]}"]
     mypy.append(f"--cache-dir={REPOSITORY / 'build' / 'sdk' / 'mypy-cache'}")
     assert "Success" in python_sdk.run(*mypy, "-p", "waggle_client", "-m", "typed", "-m", "example")

@@ -21,7 +21,7 @@ from .errors import TableError
 #: Is told, in a sentence, of a change that a user might not expect. The same sentence can come many times.
 Notify = Callable[[str], None]
 
-quote: Callable[[str], str] = json.JSONEncoder(ensure_ascii=False).encode
+quote: Callable[[str | bool], str] = json.JSONEncoder(ensure_ascii=False).encode
 
 NOT_FINITE = "has NaN or infinity, which became null"
 _DIGITS = {"s": 0, "ms": 3, "us": 6, "ns": 9}
@@ -153,7 +153,8 @@ class Column:
             return _with_nulls(array, objects(names, [self.texts(child) for child in array.flatten()], len(array)))
         if types.is_dictionary(kind):
             # Arrow cannot select from string views, which Polars' categories are.
-            entries = array.dictionary.cast(pa.large_string()) if kind.value_type in _STRINGS else array.dictionary
+            is_view = types.is_string_view(kind.value_type)
+            entries = array.dictionary.cast(pa.large_string()) if is_view else array.dictionary
             return self.texts(entries.take(array.indices))
         if types.is_run_end_encoded(kind):
             return self.texts(pc.run_end_decode(array))

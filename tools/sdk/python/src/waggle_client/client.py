@@ -15,6 +15,7 @@ from .errors import WaggleError
 from .models import Filter, StoredPoint
 from .operations import Plan
 from .retry import Attempts, Endpoints, Settings
+from .table_upsert import upsert_table
 from .wire import Call, Response
 
 P = ParamSpec("P")
@@ -121,6 +122,7 @@ class Client(_Base):
     delete_collection = _blocking(operations.delete_collection)
     upsert = _blocking(operations.upsert)
     upsert_arrays = _blocking(operations.upsert_arrays)
+    upsert_table = _blocking(upsert_table)
     upsert_texts = _blocking(operations.upsert_texts)
     get = _blocking(operations.get)
     update = _blocking(operations.update)
@@ -184,6 +186,7 @@ class AsyncClient(_Base):
     delete_collection = _awaitable(operations.delete_collection)
     upsert = _awaitable(operations.upsert)
     upsert_arrays = _awaitable(operations.upsert_arrays)
+    upsert_table = _awaitable(upsert_table)
     upsert_texts = _awaitable(operations.upsert_texts)
     get = _awaitable(operations.get)
     update = _awaitable(operations.update)

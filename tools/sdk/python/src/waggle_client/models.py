@@ -2,7 +2,8 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+from os import PathLike
+from typing import Any, Literal, NotRequired, Protocol, TypeAlias, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
@@ -113,6 +114,51 @@ class BatchResult:
     failures: list[ItemFailure] = field(default_factory=list)
     #: The ids to delete that did not exist.
     missing: list[str] = field(default_factory=list)
+
+
+class ArrowStream(Protocol):
+    """The Arrow C stream interface, which the tables of pandas, Polars and pyarrow have."""
+
+    def __arrow_c_stream__(self, requested_schema: Any = None) -> object: ...
+
+
+#: A string is the path of a Parquet file.
+TableSource: TypeAlias = ArrowStream | str | PathLike[str]
+
+
+class TableColumns(TypedDict, total=False):
+    """Each names a column. False says that there is none; without a value it is recognised."""
+
+    id_column: str | Literal[False] | None
+    #: Also a list of columns with one component each.
+    vector_column: str | Sequence[str] | Literal[False] | None
+    text_column: str | Literal[False] | None
+    expiry_column: str | Literal[False] | None
+
+
+@dataclass
+class TableLayout:
+    """How a table's columns become points. Each column is in one of these."""
+
+    #: None if ids are generated.
+    id_column: str | None
+    #: One column of lists, or one column for each component. Empty if the node embeds the texts.
+    vector_columns: list[str]
+    dimension: int | None
+    text_column: str | None
+    expiry_column: str | None
+    #: All other columns, with their JSON types in the first rows.
+    payload_columns: dict[str, str]
+    #: The one of `payload_columns` whose members are members of the payload.
+    merged_column: str | None
+
+
+@dataclass(kw_only=True)
+class TableResult(BatchResult):
+    """`notes` tell of names and values that are not stored as the table has them."""
+
+    layout: TableLayout
+    notes: list[str]
 
 
 class Hnsw(TypedDict, total=False):

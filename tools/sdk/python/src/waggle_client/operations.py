@@ -80,6 +80,8 @@ def _batches(items: Iterable[object], size: int, result: BatchResult) -> Iterato
     for index, item in enumerate(items):
         result.ids.append(None)
         try:
+            if isinstance(item, ValueError):
+                raise item
             encoded = encode(item)
         except (ValueError, TypeError) as cause:
             result.failures.append(ItemFailure(index, "VALIDATION_ERROR", str(cause)))
@@ -104,13 +106,20 @@ def _rows(response: Response, count: int) -> list[dict[str, Any]]:
     return rows
 
 
-def _write_batches(
-    path: str, member: str, collection: str, items: Iterable[object], batch_size: int, request_id: str | None
+def write_batches(
+    path: str,
+    member: str,
+    collection: str,
+    items: Iterable[object],
+    batch_size: int,
+    request_id: str | None,
+    result: BatchResult | None = None,
 ) -> Plan[BatchResult]:
+    """Fills `result`, or a new one. An item that is a ValueError is not sent, and fails with that message."""
     if batch_size < 1:
         raise ValueError("batch_size must be at least 1")
     request_id = request_id_or_new(request_id)
-    result = BatchResult()
+    result = result or BatchResult()
     try:
         for number, batch in enumerate(_batches(items, batch_size, result)):
             body = b'{"collection":%b,"%b":[%b]}' % (encode(collection), member.encode(), b",".join(batch.values()))
@@ -137,7 +146,7 @@ def upsert(
     collection: str, points: Iterable[Point], *, batch_size: int = BATCH_SIZE, request_id: str | None = None
 ) -> Plan[BatchResult]:
     """Writes any number of points, and creates a missing collection. Raises BatchError at the end if some failed."""
-    return _write_batches("/insert_vectors", "vectors", collection, points, batch_size, request_id)
+    return write_batches("/insert_vectors", "vectors", collection, points, batch_size, request_id)
 
 
 def upsert_arrays(
@@ -160,7 +169,7 @@ def upsert_texts(
     collection: str, texts: Iterable[Text], *, batch_size: int = BATCH_SIZE, request_id: str | None = None
 ) -> Plan[BatchResult]:
     """Like `upsert`, for texts. A text's id stands for all its chunks."""
-    return _write_batches("/insert_texts", "texts", collection, texts, batch_size, request_id)
+    return write_batches("/insert_texts", "texts", collection, texts, batch_size, request_id)
 
 
 def delete(
@@ -169,7 +178,7 @@ def delete(
     """Deletes points and texts. Ids that do not exist are no error, and are listed in `missing`."""
     if isinstance(ids, str | bytes):
         raise ValueError("ids must be a list of ids, not one id")
-    return _write_batches("/batch_delete", "ids", collection, ids, batch_size, request_id)
+    return write_batches("/batch_delete", "ids", collection, ids, batch_size, request_id)
 
 
 def delete_by_filter(collection: str, filter: Filter, *, request_id: str | None = None) -> Plan[int]:

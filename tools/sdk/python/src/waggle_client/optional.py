@@ -8,10 +8,12 @@ _PYARROW_MIN = 21
 
 def require_pyarrow() -> None:
     """Raises ImportError with the command that installs it."""
-    remedy = f"install it with: {shlex.quote(sys.executable)} -m pip install 'pyarrow>={_PYARROW_MIN}'"
+    # NumPy is named because pyarrow does not declare which version it needs.
+    remedy = f"install it with: {shlex.quote(sys.executable)} -m pip install --upgrade pyarrow numpy"
     try:
         import pyarrow
     except ImportError as cause:
-        raise ImportError(f"Parquet files and DataFrames need pyarrow ({cause}); {remedy}") from cause
+        reason = " ".join(str(cause).split())
+        raise ImportError(f"Parquet files and DataFrames need pyarrow ({reason}); {remedy}") from cause
     if int(pyarrow.__version__.partition(".")[0]) < _PYARROW_MIN:
         raise ImportError(f"Parquet files and DataFrames need a later pyarrow than {pyarrow.__version__}; {remedy}")

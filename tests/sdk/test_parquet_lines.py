@@ -259,6 +259,35 @@ def test_a_file_that_cannot_be_opened(tables, sound, damage, reason):
         rows_of(tables, sound)
 
 
+def test_any_damaged_byte_gives_rows_or_an_error(tables, tmp_path):
+    """Some of pyarrow's accessors abort the process on damaged metadata."""
+    code = """
+        from contextlib import closing
+        from waggle_client import TableError
+        from waggle_client.tables import ParquetFile
+        pq.write_table(pa.table({"l": [[1.5], None], "s": ["a", "b"]}), path, store_schema=False, compression=None)
+        data, refused = Path(path).read_bytes(), 0
+        for at in range(len(data)):
+            Path(path).write_bytes(data[:at] + bytes([data[at] ^ 0x16]) + data[at + 1 :])
+            try:
+                with closing(ParquetFile(path)) as file:
+                    list(file.table(len).batches)
+            except TableError:
+                refused += 1
+        refused
+    """
+    assert tables.run(code, path=tmp_path / "f.parquet") > 100
+
+
+def test_long_rows_that_compress_well_come_in_small_batches(tables, tmp_path):
+    code = """
+        from waggle_client.tables import ParquetFile
+        pq.write_table(pa.table({"s": ["x" * 500_000] * 20}), path)
+        [len(rows) for rows in ParquetFile(path).table(len).batches]
+    """
+    assert tables.run(code, path=tmp_path / "f.parquet") == [2] * 10
+
+
 def test_a_string_that_is_not_utf8(tables, tmp_path):
     path = tmp_path / "f.parquet"
     tables.run(r"pq.write_table(pa.table({'t': pa.array([b'gr\xfcn']).view(pa.string())}), path)", path=path)

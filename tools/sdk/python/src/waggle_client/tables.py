@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from io import BufferedReader
+from itertools import islice
 
 import pyarrow as pa
 import pyarrow.compute as pc
@@ -15,6 +16,7 @@ from .errors import TableError
 
 BATCH_ROWS_MAX = 256
 _BATCH_BYTES = 1 << 20
+_PROBE_ROWS = 8
 _READ_BUFFER_BYTES = 64 << 10
 _MICROSECONDS_AS_NANOSECONDS_MAX = 2**63 // 1000 - 1
 
@@ -164,15 +166,25 @@ class ParquetFile:
         done = 0
         for number in range(parquet.num_row_groups):
             with reading(f"row group {number + 1} of {self._name}"):
-                group = parquet.metadata.row_group(number)
-                # Encodings can shrink a value to less than a bit, so the size in the file is not enough.
-                values = sum(group.column(leaf).num_values for leaf in range(group.num_columns))
-                step = _batch_rows(group.num_rows, group.total_byte_size + 8 * values)
+                step = _group_batch_rows(parquet, number)
                 for batch in parquet.iter_batches(step, row_groups=[number], use_threads=False):
                     done += len(batch)
                     yield batch
         if done != self.count:
             raise TableError(f"Cannot read {self._name}: it declares {self.count} rows and has {done}")
+
+
+def _group_batch_rows(parquet: pq.ParquetFile, number: int) -> int:
+    """Encodings can shrink a value to less than a bit, so the size of some decoded rows counts, too.
+
+    The metadata of the columns would say how many values they have, but pyarrow aborts the process if that is damaged.
+    """
+    group = parquet.metadata.row_group(number)
+    rows = _batch_rows(group.num_rows, group.total_byte_size)
+    for first in islice(parquet.iter_batches(min(rows, _PROBE_ROWS), row_groups=[number], use_threads=False), 1):
+        size = sum((array.indices if pa.types.is_dictionary(array.type) else array).nbytes for array in first.columns)
+        rows = min(rows, _batch_rows(len(first), size))
+    return rows
 
 
 def _beyond_nanoseconds(array: pa.Array) -> bool:

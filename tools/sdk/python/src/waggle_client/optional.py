@@ -1,0 +1,19 @@
+"""The check for pyarrow, which only the extra `parquet` installs. Modules that use it are imported after this check."""
+
+import shlex
+import sys
+
+_PYARROW_MIN = 21
+
+
+def require_pyarrow() -> None:
+    """Raises ImportError with the command that installs it."""
+    # NumPy is named because pyarrow does not declare which version it needs.
+    remedy = f"install it with: {shlex.quote(sys.executable)} -m pip install --upgrade pyarrow numpy"
+    try:
+        import pyarrow
+    except ImportError as cause:
+        reason = " ".join(str(cause).split())
+        raise ImportError(f"Parquet files and DataFrames need pyarrow ({reason}); {remedy}") from cause
+    if int(pyarrow.__version__.partition(".")[0]) < _PYARROW_MIN:
+        raise ImportError(f"Parquet files and DataFrames need a later pyarrow than {pyarrow.__version__}; {remedy}")

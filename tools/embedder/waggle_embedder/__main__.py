@@ -108,14 +108,17 @@ async def serve(routes: Routes, listener: socket.socket) -> None:
         access_log=None,
         auto_decompress=False,
         handler_cancellation=True,  # The work of a client that has given up is dropped.
-        shutdown_timeout=DRAIN_SECONDS_MAX,
+        shutdown_timeout=1,
     )
     await runner.setup()
-    await web.SockSite(runner, listener).start()
+    site = web.SockSite(runner, listener)
+    await site.start()
     host, port = listener.getsockname()[:2]
     print(f"listening on http://{f'[{host}]' if ':' in host else host}:{port}", flush=True)
     await stop.wait()
     log.info("stopping")
+    await site.stop()
+    await routes.drain(DRAIN_SECONDS_MAX)
     await runner.cleanup()
 
 

@@ -4,6 +4,7 @@ import asyncio
 import base64
 import hmac
 import logging
+import time
 from collections.abc import Awaitable, Callable
 from typing import Any
 
@@ -41,6 +42,8 @@ def _refusal(path: str, error: RequestError) -> web.Response:
         response = _json({"error": details}, error.status)
     if error.status == 429:
         response.headers["Retry-After"] = "1"
+    if error.status == 503:
+        response.force_close()  # The retry may then reach another replica.
     return response
 
 
@@ -49,7 +52,7 @@ async def _body(request: web.Request) -> bytes:
         raise RequestError(415, "unsupported_encoding", "Compressed bodies are not supported")
     try:
         async with asyncio.timeout(BODY_SECONDS_MAX):
-            return await request.read()
+            return bytes(await request.read())
     except TimeoutError as error:
         raise RequestError(408, "timeout", f"The body did not arrive within {BODY_SECONDS_MAX} s") from error
     except web.HTTPRequestEntityTooLarge as error:
@@ -67,9 +70,16 @@ class Routes:
         self._requests_max = requests_max
         self._authorization = f"Bearer {api_key}".encode() if api_key else None
         self._in_flight = 0
+        self._draining = False
+
+    async def drain(self, seconds_max: float) -> None:
+        """Refuses new requests and waits for the others. aiohttp's own shutdown would stop reading their bodies."""
+        self._draining = True
+        deadline = time.monotonic() + seconds_max
+        while self._in_flight and time.monotonic() < deadline:
+            await asyncio.sleep(0.02)
 
     def application(self) -> web.Application:
-        @web.middleware
         async def errors(request: web.Request, handler: Handler) -> web.StreamResponse:
             try:
                 return await (handler(request) if request.path == "/health" else self._admit(request, handler))
@@ -84,7 +94,7 @@ class Routes:
             log.warning("%s: %d: %s", protocols.shown(request.path), refused.status, refused)
             return _refusal(request.path, refused)
 
-        application = web.Application(client_max_size=BODY_BYTES_MAX, middlewares=[errors])
+        application = web.Application(client_max_size=BODY_BYTES_MAX, middlewares=[web.middleware(errors)])
         application.router.add_get("/health", self._health)
         application.router.add_post("/v1/embeddings", self._embeddings)
         application.router.add_post("/v1/rerank", self._cohere_rerank)
@@ -95,6 +105,8 @@ class Routes:
         presented = request.headers.get("Authorization", "").encode(errors="replace")
         if self._authorization and not hmac.compare_digest(presented, self._authorization):
             raise RequestError(401, "invalid_api_key", "Send the embedder's API key as 'Authorization: Bearer KEY'")
+        if self._draining:
+            raise RequestError(503, "stopping", "The embedder is stopping; retry")
         if self._in_flight >= self._requests_max:
             raise RequestError(429, "overloaded", f"{self._in_flight} requests are in progress; retry")
         self._in_flight += 1

@@ -12,6 +12,9 @@ NOT_RUN = {
     ("install", "./waggle package"): "needs root and compiles the product; tests/package installs the package",
     ("install", "meson install"): "needs root and compiles the product; tests/package installs from a clone",
     ("cluster", "./waggle cluster up"): "uses fixed ports and a directory in the checkout",
+    ("embedder", "enable --now waggle-embedder"): "needs systemd and PyPI; tests/package checks the unit and its files",
+    ("embedder", "docker build"): "needs a container engine",
+    ("embedder", "replicas: 2"): "needs Helm; tests/kubernetes renders it",
     ("runbooks", "a background task failed"): "needs a bug in the node",
 }
 # These need an image or a control plane; tests/container and tests/kubernetes run their blocks.

@@ -29,6 +29,11 @@ def examples(page):
                 yield text, json.loads(output) if next_language == "json" else None
 
 
+def needs_the_model(commands):
+    """test_semantic_sample.py runs these. Here `up` starts no embedder, which would download its models."""
+    return "/collections/dictionary" in commands
+
+
 def abridges(shown, actual):
     if isinstance(shown, dict):
         return isinstance(actual, dict) and all(key in actual and abridges(shown[key], actual[key]) for key in shown)
@@ -48,6 +53,8 @@ def write_small_sample(directory):
 
 class Terminal:
     """A reader's shell, in a temporary directory that looks like a built checkout."""
+
+    seconds_max = 180
 
     def __init__(self, directory):
         self.directory = directory
@@ -77,7 +84,7 @@ class Terminal:
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
-            timeout=180,
+            timeout=self.seconds_max,
             check=False,
         )
         assert done.returncode == 0, f"{commands}\n{done.stdout}\n{done.stderr}"
@@ -91,7 +98,9 @@ class Terminal:
                 # The check runs this test, so it can only be looked up.
                 assert re.search(r"^ +check\b", self.run("./waggle help"), re.M)
                 continue
-            output = self.run(commands)
+            if needs_the_model(commands):
+                continue
+            output = self.run(commands.replace("up --semantic", "up"))
             assert shown is None or abridges(shown, json.loads(output)), f"{page}:\n{commands}\n{output}"
 
 

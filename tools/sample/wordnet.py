@@ -38,12 +38,16 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--dir", default="/usr/share/wordnet", help="folder with data.noun, data.verb, data.adj, data.adv")
     parser.add_argument("--pos", choices=sorted(FILES), action="append", help="only this part of speech (repeatable)")
+    parser.add_argument("--lexfile", choices=LEXFILES, metavar="NAME", action="append", help="only this category, such as noun.animal (repeatable)")
+    parser.add_argument("--headwords", action="store_true", help="begin each text with the words that it defines, as a dictionary does")
     options = parser.parse_args()
     for pos in options.pos or FILES:
         with open(os.path.join(options.dir, "data." + pos), encoding="utf-8", errors="strict") as lines:
             for line in lines:
                 synset = parse_line(line, pos)
-                if synset:
+                if synset and synset["metadata"]["lexfile"] in (options.lexfile or LEXFILES):
+                    if options.headwords:
+                        synset["text"] = ", ".join(synset["metadata"]["words"]) + ": " + synset["text"]
                     sys.stdout.write(json.dumps(synset, ensure_ascii=False, separators=(",", ":")) + "\n")
 
 

@@ -1,0 +1,93 @@
+# shellcheck shell=bash
+# The part of `./waggle up --semantic` and `./waggle down` that concerns the embedder and its sample.
+# ./waggle sources this file, and provides RUN_DIR and the functions that it calls.
+
+# The pid of the embedder that `up` started, if it is still that program.
+embedder_pid() {
+  local pid
+  pid=$(cat "$RUN_DIR/embedder.pid" 2>/dev/null) && [[ $pid =~ ^[0-9]+$ ]] || return 1
+  grep -qsa 'waggle[-_]embedder' "/proc/$pid/cmdline" && say "$pid"
+}
+
+# start_embedder PORT: also writes the node's providers file. Port 0 is any free one.
+start_embedder() {
+  local log=$RUN_DIR/embedder.log line
+  if embedder_pid >/dev/null; then return 0; fi
+  tools/embedder/waggle-embedder --install >/dev/null
+  mkdir -p "$RUN_DIR"
+  say "starting the embedder; its first start downloads 180 MB of models"
+  : >"$log"
+  setsid tools/embedder/waggle-embedder --port "$1" >>"$log" 2>&1 </dev/null &
+  STARTED_EMBEDDER=$!
+  say "$STARTED_EMBEDDER" >"$RUN_DIR/embedder.pid"
+  # No deadline suits every download, and the Hub's client has its own for a stalled one.
+  until line=$(grep -ao 'listening on http.*' "$log"); do
+    if ! kill -0 "$STARTED_EMBEDDER" 2>/dev/null; then
+      tail -n 20 "$log" >&2
+      fail "the embedder ended while starting (log: $log)"
+    fi
+    sleep 0.2
+  done
+  say "${line##*:}" >"$RUN_DIR/embedder.port"
+  sed "s|http://127.0.0.1:15020|${line#listening on }|" tools/embedder/providers.json >"$RUN_DIR/providers.json"
+  say "embedder $line (pid $STARTED_EMBEDDER, log in $log)"
+}
+
+# rejoin_embedder NODE_PID: a node reads its providers once, so an embedder that has ended returns on the same port.
+rejoin_embedder() {
+  grep -qsa 'embedding.providers_file=' "/proc/$1/cmdline" || fail "the node runs without the embedder; ./waggle down first"
+  start_embedder "$(cat "$RUN_DIR/embedder.port")"
+}
+
+stop_embedder() {
+  local pid
+  if pid=$(embedder_pid); then
+    kill -TERM "$pid" 2>/dev/null || true
+    for _ in $(seq 300); do
+      embedder_pid >/dev/null || break
+      sleep 0.1
+    done
+    if embedder_pid >/dev/null; then kill -KILL "$pid" 2>/dev/null || true; fi
+    say "stopped the embedder (pid $pid)"
+  fi
+  rm -f "$RUN_DIR"/embedder.{pid,port}
+}
+
+# load_dictionary URL DATA_DIR: a collection of that name is the user's, unless the marker says that our load broke off.
+# Returns non-zero when it failed (`set -e` does not reach in here).
+load_dictionary() {
+  local url=$1 marker=$2/dictionary-loading file=$RUN_DIR/sample/dictionary.jsonl resume=(--resume)
+  if ! ctl "$url" collections show dictionary >/dev/null 2>&1; then
+    resume=()
+    : >"$marker" || return 1
+    curl -sS --fail -o /dev/null "$url/collections" \
+      --json '{"name": "dictionary", "dimension": 384, "embedding_provider": "minilm"}' || return 1
+  fi
+  [[ -e $marker ]] || return 0
+  mkdir -p "$RUN_DIR/sample"
+  if [[ ! -s $file ]]; then
+    /usr/bin/python3 tools/sample/wordnet.py --pos noun --lexfile noun.animal --lexfile noun.person --headwords \
+      >"$file.new" && mv "$file.new" "$file" || return 1
+  fi
+  say "embedding $(wc -l <"$file") entries into 'dictionary'; this takes a few minutes"
+  # A request has to be embedded within its deadline on a slow machine, too.
+  ctl "$url" import "$file" --collection dictionary --batch 128 "${resume[@]}" && rm -f "$marker"
+}
+
+# show_search URL MEMBERS: the request, and the text of each result.
+show_search() {
+  local url=$1/collections/dictionary/search/text body="{$2, \"limit\": 5, \"include_vectors\": false}"
+  say "" "curl -s $url --json '$body'"
+  curl -s "$url" --json "$body" | /usr/bin/python3 -c '
+import json, sys
+answer = json.load(sys.stdin)
+for hit in answer.get("results", []):
+    print("  %.3f  %.110s" % (hit["score"], (hit.get("payload") or {}).get("content", hit["id"])))
+if "results" not in answer:
+    print(" ", json.dumps(answer))'
+}
+
+show_semantic_searches() {
+  show_search "$1" '"query": "insect that makes honey"'
+  show_search "$1" '"query": "doctor who treats kids"'
+}

@@ -5,11 +5,17 @@ doc_dir = share_dir / 'doc/waggle'
 # The default prefix uses /etc, as the package does. An absolute --sysconfdir overrides either root.
 config_dir = (prefix == '/usr/local' ? '/' : prefix) / get_option('sysconfdir') / 'waggle'
 install_paths = {'bin_dir': prefix / get_option('bindir'), 'config_dir': config_dir, 'doc_dir': prefix / doc_dir}
+embedder_dir = share_dir / 'waggle/embedder'
 
 meson.add_install_script('install_config.sh', files('config/waggled.yml'), config_dir / 'waggled.yml')
 configure_file(input: 'systemd/waggled.service.in', output: 'waggled.service', configuration: install_paths,
   install_dir: 'lib/systemd/system')
 install_data('systemd/waggle.sysusers', rename: 'waggle.conf', install_dir: 'lib/sysusers.d')
+
+configure_file(input: 'systemd/waggle-embedder.service.in', output: 'waggle-embedder.service',
+  configuration: install_paths + {'embedder_dir': prefix / embedder_dir}, install_dir: 'lib/systemd/system')
+install_subdir('../tools/embedder', strip_directory: true, install_dir: embedder_dir,
+  exclude_files: ['README.md', 'up.sh'], exclude_directories: ['waggle_embedder/__pycache__'])
 
 install_data('../README.md', '../CHANGELOG.md', install_dir: doc_dir)
 install_subdir('../docs', install_dir: doc_dir)

@@ -87,6 +87,9 @@ def test_the_packaged_chart_passes_lint_and_has_the_alerts(environment, render, 
         ({"config": {"server.port": 80}}, "without dots"),
         ({"secretEnv": {"POD_NAME": {"secret": "a", "key": "b"}}}, "secretEnv.POD_NAME is set by the chart"),
         ({"secretFiles": {"root-password": {"secret": "a", "key": "b"}}}, "choose another name"),
+        ({"embedder": {"model": "$(POD_NAME)/a"}}, "model"),
+        ({"embedder": {"provider": "bm25"}}, "provider"),
+        ({"embedder": {"enabled": True}, "config": {"embedding": {"providers_file": "a"}}}, "is set by the chart"),
         ({"podLabels": {"app.kubernetes.io/name": "a"}}, "app.kubernetes.io/name is set by the chart"),
     ],
 )
@@ -168,6 +171,52 @@ def test_the_service_monitor_selects_each_pod_once_with_the_scrape_token(render)
     assert (endpoint["scheme"], endpoint["tlsConfig"]) == ("https", {"serverName": "waggle.apps.svc"})
     labels = {rule["targetLabel"]: rule.get("replacement") for rule in endpoint["relabelings"]}
     assert (labels["job"], labels["cluster"]) == ("waggle", "apps/waggle")
+
+
+def selects(labels, pod):
+    return labels.items() <= pod["metadata"]["labels"].items()
+
+
+def test_only_the_nodes_reach_the_embedder_and_they_have_its_key(render):
+    assert not [name for name in render({}) if "embedder" in name]
+    objects = render(yaml.safe_load(blocks("docs/operations/embedder.md", "Run it on Kubernetes", "yaml")[0]))
+    node, embedder = pod_of(objects), objects["Deployment/waggle-embedder"]["spec"]["template"]
+    policy = objects["NetworkPolicy/waggle-embedder"]["spec"]
+    ((client,),) = (rule["from"] for rule in policy["ingress"])
+    for labels in (objects["Service/waggle-embedder"]["spec"]["selector"], policy["podSelector"]["matchLabels"]):
+        assert selects(labels, embedder) and not selects(labels, node)
+    for labels in (objects["Service/waggle"]["spec"]["selector"], client["podSelector"]["matchLabels"]):
+        assert selects(labels, node) and not selects(labels, embedder)
+
+    key = [{"key": "embedder-key", "path": "embedder-key"}]
+    assert "embedder-key" in objects["Secret/waggle"]["data"]
+    assert [volume["secret"]["items"] for volume in embedder["spec"]["volumes"] if "secret" in volume] == [key]
+    assert "/mnt/secrets/embedder-key" in node["spec"]["initContainers"][0]["args"]
+
+
+def test_the_node_accepts_the_providers_of_the_embedder(render, tmp_path):
+    other = {"name": "other", "url": "http://127.0.0.1:1/v1/embeddings", "dimension": 3}
+    objects = render({"embedder": {"enabled": True, "otherProviders": [other]}})
+    assert pod_of(objects) != pod_of(render({"embedder": {"enabled": True}}))
+    assert config_of(objects)["embedding"] == {"providers_file": "/etc/waggle/providers.json"}
+    text = objects["ConfigMap/waggle"]["data"]["providers.json"]
+    shipped = (REPOSITORY / "tools/embedder/providers.json").read_text()
+    expected = json.loads(shipped.replace("127.0.0.1", "waggle-embedder.apps.svc.cluster.local"))
+    key = {"api_key_file": "/run/waggle/secrets/embedder-key"}
+    assert json.loads(text) == [*(provider | key for provider in expected), other]
+
+    (tmp_path / "embedder-key").write_text("sesame")
+    (tmp_path / "embedder-key").chmod(0o600)
+    (tmp_path / "providers.json").write_text(text.replace("/run/waggle/secrets", str(tmp_path)))
+    setting = f"embedding.providers_file={tmp_path}/providers.json"
+    run(built("tools/waggled/waggled"), "--set", setting, "--data-dir", tmp_path, "--check-config")
+
+
+def test_the_embedder_gets_the_revision_and_the_nodes_the_name(render):
+    objects = render({"embedder": {"enabled": True, "model": "a/b@v1", "reranker": ""}})
+    (container,) = objects["Deployment/waggle-embedder"]["spec"]["template"]["spec"]["containers"]
+    assert {"--model=a/b@v1", "--no-reranker"} <= set(container["args"])
+    assert [each["model"] for each in json.loads(objects["ConfigMap/waggle"]["data"]["providers.json"])] == ["a/b"]
 
 
 def test_each_installation_gets_secrets_of_its_own(render):

@@ -149,7 +149,9 @@ def test_the_package_serves_and_its_data_outlives_it(host):
     host.shell(INSTALL)
     assert_no_build_tools(host)
     assert service(host, "UnitFileState") == "enabled"
-    assert host.shell("systemd-analyze verify --man=no waggled.service 2>&1") == ""
+    assert host.shell("systemd-analyze verify --man=no waggled.service waggle-embedder.service 2>&1") == ""
+    embedder = host.shell("systemctl show waggle-embedder --property UnitFileState,ActiveState")
+    assert sorted(embedder.split()) == ["ActiveState=inactive", "UnitFileState=disabled"]
     import_points(host)
     assert_search_finds_points(host)
     assert_confined(host)

@@ -44,9 +44,22 @@ def test_the_unit_names_the_installed_files(staged, prefix):
     assert (staged / config).is_file()
 
 
-def test_systemd_rates_the_unit_as_hardened(prefix):
+def test_the_embedder_is_installed_where_its_unit_looks(staged, prefix, tmp_path):
+    unit = (prefix / "lib/systemd/system/waggle-embedder.service").read_text()
+    launcher = staged / re.search(r"^ExecStart=/(\S+)", unit, re.M)[1]
+    assert os.access(launcher, os.X_OK)
+    left_out = [f"--exclude={name}" for name in ("README.md", "up.sh", "__pycache__")]
+    run("diff", "--recursive", *left_out, REPOSITORY / "tools/embedder", launcher.parent)
+    user = re.search(r"^User=(\S+)", unit, re.M)[1]
+    assert f"\nu {user} " in (prefix / "lib/sysusers.d/waggle.conf").read_text()
+    providers = f"embedding.providers_file={launcher.parent}/providers.json"
+    run(prefix / "bin/waggled", "--set", providers, "--data-dir", tmp_path, "--check-config")
+
+
+@pytest.mark.parametrize("unit", ["waggled.service", "waggle-embedder.service"])
+def test_systemd_rates_the_unit_as_hardened(prefix, unit):
     # The threshold is an exposure of 1.6 out of 10.
-    run("systemd-analyze", "security", "--offline=yes", "--threshold=16", prefix / "lib/systemd/system/waggled.service")
+    run("systemd-analyze", "security", "--offline=yes", "--threshold=16", prefix / "lib/systemd/system" / unit)
 
 
 @pytest.mark.parametrize("name", ["waggled.yml", "standalone.yml", "local-auth.yml"])

@@ -15,7 +15,8 @@ replicas: 3
 # An upgrade that lowers `replicas` is refused unless this has the same number. Remove the nodes from the cluster first.
 scaleDownTo: 0
 
-# A Secret with the keys root-password, join-secret, jwt-secret and scrape-token. If empty, the chart generates one.
+# A Secret with the keys root-password, join-secret, jwt-secret and scrape-token, and with the embedder embedder-key.
+# If empty, the chart generates one.
 existingSecret: ""
 
 # Tenants with local keys. HiveHub implies tenants, and must not be combined with this.
@@ -47,6 +48,34 @@ backup:
     region: us-east-1
     # A Secret with the keys access-key-id and secret-access-key.
     existingSecret: ""
+
+# An embedding model and a reranker, in a Deployment of their own: see docs/operations/embedder.md.
+embedder:
+  enabled: false
+  # Built from deploy/container/Dockerfile.embedder. It is pulled with the policy and the Secrets of `image`.
+  image:
+    repository: localhost/waggle-embedder
+    tag: latest
+    digest: ""
+  replicas: 1
+  # The name that collections give as `embedding_provider`.
+  provider: minilm
+  # The image must contain these models. An empty reranker means none.
+  model: Xenova/all-MiniLM-L6-v2
+  dimension: 384
+  reranker: cross-encoder/ms-marco-MiniLM-L6-v2
+  # Batches that run at once in a pod. Each needs a core.
+  threads: 2
+  resources:
+    requests:
+      cpu: "2"
+      memory: 1Gi
+    limits:
+      memory: 2Gi
+  nodeSelector: {}
+  tolerations: []
+  # Further entries for the nodes' providers file.
+  otherProviders: []
 
 # Any other keys of docs/reference/configuration.md, as nested maps. This goes into a ConfigMap, so it takes no secrets.
 config: {}

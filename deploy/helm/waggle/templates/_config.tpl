@@ -27,6 +27,10 @@ hub:
   enabled: true
   api_url: {{ toJson .Values.hivehub.url }}
 {{- end }}
+{{- if .Values.embedder.enabled }}
+embedding:
+  providers_file: /etc/waggle/providers.json
+{{- end }}
 {{- if or .Values.qdrant.rest .Values.qdrant.grpc }}
 qdrant:
   {{- if .Values.qdrant.rest }}
@@ -50,6 +54,19 @@ backup:
   s3: {{ pick .Values.backup.s3 "endpoint" "bucket" "region" | toJson }}
   {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The text of providers.json, after tools/embedder/providers.json. It is empty without the embedder. */}}
+{{- define "waggle.providers" -}}
+{{- if .Values.embedder.enabled -}}
+  {{- $embedder := .Values.embedder -}}
+  {{- $url := printf "http://%s-embedder.%s.svc.%s:15020" (include "waggle.name" .) .Release.Namespace .Values.clusterDomain -}}
+  {{- $common := dict "api_key_file" "/run/waggle/secrets/embedder-key" "timeout_ms" 30000 -}}
+  {{- $embedding := dict "name" $embedder.provider "url" (print $url "/v1/embeddings") "model" (splitList "@" $embedder.model | first)
+    "dimension" (int $embedder.dimension) "batch_max" 256 "batch_bytes_max" 32768 -}}
+  {{- $providers := list (merge $embedding $common) -}}
+  {{- concat $providers $embedder.otherProviders | toJson -}}
+{{- end -}}
 {{- end }}
 
 {{- define "waggle.memoryLimitMiB" -}}

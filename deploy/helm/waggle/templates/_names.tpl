@@ -21,6 +21,11 @@ Every template writes a value through toJson. Unlike toYaml with nindent, its ou
 {{- merge (include "waggle.selector" $root | fromJson) $chart (last .) | toJson -}}
 {{- end }}
 
+{{/* An image's reference, from its {repository, tag, digest}. */}}
+{{- define "waggle.image" -}}
+{{- ternary (printf "%s@%s" .repository .digest) (printf "%s:%s" .repository .tag) (ne .digest "") | toJson -}}
+{{- end }}
+
 {{/* What follows a pod's name in its address. The node expands the variable. */}}
 {{- define "waggle.peerSuffix" -}}
 {{- printf "%s-peers.${POD_NAMESPACE}.svc.%s:15003" (include "waggle.name" .) .Values.clusterDomain -}}

@@ -29,6 +29,9 @@
 {{/* The files in /run/waggle/secrets, as a JSON map from name to {secret, key}. The password is for wagglectl. */}}
 {{- define "waggle.secretFiles" -}}
 {{- $all := dict "root-password" (dict "secret" (include "waggle.secretName" .) "key" "root-password") -}}
+{{- if .Values.embedder.enabled -}}
+  {{- $_ := set $all "embedder-key" (dict "secret" (include "waggle.secretName" .) "key" "embedder-key") -}}
+{{- end -}}
 {{- with .Values.tls.existingSecret -}}
   {{- $_ := set $all "tls.crt" (dict "secret" . "key" "tls.crt") -}}
   {{- $_ := set $all "tls.key" (dict "secret" . "key" "tls.key") -}}

@@ -10,5 +10,8 @@ metadata:
   labels: {{ include "waggle.labels" (list . dict) }}
 data:
   waggled.yml: {{ include "waggle.config" . | toJson }}
+  {{- with include "waggle.providers" . }}
+  providers.json: {{ toJson . }}
+  {{- end }}
   {{- /* Members ignore their peers, so this file is outside the checksum that restarts the pods. */}}
   peers.yml: {{ printf "%s\n" (dict "cluster" (dict "peers" $peers) | toYaml) | toJson }}

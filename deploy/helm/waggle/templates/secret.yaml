@@ -12,7 +12,7 @@ metadata:
 type: Opaque
 data:
   {{- /* In hexadecimal, a password never contains its user's name, which the node would refuse. */}}
-  {{- range list "root-password" "join-secret" "jwt-secret" "scrape-token" }}
+  {{- range list "root-password" "join-secret" "jwt-secret" "scrape-token" (ternary "embedder-key" "" .Values.embedder.enabled) | compact }}
   {{ . }}: {{ get $current . | default (randBytes 32 | sha256sum | b64enc) | toJson }}
   {{- end }}
 {{- end }}

@@ -1,7 +1,6 @@
 {{- define "waggle.containerDefaults" -}}
-{{- $image := .Values.image -}}
-image: {{ ternary (printf "%s@%s" $image.repository $image.digest) (printf "%s:%s" $image.repository $image.tag) (ne $image.digest "") | toJson }}
-imagePullPolicy: {{ toJson $image.pullPolicy }}
+image: {{ include "waggle.image" .Values.image }}
+imagePullPolicy: {{ toJson .Values.image.pullPolicy }}
 resources: {{ toJson .Values.resources }}
 securityContext:
   allowPrivilegeEscalation: false
@@ -29,7 +28,7 @@ spec:
   template:
     metadata:
       labels: {{ merge (fromJson $selector) .Values.podLabels | toJson }}
-      annotations: {{ merge (dict "checksum/config" (include "waggle.config" . | sha256sum)) .Values.podAnnotations | toJson }}
+      annotations: {{ merge (dict "checksum/config" (print (include "waggle.config" .) (include "waggle.providers" .) | sha256sum)) .Values.podAnnotations | toJson }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -65,6 +65,11 @@ def test_the_sample_is_searched_by_meaning(reader):
     assert "honeybee, Apis mellifera:" in reader.first_output and "pediatrician" in reader.first_output
 
 
+def test_the_reranker_puts_them_first(reader):
+    assert "honeybee" in reader.words("insect that makes honey", rerank=True, limit=1)
+    assert "pediatrician" in reader.words("doctor who treats kids", rerank=True, limit=1)
+
+
 def test_the_examples_of_the_manual(reader):
     found = [
         each for page in ("README.md", "docs/quickstart.md") for each in examples(page) if needs_the_model(each[0])

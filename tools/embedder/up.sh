@@ -90,4 +90,5 @@ if "results" not in answer:
 show_semantic_searches() {
   show_search "$1" '"query": "insect that makes honey"'
   show_search "$1" '"query": "doctor who treats kids"'
+  show_search "$1" '"query": "insect that makes honey", "rerank": true'
 }

@@ -65,6 +65,10 @@ backup:
   {{- $embedding := dict "name" $embedder.provider "url" (print $url "/v1/embeddings") "model" (splitList "@" $embedder.model | first)
     "dimension" (int $embedder.dimension) "batch_max" 256 "batch_bytes_max" 32768 -}}
   {{- $providers := list (merge $embedding $common) -}}
+  {{- with $embedder.reranker -}}
+    {{- $rerank := dict "name" "reranker" "type" "rerank" "url" (print $url "/v1/rerank") "model" (splitList "@" . | first) -}}
+    {{- $providers = append $providers (merge $rerank $common) -}}
+  {{- end -}}
   {{- concat $providers $embedder.otherProviders | toJson -}}
 {{- end -}}
 {{- end }}

@@ -158,7 +158,7 @@ boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_pro
     const int pause_ms = 1000 * wait_seconds + embedding_backoff_ms(attempt);
     const bool transient = status == 408 || status == 429 || status >= 500;
     if (!transient || attempt == embedding_attempts_max || now_ms() + pause_ms >= until_ms) {
-      auto failed = provider_failed(p, "it answered status " + std::to_string(status));
+      auto failed = provider_failed(p, "it answered status " + std::to_string(status), status == 404 ? embedding_error_text(p, reply->body) : "");
       failed.retry_after_seconds = std::max(failed.retry_after_seconds, wait_seconds);
       co_return failed;
     }

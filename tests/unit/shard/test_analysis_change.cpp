@@ -42,7 +42,7 @@ TEST_CASE("analysis: each segment is searched by its own until it is built again
   config.directory = directory.path();
   shard_core core(config);
   const auto add = [&core](std::uint64_t n) {
-    REQUIRE(core.insert({seq_no(n), {point_id::from_integer(n), {1}, R"({"content":"alte Häuser"})", {}}}));
+    REQUIRE(core.insert({seq_no(n), {point_id::from_integer(n), {1}, R"({"content":"alte Häuser"})", {}}}).has_value());
   };
   using ids = std::vector<std::string>;
   add(1);
@@ -51,7 +51,7 @@ TEST_CASE("analysis: each segment is searched by its own until it is built again
   add(2);
   core.freeze();
   const auto running = core.next_job();
-  REQUIRE(running);
+  REQUIRE(running.has_value());
   add(3);
   core.set_analysis(german_analysis());
   add(4);

@@ -95,7 +95,10 @@ DOORS = {
     r"yaml-cpp": ["subprojects/config/", "tools/mock-hub/seed_file.cpp"],
     r"prometheus/": ["subprojects/metrics/"],
     r"CLI/": ["tools/wagglectl/", "tools/waggled/main.cpp", "tools/mock-hub/main.cpp"],
-    r"zlib\.h": ["storage/compression/"],
+    r"zlib\.h": ["storage/compression/", "tools/wagglectl/import/decompression.cpp"],
+    r"zstd\.h": ["tools/wagglectl/import/decompression.cpp"],
+    r"zip\.h": ["tools/wagglectl/import/npz_file.cpp"],
+    r"hdf5\.h": ["tools/wagglectl/import/hdf5_file.cpp"],
 }
 
 # Identity is minted where a request is authenticated, where a member of the cluster asks for a shard, and where the tenant

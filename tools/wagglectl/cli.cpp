@@ -15,6 +15,7 @@
 #include "tools/wagglectl/duration_option.hpp"
 #include "tools/wagglectl/founding.hpp"
 #include "tools/wagglectl/help.hpp"
+#include "tools/wagglectl/import_arguments.hpp"
 #include "tools/wagglectl/migrate.hpp"
 #include "tools/wagglectl/moves.hpp"
 #include "tools/wagglectl/tenancy.hpp"
@@ -108,7 +109,7 @@ struct command_line {
         ->transform(as_seconds())->check(CLI::Range(1, 3600));
     add_collections();
     compact = app.add_subcommand("compact", "Compact the node's store, to free the disk space of deleted and overwritten data");
-    add_import();
+    import_command = add_import_command(app, import);
     add_search();
     doctor_command = app.add_subcommand("doctor", "Check the node and this machine, and suggest fixes");
     doctor_command->add_option("--data-dir", doctor.data_dir, "Check the disk that holds this directory")->type_name("FILE");
@@ -312,34 +313,6 @@ struct command_line {
     for (auto* command : with_plan) command->add_option("plan", migrate.plan, "Id of the plan")->required();
     with_plan.insert(with_plan.end(), {migrate_scan, migrate_plan});
     for (auto* command : with_plan) command->fallthrough();
-  }
-  void add_import() {
-    import_command = app.add_subcommand("import", "Load a file, or standard input, into a collection");
-    auto* c = import_command;
-    c->add_option("source", import.source, "File, or - for standard input")->required()->type_name("FILE");
-    c->add_option("--collection", import.collection, "Collection to import into")->required();
-    c->add_option("--format", import.format, "Input format (default auto)")
-        ->check(CLI::IsMember({"auto", "jsonl", "csv", "fvecs", "bvecs", "npy"}));
-    c->add_option("--id-field", import.reader.id_field, "JSON field or CSV column with the point id (default id)")
-        ->each([this](const std::string&) { import.reader.id_column_required = true; });
-    c->add_option("--vector-field", import.reader.vector_field, "JSON field or CSV column with the vector (default vector or embedding)");
-    c->add_option("--text-field", import.reader.text_field, "JSON field or CSV column with the text (default text)");
-    c->add_option("--payload-fields", import.reader.payload_fields, "Keep only these comma-separated payload fields")
-        ->delimiter(',');
-    c->add_option("--start-id", import.reader.start_id, "Base for the ids generated for records without one (default 1)");
-    c->add_flag("--create", import.create, "Create the collection if it is missing");
-    c->add_option("--dimension", import.reader.dimension, "Required vector dimension (default: the collection's, or the first vector's)")
-        ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
-    c->add_option("--metric", import.metric, "Distance metric for --create (default cosine)")
-        ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
-    c->add_option("--batch", import.batch_records, "Records per request (default 500)")
-        ->check(CLI::Range(1, static_cast<int>(batch_records_max)));
-    c->add_option("--connections", import.connections, "Number of concurrent requests (default 2)")->check(CLI::Range(1, 64));
-    c->add_option("--retries", import.retries, "Maximum retries per request (default 10)")->check(CLI::Range(0, 1000));
-    c->add_flag("--resume", import.resume, "Continue an interrupted import of this file");
-    c->add_option("--rejects", import.rejects_file, "Write rejected records and the reasons to this file")->type_name("FILE");
-    c->add_flag("--allow-rejects", import.allow_rejects, "Exit with 0 even if records were rejected");
-    c->add_option("--limit", import.limit, "Stop after this many records; continue with --resume");
   }
   void add_search() {
     search_command = app.add_subcommand("search", "Search a collection by vector or text");

@@ -11,21 +11,26 @@ void print_json(std::ostream& out, const import_options& options, const import_r
                 std::uint64_t per_second) {
   std::string text;
   json_writer w(text);
-  w.begin_object().member("collection", options.collection).member("source", options.source);
+  w.begin_object().member("collection", options.collection).member("source", options.sources.front());
   w.member("dry_run", report.dry_run).member("accepted", report.counts.accepted);
   w.member("rejected", report.counts.rejected).member("batches", report.counts.batches);
   w.member("retries", report.counts.retries).member("resumed_at", report.resumed_at);
   w.member("rejected_before", report.rejected_before).member("duration_ms", report.duration_ms);
   w.member("records_per_second", per_second).key("sample_rejects").begin_array();
-  for (const auto& r : report.samples)
-    w.begin_object().member("line", r.position).member("reason", r.reason).end_object();
-  w.end_array().end_object();
+  for (const auto& r : report.samples) {
+    w.begin_object();
+    if (!report.files.empty()) w.member("file", report.files[r.file]);
+    w.member("line", r.position).member("reason", r.reason).end_object();
+  }
+  w.end_array().member("warnings", report.warnings);
+  write_summary(w.key("layout"), report.summary);
+  w.end_object();
   out << text << '\n';
 }
 }  // namespace
 
 outcome<exit_code> run_import(command_context& context, const import_options& options, const retry_policy& policy) {
-  importer run(context.io, context.where, context.client, options, policy);
+  importer run(context.io, context.where, context.client, options, policy, !context.json());
   auto report = context.global.dry_run ? run.check_only() : run.run();
   if (!report) return report.error();
   const auto& counts = report->counts;
@@ -48,7 +53,8 @@ outcome<exit_code> run_import(command_context& context, const import_options& op
     if (report->stopped_at_limit)
       context.io.err << "stopped at --limit; the same command with --resume continues from there\n";
     for (const auto& r : report->samples)
-      context.io.err << "rejected " << r.position << ": " << printable(r.reason) << '\n';
+      context.io.err << "rejected " << (report->files.empty() ? "" : printable(report->files[r.file]) + ":") << r.position
+                     << ": " << printable(r.reason) << '\n';
     if (counts.rejected > report->samples.size())
       context.io.err << (counts.rejected - report->samples.size()) << " more rejected"
                      << (options.rejects_file.empty() ? "; --rejects FILE lists all" : "; see " + options.rejects_file)

@@ -1,21 +1,37 @@
 # Reading import sources needs no server: a library of its own, for tests and fuzzers.
 import_readers_lib = static_library('wagglectl_import_readers',
   custom_target(kwargs: core_unit, output: 'import_readers.unity.cpp', input: [
-    'import/buffered_input.cpp', 'import/byte_source.cpp', 'import/csv_reader.cpp', 'import/jsonl_reader.cpp',
-    'import/npy_reader.cpp', 'import/record_reader.cpp', 'import/vecs_reader.cpp']),
+    'import/array_set_reader.cpp', 'import/buffered_input.cpp', 'import/byte_source.cpp', 'import/document_reader.cpp',
+    'import/npy_array.cpp', 'import/npy_reader.cpp', 'import/payload_builder.cpp', 'import/record_reader.cpp',
+    'import/source_format.cpp', 'import/temporary_file.cpp', 'import/text_decoder.cpp', 'import/vecs_reader.cpp']),
+  custom_target(kwargs: core_unit, output: 'import_text.unity.cpp', input: [
+    'import/column_types.cpp', 'import/csv_dialect.cpp', 'import/csv_reader.cpp', 'import/csv_rows.cpp',
+    'import/field_roles.cpp', 'import/field_survey.cpp', 'import/json_splitter.cpp', 'import/jsonl_reader.cpp',
+    'import/lenient_json.cpp', 'import/text_values.cpp']),
   include_directories: root_inc, dependencies: base_dep)
 import_readers_dep = declare_dependency(link_with: import_readers_lib, include_directories: root_inc,
   dependencies: base_dep)
+# Opening them needs libraries that the node and the fuzzers do without.
+import_file_deps = [import_readers_dep, hdf5_dep, zip_dep, zlib_dep, zstd_dep]
+import_files_lib = static_library('wagglectl_import_files',
+  custom_target(kwargs: core_unit, output: 'import_files.unity.cpp', input: [
+    'import/decompression.cpp', 'import/export_manifest.cpp', 'import/hdf5_file.cpp', 'import/npz_file.cpp',
+    'import/opened_source.cpp', 'import/parquet_rows.cpp', 'import/source_chain.cpp', 'import/source_list.cpp',
+    'import/source_stream.cpp']),
+  override_options: cold_code, include_directories: root_inc, dependencies: import_file_deps)
+import_files_dep = declare_dependency(link_with: import_files_lib, dependencies: import_readers_dep)
 # The command-line client is a library plus a small main, so that tests run whole commands in-process.
 wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [
     'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
-    'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'moves.cpp', 'node_names.cpp', 'tenancy.cpp', 'tenant_copies.cpp']),
+    'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'import_arguments.cpp', 'moves.cpp', 'node_names.cpp',
+    'tenancy.cpp', 'tenant_copies.cpp']),
   custom_target(kwargs: core_unit, output: 'shared_with_node.unity.cpp', input: ['completion.cpp', 'unlock.cpp']),
   custom_target(kwargs: async_unit, output: 'http_client.unity.cpp', input: ['http_client.cpp']),
   custom_target(kwargs: core_unit, output: 'import.unity.cpp', input: [
     'import/batch.cpp', 'import/batch_sender.cpp', 'import/import_ledger.cpp', 'import/import_state.cpp',
-    'import/importer.cpp', 'import/interruption.cpp', 'import_command.cpp']),
+    'import/import_summary.cpp', 'import/importer.cpp', 'import/interruption.cpp', 'import/target_collection.cpp',
+    'import_command.cpp']),
   custom_target(kwargs: core_unit, output: 'commands.unity.cpp', input: [
     'api.cpp', 'audit.cpp', 'backup_drill.cpp', 'backup_transfer.cpp', 'backup_work.cpp', 'collections.cpp',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'hub_keys.cpp',
@@ -23,8 +39,8 @@ wagglectl_lib = static_library('wagglectl',
     'compact.cpp', 'tenants.cpp', 'usage.cpp']),
   override_options: cold_code, cpp_args: version_arg,
   include_directories: root_inc,
-  dependencies: [import_readers_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, threads_dep])
+  dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, threads_dep])
 wagglectl_dep = declare_dependency(link_with: wagglectl_lib, include_directories: root_inc,
-  dependencies: [import_readers_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, threads_dep])
+  dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, threads_dep])
 wagglectl_exe = executable('wagglectl', 'main.cpp', dependencies: wagglectl_dep, include_directories: root_inc,
   install: true)

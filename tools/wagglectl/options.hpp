@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/wagglectl/import/record_reader.hpp"
+#include "tools/wagglectl/import/reader_options.hpp"
 
 namespace waggle::ctl {
 
@@ -113,12 +113,16 @@ struct convert_options {
 };
 
 struct import_options {
-  std::string source;  ///< a file, or "-" for standard input
+  std::vector<std::string> sources;  ///< files, folders and globs, or "-" for standard input
   std::string collection;
   std::string format = "auto";
+  std::string encoding;  ///< "" = detected
   reader_options reader;
+  bool start_id_given = false;
+  bool embed_missing = false;
+  bool overwrite = false;
   bool create = false;
-  std::string metric = "cosine";
+  std::string metric;  ///< "" = the source's, or else cosine
   std::uint32_t batch_records = 500;
   std::uint32_t connections = 2;
   std::uint32_t retries = 10;

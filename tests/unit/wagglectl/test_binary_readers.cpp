@@ -104,8 +104,7 @@ TEST_CASE("npy: what cannot be served is refused with a reason") {
     CHECK_FALSE(r.opened);
     return r.open_error;
   };
-  CHECK(mentions(why(npy(dict("<f4", "(2, 2)", "True"), "")), "ascontiguousarray"));
-  CHECK(mentions(why(npy(dict(">f4", "(2, 2)"), "")), "astype"));
+  CHECK(mentions(why(npy(dict("<c8", "(2, 2)"), "")), "astype"));
   CHECK(mentions(why(npy(dict("<U8", "(2, 2)"), "")), "astype"));
   CHECK(mentions(why(npy(dict("<f4", "(4,)"), "")), "1 dimensions"));
   CHECK(mentions(why(npy(dict("<f4", "(2, 2, 2)"), "")), "3 dimensions"));
@@ -128,6 +127,8 @@ TEST_CASE("npy: a header that promises more rows than there are costs no memory 
   CHECK(r.records.size() == 1);
   CHECK(r.failed);
   CHECK(mentions(r.failure, "promises"));
+  for (const char* shape : {"(18446744073709551615, 2)", "(3, 2)"})
+    CHECK(mentions(read_all(source_format::npy, npy(dict("<f4", shape, "True"), data)).failure, "promises"));
 }
 
 TEST_CASE("formats are told by name, ending and head") {

@@ -345,7 +345,7 @@ TEST_CASE("import: texts, and records that have both") {
   CHECK(run(node.url(), {"import", file, "--collection", "c"}).code == 0);
   CHECK(db.points.at("t") == R"({"id":"t","text":"a \"bee\"","metadata":{"pos":"noun"}})");
   CHECK(db.points.at("v").find(R"("payload":{"content":"both","k":1})") != std::string::npos);
-  CHECK(db.points.at("w").find(R"("payload":{"content":"own"})") != std::string::npos);
+  CHECK(db.points.at("w").find(R"("payload":{"content":"lost?","source_content":"own"})") != std::string::npos);
   CHECK(db.points.at("x").find(R"("payload":{"content":"kept","a":{"content":1}})") != std::string::npos);
 }
 
@@ -360,7 +360,7 @@ TEST_CASE("import: --limit, --dry-run and a source that cannot be read") {
   CHECK(dry.code == 1);  // a line would be rejected
   CHECK(number(dry.out, "accepted") == 100);
   CHECK(run(node.url(), {"import", dir.path("none"), "--collection", "c"}).code == 2);
-  CHECK(run(node.url(), {"import", dir.path(), "--collection", "c"}).code == 2);
+  CHECK(run(node.url(), {"import", scratch_directory().path(), "--collection", "c"}).code == 2);
   CHECK(run(node.url(), {"import", dir.write("what", "\x01\x02"), "--collection", "c"}).code == 2);
   CHECK(run(dead_url(), {"import", file, "--collection", "c"}).code == 3);
   CHECK(run(node.url(), {"import", file, "--collection", "c", "--rejects", dir.path("no/such/dir")}).code == 2);

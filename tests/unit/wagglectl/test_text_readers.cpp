@@ -2,6 +2,7 @@
 
 #include "tests/unit/wagglectl/reading.hpp"
 #include "tools/wagglectl/import/csv_reader.hpp"
+#include "tools/wagglectl/import/text_values.hpp"
 
 using namespace waggle;
 using namespace waggle::ctl;
@@ -120,7 +121,7 @@ TEST_CASE("csv: RFC 4180 quoting, line breaks in cells, typed payload") {
         "{\"n\":1.5,\"ok\":true,\"s\":\"42\",\"zip\":\"00123\",\"big\":\"123456789012345678901\"}");
   CHECK(r.records[0].position == 2);
   CHECK(r.records[1].position == 4);
-  CHECK(r.records[1].payload == "{\"ok\":false,\"zip\":-7,\"big\":1e5}");
+  CHECK(r.records[1].payload == "{\"ok\":false,\"zip\":\"-7\",\"big\":\"1e5\"}");  // a column has one type
 }
 
 TEST_CASE("csv: vectors as a JSON column and as v0 … vN") {
@@ -141,14 +142,15 @@ TEST_CASE("csv: vectors as a JSON column and as v0 … vN") {
 
 TEST_CASE("csv: broken rows cost only themselves") {
   const auto r = csv("id,text\n1,a\n2\n3,a,b\n4,\"a\"x\n5,a\"b\n6,\xff\n7,fine\n8,\"never closed\n9,x\n");
-  REQUIRE(r.records.size() == 2);
+  REQUIRE(r.records.size() == 3);
   CHECK(r.records[0].id == "1");
-  CHECK(r.records[1].id == "7");
-  REQUIRE(r.rejects.size() == 6);
+  CHECK(r.records[1].text == "a\"b");
+  CHECK(r.records[2].id == "7");
+  REQUIRE(r.rejects.size() == 5);
   CHECK(r.rejects[0].first == 3);
-  CHECK(r.rejects[3].first == 6);
-  CHECK(r.rejects[5].first == 9);
-  CHECK(mentions(r.rejects[5].second, "not closed"));
+  CHECK(r.rejects[3].first == 7);
+  CHECK(r.rejects[4].first == 9);
+  CHECK(mentions(r.rejects[4].second, "not closed"));
 }
 
 TEST_CASE("csv: a header that cannot be used is refused") {

@@ -89,6 +89,7 @@ void batch_builder::add(const import_record& r) {
   body += r.more;
   body += '}';
   batch_.positions.push_back(r.position);
+  batch_.files.push_back(r.file);
 }
 
 import_batch batch_builder::take(std::uint64_t offset, std::uint64_t consumed) {

@@ -19,9 +19,12 @@ struct import_batch {
   std::string body;                      ///< the JSON request
   std::string request_id;                ///< UUID; the same for the same run, index and body
   std::vector<std::uint64_t> positions;  ///< of each item, for naming what the node rejects
+  std::vector<std::uint32_t> files;      ///< of each item
   std::uint64_t rejected_before = 0;     ///< records of this stretch that the reader rejected
   std::uint64_t end_offset = 0;          ///< where the source continues after this batch
   std::uint64_t end_consumed = 0;
+  std::uint32_t end_file = 0;
+  std::uint64_t done_bytes = 0;  ///< of all files, for the progress bar
 };
 
 class batch_builder {

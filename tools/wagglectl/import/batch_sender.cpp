@@ -37,7 +37,7 @@ outcome<batch_result> read_answer(const import_batch& batch, const http_response
         return command_failure(exit_code::failed, "The node's answer names an item that was not sent");
       std::string reason = "the node rejected it: ";
       reason += result["error"].is_string() ? text_of(result["error"]) : text_of(result["error_type"]);
-      out.rejected.push_back({batch.positions[index], std::move(reason)});
+      out.rejected.push_back({batch.positions[index], std::move(reason), batch.files[index]});
     }
   }
   // Every record is either taken or named; anything else (a proxy's own 200, a miscount) must not pass for success.

@@ -13,6 +13,7 @@ namespace waggle::ctl {
 struct rejected_record {
   std::uint64_t position = 0;
   std::string reason;
+  std::uint32_t file = 0;
 };
 
 struct batch_result {

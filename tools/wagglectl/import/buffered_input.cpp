@@ -13,12 +13,30 @@ result<bool> buffered_input::refill() {
   return end_ > 0;
 }
 
-result<int> buffered_input::refill_and_get() {
-  auto more = refill();
-  if (!more) return more.error();
-  if (!*more) return -1;
-  ++offset_;
-  return static_cast<unsigned char>(buffer_[begin_++]);
+result<std::string_view> buffered_input::window() {
+  if (begin_ == end_)
+    if (auto more = refill(); !more) return more.error();
+  return std::string_view(buffer_.data() + begin_, end_ - begin_);
+}
+
+result<std::size_t> buffered_input::read(char* into, std::size_t capacity) {
+  if (begin_ == end_) {
+    auto n = source_.read(into, capacity);
+    if (n) offset_ += *n;
+    return n;
+  }
+  const std::size_t n = std::min(capacity, end_ - begin_);
+  std::memcpy(into, buffer_.data() + begin_, n);
+  consume(n);
+  return n;
+}
+
+bool buffered_input::skip(std::uint64_t bytes) {
+  const std::size_t buffered = end_ - begin_;
+  if (bytes > buffered && !source_.skip(bytes - buffered)) return false;
+  begin_ += std::min<std::uint64_t>(bytes, buffered);
+  offset_ += bytes;
+  return true;
 }
 
 result<buffered_input::line_status> buffered_input::read_line(std::string& out, std::size_t bytes_max) {
@@ -71,13 +89,13 @@ result<std::size_t> buffered_input::read_exact(char* into, std::size_t n) {
 }
 
 result<std::string_view> buffered_input::peek(std::size_t n) {
-  n = std::min(n, buffer_.size());
   if (end_ - begin_ < n && begin_ > 0) {
     std::memmove(buffer_.data(), buffer_.data() + begin_, end_ - begin_);
     end_ -= begin_;
     begin_ = 0;
   }
   while (end_ - begin_ < n) {
+    if (end_ == buffer_.size()) buffer_.resize(std::min(n, 2 * buffer_.size()));
     auto more = source_.read(buffer_.data() + end_, buffer_.size() - end_);
     if (!more) return more.error();
     if (*more == 0) break;
@@ -88,12 +106,7 @@ result<std::string_view> buffered_input::peek(std::size_t n) {
 
 result<bool> buffered_input::skip_to(std::uint64_t offset) {
   if (offset < offset_) return false;
-  const std::uint64_t buffered = end_ - begin_;
-  if (offset - offset_ > buffered && source_.skip(offset - offset_ - buffered)) {
-    begin_ = end_ = 0;
-    offset_ = offset;
-    return true;
-  }
+  if (skip(offset - offset_)) return true;
   while (offset_ < offset) {
     if (begin_ == end_) {
       auto more = refill();

@@ -17,6 +17,10 @@ result<std::size_t> memory_source::read(char* into, std::size_t capacity) {
   return n;
 }
 
+result<std::size_t> memory_source::read_at(std::uint64_t offset, char* into, std::size_t n) {
+  return offset < all_.size() ? all_.copy(into, n, offset) : 0;
+}
+
 result<std::unique_ptr<file_source>> file_source::open(const std::string& path) {
   const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0) return failure(ec::io_error, "Cannot open " + path + ": " + std::strerror(errno));
@@ -44,6 +48,12 @@ result<std::size_t> file_source::read(char* into, std::size_t capacity) {
   const ssize_t n = ::read(descriptor_, into, capacity);
   if (n < 0) return failure(ec::io_error, std::string("Cannot read the source: ") + std::strerror(errno));
   return static_cast<std::size_t>(n);
+}
+
+result<std::size_t> file_source::read_at(std::uint64_t offset, char* into, std::size_t n) {
+  const ssize_t got = ::pread(descriptor_, into, n, static_cast<off_t>(offset));
+  if (got < 0) return failure(ec::io_error, std::string("Cannot read the source: ") + std::strerror(errno));
+  return static_cast<std::size_t>(got);
 }
 
 bool file_source::skip(std::uint64_t bytes) {

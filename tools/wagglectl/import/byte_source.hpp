@@ -16,15 +16,23 @@ class byte_source {
   virtual result<std::size_t> read(char* into, std::size_t capacity) = 0;
   /// Moves forward by `bytes` without reading, if the source can; false = the caller has to read them.
   virtual bool skip(std::uint64_t bytes) { return false; }
+  /// Whether read_at() works.
+  virtual bool seekable() const { return false; }
+  /// Like read(), at an offset from the start and without moving; fewer than `n` bytes only at the end.
+  virtual result<std::size_t> read_at(std::uint64_t offset, char* into, std::size_t n) { return std::size_t{0}; }
 };
 
 /// A view of memory that outlives the source. `piece` caps each read, so tests can cut records at any byte.
 class memory_source final : public byte_source {
  public:
-  explicit memory_source(std::string_view bytes, std::size_t piece = SIZE_MAX) : bytes_(bytes), piece_(piece) {}
+  explicit memory_source(std::string_view bytes, std::size_t piece = SIZE_MAX)
+      : all_(bytes), bytes_(bytes), piece_(piece) {}
   result<std::size_t> read(char* into, std::size_t capacity) override;
+  bool seekable() const override { return true; }
+  result<std::size_t> read_at(std::uint64_t offset, char* into, std::size_t n) override;
 
  private:
+  std::string_view all_;
   std::string_view bytes_;
   std::size_t piece_;
 };
@@ -39,6 +47,8 @@ class file_source final : public byte_source {
   file_source& operator=(const file_source&) = delete;
   result<std::size_t> read(char* into, std::size_t capacity) override;
   bool skip(std::uint64_t bytes) override;
+  bool seekable() const override { return seekable_; }
+  result<std::size_t> read_at(std::uint64_t offset, char* into, std::size_t n) override;
 
  private:
   file_source(int descriptor, bool owned, bool seekable)

@@ -1,298 +1,289 @@
 #include "tools/wagglectl/import/csv_reader.hpp"
 
-#include <charconv>
-#include <unordered_set>
+#include <algorithm>
+#include <set>
+#include <unordered_map>
 
 #include "base/names.hpp"
 #include "base/text_out.hpp"
+#include "tools/wagglectl/import/payload_builder.hpp"
+#include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
 
-bool is_json_number(std::string_view text) {
-  const auto digits = [&text] {
-    std::size_t n = 0;
-    while (n < text.size() && text[n] >= '0' && text[n] <= '9') ++n;
-    text.remove_prefix(n);
-    return n;
-  };
-  if (text.starts_with('-')) text.remove_prefix(1);
-  const bool zero = text.starts_with('0');
-  const std::size_t whole = digits();
-  if (whole == 0 || (zero && whole > 1)) return false;
-  if (text.starts_with('.')) {
-    text.remove_prefix(1);
-    if (digits() == 0) return false;
-  }
-  if (text.starts_with('e') || text.starts_with('E')) {
-    text.remove_prefix(1);
-    if (text.starts_with('+') || text.starts_with('-')) text.remove_prefix(1);
-    if (digits() == 0) return false;
-  }
-  return text.empty();
-}
-
-bool csv_reader::skip_line() {
-  for (;;) {
-    auto c = in_.get();
-    if (!c) {
-      reason_ = c.error().message;
-      return false;
-    }
-    if (*c == '\n') ++consumed_;
-    if (*c == '\n' || *c < 0) return true;
-  }
-}
-
-/// The states of RFC 4180's grammar, byte by byte; bounds are counted over the whole record.
-struct csv_reader::scan {
-  csv_reader& reader;
-  bool in_quotes = false;
-  bool after_quote = false;  ///< a quote closed the cell, or begins a doubled one
-  bool any = false;
-  std::size_t bytes = 0;
-
-  cell& current() { return reader.cells_.back(); }
-  bool at_cell_begin() const { return reader.cells_.back().begin == reader.row_text_.size(); }
-  void keep(char c) { reader.row_text_ += c; }
-  void open_cell() {
-    reader.cells_.push_back({reader.row_text_.size(), reader.row_text_.size(), false});
-    in_quotes = after_quote = false;
-  }
-  void close_cell() { current().end = reader.row_text_.size(); }
-  enum class step { more, done, quoting_error, too_many_columns };
-  step take(char c) {
-    if (in_quotes && !after_quote) {
-      if (c == '"')
-        after_quote = true;
-      else
-        keep(c);
-      return step::more;
-    }
-    if (after_quote && c == '"') {
-      keep(c);
-      after_quote = false;
-      return step::more;
-    }
-    if (c == ',') {
-      if (reader.cells_.size() == csv_columns_max) return step::too_many_columns;
-      close_cell();
-      open_cell();
-      return step::more;
-    }
-    if (c == '\n') {
-      if (!current().quoted && !at_cell_begin() && reader.row_text_.back() == '\r') reader.row_text_.pop_back();
-      close_cell();
-      return step::done;
-    }
-    if (after_quote) return c == '\r' ? step::more : step::quoting_error;
-    if (c == '"') {
-      if (!at_cell_begin()) return step::quoting_error;
-      current().quoted = in_quotes = true;
-      return step::more;
-    }
-    keep(c);
-    return step::more;
-  }
-};
-
-csv_reader::row_status csv_reader::read_row() {
-  row_text_.clear();
-  cells_.clear();
-  position_ = consumed_ + 1;
-  scan state{*this};
-  state.open_cell();
-  const auto bad = [this](std::string why) {
-    const bool skipped = skip_line();
-    if (skipped) reason_ = std::move(why);
-    return skipped ? row_status::bad : row_status::failed;
-  };
-  for (;;) {
-    auto c = in_.get();
-    if (!c) {
-      reason_ = c.error().message;
-      return row_status::failed;
-    }
-    if (*c < 0) {
-      if (!state.any) return row_status::end;
-      ++consumed_;
-      if (state.in_quotes && !state.after_quote) {
-        reason_ = "a quoted cell is not closed before the end of the file";
-        return row_status::bad;
-      }
-      state.close_cell();
-      return row_status::row;
-    }
-    state.any = true;
-    if (*c == '\n') ++consumed_;
-    const auto step = state.take(static_cast<char>(*c));
-    if (step == scan::step::done) return row_status::row;
-    if (step == scan::step::quoting_error) return bad("a quote appears where RFC 4180 does not allow one");
-    if (step == scan::step::too_many_columns)
-      return bad("it has more than " + std::to_string(csv_columns_max) + " cells");
-    if (++state.bytes > record_bytes_max)
-      return bad("it is over " + format_bytes(record_bytes_max) + "; is a quote not closed?");
-  }
-}
-
 result<void> csv_reader::open() {
-  auto head = in_.peek(3);
-  if (!head) return head.error();
-  if (*head == "\xef\xbb\xbf") {
-    char mark[3];
-    if (auto skipped = in_.read_exact(mark, sizeof mark); !skipped) return skipped.error();
+  bool whole = false;
+  auto sample = peek_sample(whole);
+  if (!sample) return sample.error();
+  if (!whole) *sample = sample->substr(0, sample->rfind('\n') + 1);
+  auto dialect = detect_dialect(*sample, options_);
+  if (!dialect) return dialect.error();
+  dialect_ = std::move(*dialect);
+  name_columns();
+  if (auto assigned = assign_roles(survey(sample->substr(dialect_.data_offset))); !assigned) return assigned;
+  std::unique_ptr<byte_source> ahead = std::make_unique<memory_source>(*sample);
+  if (!whole && options_.reopen) {
+    auto again = options_.reopen();
+    if (!again) return again.error();
+    ahead = std::move(*again);
   }
-  switch (read_row()) {
-    case row_status::end: return failure(ec::parse_error, "The CSV file is empty; it needs a header row");
-    case row_status::bad:
-    case row_status::failed: return failure(ec::parse_error, "The CSV header row cannot be read: " + reason_);
-    case row_status::row: break;
-  }
-  for (const auto& name : cells_) names_.emplace_back(text(name));
-  return assign_roles();
+  if (auto typed = assign_types(gather_evidence(*ahead, dialect_.data_offset)); !typed) return typed;
+  in_.consume(dialect_.data_offset);
+  consumed_ = dialect_.data_lines;
+  rows_.emplace(in_, dialect_.syntax, consumed_);
+  return {};
 }
 
-result<void> csv_reader::assign_roles() {
-  std::unordered_set<std::string_view> seen;
-  for (const auto& name : names_) {
-    if (name.empty() || !is_utf8(name))
-      return failure(ec::parse_error, "A column of the CSV header has no usable name");
-    if (!seen.insert(name).second) return failure(ec::parse_error, "Two columns of the CSV header have the same name");
+void csv_reader::name_columns() {
+  const std::set<std::string_view> taken(dialect_.names.begin(), dialect_.names.end());
+  for (std::size_t i = 0; i < dialect_.names.size(); ++i) {
+    std::string name = dialect_.names[i];
+    if (!name.empty()) {
+      named_width_ = i + 1;
+    } else {
+      // The suffix keeps these from looking like the components of a vector.
+      name = i == 0 ? "index" : "column_" + std::to_string(i + 1) + "_unnamed";
+      while (taken.contains(name)) name += '_';
+    }
+    columns_.push_back({std::move(name)});
   }
-  if (options_.id_column_required && !seen.contains(options_.id_field))
-    return failure(ec::validation_error, "The CSV header has no column '" + options_.id_field + "'; check --id-field");
-  std::string vector_name = options_.vector_field;
-  for (const char* name : {"vector", "embedding"})
-    if (vector_name.empty() && seen.contains(name)) vector_name = name;
-  if (!options_.vector_field.empty() && !seen.contains(options_.vector_field) &&
-      !seen.contains(options_.vector_field + "0"))
-    return failure(ec::validation_error, "The CSV header has no column '" + options_.vector_field + "'");
-  // v0 … vN, or with --vector-field f: f0 … fN; they must stand in order, so that component i is the i-th of them.
-  const std::string stem = options_.vector_field.empty() ? "v" : options_.vector_field;
-  const bool spread = !seen.contains(vector_name) && seen.contains(stem + "0");
-  std::size_t component = 0;
-  for (const auto& name : names_) {
-    auto role = payload_wanted(name) ? column_role::payload : column_role::ignored;
-    if (name == options_.id_field)
+}
+
+bool csv_reader::fits_header(const csv_rows& row) const {
+  for (std::size_t i = columns_.size(); i < row.size(); ++i)
+    if (!trimmed(row.text(i)).empty()) return false;
+  return row.size() >= named_width_;
+}
+
+bool csv_reader::repeats_header(const csv_rows& row) const {
+  for (std::size_t i = 0; i < named_width_; ++i)
+    if (trimmed(without_bom(row.text(i))) != dialect_.names[i]) return false;
+  return named_width_ > 1;
+}
+
+field_survey csv_reader::survey(std::string_view data) {
+  field_survey fields;
+  std::vector<field_profile*> profiles;
+  for (const auto& one : columns_) profiles.push_back(&fields.at(one.name));
+  memory_source source(data);
+  buffered_input in(source, 4096);
+  std::uint64_t lines = 0;
+  csv_rows row(in, dialect_.syntax, lines);
+  for (std::size_t records = 0; records < sample_records_max;) {
+    const auto status = row.next();
+    if (status == csv_rows::status::end) break;
+    if (status != csv_rows::status::row || row.blank() || !fits_header(row) || repeats_header(row)) continue;
+    ++records;
+    for (std::size_t i = 0; i < std::min(row.size(), columns_.size()); ++i) profiles[i]->see_cell(row.text(i));
+  }
+  return fields;
+}
+
+result<void> csv_reader::assign_roles(const field_survey& fields) {
+  const auto roles = choose_roles(fields, options_, field_kind::column, false, layout_);
+  if (!roles) return roles.error();
+  for (const auto& [name, type] : options_.column_types)
+    if (fields.find(name) == nullptr)
+      return failure(ec::validation_error, "The header has no column " + in_quotes(name) +
+                                               " (--column-type); the columns are " + name_list(fields.names()));
+  std::unordered_map<std::string_view, std::size_t> component_index;
+  for (const auto& name : roles->components) component_index.emplace(name, component_index.size());
+  components_.resize(component_index.size());
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    auto& [name, role, format] = columns_[i];
+    if (const auto index = component_index.find(name); index != component_index.end()) {
+      role = column_role::component;
+      components_[index->second] = i;
+    } else if (name == roles->id) {
       role = column_role::id;
-    else if (name == options_.text_field)
+    } else if (name == roles->text) {
       role = column_role::text;
-    else if (!spread && name == vector_name)
-      role = column_role::vector_json;
-    else if (spread && name == stem + std::to_string(component)) {
-      role = column_role::vector_component;
-      ++component;
-    } else if (name == "payload" || name == "metadata")
-      role = column_role::payload_json;
-    roles_.push_back(role);
+    } else if (name == roles->vector) {
+      role = column_role::vector;
+    } else if (std::count(roles->objects.begin(), roles->objects.end(), name) > 0 &&
+               !options_.column_types.contains(name)) {
+      role = column_role::object;
+    } else if (!options_.payload_wanted(name)) {
+      role = column_role::ignored;
+    }
   }
   return {};
 }
 
-bool csv_reader::read_vector(std::string_view json, import_record& out) {
-  auto value = parser_.parse(json);
-  if (!value) {
-    reason_ = "its vector is not a JSON array";
-    return false;
+std::vector<column_evidence> csv_reader::gather_evidence(byte_source& source, std::uint64_t start) {
+  constexpr std::uint64_t component_rows = 20;  // They show only the decimal mark.
+  std::vector<column_evidence> evidence(columns_.size());
+  buffered_input in(source, 16384);
+  std::uint64_t lines = dialect_.data_lines;
+  csv_rows row(in, dialect_.syntax, lines);
+  if (const auto there = in.skip_to(start); !there || !*there) return evidence;
+  numbers_rows_ = dialect_.names[0].empty() && columns_[0].role == column_role::payload;
+  std::uint64_t first_number = 0;
+  bool undecided = true;
+  for (std::uint64_t records = 0; undecided && in.offset() < typed_bytes_max;) {
+    const auto status = row.next();
+    // The reader reports damage when it gets there.
+    if (status == csv_rows::status::end || status == csv_rows::status::failed) break;
+    if (status == csv_rows::status::bad || row.blank() || !fits_header(row) || repeats_header(row)) continue;
+    if (records == 0 && row.text(0) == "1") first_number = 1;
+    numbers_rows_ = numbers_rows_ && row.text(0) == std::to_string(first_number + records);
+    ++records;
+    const std::size_t width = std::min(row.size(), columns_.size());
+    bool is_record = false;
+    for (std::size_t i = 0; i < width && !is_record; ++i) {
+      const auto role = columns_[i].role;
+      is_record = !row.text(i).empty() &&
+                  (role == column_role::text || role == column_role::vector || role == column_role::component);
+    }
+    // A row of units or totals is rejected, so it has no say.
+    if (!is_record) continue;
+    undecided = records < sample_records_max;
+    for (std::size_t i = 0; i < width; ++i) {
+      const bool payload = columns_[i].role == column_role::payload;
+      if (payload || (columns_[i].role == column_role::component && records <= component_rows))
+        evidence[i].see(row.text(i), row.quoted(i), row.line(), dialect_);
+      undecided = undecided || (payload && evidence[i].other_line == 0);
+    }
   }
-  if (auto floats = read_floats(*value, "vector", out.vector); !floats) {
-    reason_ = "its vector is not valid: " + floats.error().message;
-    return false;
+  return evidence;
+}
+
+result<void> csv_reader::assign_types(const std::vector<column_evidence>& evidence) {
+  std::set<char> marks;
+  bool decimal_commas = false;
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    if (evidence[i].proven_mark() != 0) marks.insert(evidence[i].proven_mark());
+    decimal_commas = decimal_commas || (columns_[i].role == column_role::component && evidence[i].has_comma);
+  }
+  if (numbers_rows_ && evidence[0].values > 0) {
+    columns_[0].role = column_role::ignored;
+    layout_.notes.emplace_back(
+        "the first column has no name and only numbers the rows; it is left out unless you add --id-field index");
+  }
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    auto& [name, role, format] = columns_[i];
+    if (role == column_role::object) layout_.payload.emplace_back(name, "its members");
+    if (role != column_role::payload) continue;
+    const auto chosen = choose_column_format(name, evidence[i], marks.size() == 1 ? *marks.begin() : '\0', dialect_,
+                                             options_, layout_.notes);
+    if (!chosen) return chosen.error();
+    format = *chosen;
+    decimal_commas = decimal_commas || (format.decimal_mark == ',' && format.type == column_type::number);
+    if (evidence[i].values > 0 || !dialect_.names[i].empty())
+      layout_.payload.emplace_back(name, column_type_name(format.type));
+  }
+  describe_dialect(decimal_commas);
+  return {};
+}
+
+void csv_reader::describe_dialect(bool decimal_commas) {
+  const char delimiter = dialect_.syntax.delimiter;
+  layout_.counts_lines = true;
+  layout_.dialect = delimiter == '\t' ? "separated by tabs" : "separated by " + in_quotes({&delimiter, 1});
+  if (dialect_.syntax.escapes) layout_.dialect += ", PostgreSQL's escapes";
+  if (decimal_commas) layout_.dialect += ", decimal commas";
+  if (dialect_.title_lines > 0)
+    layout_.notes.push_back("the header is line " + std::to_string(dialect_.title_lines + 1) +
+                            ", and the lines above it are left out; --skip-rows chooses another");
+}
+
+bool csv_reader::read_vector(std::string_view cell, import_record& out) {
+  if (marks_missing_value(cell)) return true;
+  const auto parsed = parse_vector_text(cell, out.vector);
+  if (parsed) return true;
+  // JSON has a packed form as well.
+  if (const auto json = parser_.parse(cell); json && read_floats(*json, "vector", out.vector)) return true;
+  reason_ = "its vector " + parsed.error().message;
+  return false;
+}
+
+bool csv_reader::read_components(import_record& out) {
+  const auto cell = [this](std::size_t i) { return i < rows_->size() ? rows_->text(i) : std::string_view(); };
+  if (std::all_of(components_.begin(), components_.end(), [&](std::size_t i) { return trimmed(cell(i)).empty(); }))
+    return true;
+  for (const std::size_t i : components_) {
+    const auto component = parse_component(cell(i));
+    if (!component) {
+      reason_ =
+          "component " + std::to_string(out.vector.size()) + " of its vector is not a number: " + in_quotes(cell(i));
+      return false;
+    }
+    out.vector.push_back(*component);
   }
   return true;
 }
 
-bool csv_reader::read_component(std::string_view text, import_record& out) {
-  double v = 0;
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  if (text.starts_with('+')) text.remove_prefix(1);
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), v);
-  if (error != std::errc{} || end != text.data() + text.size()) {
-    reason_ = "component " + std::to_string(out.vector.size()) + " of its vector is not a number";
-    return false;
-  }
-  out.vector.push_back(static_cast<float>(v));
-  return true;
-}
-
-bool csv_reader::read_payload(std::string_view json, std::string& out) {
-  auto value = parser_.parse(json);
+bool csv_reader::add_object(std::string_view cell, payload_builder& payload) {
+  if (marks_missing_value(cell)) return true;
+  const auto value = parser_.parse(cell);
   if (!value || !value->is_object()) {
-    reason_ = "its payload is not a JSON object";
+    reason_ = "its payload is neither a JSON object nor a Python dict of plain values: " + in_quotes(cell);
     return false;
   }
-  json_writer writer(out);
-  writer.begin_object();
-  for (const auto member : value->as_object())
-    if (payload_wanted(member.key)) writer.key(member.key).raw(json_value(member.value).to_text());
-  writer.end_object();
+  for (const auto& change : parser_.changes()) warn(change);
+  payload.add_members(*value);
   return true;
 }
 
-namespace {
-/// True when `text` means the same number after a trip through JSON and 64 bits; otherwise it stays text.
-bool survives_as_number(std::string_view text) {
-  if (!is_json_number(text)) return false;
-  const char* end = text.data() + text.size();
-  std::uint64_t whole = 0;
-  std::int64_t negative = 0;
-  double real = 0;
-  if (text.find_first_of(".eE") != text.npos) return std::from_chars(text.data(), end, real).ec == std::errc{};
-  return std::from_chars(text.data(), end, whole).ec == std::errc{} ||
-         std::from_chars(text.data(), end, negative).ec == std::errc{};
-}
-void append_typed(std::string& out, std::string_view text, bool quoted) {
-  if (!quoted && (text == "true" || text == "false" || survives_as_number(text)))
-    out += text;
-  else
-    append_json_string(out, text);
-}
-}  // namespace
-
-bool csv_reader::take_cell(std::size_t i, import_record& out, std::string& columns, std::string& explicit_payload) {
-  const std::string_view value = text(cells_[i]);
-  const bool empty = value.empty() && !cells_[i].quoted;
-  if (!is_utf8(value)) {
-    reason_ = "its cell '" + names_[i] + "' is not UTF-8";
-    return false;
+bool csv_reader::add_cell(std::size_t i, payload_builder& payload) {
+  const auto& [name, role, format] = columns_[i];
+  const auto cell = rows_->text(i);
+  if (cell.empty() && (!rows_->quoted(i) || dialect_.all_quoted)) return true;
+  std::optional<std::string> json;
+  if (format.type != column_type::text) {
+    if (marks_missing_value(cell)) return true;
+    if (format.type != column_type::json)
+      json = typed_cell(cell, format);
+    else if (const auto value = parser_.parse(cell))
+      json = value->to_text();
+    const std::string type(json ? "" : column_type_name(format.type));
+    if (!json && format.given) {
+      reason_ = in_quotes(cell) + " in " + in_quotes(name) + " is not of the type " + type;
+      return false;
+    }
+    if (!json)
+      warn("a value of " + in_quotes(name) + " is not of the type " + type + " and stays text; --column-type " + name +
+           "=text makes all of them text");
   }
-  switch (roles_[i]) {
-    case column_role::id: out.id = value; return true;
-    case column_role::text:
-      out.text = value;
-      out.has_text = !empty;
-      return true;
-    case column_role::vector_json: return empty || read_vector(value, out);
-    case column_role::vector_component: return read_component(value, out);
-    case column_role::payload_json: return empty || read_payload(value, explicit_payload);
-    case column_role::payload:
-      if (empty) return true;
-      columns += columns.empty() ? '{' : ',';
-      append_json_string(columns, names_[i]);
-      columns += ':';
-      append_typed(columns, value, cells_[i].quoted);
-      return true;
-    case column_role::ignored: return true;
-  }
+  if (!json) append_json_string(json.emplace(), cell);
+  payload.add(name, *json);
   return true;
 }
 
 read_event csv_reader::read(import_record& out) {
-  do {
-    const auto status = read_row();
-    if (status == row_status::end) return read_event::end;
-    if (status == row_status::failed) return read_event::failed;
-    if (status == row_status::bad) return read_event::reject;
-  } while (cells_.size() == 1 && row_text_.empty() && !cells_[0].quoted);  // a blank line is no record
-  if (cells_.size() != names_.size())
-    return reject("it has " + std::to_string(cells_.size()) + " cells, the header has " +
-                  std::to_string(names_.size()));
-  std::string columns;
-  std::string explicit_payload;
-  for (std::size_t i = 0; i < cells_.size(); ++i)
-    if (!take_cell(i, out, columns, explicit_payload)) return read_event::reject;
-  if (!columns.empty()) columns += '}';
-  out.payload = explicit_payload.empty() ? std::move(columns) : std::move(explicit_payload);
+  csv_rows& row = *rows_;
+  for (;;) {
+    const auto status = row.next();
+    if (status == csv_rows::status::end) return read_event::end;
+    position_ = row.line();
+    if (status == csv_rows::status::failed) return fail(row.reason());
+    if (status == csv_rows::status::bad) return reject(row.reason());
+    if (row.blank() || (row.size() == 1 && named_width_ > 1 && row.text(0) == "```")) continue;
+    if (!fits_header(row))
+      return reject("it has " + std::to_string(row.size()) + " cells, the header has " +
+                    std::to_string(columns_.size()));
+    if (!repeats_header(row)) break;
+    warn("the line repeats the header and is left out");
+  }
+  const std::size_t width = std::min(row.size(), columns_.size());
+  for (std::size_t i = 0; i < width; ++i) {
+    const auto cell = row.text(i);
+    if (!is_utf8(cell)) return reject("its cell " + in_quotes(columns_[i].name) + " is not UTF-8; see --encoding");
+    if (columns_[i].role == column_role::id) out.id = trimmed(cell);
+    if (columns_[i].role == column_role::vector && !read_vector(cell, out)) return read_event::reject;
+    if (columns_[i].role == column_role::text) {
+      out.text = cell;
+      out.has_text = !cell.empty() || row.quoted(i);
+    }
+  }
+  if (!read_components(out)) return read_event::reject;
+  payload_builder payload(options_, out.text);
+  for (std::size_t i = 0; i < width; ++i)
+    if (columns_[i].role == column_role::object && !add_object(row.text(i), payload)) return read_event::reject;
+  for (std::size_t i = 0; i < width; ++i)
+    if (columns_[i].role == column_role::payload && !add_cell(i, payload)) return read_event::reject;
+  for (const auto& renaming : payload.renamings()) warn(renaming);
+  out.payload = payload.finish();
   return read_event::record;
 }
 

@@ -1,10 +1,20 @@
 #pragma once
-// CSV by RFC 4180 with a header row. The vector is a column with a JSON array, or the columns v0 … vN. Unquoted numbers
-// and booleans keep their type in the payload, quoted cells are text, empty unquoted cells are left out.
-#include "base/json.hpp"
+// Delimited text. The vector is one column, or numbered columns such as v0 … vN. The other columns are the payload,
+// each with one type; empty cells are left out.
+#include <optional>
+
+#include "tools/wagglectl/import/column_types.hpp"
+#include "tools/wagglectl/import/csv_dialect.hpp"
+#include "tools/wagglectl/import/field_roles.hpp"
+#include "tools/wagglectl/import/lenient_json.hpp"
 #include "tools/wagglectl/import/record_reader.hpp"
 
 namespace waggle::ctl {
+
+/// How much of a file is read ahead for the types of its columns. Of a stream, only the sample is.
+inline constexpr std::uint64_t typed_bytes_max = 256u << 20;
+
+class payload_builder;
 
 class csv_reader final : public record_reader {
  public:
@@ -12,39 +22,37 @@ class csv_reader final : public record_reader {
   result<void> open() override;
 
  private:
-  struct cell {
-    std::size_t begin = 0;  ///< in row_text_
-    std::size_t end = 0;
-    bool quoted = false;
+  enum class column_role : std::uint8_t { payload, id, text, vector, component, object, ignored };
+  struct column {
+    std::string name;
+    column_role role = column_role::payload;
+    column_format format;
   };
-  enum class row_status { row, bad, end, failed };
-  enum class column_role : std::uint8_t { payload, id, text, vector_json, vector_component, payload_json, ignored };
-  struct scan;
 
-  /// Reads one record into cells_, their text into row_text_. bad: reason_ says why, and the record has been consumed.
-  row_status read_row();
-  /// Drops the rest of the physical line after a quoting error.
-  bool skip_line();
+  void name_columns();
+  field_survey survey(std::string_view data);
+  result<void> assign_roles(const field_survey& fields);
+  std::vector<column_evidence> gather_evidence(byte_source& source, std::uint64_t start);
+  result<void> assign_types(const std::vector<column_evidence>& evidence);
+  void describe_dialect(bool decimal_commas);
+  /// The row has a cell for each column, except for unnamed ones at the end, and no further value.
+  bool fits_header(const csv_rows& row) const;
+  bool repeats_header(const csv_rows& row) const;
+
   read_event read(import_record& out) override;
-  result<void> assign_roles();
-  bool read_vector(std::string_view json, import_record& out);
-  bool read_component(std::string_view text, import_record& out);
-  /// Takes cell `i` by its column's role; false, with reason_ set, when the record is to be rejected.
-  bool take_cell(std::size_t i, import_record& out, std::string& columns, std::string& explicit_payload);
-  bool read_payload(std::string_view json, std::string& out);
-  std::string_view text(const cell& of) const {
-    return std::string_view(row_text_).substr(of.begin, of.end - of.begin);
-  }
+  // These give false, with reason_ set, when the record is to be rejected.
+  bool read_vector(std::string_view cell, import_record& out);
+  bool read_components(import_record& out);
+  bool add_object(std::string_view cell, payload_builder& payload);
+  bool add_cell(std::size_t i, payload_builder& payload);
 
-  json_parser parser_;
-  std::vector<std::string> names_;
-  std::vector<column_role> roles_;
-  // One buffer for all cells, so that memory is bounded by the longest record and not by the sum of longest cells.
-  std::string row_text_;
-  std::vector<cell> cells_;
+  csv_dialect dialect_;
+  std::optional<csv_rows> rows_;
+  std::vector<column> columns_;
+  std::vector<std::size_t> components_;  ///< columns, in the vector's order
+  std::size_t named_width_ = 0;          ///< up to the last column that has a name
+  bool numbers_rows_ = false;            ///< the first column has no name and counts the rows, as pandas and R write it
+  lenient_json_parser parser_;
 };
-
-/// True when `text` is a number by the JSON grammar (no leading zeros, no +, no NaN).
-bool is_json_number(std::string_view text);
 
 }  // namespace waggle::ctl

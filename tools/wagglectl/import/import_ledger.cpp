@@ -22,7 +22,7 @@ std::string format_seconds(double seconds) {
 }
 
 import_ledger::import_ledger(console& io, import_state start, setup how)
-    : io_(io), how_(std::move(how)), tracker_(start), offset_at_start_(start.offset) {}
+    : io_(io), how_(std::move(how)), tracker_(start), done_bytes_(how_.done_bytes) {}
 
 outcome<void> import_ledger::open() {
   const std::lock_guard lock(mutex_);
@@ -41,7 +41,10 @@ void import_ledger::write_reject(const rejected_record& record) {
   if (samples_.size() < sample_rejects_max) samples_.push_back(record);
   if (!rejects_.is_open()) return;
   std::string line;
-  json_writer(line).begin_object().member("line", record.position).member("reason", record.reason).end_object();
+  json_writer w(line);
+  w.begin_object();
+  if (!how_.files.empty()) w.member("file", how_.files[record.file]);
+  w.member("line", record.position).member("reason", record.reason).end_object();
   rejects_ << line << '\n';
 }
 
@@ -58,8 +61,16 @@ void import_ledger::acknowledge(const import_batch& batch, const batch_result& r
   counts_.retries += result.retries;
   if (!batch.positions.empty()) ++counts_.batches;
   const bool grew = tracker_.complete(
-      {batch.index, batch.end_offset, batch.end_consumed, accepted, batch.rejected_before + result.rejected.size()});
+      {batch.index, batch.end_offset, batch.end_consumed, accepted, batch.rejected_before + result.rejected.size(), batch.end_file});
   if (grew) keep_state(false);
+  done_bytes_ = std::max(done_bytes_, batch.done_bytes);
+  show_progress(false);
+}
+
+void import_ledger::count_checked(std::uint64_t records, std::uint64_t done_bytes) {
+  const std::lock_guard lock(mutex_);
+  counts_.accepted += records;
+  done_bytes_ = std::max(done_bytes_, done_bytes);
   show_progress(false);
 }
 
@@ -73,16 +84,16 @@ void import_ledger::keep_state(bool now) {
 void import_ledger::show_progress(bool last) {
   const auto now = steady::now();
   if (!last && now - progress_shown_ < (io_.err_is_terminal ? terminal_interval : log_interval)) return;
-  if (last && !line_open_) return;
+  if (last && !io_.err_is_terminal) return;
   progress_shown_ = now;
   const double seconds = std::max(1e-3, std::chrono::duration<double>(now - began_).count());
-  const std::uint64_t offset = tracker_.state().offset;
+  const std::uint64_t offset = done_bytes_;
   std::string line = std::to_string(counts_.accepted) + " records, " +
                      std::to_string(static_cast<std::uint64_t>(static_cast<double>(counts_.accepted) / seconds)) + "/s";
   if (counts_.rejected) line += ", " + std::to_string(counts_.rejected) + " rejected";
   if (how_.source_bytes > 0) {
     const double share = std::min(1.0, static_cast<double>(offset) / static_cast<double>(how_.source_bytes));
-    const double pace = static_cast<double>(offset - offset_at_start_) / seconds;
+    const double pace = static_cast<double>(offset - how_.done_bytes) / seconds;
     std::string bar;
     if (io_.err_is_terminal) {
       const int filled = static_cast<int>(share * bar_cells);
@@ -120,6 +131,7 @@ bool import_ledger::pause(int ms) {
 
 outcome<void> import_ledger::close(bool finished) {
   const std::lock_guard lock(mutex_);
+  if (finished) done_bytes_ = std::max(how_.source_bytes, done_bytes_);
   show_progress(true);
   if (line_open_) io_.err << '\n';
   if (rejects_.is_open()) {

@@ -31,6 +31,8 @@ class import_ledger {
     std::string rejects_file;        ///< "" = none
     std::uint64_t source_bytes = 0;  ///< 0 = unknown
     bool append_rejects = false;
+    std::vector<std::string> files;  ///< their paths; empty if the import has one file
+    std::uint64_t done_bytes = 0;    ///< by an earlier run
   };
   import_ledger(console& io, import_state start, setup how);
 
@@ -39,6 +41,8 @@ class import_ledger {
   void reject(const rejected_record& record);
   /// A batch the node has taken.
   void acknowledge(const import_batch& batch, const batch_result& result);
+  /// Records that a dry run has read.
+  void count_checked(std::uint64_t records, std::uint64_t done_bytes);
 
   /// The first failure stops the import; later ones are its echo.
   void stop(command_failure why);
@@ -63,7 +67,7 @@ class import_ledger {
   std::condition_variable stopped_;
   ack_tracker tracker_;
   import_counts counts_;
-  std::uint64_t offset_at_start_;
+  std::uint64_t done_bytes_;
   std::optional<command_failure> failure_;
   std::vector<rejected_record> samples_;
   std::ofstream rejects_;

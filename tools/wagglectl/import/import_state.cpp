@@ -48,13 +48,26 @@ result<source_fingerprint> fingerprint_file(const std::string& path) {
   return out;
 }
 
+result<source_fingerprint> fingerprint_files(const std::vector<std::string>& paths) {
+  source_fingerprint out;
+  for (const auto& path : paths) {
+    struct stat info {};
+    if (::stat(path.c_str(), &info) != 0) return io("read", path);
+    out.size += static_cast<std::uint64_t>(info.st_size);
+    const auto digest = sha256(out.head_sha256 + path + '\n' + std::to_string(info.st_size) + '\n' +
+                               std::to_string(info.st_mtim.tv_sec) + '.' + std::to_string(info.st_mtim.tv_nsec));
+    out.head_sha256 = to_hex(digest.data(), digest.size());
+  }
+  return out;
+}
+
 std::string import_state::to_json() const {
   std::string out;
   json_writer w(out);
   w.begin_object().member("version", state_version).member("run_id", run_id).member("endpoint", endpoint);
   w.member("collection", collection).member("target", target).key("source").begin_object().member("size", source.size);
   w.member("mtime_ns", source.mtime_ns).member("head_sha256", source.head_sha256).end_object();
-  w.member("next_batch", next_batch).member("offset", offset).member("consumed", consumed);
+  w.member("next_batch", next_batch).member("file", file).member("offset", offset).member("consumed", consumed);
   w.member("accepted", accepted).member("rejected", rejected).end_object();
   return out + "\n";
 }
@@ -77,6 +90,7 @@ result<import_state> import_state::from_json(std::string_view text) {
                      (*root)["next_batch"].get_uint64(out.next_batch) && (*root)["offset"].get_uint64(out.offset) &&
                      (*root)["consumed"].get_uint64(out.consumed) && (*root)["accepted"].get_uint64(out.accepted) &&
                      (*root)["rejected"].get_uint64(out.rejected);
+  if (std::uint64_t file = 0; (*root)["file"].get_uint64(file)) out.file = static_cast<std::uint32_t>(file);
   if (!whole || out.run_id.empty()) return failure(ec::parse_error, "a member is missing");
   return out;
 }
@@ -84,7 +98,8 @@ result<import_state> import_state::from_json(std::string_view text) {
 std::string state_path(const std::string& source, const std::string& endpoint, const std::string& collection) {
   namespace fs = std::filesystem;
   std::error_code error;
-  const fs::path absolute = fs::absolute(source, error).lexically_normal();
+  fs::path absolute = fs::absolute(source, error).lexically_normal();
+  if (!absolute.has_filename()) absolute = absolute.parent_path();
   const auto digest = sha256(absolute.string() + '\n' + endpoint + '\n' + collection);
   const std::string mark = to_hex(digest.data(), 4);
   const fs::path folder = absolute.parent_path();
@@ -128,6 +143,7 @@ bool ack_tracker::complete(const ack& done) {
   bool grew = false;
   for (auto it = waiting_.begin(); it != waiting_.end() && it->first == state_.next_batch; it = waiting_.erase(it)) {
     state_.next_batch = it->first + 1;
+    state_.file = it->second.end_file;
     state_.offset = it->second.end_offset;
     state_.consumed = it->second.end_consumed;
     state_.accepted += it->second.accepted;

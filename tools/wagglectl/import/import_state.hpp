@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "base/error.hpp"
 #include "tools/wagglectl/outcome.hpp"
@@ -18,6 +19,8 @@ struct source_fingerprint {
   bool operator==(const source_fingerprint&) const = default;
 };
 result<source_fingerprint> fingerprint_file(const std::string& path);
+/// By the paths, sizes and modification times.
+result<source_fingerprint> fingerprint_files(const std::vector<std::string>& paths);
 
 struct import_state {
   std::string run_id;  ///< names this import; part of every request id, so that only its own retries count as repeats
@@ -26,7 +29,8 @@ struct import_state {
   std::string target;  ///< which collection had that name
   source_fingerprint source;
   std::uint64_t next_batch = 0;
-  std::uint64_t offset = 0;    ///< bytes of the source that are done
+  std::uint32_t file = 0;      ///< files that are done
+  std::uint64_t offset = 0;    ///< bytes of the next one that are done
   std::uint64_t consumed = 0;  ///< lines or records that are done
   std::uint64_t accepted = 0;
   std::uint64_t rejected = 0;
@@ -48,6 +52,7 @@ class ack_tracker {
   explicit ack_tracker(import_state start) : state_(std::move(start)) {}
   struct ack {
     std::uint64_t index, end_offset, end_consumed, accepted, rejected;
+    std::uint32_t end_file = 0;
   };
   /// True when the prefix grew.
   bool complete(const ack& done);

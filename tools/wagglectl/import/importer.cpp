@@ -1,69 +1,46 @@
 #include "tools/wagglectl/import/importer.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
-#include <sstream>
 #include <thread>
 
-#include "base/text_out.hpp"
 #include "base/uuid.hpp"
-#include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
 namespace {
+constexpr std::size_t records_compared = 16;
+
 command_failure usage(std::string text, std::string remedy = {}) {
   return {exit_code::usage, std::move(text), std::move(remedy)};
 }
 std::int64_t ms_since(std::chrono::steady_clock::time_point began) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began).count();
 }
-/// Its id does not tell: one that is made again under the same name has the same.
-std::string target_of(const json_value& collection) { return std::string(text_of(collection["created_at"])); }
-
-/// If `source` is a file of an export and its collection has a vector schema: the members that declare such a
-/// collection, from the manifest beside it. The points do not tell the metrics and types of their vectors.
-std::optional<std::string> exported_schema(const std::filesystem::path& source) {
-  std::ifstream in(source.parent_path() / "manifest.json", std::ios::binary);
-  std::ostringstream text;
-  text << in.rdbuf();
-  json_parser parser;
-  const auto manifest = parser.parse(text.str());
-  if (!manifest || !(*manifest)["collections"].is_array()) return std::nullopt;
-  for (const auto element : (*manifest)["collections"].as_array()) {
-    const json_value collection(element);
-    const auto files = collection["files"];
-    if (!collection["named_vectors"].is_object() || !files.is_array() || files.size() == 0) continue;
-    if (text_of(json_value(*files.as_array().begin())) != source.filename().string()) continue;
-    std::string members;
-    for (const std::string_view name : {"dimension", "metric", "datatype", "optional_vector", "named_vectors"})
-      if (const auto member = collection[name]; !member.missing())
-        members.append(",\"").append(name).append("\":").append(member.to_text());
-    return members;
-  }
-  return std::nullopt;
-}
+bool is_record(const source_event& event) { return event.what == read_event::record; }
 }  // namespace
 
-outcome<void> importer::open_source() {
-  from_stdin_ = options_.source == "-";
-  if (from_stdin_) {
-    source_ = file_source::standard_input();
-  } else {
-    auto file = file_source::open(options_.source);
-    if (!file) return usage(file.error().message);
-    source_ = std::move(*file);
-    auto print = fingerprint_file(options_.source);
-    if (!print) return usage(print.error().message);
-    fingerprint_ = *print;
-    state_file_ = state_path(options_.source, where_.text(), options_.collection);
+outcome<void> importer::find_sources() {
+  auto listed = list_sources(options_);
+  if (!listed) return usage(listed.error().message);
+  sources_ = std::move(*listed);
+  const std::string& first = sources_.files.front().path;
+  if (!sources_.resumable) {
+    if (first == "-") return {};
+    // A pipe must not be opened only to see whether it is there.
+    std::error_code error;
+    if (std::filesystem::exists(first, error)) return {};
+    return usage("Cannot open " + first + ": " + (error ? error.message() : "No such file or directory"));
   }
-  input_ = std::make_unique<buffered_input>(*source_);
-  auto format = choose_format(options_.format, options_.source, *input_);
-  if (!format) return usage(format.error().message, "say which with --format jsonl|csv|fvecs|bvecs|npy");
-  format_ = *format;
+  std::vector<std::string> paths;
+  for (const auto& file : sources_.files) paths.push_back(file.path);
+  auto print = sources_.several ? fingerprint_files(paths) : fingerprint_file(first);
+  if (!print) return usage(print.error().message);
+  fingerprint_ = *print;
+  state_file_ = state_path(sources_.several ? options_.sources.front() : first, where_.text(), options_.collection);
   return {};
 }
 
@@ -78,166 +55,217 @@ import_state importer::fresh_state() const {
 
 outcome<import_state> importer::first_state() {
   if (!options_.resume) return fresh_state();
-  if (from_stdin_) return usage("Standard input cannot be resumed", "import from a file");
+  if (!sources_.resumable) return usage("Standard input or a pipe cannot be resumed", "import from a file");
   auto kept = load_state(state_file_);
   if (!kept && kept.error().code == ec::not_found) {
-    io_.err << "there is no unfinished import of " << printable(options_.source) << " into '"
+    io_.err << "there is no unfinished import of " << printable(options_.sources.front()) << " into '"
             << printable(options_.collection) << "'; it begins at the start\n";
     return fresh_state();
   }
   if (!kept) return command_failure(exit_code::failed, kept.error().message, "leave out --resume to begin again");
   if (!(kept->source == fingerprint_))
-    return command_failure(exit_code::conflict, options_.source + " has changed since the import of it stopped",
+    return command_failure(exit_code::conflict,
+                           options_.sources.front() + " has changed since the import of it stopped",
                            "leave out --resume to begin again; records with the same ids are overwritten");
   resumed_ = true;
   return *kept;
 }
 
 void importer::check_target(import_state& start) {
-  if (resumed_ && !start.target.empty() && start.target != target_) {
-    io_.err << "'" << printable(options_.collection) << "' is not the collection that the import began with; it begins at the start\n";
-    resumed_ = false;
-    start = fresh_state();
-  }
-  start.target = target_;
+  if (!resumed_ || start.target.empty() || (collection_ && start.target == collection_->created_at)) return;
+  io_.err << "'" << printable(options_.collection)
+          << "' is not the collection that the import began with; it begins at the start\n";
+  resumed_ = false;
+  start = fresh_state();
 }
 
-outcome<void> importer::create_collection() {
-  const auto schema = from_stdin_ ? std::nullopt : exported_schema(options_.source);
-  options_.reader.integer_ids = schema.has_value();
-  if (!schema && options_.reader.dimension == 0)
-    if (auto known = preview_dimension(); !known) return known.error();
-  std::string body;
-  json_writer w(body);
-  w.begin_object().member("name", options_.collection);
-  if (schema) {
-    body += *schema;
-  } else {
-    w.member("metric", options_.metric);
-    if (options_.reader.dimension) w.member("dimension", options_.reader.dimension);
-  }
-  w.end_object();
-  node_api api(http_client(where_, client_));
-  auto made = api.post("/collections", std::move(body));
-  if (!made) return made.error();
-  target_ = target_of(*made);
-  return {};
-}
-
-/// Sets the dimension that every record must have: the collection's. A missing collection is made, if the user said so,
-/// as its export declares it, or with --dimension, or else that of the first record with a vector.
-outcome<void> importer::agree_on_collection() {
-  node_api api(http_client(where_, client_));
-  auto found = api.get("/collections/" + encode_segment(options_.collection));
-  if (!found && found.error().code != exit_code::not_found) return found.error();
-  if (!found && !options_.create)
-    return command_failure(exit_code::not_found, "There is no collection '" + options_.collection + "'",
-                           "add --create, or make it with `wagglectl collections create`");
-  if (found) {
-    target_ = target_of(*found);
-    options_.reader.integer_ids = (*found)["named_vectors"].is_object();
-    std::uint64_t dimension = 0;
-    (*found)["dimension"].get_uint64(dimension);
-    if (options_.reader.dimension && dimension && options_.reader.dimension != dimension)
-      return command_failure(exit_code::conflict, "The collection '" + options_.collection + "' has dimension " +
-                                                      std::to_string(dimension) + ", not " +
-                                                      std::to_string(options_.reader.dimension));
-    if (dimension) options_.reader.dimension = dimension;
+outcome<void> importer::adapt_to_collection() {
+  reader_options& reader = options_.reader;
+  using namespace std::chrono;
+  reader.now_ms = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
+  reader.accept_expired = sources_.exported.has_value();
+  reader.integer_ids = sources_.exported || (collection_ && collection_->has_named_vectors);
+  // Only a collection that was set up with a model can be expected to embed texts as the other vectors were.
+  reader.reject_missing_vectors = !options_.embed_missing && (!collection_ || collection_->hashes_words);
+  if (!collection_) {
+    if (sources_.exported && (reader.dimension == 0 || sources_.exported->has_named_vectors))
+      reader.dimension = sources_.exported->dimension;
     return {};
   }
-  return create_collection();
+  if (reader.dimension && collection_->dimension && reader.dimension != collection_->dimension)
+    return command_failure(exit_code::conflict, "The collection '" + options_.collection + "' has dimension " +
+                                                    std::to_string(collection_->dimension) + ", not " +
+                                                    std::to_string(reader.dimension));
+  if (collection_->dimension) reader.dimension = collection_->dimension;
+  return {};
 }
 
-/// A second, independent look at a file; standard input can be read only once, so its buffered head must do.
-outcome<void> importer::preview_dimension() {
-  std::unique_ptr<byte_source> preview;
-  std::string head;
-  if (from_stdin_) {
-    auto bytes = input_->peek(buffered_input::buffer_bytes);
-    if (!bytes) return usage(bytes.error().message);
-    head = *bytes;
-    preview = std::make_unique<memory_source>(head);
-  } else {
-    auto file = file_source::open(options_.source);
-    if (!file) return usage(file.error().message);
-    preview = std::move(*file);
+void importer::describe_source(const std::deque<source_event>& first) {
+  summary_.format = format_name(chain_->format());
+  summary_.files = sources_.files.size();
+  summary_.layout = chain_->layout();
+  if (sources_.exported) summary_.layout.metric = metric_option(sources_.exported->metric);
+  summary_.layout.notes.insert(summary_.layout.notes.end(), sources_.notes.begin(), sources_.notes.end());
+  summary_.generated_ids = std::string("made from ") + (sources_.several ? "the file's path and " : "") +
+                           (summary_.layout.counts_lines ? "the line number" : "the record's number");
+  for (const auto& event : first)
+    if (is_record(event) && summary_.dimension == 0) summary_.dimension = event.record.vector.size();
+  if (const auto record = std::find_if(first.begin(), first.end(), is_record); record != first.end())
+    summary_.generated_ids += ", such as " + in_quotes(record->record.id);
+}
+
+outcome<void> importer::plan_collection(const std::deque<source_event>& first, bool dry_run) {
+  const auto& exported = sources_.exported;
+  const auto record = std::find_if(first.begin(), first.end(), is_record);
+  // Text only: the node's default dimension.
+  const std::size_t dimension = options_.reader.dimension ? options_.reader.dimension : summary_.dimension;
+  // A dry run goes on, and names every record that is rejected.
+  if (!dry_run && !exported && dimension == 0 && record == first.end()) {
+    if (first.front().what == read_event::end)
+      return usage("The source has no records, so the dimension of '" + options_.collection + "' cannot be inferred",
+                   "add --dimension N");
+    if (first.front().what == read_event::failed) return damaged_source(first.front());
+    return usage("No record of " + options_.sources.front() + " can be imported; at " +
+                     std::to_string(first.front().record.position) + ": " + first.front().reason,
+                 "--dry-run shows how the source is read");
   }
-  buffered_input input(*preview);
-  auto reader = make_reader(format_, input, options_.reader);
-  if (auto opened = reader->open(); !opened) return command_failure(exit_code::failed, opened.error().message);
-  import_record record;
-  auto event = reader->next(record);
-  while (event == read_event::reject) event = reader->next(record);
-  if (event != read_event::record) {
-    if (reader->reason().empty())
-      return usage("The dimension of '" + options_.collection + "' cannot be inferred from the source", "add --dimension N");
-    return usage("No record of " + options_.source + " can be imported: " + reader->reason(),
-                 "name their text or vector field with --text-field or --vector-field");
-  }
-  if (record.has_named_vectors)
+  if (!exported && options_.create && unreachable_.empty() && record != first.end() && record->record.has_named_vectors)
     return usage("The named vectors of '" + options_.collection + "' cannot be inferred from the source",
                  "create the collection first, or import the file from its export's directory");
-  // Text only: the node's default dimension.
-  options_.reader.dimension = reader->dimension();
+  std::string metric = options_.metric.empty() ? summary_.layout.metric : options_.metric;
+  if (exported && exported->has_named_vectors) metric = summary_.layout.metric;
+  if (metric.empty()) metric = "cosine";
+  if (!options_.metric.empty() && metric != options_.metric)
+    warnings_.push_back("--metric has no effect: the export declares its vectors, with the metric " + metric);
+  summary_.collection = in_quotes(options_.collection) + " is new, with the metric " + metric;
+  if (!options_.create) summary_.collection = in_quotes(options_.collection) + " does not exist; add --create";
+  if (!unreachable_.empty()) summary_.collection = in_quotes(options_.collection) + " was not checked: " + unreachable_;
+  if (dry_run) return {};
+  auto made = target_collection(http_client(where_, client_), options_.collection)
+                  .create(dimension, metric, exported, warnings_);
+  if (!made) return made.error();
+  collection_ = std::move(*made);
   return {};
 }
 
-outcome<void> importer::start_reader(const import_state& start) {
-  reader_ = make_reader(format_, *input_, options_.reader);
-  if (auto opened = reader_->open(); !opened) return command_failure(exit_code::failed, opened.error().message);
-  if (start.consumed == 0) return {};
-  if (auto there = reader_->resume_at(start.offset, start.consumed); !there)
-    return command_failure(exit_code::conflict, there.error().message);
+outcome<void> importer::check_existing(const std::deque<source_event>& first) {
+  const std::string name = in_quotes(options_.collection);
+  const std::string& metric = collection_->metric;
+  summary_.collection = name + " has dimension " + std::to_string(collection_->dimension) + ", the metric " + metric +
+                        " and " + std::to_string(collection_->points) +
+                        (collection_->points == 1 ? " point" : " points");
+  const std::string& wanted = options_.metric.empty() ? summary_.layout.metric : options_.metric;
+  if (!wanted.empty() && !metric.empty() && wanted != metric)
+    warnings_.push_back(name + " keeps its metric " + metric + ", although " +
+                        (options_.metric.empty() ? "the source" : "--metric") + " says " + wanted +
+                        "; only a new collection can have another");
+  if (collection_->points == 0) return {};
+  summary_.collection += "; a record replaces the point with its id";
+  if (resumed_ || options_.overwrite) return {};
+  const auto overlap =
+      target_collection(http_client(where_, client_), options_.collection).compare(first, metric == "cosine");
+  if (!overlap.unchecked.empty())
+    warnings_.push_back("the points of " + name + " could not be compared with the source: " + overlap.unchecked);
+  if (overlap.different == 0) return {};
+  const std::string example = in_quotes(overlap.different_id);
+  if (overlap.generated && !options_.start_id_given && overlap.different >= overlap.same)
+    return command_failure(exit_code::conflict,
+                           "The records have no ids, and their generated ids, such as " + example +
+                               ", belong to other points of " + name + "; nothing was loaded",
+                           "add --id-prefix TEXT or --start-id N to keep those points, or --overwrite to replace them");
+  warnings_.push_back("records replace points of " + name + " that have another text or vector, such as " + example +
+                      "; --id-prefix keeps them apart");
   return {};
 }
 
-/// What is told when the source cannot be read on. The damage is in the file, so going on with it would stop there again.
-command_failure importer::damaged_source() const {
-  const bool text = format_ == source_format::jsonl || format_ == source_format::csv;
-  command_failure out(exit_code::failed, (text ? "Line " : "Record ") + std::to_string(reader_->position()) + " of " +
-                                             options_.source + " is damaged: " + reader_->reason());
+outcome<void> importer::prepare(const import_state& start, bool dry_run) {
+  if (auto adapted = adapt_to_collection(); !adapted) return adapted;
+  chain_.emplace(sources_, options_.encoding, options_.reader);
+  if (auto opened = chain_->open({start.file, start.offset, start.consumed}); !opened) return opened;
+  const auto& first =
+      chain_->look_ahead(options_.limit ? std::min<std::uint64_t>(options_.limit, records_compared) : records_compared);
+  if (resumed_) done_bytes_at_start_ = first.front().behind.done_bytes;
+  describe_source(first);
+  if (auto agreed = collection_ ? check_existing(first) : plan_collection(first, dry_run); !agreed) return agreed;
+  if (print_summary_) print_summary(io_.err, summary_);
+  for (const auto& warning : warnings_) io_.err << "warning: " << printable(warning) << '\n';
+  return {};
+}
+
+import_ledger::setup importer::ledger_setup() const {
+  import_ledger::setup how{state_file_, options_.rejects_file, fingerprint_.size, resumed_, {}, done_bytes_at_start_};
+  if (sources_.several)
+    for (const auto& file : sources_.files) how.files.push_back(file.path);
+  return how;
+}
+
+/// Also prints the warnings that came up while reading.
+import_report importer::report_of(const import_ledger& ledger) {
+  import_report out;
+  out.counts = ledger.counts();
+  out.samples = ledger.sample_rejects();
+  out.files = ledger_setup().files;
+  out.summary = summary_;
+  out.warnings = warnings_;
+  for (auto& warning : chain_->finish()) {
+    io_.err << "warning: " << printable(warning) << '\n';
+    out.warnings.push_back(std::move(warning));
+  }
+  return out;
+}
+
+/// What is told when the source cannot be read on. The damage is in the file, so going on with it would stop there
+/// again.
+command_failure importer::damaged_source(const source_event& event) const {
+  const std::string& path = sources_.files[event.record.file].path;
+  if (event.record.position == 0) return {exit_code::failed, path + ": " + event.reason};
+  command_failure out(exit_code::failed, (chain_->layout().counts_lines ? "Line " : "Record ") +
+                                             std::to_string(event.record.position) + " of " + path +
+                                             " is damaged: " + event.reason);
   out.remedy = "repair the source and import it again";
-  if (!from_stdin_) out.remedy += " without --resume, because the file will have changed";
+  if (sources_.resumable) out.remedy += " without --resume, because the file will have changed";
   out.remedy += "; records with the same ids are overwritten";
   return out;
 }
 
 /// The reader's side. Batches close when full, when the kind of record changes, and at the end.
-void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& ledger) {
-  import_record record;
+void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& ledger, source_cursor done) {
+  source_event event;
   std::uint64_t taken = 0;
   std::uint64_t rejects_waiting = 0;
-  std::uint64_t offset = reader_->offset();
-  std::uint64_t consumed = reader_->consumed();
   const auto hand_over = [&] {
     rejects_waiting = 0;
-    return queue.push(builder.take(offset, consumed));
+    auto batch = builder.take(done.offset, done.consumed);
+    batch.end_file = done.file;
+    batch.done_bytes = done.done_bytes;
+    return queue.push(std::move(batch));
   };
   while (!ledger.stopped() && (options_.limit == 0 || taken < options_.limit)) {
-    const auto event = reader_->next(record);
-    if (event == read_event::end) break;
-    if (event == read_event::failed) {
-      source_failure_ = damaged_source();
+    chain_->next(event);
+    if (event.what == read_event::end) break;
+    if (event.what == read_event::failed) {
+      source_failure_ = damaged_source(event);
       hand_over();
       return;
     }
-    if (event == read_event::reject) {
-      ledger.reject({reader_->position(), reader_->reason()});
+    if (event.what == read_event::reject) {
+      ledger.reject({event.record.position, event.reason, event.record.file});
       builder.count_reject();
       ++rejects_waiting;
     } else {
-      if (!builder.fits(record) && !hand_over()) return;
-      builder.add(record);
+      if (!builder.fits(event.record) && !hand_over()) return;
+      builder.add(event.record);
       ++taken;
     }
-    offset = reader_->offset();
-    consumed = reader_->consumed();
+    done = event.behind;
     // A long stretch of rejects is handed over too, so that --resume does not read it again.
     if ((builder.full() || rejects_waiting >= batch_records_max) && !hand_over()) return;
   }
   if (ledger.stopped()) return;
   hand_over();
-  limit_reached_ = options_.limit != 0 && taken >= options_.limit && offset < fingerprint_.size;
+  if (event.what == read_event::end || !sources_.resumable) return;
+  chain_->next(event);
+  limit_reached_ = event.what != read_event::end;
 }
 
 void importer::drain(batch_queue& queue, import_ledger& ledger) {
@@ -263,14 +291,20 @@ std::optional<command_failure> importer::why_stopped(const import_ledger& ledger
 
 outcome<import_report> importer::run() {
   const auto began = std::chrono::steady_clock::now();
-  if (auto opened = open_source(); !opened) return opened.error();
+  if (auto found = find_sources(); !found) return found.error();
   auto start = first_state();
   if (!start) return start.error();
-  if (auto agreed = agree_on_collection(); !agreed) return agreed.error();
+  auto found = target_collection(http_client(where_, client_), options_.collection).find();
+  if (!found) return found.error();
+  collection_ = std::move(*found);
+  if (!collection_ && !options_.create)
+    return command_failure(exit_code::not_found, "There is no collection '" + options_.collection + "'",
+                           "add --create, or make it with `wagglectl collections create`");
   check_target(*start);
-  if (auto ready = start_reader(*start); !ready) return ready.error();
+  if (auto ready = prepare(*start, false); !ready) return ready.error();
+  start->target = collection_->created_at;
 
-  import_ledger ledger(io_, *start, {state_file_, options_.rejects_file, fingerprint_.size, resumed_});
+  import_ledger ledger(io_, *start, ledger_setup());
   if (auto opened = ledger.open(); !opened) return opened.error();
   batch_builder builder(options_.collection, start->run_id, options_.batch_records, start->next_batch);
   batch_queue queue(std::size_t{options_.connections} * 2);
@@ -281,55 +315,56 @@ outcome<import_report> importer::run() {
     });
     std::vector<std::jthread> senders;
     for (std::uint32_t i = 0; i < options_.connections; ++i) senders.emplace_back([&] { drain(queue, ledger); });
-    feed(builder, queue, ledger);
+    feed(builder, queue, ledger, {start->file, start->offset, start->consumed});
     queue.close(false);
     senders.clear();
     signal_ = signals.signal();
   }
   const auto failed = why_stopped(ledger);
   if (auto closed = ledger.close(!failed && !limit_reached_); !closed) return closed.error();
+  import_report report = report_of(ledger);
   const auto loaded = start->accepted + ledger.counts().accepted;
   if (failed) {
     command_failure out = *failed;
     out.message += "; " + std::to_string(loaded) + (loaded == 1 ? " record was loaded" : " records were loaded");
-    if (out.remedy.empty() && !from_stdin_) out.remedy = "the same command with --resume continues where it stopped";
+    if (out.remedy.empty() && sources_.resumable)
+      out.remedy = "the same command with --resume continues where it stopped";
     return out;
   }
-  import_report out;
-  out.stopped_at_limit = limit_reached_;
-  out.counts = ledger.counts();
-  out.resumed_at = start->accepted;
-  out.rejected_before = start->rejected;
-  out.duration_ms = ms_since(began);
-  out.samples = ledger.sample_rejects();
-  return out;
+  report.stopped_at_limit = limit_reached_;
+  report.resumed_at = start->accepted;
+  report.rejected_before = start->rejected;
+  report.duration_ms = ms_since(began);
+  return report;
 }
 
 outcome<import_report> importer::check_only() {
   const auto began = std::chrono::steady_clock::now();
-  if (auto opened = open_source(); !opened) return opened.error();
-  if (auto ready = start_reader({}); !ready) return ready.error();
-  import_ledger ledger(io_, {}, {"", options_.rejects_file, 0, false});
+  if (auto found = find_sources(); !found) return found.error();
+  state_file_.clear();
+  if (auto found = target_collection(http_client(where_, client_), options_.collection).find())
+    collection_ = std::move(*found);
+  else
+    unreachable_ = found.error().message;
+  if (auto ready = prepare({}, true); !ready) return ready.error();
+  import_ledger ledger(io_, {}, ledger_setup());
   if (auto opened = ledger.open(); !opened) return opened.error();
-  import_report out;
-  out.dry_run = true;
-  import_record record;
-  while (options_.limit == 0 || out.counts.accepted < options_.limit) {
-    const auto event = reader_->next(record);
-    if (event == read_event::end) break;
-    if (event == read_event::failed)
-      return command_failure(exit_code::failed,
-                             "Position " + std::to_string(reader_->position()) + ": " + reader_->reason());
-    if (event == read_event::record)
-      ++out.counts.accepted;
+  source_event event;
+  for (std::uint64_t taken = 0; options_.limit == 0 || taken < options_.limit;) {
+    chain_->next(event);
+    if (event.what == read_event::end || event.what == read_event::failed) break;
+    if (is_record(event))
+      ++taken;
     else
-      ledger.reject({reader_->position(), reader_->reason()});
+      ledger.reject({event.record.position, event.reason, event.record.file});
+    ledger.count_checked(is_record(event) ? 1 : 0, event.behind.done_bytes);
   }
-  if (auto closed = ledger.close(true); !closed) return closed.error();
-  out.counts.rejected = ledger.counts().rejected;
-  out.samples = ledger.sample_rejects();
-  out.duration_ms = ms_since(began);
-  return out;
+  if (auto closed = ledger.close(event.what == read_event::end); !closed) return closed.error();
+  import_report report = report_of(ledger);
+  if (event.what == read_event::failed) return damaged_source(event);
+  report.dry_run = true;
+  report.duration_ms = ms_since(began);
+  return report;
 }
 
 }  // namespace waggle::ctl

@@ -1,7 +1,7 @@
 #pragma once
 // `wagglectl import`: the whole run.
 //
-//   source ─▶ record_reader ─▶ batch_builder ─▶ batch_queue ─▶ batch_sender × connections ─▶ node
+//   files  ─▶ source_chain  ─▶ batch_builder ─▶ batch_queue ─▶ batch_sender × connections ─▶ node
 //             (caller's thread)                 (bounded)       (a thread each)
 //                   └ rejects ──────────▶ import_ledger ◀──────── acknowledgements, rejects
 #include "tools/wagglectl/api.hpp"
@@ -9,7 +9,10 @@
 #include "tools/wagglectl/import/batch_queue.hpp"
 #include "tools/wagglectl/import/batch_sender.hpp"
 #include "tools/wagglectl/import/import_ledger.hpp"
+#include "tools/wagglectl/import/import_summary.hpp"
 #include "tools/wagglectl/import/interruption.hpp"
+#include "tools/wagglectl/import/source_chain.hpp"
+#include "tools/wagglectl/import/target_collection.hpp"
 #include "tools/wagglectl/options.hpp"
 
 namespace waggle::ctl {
@@ -20,34 +23,44 @@ struct import_report {
   std::uint64_t rejected_before = 0;  ///< by that earlier run
   std::int64_t duration_ms = 0;
   std::vector<rejected_record> samples;
+  std::vector<std::string> files;  ///< their paths; empty if the import has one file
+  import_summary summary;
+  std::vector<std::string> warnings;
   bool dry_run = false;
   bool stopped_at_limit = false;  ///< --limit ended it before the source did; --resume goes on
 };
 
 class importer {
  public:
-  importer(console& io, endpoint where, client_options client, import_options options, retry_policy policy)
-      : io_(io), where_(std::move(where)), client_(std::move(client)), options_(std::move(options)), policy_(policy) {}
+  /// With `print_summary`, what was understood goes to standard error before anything is sent.
+  importer(console& io, endpoint where, client_options client, import_options options, retry_policy policy, bool print_summary)
+      : io_(io), where_(std::move(where)), client_(std::move(client)), options_(std::move(options)), policy_(policy),
+        print_summary_(print_summary) {}
 
   /// Sends everything. A failure, a signal, or a limit before the end leaves a state file behind (unless the source is
   /// standard input) for --resume.
   outcome<import_report> run();
-  /// Reads and checks everything, sends nothing.
+  /// Reads and checks everything, and changes nothing. It works without a node, too.
   outcome<import_report> check_only();
 
  private:
-  outcome<void> open_source();
+  outcome<void> find_sources();
   import_state fresh_state() const;
   outcome<import_state> first_state();
   /// An empty collection that has taken the name since must not miss what the other one got.
   void check_target(import_state& start);
-  outcome<void> agree_on_collection();
-  outcome<void> create_collection();
-  outcome<void> preview_dimension();
-  outcome<void> start_reader(const import_state& start);
-  void feed(batch_builder& builder, batch_queue& queue, import_ledger& ledger);
+  /// Sets the dimension that every record must have, and what else the collection decides.
+  outcome<void> adapt_to_collection();
+  /// Opens the source and looks at its first records; then creates the collection, or checks its points.
+  outcome<void> prepare(const import_state& start, bool dry_run);
+  void describe_source(const std::deque<source_event>& first);
+  outcome<void> plan_collection(const std::deque<source_event>& first, bool dry_run);
+  outcome<void> check_existing(const std::deque<source_event>& first);
+  import_ledger::setup ledger_setup() const;
+  import_report report_of(const import_ledger& ledger);
+  void feed(batch_builder& builder, batch_queue& queue, import_ledger& ledger, source_cursor done);
   void drain(batch_queue& queue, import_ledger& ledger);
-  command_failure damaged_source() const;
+  command_failure damaged_source(const source_event& event) const;
   std::optional<command_failure> why_stopped(const import_ledger& ledger) const;
 
   console& io_;
@@ -55,14 +68,16 @@ class importer {
   client_options client_;
   import_options options_;
   retry_policy policy_;
-  std::unique_ptr<byte_source> source_;
-  std::unique_ptr<buffered_input> input_;
-  std::unique_ptr<record_reader> reader_;
-  source_format format_ = source_format::jsonl;
+  bool print_summary_;
+  source_list sources_;
+  std::optional<source_chain> chain_;
   source_fingerprint fingerprint_;
   std::string state_file_;
-  std::string target_;  ///< when the collection was made: a later one of that name differs
-  bool from_stdin_ = false;
+  std::optional<collection_facts> collection_;
+  std::string unreachable_;  ///< why a dry run could not ask the node, or ""
+  import_summary summary_;
+  std::vector<std::string> warnings_;  ///< those that are known before anything is sent
+  std::uint64_t done_bytes_at_start_ = 0;
   bool resumed_ = false;
   bool limit_reached_ = false;
   std::optional<command_failure> source_failure_;

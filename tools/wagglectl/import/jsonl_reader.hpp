@@ -1,7 +1,12 @@
 #pragma once
-// JSON lines: {id?, vector|embedding|data, text?, payload|metadata?, expires_at?, …}. Without a payload all members that have no
-// other meaning become it, `expires_at` too.
+// JSON Lines and JSON arrays: {id?, vector, text?, payload|metadata?, expires_at?, …}. Members that have no other
+// meaning join the payload. `expires_at` and `sparse` have theirs only beside a payload.
+#include <unordered_map>
+
 #include "base/json.hpp"
+#include "tools/wagglectl/import/field_roles.hpp"
+#include "tools/wagglectl/import/json_splitter.hpp"
+#include "tools/wagglectl/import/lenient_json.hpp"
 #include "tools/wagglectl/import/record_reader.hpp"
 
 namespace waggle::ctl {
@@ -9,19 +14,30 @@ namespace waggle::ctl {
 class jsonl_reader final : public record_reader {
  public:
   using record_reader::record_reader;
+  result<void> open() override;
 
  private:
+  field_survey survey(std::string_view sample, bool whole);
+  void describe_payload(const field_survey& fields);
   read_event read(import_record& out) override;
   read_event convert(json_value object, import_record& out);
-  /// False, with reason_ set, when the member is no id.
+  // These give false, with reason_ set, when the record is to be rejected.
   bool read_id(json_value member, import_record& out);
+  bool read_vector(json_value member, import_record& out);
+  bool read_components(json_value object, import_record& out);
+  bool read_expiry(json_value member);
+  bool read_payload(json_value object, std::string_view vector_name, import_record& out);
   /// The member that holds the vector and its name; an empty name when there is none.
-  std::pair<std::string, json_value> vector_member(json_value object) const;
-  /// A JSON object of the wanted members; "" when there are none. An explicit payload is taken as it is; out of a whole
-  /// record come the members that have no other meaning.
-  std::string collect_payload(json_value object, bool explicit_payload, std::string_view vector_name) const;
+  std::pair<std::string_view, json_value> vector_member(json_value object) const;
+  /// Whether the member is the id, the text, a component, the named vectors or a payload object.
+  bool has_role(std::string_view name, bool is_object) const;
 
-  json_parser parser_;
+  lenient_json_parser parser_;
+  lenient_json_parser nested_parser_;  ///< for a payload that is written as a string
+  json_framing framing_;
+  field_roles roles_;
+  std::unordered_map<std::string_view, std::size_t> component_index_;  ///< the names are those in roles_
+  bool bare_vectors_ = false;                                          ///< records are arrays of numbers, not objects
   std::string line_;
 };
 

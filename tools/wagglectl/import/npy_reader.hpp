@@ -1,6 +1,6 @@
 #pragma once
-// .npy 1.0 and 2.0: a 2-D array in C order, one row per record; little-endian floats and integers become float32.
-// Source: numpy/lib/format.py ("Format Version 1.0", "2.0").
+// .npy: a 2-D array, one row per record; its numbers become float32.
+#include "tools/wagglectl/import/npy_array.hpp"
 #include "tools/wagglectl/import/record_reader.hpp"
 
 namespace waggle::ctl {
@@ -9,16 +9,12 @@ class npy_reader final : public record_reader {
  public:
   using record_reader::record_reader;
   result<void> open() override;
+  result<void> resume_at(std::uint64_t offset, std::uint64_t consumed) override;
+  std::optional<std::uint64_t> total() const override { return array_.info().shape[0]; }
 
  private:
-  using convert_row = void (*)(const char* bytes, std::size_t n, float* out);
-  result<void> parse_header(std::string_view header);
   read_event read(import_record& out) override;
-  std::uint64_t rows_ = 0;
-  std::size_t columns_ = 0;
-  std::size_t width_ = 0;  ///< bytes of one element
-  convert_row convert_ = nullptr;
-  std::vector<char> bytes_;
+  npy_array array_{in_, ""};
 };
 
 }  // namespace waggle::ctl

@@ -1,24 +1,30 @@
 #pragma once
 // Pull parser of import sources: next() gives a record, a rejected position with its reason, the end, or a failure.
 //
-//   byte_source ─▶ buffered_input ─▶ record_reader (jsonl, csv, fvecs, bvecs, npy)
+//   byte_source ─▶ buffered_input ─▶ record_reader (one for each format)
 //
 // Pure: no network, no clock, no threads; fuzzable through memory_source. Memory is bounded by `limits` below, never by
 // a number found in the source. A rejected record costs only itself; `failed` means nothing after it can be trusted.
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/error.hpp"
 #include "tools/wagglectl/import/buffered_input.hpp"
+#include "tools/wagglectl/import/reader_options.hpp"
+#include "tools/wagglectl/import/source_format.hpp"
 
 namespace waggle::ctl {
 
 inline constexpr std::size_t record_bytes_max = 16u << 20;  ///< one line, or one CSV record with its line breaks
 inline constexpr std::size_t csv_columns_max = 70000;
 inline constexpr std::size_t npy_header_bytes_max = 64u << 10;
+inline constexpr std::size_t sample_bytes = 4u << 20;  ///< of a text format; more only if that holds no whole record
+inline constexpr std::size_t sample_records_max = 1000;
 
 struct import_record {
   std::uint64_t position = 0;  ///< 1-based: line (of its first byte) for text formats, record number for binary ones
@@ -28,21 +34,30 @@ struct import_record {
   bool has_text = false;
   std::string payload;  ///< a JSON object, or empty
   std::string more;     ///< further members of a point, for the node to judge: `,"expires_at":1`, or empty
+  std::uint32_t file = 0;          ///< which of the import's files it is from
+  bool generated_id = false;       ///< the record has no id of its own
   bool integer_id = false;         ///< it is sent as a JSON number
   bool has_named_vectors = false;  ///< they are in `more`; such a point needs no default vector
 
   bool has_vectors() const { return !vector.empty() || has_named_vectors; }
 };
 
-struct reader_options {
-  bool integer_ids = false;  ///< else an id that is a JSON number becomes a string, as in release 0.1.0
-  std::string id_field = "id";
-  std::string vector_field;  ///< "" = vector, embedding or data
-  std::string text_field = "text";
-  std::vector<std::string> payload_fields;  ///< only these; empty = all
-  std::uint64_t start_id = 1;               ///< the id of position 1 where the source has none
-  std::size_t dimension = 0;                ///< 0 = learnt from the first vector
-  bool id_column_required = false;          ///< the user named id_field, so a CSV header must have it
+/// What a reader understood of its source, in words for the user.
+struct source_layout {
+  std::string dialect;  ///< such as "separator ';', decimal commas"
+  std::string id;       ///< "" = generated from the position
+  std::string vector;   ///< "" = none
+  std::string text;     ///< "" = none
+  std::vector<std::pair<std::string, std::string>> payload;  ///< name and type
+  std::vector<std::string> notes;                            ///< what is left out or could be meant otherwise
+  std::string metric;                                        ///< as --metric takes it, if the source names one
+  bool counts_lines = false;                                 ///< a position is a line, not a record's number
+};
+
+/// How often something that the user must be told happened to a record.
+struct record_warning {
+  std::uint64_t count = 0;
+  std::uint64_t first_position = 0;
 };
 
 enum class read_event { record, reject, end, failed };
@@ -54,10 +69,12 @@ class record_reader {
   record_reader(const record_reader&) = delete;
   record_reader& operator=(const record_reader&) = delete;
 
-  /// Reads what stands before the records (CSV header row, .npy header). Call once, before next().
+  /// Reads what stands before the records, and decides the layout from a sample. Call once, before next().
   virtual result<void> open() { return {}; }
   /// Continues after a prefix that an earlier reader of the same source consumed. Call after open().
-  result<void> resume_at(std::uint64_t offset, std::uint64_t consumed);
+  virtual result<void> resume_at(std::uint64_t offset, std::uint64_t consumed);
+  /// Each record gets the vector of the next record of `other`, which must have as many. Call before open().
+  void take_vectors_from(record_reader& other) { vectors_ = &other; }
 
   read_event next(import_record& out);
 
@@ -69,6 +86,10 @@ class record_reader {
   std::uint64_t consumed() const { return consumed_; }
   std::uint64_t offset() const { return in_.offset(); }
   std::size_t dimension() const { return options_.dimension; }
+  /// How many records there are, if the source says so.
+  virtual std::optional<std::uint64_t> total() const { return std::nullopt; }
+  const source_layout& layout() const { return layout_; }
+  const std::map<std::string, record_warning>& warnings() const { return warnings_; }
 
  protected:
   /// Fills `out` from the next record. Sets position_ and consumed_; on reject and failed, reason_.
@@ -81,24 +102,29 @@ class record_reader {
     reason_ = std::move(why);
     return read_event::failed;
   }
-  bool payload_wanted(std::string_view name) const;
+  /// Counts `what` for the current record.
+  void warn(const std::string& what);
+  /// The start of a text source, not consumed. `whole` says that nothing follows it.
+  result<std::string_view> peek_sample(bool& whole);
+  bool has_vector_source() const { return vectors_ != nullptr; }
 
   buffered_input& in_;
   reader_options options_;
   std::uint64_t position_ = 0;
   std::uint64_t consumed_ = 0;
   std::string reason_;
+  source_layout layout_;
 
  private:
+  read_event add_vector(read_event event, import_record& out);
   read_event check(import_record& out);
+  read_event check_id(import_record& out);
+  std::map<std::string, record_warning> warnings_;
+  record_reader* vectors_ = nullptr;
   bool over_ = false;
 };
 
-enum class source_format { jsonl, csv, fvecs, bvecs, npy };
-
-/// By name ("jsonl", …) or, for "auto", by the file name's ending, else by the first bytes.
-result<source_format> choose_format(std::string_view name, std::string_view path, buffered_input& in);
-std::string_view format_name(source_format format);
+/// Null for the formats that are not read from a stream: npz, hdf5 and parquet.
 std::unique_ptr<record_reader> make_reader(source_format format, buffered_input& in, reader_options options);
 
 }  // namespace waggle::ctl

@@ -9,7 +9,9 @@ class vecs_reader final : public record_reader {
  public:
   enum class element { f32, u8 };
   vecs_reader(buffered_input& in, reader_options options, element kind)
-      : record_reader(in, std::move(options)), kind_(kind) {}
+      : record_reader(in, std::move(options)), kind_(kind) {
+    layout_.vector = kind == element::f32 ? "each record, float32" : "each record, uint8";
+  }
 
  private:
   read_event read(import_record& out) override;

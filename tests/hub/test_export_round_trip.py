@@ -1,0 +1,30 @@
+"""`wagglectl import` reads an export of an ordinary collection back equal, in every format."""
+
+from pathlib import Path
+
+import pytest
+
+from test_named_vector_exports import by_route, wagglectl
+from test_tenant_exports import checked, lines_of
+
+
+@pytest.mark.parametrize("form, file", [("jsonl", ""), ("npy", "docs.jsonl"), ("fvecs", "docs.fvecs")])
+def test_an_export_comes_back_equal(world, form, file):
+    acme = world.client("acme")
+    acme.ok("POST", "/collections", {"name": "docs", "dimension": 3, "metric": "dot", "description": "Of bees"})
+    points = [
+        {"id": 7, "vector": [0.1, 1e-30, -3], "payload": {"text": "t", "embedding": [1.5, 2], "metadata": {"a": 1.0}}},
+        {"id": "8", "vector": [1, 2, 3], "sparse": {"indices": [4], "values": [0.5]}, "expires_at": 4133980800000},
+    ]
+    acme.ok("PUT", "/collections/docs/points", {"points": points})
+    acme.ok("POST", "/insert", {"collection": "docs", "id": "long", "text": "Bees dance. " * 20, "chunk_size": 100})
+    original = by_route(world, "jsonl")
+    source = Path(by_route(world, form), file)
+    for words in (["--limit", "2"], ["--resume"]):
+        done = wagglectl(world, world.keys["birch"], "import", source, "--collection", "docs", "--create", *words)
+        assert done.returncode == 0, done.stderr
+    again = by_route(world, "jsonl", "birch")
+    assert checked(again)["collections"] == checked(original)["collections"]
+    first, second = ({line["id"]: line for line in lines_of(one)} for one in (original, again))
+    assert {7, "8", "long#1"} <= set(first)
+    assert first == second

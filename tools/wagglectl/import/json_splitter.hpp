@@ -1,0 +1,30 @@
+#pragma once
+// Cuts a JSON source into its records without parsing them: lines, elements of one array, or values in sequence.
+// Holds one record at a time. One thread at a time.
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "tools/wagglectl/import/buffered_input.hpp"
+#include "tools/wagglectl/import/reader_options.hpp"
+
+namespace waggle::ctl {
+
+struct json_framing {
+  enum class kind : std::uint8_t { lines, array, sequence };
+  kind what = kind::lines;
+  std::size_t start = 0;  ///< offset of the first record, behind the array's bracket
+  std::string wrapper;    ///< the member of an outer object that holds the array; "" = the array is outermost
+};
+
+/// `whole` says that nothing follows the sample.
+json_framing detect_framing(std::string_view sample, bool whole, const reader_options& options);
+bool looks_like_json(std::string_view text);
+
+enum class split_status : std::uint8_t { record, blank, too_long, end };
+
+/// The next record of `in`, which stands at the framing's start or behind a record. Each status but `end` is one
+/// position. Fails if an array is cut off, or if something follows it.
+result<split_status> split_json(buffered_input& in, const json_framing& framing, std::string& out);
+
+}  // namespace waggle::ctl

@@ -1,0 +1,59 @@
+#pragma once
+// How a record reader is to read its source: what the user said, and what the importer knows. Pure values.
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/wagglectl/import/byte_source.hpp"
+
+namespace waggle::ctl {
+
+enum class column_type : std::uint8_t { text, integer, number, boolean, json };
+
+struct reader_options {
+  std::string id_field = "id";
+  std::string vector_field;  ///< "" = detected
+  std::string text_field = "text";
+  bool id_field_given = false;  ///< the source must have it then
+  bool text_field_given = false;
+  bool no_vector = false;                   ///< no field is the vector
+  std::vector<std::string> payload_fields;  ///< only these; empty = all
+
+  bool integer_ids = false;         ///< else an id that is a JSON number becomes a string, as in release 0.1.0
+  std::uint64_t start_id = 1;       ///< the id of position 1 where the source has none
+  std::string id_prefix;            ///< for every id
+  std::string generated_id_prefix;  ///< for ids made from positions; tells the files of one import apart
+  std::string document_path;        ///< the id of a document
+
+  std::size_t dimension = 0;            ///< 0 = learnt from the first vector
+  bool reject_missing_vectors = false;  ///< else the node embeds the text of a record that lacks the others' vector
+  bool follows_vectors = false;         ///< an earlier file of the import had vectors
+  std::int64_t now_ms = 0;              ///< a record that has expired by then is rejected
+  bool accept_expired = false;          ///< it only gets a warning
+
+  // Delimited text. What is not set is detected.
+  char delimiter = 0;
+  char decimal_mark = 0;
+  bool postgres_text = false;
+  std::optional<std::uint64_t> skip_rows;
+  std::vector<std::string> columns;  ///< the source has no header row then
+  std::map<std::string, column_type> column_types;
+  /// Gives the source's text once more from its start. Empty if the source can be read only once.
+  std::function<result<std::unique_ptr<byte_source>>()> reopen;
+
+  bool payload_wanted(std::string_view name) const {
+    return payload_fields.empty() ||
+           std::find(payload_fields.begin(), payload_fields.end(), name) != payload_fields.end();
+  }
+  bool describes_table() const {
+    return delimiter != 0 || decimal_mark != 0 || skip_rows || !columns.empty() || !column_types.empty();
+  }
+};
+
+}  // namespace waggle::ctl

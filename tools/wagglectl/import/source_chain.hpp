@@ -1,0 +1,75 @@
+#pragma once
+// All files of an import as one stream of records, with one file open at a time. One thread at a time.
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "tools/wagglectl/import/opened_source.hpp"
+
+namespace waggle::ctl {
+
+/// Where the chain continues.
+struct source_cursor {
+  std::uint32_t file = 0;
+  std::uint64_t offset = 0;
+  std::uint64_t consumed = 0;
+  std::uint64_t done_bytes = 0;  ///< of all files; not needed to continue
+};
+
+struct source_event {
+  read_event what = read_event::end;
+  import_record record;  ///< its position and file are set for every kind of event
+  std::string reason;
+  source_cursor behind;
+};
+
+class source_chain {
+ public:
+  /// `sources` must outlive this.
+  source_chain(const source_list& sources, std::string encoding, reader_options options);
+
+  /// Opens the first file that can be read, and decides the layout.
+  outcome<void> open(const source_cursor& start);
+  /// The events up to so many records, which next() gives again.
+  const std::deque<source_event>& look_ahead(std::size_t records);
+  void next(source_event& out);
+
+  /// Of the first file.
+  const source_layout& layout() const { return layout_; }
+  source_format format() const { return format_; }
+  /// Ends the reading. Says what happened to records, and how later files differ from the first.
+  std::vector<std::string> finish();
+
+ private:
+  struct tally {
+    std::uint64_t count = 0;
+    std::uint32_t file = 0;  ///< of the first
+    std::uint64_t position = 0;
+  };
+  outcome<void> open_file();
+  void close_file();
+  void compare_layout();
+  void read(source_event& out);
+  void check_repeat(const import_record& record);
+  void add_warning(const std::string& what, const tally& times);
+
+  const source_list& sources_;
+  std::string encoding_;
+  reader_options options_;
+  std::uint32_t file_ = 0;
+  std::uint64_t bytes_before_ = 0;  ///< of the files before that one
+  std::unique_ptr<opened_source> current_;
+  std::string sampled_encoding_;
+  bool has_layout_ = false;
+  source_layout layout_;
+  source_format format_ = source_format::documents;
+  std::deque<source_event> ahead_;
+  std::map<std::string, tally> warnings_;
+  std::unordered_set<std::size_t> id_hashes_;
+};
+
+}  // namespace waggle::ctl

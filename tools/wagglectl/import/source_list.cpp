@@ -1,0 +1,222 @@
+#include "tools/wagglectl/import/source_list.hpp"
+
+#include <fnmatch.h>
+#include <glob.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include "tools/wagglectl/import/source_format.hpp"
+#include "tools/wagglectl/import/text_values.hpp"
+
+namespace waggle::ctl {
+namespace {
+namespace fs = std::filesystem;
+
+bool is_folder(const fs::path& path) {
+  std::error_code ignored;
+  return fs::is_directory(path, ignored);
+}
+
+bool path_exists(const fs::path& path) {
+  std::error_code error;
+  return fs::exists(path, error) || error;
+}
+
+/// `root` is the last folder that the user named.
+source_file file_at(const fs::path& path, const fs::path& root, const std::string& format) {
+  std::error_code error;
+  fs::path name = path.lexically_normal();
+  if (name.is_absolute() || *name.begin() == "..") {
+    const fs::path folder = (fs::absolute(root.empty() ? "." : root, error) / "").lexically_normal().parent_path();
+    name = fs::absolute(path, error).lexically_normal().lexically_relative(folder.parent_path());
+  }
+  const auto bytes = fs::file_size(path, error);
+  return {path.string(), name.string(), format, error ? 0 : bytes};
+}
+
+/// Without hidden files and folders. Links to folders are not followed, for they can form a cycle.
+result<std::vector<fs::path>> files_below(const fs::path& folder) {
+  std::vector<fs::path> files;
+  std::error_code error;
+  std::error_code ignored;
+  for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    if (at->path().filename().string().starts_with('.'))
+      at.disable_recursion_pending();
+    else if (at->is_regular_file(ignored))
+      files.push_back(at->path());
+  }
+  if (error) return failure(ec::io_error, "Cannot read all of " + folder.string() + ": " + error.message());
+  std::sort(files.begin(), files.end());
+  return files;
+}
+
+std::vector<fs::path> plain_glob(const std::string& pattern) {
+  glob_t found{};
+  std::vector<fs::path> paths;
+  if (::glob(pattern.c_str(), 0, nullptr, &found) == 0) paths.assign(found.gl_pathv, found.gl_pathv + found.gl_pathc);
+  ::globfree(&found);
+  return paths;
+}
+
+/// `**` stands for any number of folders.
+result<std::vector<fs::path>> expand_glob(const std::string& pattern) {
+  const auto stars = pattern.find("**");
+  if (stars == std::string::npos) return plain_glob(pattern);
+  const std::string tail = pattern.substr(stars + (pattern.compare(stars, 3, "**/") == 0 ? 3 : 1));
+  std::vector<fs::path> paths;
+  for (const auto& folder : plain_glob(stars == 0 ? "." : pattern.substr(0, stars))) {
+    if (!is_folder(folder)) continue;
+    const auto below = files_below(folder);
+    if (!below) return below.error();
+    for (const auto& file : *below) {
+      const std::string rest = "/" + file.lexically_relative(folder).string();
+      bool matches = false;
+      for (auto at = rest.find('/'); at != std::string::npos && !matches; at = rest.find('/', at + 1))
+        matches = ::fnmatch(tail.c_str(), &rest[at + 1], FNM_PATHNAME) == 0;
+      if (matches) paths.push_back(file);
+    }
+  }
+  return paths;
+}
+
+/// Documents, unless they are only the README and licence of a data set; else Parquet; else the only format there is.
+result<std::optional<source_format>> folder_format(const fs::path& folder, const std::vector<fs::path>& files) {
+  std::set<source_format> formats;
+  bool has_readme = false;
+  for (const auto& file : files) {
+    const std::string name = lower_ascii(file.filename().string());
+    const auto format = format_by_ending(name);
+    const bool readme = format == source_format::documents && (name.starts_with("readme") || name.starts_with("licen"));
+    has_readme = has_readme || readme;
+    if (format && !readme && name.find(".waggle-import-") == std::string::npos) formats.insert(*format);
+  }
+  if (formats.empty() && has_readme) formats.insert(source_format::documents);
+  for (const auto preferred : {source_format::documents, source_format::parquet})
+    if (formats.contains(preferred)) return std::optional(preferred);
+  if (formats.size() <= 1) return formats.empty() ? std::nullopt : std::optional(*formats.begin());
+  std::string names;
+  for (const auto format : formats) names.append(names.empty() ? "" : "|").append(format_name(format));
+  return failure(ec::validation_error,
+                 folder.string() + " has files of several formats; choose with --format " + names);
+}
+
+class source_lister {
+ public:
+  explicit source_lister(const import_options& options) : options_(options) {}
+
+  result<source_list> list() {
+    const std::string& first = options_.sources.front();
+    const bool single = options_.sources.size() == 1;
+    if (single && !is_folder(first) && !is_glob(first)) return one_file(first);
+    if (single && is_folder(first))
+      if (const auto exported = read_export_manifest(first); !exported.empty()) return from_export(first, exported);
+    list_.several = true;
+    for (const auto& argument : options_.sources)
+      if (auto added = add_argument(argument); !added) return added.error();
+    const std::string skipped = std::to_string(skipped_.size()) + (skipped_.size() == 1 ? " file" : " files") +
+                                " of other formats (" + name_list(skipped_) + ")";
+    if (list_.files.empty())
+      return failure(ec::validation_error,
+                     "There is nothing to import in " + first +
+                         (skipped_.empty() ? "" : ", only " + skipped + "; name them with a glob and give --format"));
+    if (!skipped_.empty()) list_.notes.push_back("left out: " + skipped + "; see --format");
+    return std::move(list_);
+  }
+
+ private:
+  static bool is_glob(const std::string& argument) {
+    return argument.find_first_of("*?[") != std::string::npos && !path_exists(argument);
+  }
+
+  source_list one_file(const fs::path& path) {
+    std::error_code ignored;
+    list_.resumable = path != "-" && fs::is_regular_file(path, ignored);
+    if (!list_.resumable) {
+      list_.files.push_back({path.string(), "", options_.format});
+      return std::move(list_);
+    }
+    for (const auto& one : read_export_manifest(path.parent_path())) {
+      // With --start-id, the user asks for the vectors alone, numbered.
+      const bool vectors = one.files.size() > 1 && path.filename() == one.files[1] && !options_.start_id_given &&
+                           path_exists(path.parent_path() / one.files[0]);
+      if (path.filename() == one.files[0] || vectors) return exported_files(path.parent_path(), one);
+    }
+    list_.files.push_back(file_at(path, path.parent_path(), options_.format));
+    return std::move(list_);
+  }
+
+  source_list exported_files(const fs::path& folder, const exported_collection& collection) {
+    list_.files.push_back(file_at(folder / collection.files[0], folder, "jsonl"));
+    if (collection.files.size() > 1) list_.vectors_path = (folder / collection.files[1]).string();
+    list_.exported = collection;
+    return std::move(list_);
+  }
+
+  result<source_list> from_export(const fs::path& folder, const std::vector<exported_collection>& collections) {
+    std::vector<std::string> files;
+    for (const auto& one : collections) {
+      if (collections.size() == 1 || one.name == options_.collection) return exported_files(folder, one);
+      files.push_back(one.files[0]);
+    }
+    return failure(ec::validation_error, "The export has several collections; import one of " + name_list(files));
+  }
+
+  result<void> add_argument(const std::string& argument) {
+    if (argument == "-") return failure(ec::validation_error, "Standard input cannot be combined with other sources");
+    if (!is_glob(argument)) {
+      if (!path_exists(argument))
+        return failure(ec::io_error, "Cannot open " + argument + ": No such file or directory");
+      return add_path(argument, is_folder(argument) ? fs::path(argument) : fs::path(argument).parent_path());
+    }
+    const auto paths = expand_glob(argument);
+    if (!paths) return paths.error();
+    if (paths->empty()) return failure(ec::io_error, "No file matches " + argument);
+    const fs::path root = fs::path(argument.substr(0, argument.find_first_of("*?["))).parent_path();
+    for (const auto& path : *paths)
+      if (auto added = add_path(path, root); !added) return added;
+    return {};
+  }
+
+  result<void> add_path(const fs::path& path, const fs::path& root) {
+    if (!is_folder(path)) {
+      add_file(path, root, options_.format != "auto" || format_by_ending(path.string()).has_value());
+      return {};
+    }
+    const auto files = files_below(path);
+    if (!files) return files.error();
+    auto wanted = format_by_name(options_.format);
+    if (wanted == source_format::tsv || wanted == source_format::postgres) wanted = source_format::csv;
+    if (!wanted) {
+      const auto found = folder_format(path, *files);
+      if (!found) return found.error();
+      wanted = *found;
+    }
+    for (const auto& file : *files) add_file(file, root, wanted && format_by_ending(file.string()) == wanted);
+    return {};
+  }
+
+  void add_file(const fs::path& path, const fs::path& root, bool wanted) {
+    // An interrupted import keeps its progress in such a file.
+    if (path.filename().string().find(".waggle-import-") != std::string::npos) return;
+    const bool document = options_.format == "auto" && format_by_ending(path.string()) == source_format::documents;
+    auto file = file_at(path, root, document ? "documents" : options_.format);
+    if (wanted)
+      list_.files.push_back(std::move(file));
+    else
+      skipped_.push_back(std::move(file.name));
+  }
+
+  const import_options& options_;
+  source_list list_;
+  std::vector<std::string> skipped_;
+};
+
+}  // namespace
+
+result<source_list> list_sources(const import_options& options) { return source_lister(options).list(); }
+
+}  // namespace waggle::ctl

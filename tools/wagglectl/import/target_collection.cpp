@@ -1,0 +1,109 @@
+#include "tools/wagglectl/import/target_collection.hpp"
+
+#include <cmath>
+
+#include "base/text_out.hpp"
+#include "tools/wagglectl/import/text_values.hpp"
+#include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
+
+namespace waggle::ctl {
+namespace {
+collection_facts facts_of(const json_value& collection) {
+  return {std::string(text_of(collection["created_at"])),
+          number_of(collection["dimension"]),
+          metric_option(text_of(collection["similarity_metric"])),
+          number_of(collection["vector_count"]),
+          collection["named_vectors"].is_object(),
+          text_of(collection["embedding_provider"]) == "bm25"};
+}
+
+/// Joining the chunks of a text does not restore all of its white space.
+std::string without_space(std::string_view text) {
+  std::string out(text);
+  std::erase_if(out, [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); });
+  return out;
+}
+
+/// Within the precision of float16, so that one matrix saved in two types is the same.
+bool about_equal(const std::vector<float>& ours, const std::vector<float>& stored, bool by_direction) {
+  constexpr double tolerance = 2e-3;
+  if (ours.size() != stored.size()) return false;
+  const auto length = [](const std::vector<float>& vector) {
+    double squares = 0;
+    for (const double component : vector) squares += component * component;
+    return std::sqrt(squares);
+  };
+  const double scale = by_direction && length(stored) > 0 ? length(ours) / length(stored) : 1;
+  double squares = 0;
+  for (std::size_t i = 0; i < ours.size(); ++i) squares += std::pow(ours[i] - scale * stored[i], 2);
+  return std::sqrt(squares) <= tolerance * length(ours);
+}
+
+bool holds_record(const json_value& point, const import_record& record, bool by_direction) {
+  const auto content = point["payload"]["content"];
+  if (!record.text.empty() && content.is_string())
+    return without_space(content.as_string()) == without_space(record.text);
+  if (record.vector.empty()) return record.has_named_vectors;
+  std::vector<float> stored;
+  return read_floats(point["vector"], "vector", stored) && about_equal(record.vector, stored, by_direction);
+}
+}  // namespace
+
+std::string metric_option(std::string_view name) {
+  const std::string lower = lower_ascii(name);
+  return lower.starts_with("dot") ? "dot" : lower;
+}
+
+outcome<std::optional<collection_facts>> target_collection::find() {
+  const auto found = api_.get("/collections/" + encode_segment(name_));
+  if (found) return std::optional(facts_of(*found));
+  if (found.error().code == exit_code::not_found) return std::optional<collection_facts>();
+  return found.error();
+}
+
+outcome<collection_facts> target_collection::create(std::size_t dimension, const std::string& metric,
+                                                    const std::optional<exported_collection>& exported,
+                                                    std::vector<std::string>& notes) {
+  std::string body;
+  json_writer writer(body);
+  writer.begin_object().member("name", name_).member("metric", metric);
+  if (dimension != 0 || (exported && exported->has_named_vectors)) writer.member("dimension", dimension);
+  if (exported) body += exported->members;
+  if (exported && !exported->embedding_provider.empty()) {
+    std::string with_provider = body + ",\"embedding_provider\":";
+    append_json_string(with_provider, exported->embedding_provider);
+    const auto made = api_.post("/collections", with_provider + "}");
+    if (made) return facts_of(*made);
+    if (made.error().code != exit_code::failed) return made.error();
+    notes.push_back("the collection gets the node's default embedding provider, not " +
+                    in_quotes(exported->embedding_provider) + ": " + made.error().message);
+  }
+  const auto made = api_.post("/collections", body + "}");
+  if (!made) return made.error();
+  return facts_of(*made);
+}
+
+id_overlap target_collection::compare(const std::deque<source_event>& first, bool by_direction) {
+  id_overlap overlap;
+  for (const auto& event : first) {
+    if (event.what != read_event::record) continue;
+    std::string body;
+    json_writer(body).begin_object().member("collection", name_).member("id", event.record.id).end_object();
+    const auto point = api_.post("/vector", std::move(body));
+    if (!point && point.error().code == exit_code::not_found) continue;
+    if (!point) {
+      overlap.unchecked = point.error().message;
+      break;
+    }
+    if (holds_record(*point, event.record, by_direction)) {
+      ++overlap.same;
+    } else if (overlap.different++ == 0) {
+      overlap.different_id = event.record.id;
+      overlap.generated = event.record.generated_id;
+    }
+  }
+  return overlap;
+}
+
+}  // namespace waggle::ctl

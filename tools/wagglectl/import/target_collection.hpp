@@ -1,0 +1,53 @@
+#pragma once
+// The collection that an import writes to: what it is, creating it, and whether the import would replace other points.
+// One thread at a time.
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tools/wagglectl/api.hpp"
+#include "tools/wagglectl/import/source_chain.hpp"
+
+namespace waggle::ctl {
+
+struct collection_facts {
+  std::string created_at;  ///< tells it from a later one of the same name, which has the same id
+  std::size_t dimension = 0;
+  std::string metric;  ///< as --metric takes it
+  std::uint64_t points = 0;
+  bool has_named_vectors = false;
+  bool hashes_words = false;  ///< its embedding provider is the built-in one, which is no model
+};
+
+/// Of the first records, those whose ids have points already.
+struct id_overlap {
+  std::size_t same = 0;  ///< the point has the record's text or vector
+  std::size_t different = 0;
+  std::string different_id;  ///< the first
+  bool generated = false;    ///< that id was made from a position
+  std::string unchecked;     ///< why the node did not tell, or ""
+};
+
+/// "dot" for the node's "dot_product", and so on.
+std::string metric_option(std::string_view name);
+
+class target_collection {
+ public:
+  target_collection(http_client client, std::string name) : api_(std::move(client)), name_(std::move(name)) {}
+
+  /// None if it does not exist.
+  outcome<std::optional<collection_facts>> find();
+  /// A `dimension` of 0 is the node's default. An export declares the rest. `notes` gets what could not be as declared.
+  outcome<collection_facts> create(std::size_t dimension, const std::string& metric,
+                                   const std::optional<exported_collection>& exported, std::vector<std::string>& notes);
+  id_overlap compare(const std::deque<source_event>& first, bool by_direction);
+
+ private:
+  node_api api_;
+  std::string name_;
+};
+
+}  // namespace waggle::ctl

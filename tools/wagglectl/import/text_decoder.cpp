@@ -1,0 +1,160 @@
+#include "tools/wagglectl/import/text_decoder.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "base/names.hpp"
+#include "tools/wagglectl/import/text_values.hpp"
+
+namespace waggle::ctl {
+namespace {
+constexpr std::size_t evidence_bytes = 65536;
+
+bool beyond_ascii(char c) { return static_cast<unsigned char>(c) >= 0x80; }
+
+/// By the byte order mark, or by ASCII letters that alternate with zeros. "" for any other text.
+std::string wide_encoding(std::string_view head) {
+  using namespace std::string_view_literals;
+  constexpr std::pair<std::string_view, const char*> marks[] = {{"\xff\xfe\0\0"sv, "UTF-32LE"},
+                                                                {"\0\0\xfe\xff"sv, "UTF-32BE"},
+                                                                {"\xff\xfe", "UTF-16LE"},
+                                                                {"\xfe\xff", "UTF-16BE"}};
+  for (const auto& [mark, name] : marks)
+    if (head.starts_with(mark)) return name;
+  head = head.substr(0, 12);
+  if (head.size() < 4) return "";
+  for (std::size_t i = 1; i < head.size(); ++i)
+    if ((head[i] == '\0') == (head[i - 1] == '\0')) return "";
+  return head[0] == '\0' ? "UTF-16BE" : "UTF-16LE";
+}
+
+/// Whether most characters beyond ASCII are well-formed. A few bad bytes are damage, not another encoding.
+bool mostly_utf8(std::string_view text) {
+  std::size_t good = 0;
+  std::size_t bad = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const auto lead = static_cast<unsigned char>(text[at]);
+    if (lead < 0x80) continue;
+    const std::size_t length = 2 + std::size_t{lead >= 0xe0} + std::size_t{lead >= 0xf0};
+    if (is_utf8(text.substr(at, length))) {
+      ++good;
+      at += length - 1;
+    } else {
+      ++bad;
+    }
+  }
+  return good >= bad;
+}
+
+/// Western text has its accented letters one or two at a time; Cyrillic, Greek and CJK text has long runs of such
+/// bytes.
+bool looks_western(std::string_view text) {
+  if (text.find_first_of("\x81\x8d\x8f\x90\x9d") != text.npos) return false;
+  std::size_t high = 0;
+  std::size_t in_long_runs = 0;
+  std::size_t run = 0;
+  for (const char c : text) {
+    run = beyond_ascii(c) ? run + 1 : 0;
+    if (run > 0) ++high;
+    if (run >= 3) in_long_runs += run == 3 ? 3 : 1;
+  }
+  return 3 * in_long_runs <= high;
+}
+}  // namespace
+
+text_decoder::~text_decoder() {
+  if (converter_ != nullptr) iconv_close(converter_);
+}
+
+result<void> text_decoder::use(const std::string& encoding) {
+  encoding_ = encoding;
+  const std::string lower = lower_ascii(encoding);
+  if (lower == "utf-8" || lower == "utf8" || lower == "utf-8-sig") return {};
+  if (lower.find("16") != std::string::npos && lower.starts_with("utf")) unit_bytes_ = 2;
+  if (lower.find("32") != std::string::npos && lower.starts_with("utf")) unit_bytes_ = 4;
+  iconv_t opened = iconv_open("UTF-8", lower == "latin-1" ? "latin1" : encoding.c_str());
+  if (reinterpret_cast<std::intptr_t>(opened) == -1)
+    return failure(ec::validation_error, "Unknown encoding " + in_quotes(encoding) + "; `iconv --list` has the names");
+  converter_ = opened;
+  return {};
+}
+
+result<void> text_decoder::open(const std::string& encoding) {
+  const auto head = in_.peek(evidence_bytes);
+  if (!head) return head.error();
+  std::string narrow(*head);
+  std::erase(narrow, '\0');
+  const auto line_end = narrow.find_first_of("\r\n");
+  const auto behind = narrow.find_first_not_of('\r', line_end);
+  cr_ends_lines_ = behind != std::string::npos && narrow[line_end] == '\r' && narrow[behind] != '\n';
+  const std::string known = encoding.empty() ? wide_encoding(*head) : encoding;
+  if (!known.empty()) return use(known);
+  if (head->starts_with("\xef\xbb\xbf") || narrow.size() < head->size() / 8 * 7) return use("UTF-8");
+  return {};
+}
+
+result<void> text_decoder::decide() {
+  const auto ahead = in_.peek(evidence_bytes);
+  if (!ahead) return ahead.error();
+  if (mostly_utf8(*ahead)) return use("UTF-8");
+  if (looks_western(*ahead)) return use("Windows-1252");
+  return failure(ec::validation_error,
+                 "The text is neither UTF-8 nor Windows-1252 (byte " + std::to_string(in_.offset() + 1) +
+                     "); name its encoding with --encoding, such as cp1251, shift_jis or gb18030");
+}
+
+result<void> text_decoder::convert_more() {
+  constexpr std::size_t bytes_at_once = 16384;
+  const auto ahead = in_.peek(bytes_at_once);
+  if (!ahead) return ahead.error();
+  std::string raw(*ahead);
+  decoded_.resize(raw.size() * 4 + 16);
+  decoded_taken_ = 0;
+  char* from = raw.data();
+  char* to = decoded_.data();
+  std::size_t from_left = raw.size();
+  std::size_t to_left = decoded_.size();
+  // Some converters hold a letter back in case an accent follows it; a null input releases it at the end.
+  iconv(converter_, raw.empty() ? nullptr : &from, &from_left, &to, &to_left);
+  decoded_.resize(decoded_.size() - to_left);
+  std::size_t taken = raw.size() - from_left;
+  if (taken == 0 && !raw.empty()) {
+    decoded_ += '\xff';
+    taken = std::min(unit_bytes_, raw.size());
+  }
+  in_.consume(taken);
+  return {};
+}
+
+result<std::size_t> text_decoder::read_decoded(char* into, std::size_t capacity) {
+  if (encoding_.empty()) {
+    const auto window = in_.window();
+    if (!window) return window.error();
+    const auto offered = window->substr(0, capacity);
+    const auto ascii =
+        static_cast<std::size_t>(std::find_if(offered.begin(), offered.end(), beyond_ascii) - offered.begin());
+    if (offered.empty()) return std::size_t{0};
+    if (ascii > 0) return in_.read(into, ascii);
+    if (auto decided = decide(); !decided) return decided.error();
+  }
+  if (converter_ == nullptr) return in_.read(into, capacity);
+  while (decoded_taken_ == decoded_.size()) {
+    const auto before = in_.offset();
+    if (auto converted = convert_more(); !converted) return converted.error();
+    if (decoded_.empty() && in_.offset() == before) return std::size_t{0};
+  }
+  const std::size_t n = decoded_.copy(into, capacity, decoded_taken_);
+  decoded_taken_ += n;
+  return n;
+}
+
+result<std::size_t> text_decoder::read(char* into, std::size_t capacity) {
+  auto n = read_decoded(into, capacity);
+  if (n && cr_ends_lines_) std::replace(into, into + *n, '\r', '\n');
+  return n;
+}
+
+bool text_decoder::skip(std::uint64_t bytes) { return !encoding_.empty() && converter_ == nullptr && in_.skip(bytes); }
+
+}  // namespace waggle::ctl

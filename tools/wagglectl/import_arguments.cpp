@@ -1,0 +1,110 @@
+#include "tools/wagglectl/import_arguments.hpp"
+
+#include <CLI/CLI.hpp>
+#include <string>
+#include <vector>
+
+#include "base/limits.hpp"
+#include "tools/wagglectl/import/batch.hpp"
+#include "tools/wagglectl/import/column_types.hpp"
+#include "tools/wagglectl/import/source_format.hpp"
+
+namespace waggle::ctl {
+namespace {
+
+char parse_delimiter(const std::string& given) {
+  if (given == "tab" || given == "\\t") return '\t';
+  if (given == "space") return ' ';
+  if (given.size() == 1 && given != "\"" && given != "\n" && given != "\r") return given[0];
+  throw CLI::ValidationError("--delimiter", "takes one ASCII character other than a quote, or tab, or space");
+}
+
+void add_column_type(reader_options& reader, const std::string& given) {
+  const auto equals = given.rfind('=');
+  for (const auto type :
+       {column_type::text, column_type::integer, column_type::number, column_type::boolean, column_type::json}) {
+    if (equals == std::string::npos || given.substr(equals + 1) != column_type_name(type)) continue;
+    reader.column_types[given.substr(0, equals)] = type;
+    return;
+  }
+  throw CLI::ValidationError("--column-type", "takes NAME=text, integer, number, boolean or json, not " + given);
+}
+
+void add_field_options(CLI::App& command, import_options& options) {
+  reader_options& reader = options.reader;
+  command.add_option("--id-field", reader.id_field, "Field, column or array with the point id (default id)")
+      ->each([&reader](const std::string&) { reader.id_field_given = true; });
+  auto* vector = command.add_option("--vector-field", reader.vector_field,
+                                    "Field, column or array with the vector (default: detected)");
+  command.add_option("--text-field", reader.text_field, "Field, column or array with the text (default text)")
+      ->each([&reader](const std::string&) { reader.text_field_given = true; });
+  command.add_option("--payload-fields", reader.payload_fields, "Keep only these comma-separated payload fields")
+      ->delimiter(',');
+  command.add_flag("--no-vector", reader.no_vector, "Take no field for the vector; the node embeds the text")
+      ->excludes(vector);
+  command.add_flag("--embed-missing", options.embed_missing,
+                   "Let the node embed the text of a record that lacks its vector");
+  command.add_option("--start-id", reader.start_id, "Base for the ids generated for records without one (default 1)")
+      ->each([&options](const std::string&) { options.start_id_given = true; });
+  command.add_option("--id-prefix", reader.id_prefix, "Put this before every id");
+  command.add_flag("--overwrite", options.overwrite, "Let generated ids replace points that came from another file");
+}
+
+void add_table_options(CLI::App& command, reader_options& reader) {
+  command.add_option_function<std::string>(
+      "--delimiter", [&reader](const std::string& given) { reader.delimiter = parse_delimiter(given); },
+      "Separator of delimited text: a character, tab or space (default: detected)");
+  command
+      .add_option_function<std::string>(
+          "--decimal", [&reader](const std::string& given) { reader.decimal_mark = given == "comma" ? ',' : '.'; },
+          "Decimal mark of delimited text (default: detected)")
+      ->check(CLI::IsMember({"point", "comma"}));
+  command.add_option("--skip-rows", reader.skip_rows, "Number of lines above the header (default: detected)");
+  command
+      .add_option("--columns", reader.columns,
+                  "Comma-separated column names for text without a header; v* stands for v0, v1 and so on")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  command
+      .add_option_function<std::vector<std::string>>(
+          "--column-type",
+          [&reader](const std::vector<std::string>& all) {
+            for (const auto& given : all) add_column_type(reader, given);
+          },
+          "Comma-separated NAME=TYPE, with text, integer, number, boolean or json (default: detected)")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+}
+
+}  // namespace
+
+CLI::App* add_import_command(CLI::App& app, import_options& options) {
+  auto* c = app.add_subcommand("import", "Load files, folders or standard input into a collection");
+  c->add_option("source", options.sources, "Files, folders or globs, or - for standard input")
+      ->required()
+      ->type_name("FILE");
+  c->add_option("--collection", options.collection, "Collection to import into")->required();
+  c->add_option("--format", options.format, "Input format (default auto)")->check(CLI::IsMember(format_names()));
+  c->add_option("--encoding", options.encoding, "Encoding of text, as iconv names it (default: detected)");
+  add_field_options(*c, options);
+  add_table_options(*c, options.reader);
+  c->add_flag("--create", options.create, "Create the collection if it is missing");
+  c->add_option("--dimension", options.reader.dimension,
+                "Required vector dimension (default: the collection's, or the first vector's)")
+      ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
+  c->add_option("--metric", options.metric, "Distance metric for --create (default: the source's, or cosine)")
+      ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
+  c->add_option("--batch", options.batch_records, "Records per request (default 500)")
+      ->check(CLI::Range(1, static_cast<int>(batch_records_max)));
+  c->add_option("--connections", options.connections, "Number of concurrent requests (default 2)")
+      ->check(CLI::Range(1, 64));
+  c->add_option("--retries", options.retries, "Maximum retries per request (default 10)")->check(CLI::Range(0, 1000));
+  c->add_flag("--resume", options.resume, "Continue an interrupted import of these files");
+  c->add_option("--rejects", options.rejects_file, "Write rejected records and the reasons to this file")
+      ->type_name("FILE");
+  c->add_flag("--allow-rejects", options.allow_rejects, "Exit with 0 even if records were rejected");
+  c->add_option("--limit", options.limit, "Stop after this many records; continue with --resume");
+  return c;
+}
+
+}  // namespace waggle::ctl

@@ -26,7 +26,7 @@ def zstd(data):
 @pytest.mark.parametrize("pack, name", [(gzip.compress, "r.jsonl.gz"), (zstd, "r.zst")])
 def test_compressed_streams(importer, pack, name):
     packed = b"".join(map(pack, LINES))
-    assert "cut off" in importer.refusal(name, packed[:-3], code=1 if "jsonl" in name else 2)
+    assert "cut off" in importer.refusal(name, packed[:-3])
     importer.load(name, packed, "--limit", "1")
     assert "1 records into" in importer.run(name, "--resume")
     importer.holds_the_insects()

@@ -50,6 +50,11 @@ def test_other_numbers_stay_in_the_payload(importer, field, words):
     assert importer.payloads() == {"1": {"content": "x"} | field}
 
 
+@pytest.mark.parametrize("fields", [{"values": [1, 0]}, {"V1": 1, "V2": 0}, {"vector_clock": [1, 0]}])
+def test_whole_numbers_under_a_likely_name_are_not_guessed(importer, fields):
+    assert "looks like a vector" in importer.refusal("r.jsonl", jsonl({"text": "x"} | fields))
+
+
 def test_two_possible_vectors(importer):
     said = importer.refusal("r.jsonl", jsonl({"title_emb": [1, 2], "body_emb": [1, 2, 3]}))
     assert "'title_emb' (2 numbers), 'body_emb' (3 numbers); choose one, as with --vector-field" in said

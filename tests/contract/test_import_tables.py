@@ -78,6 +78,20 @@ def test_an_empty_vector_cell_is_not_embedded(importer, table):
     assert importer.vectors() == {"2": [1, 2]}
 
 
+def test_rows_of_units_and_totals_are_rejected(importer):
+    table = "id;text;v0;v1;mass\n;;;;g\na;x;1.234,5;2;3\nTotal;;1.234,5;2;3\n"
+    said = importer.load("t.csv", table, code=1)
+    assert "rejected 2: it has neither a vector nor a text\nrejected 4: it is a row of totals" in said
+    assert (importer.vectors(), importer.payloads()) == ({"a": [1234.5, 2]}, {"a": {"content": "x", "mass": 3}})
+
+
+def test_vectors_that_begin_after_the_sample(importer):
+    table = "text,embedding\n" + "x,\n" * 1000 + "y,[1 2]\n"
+    assert "rejected 1002: its vector has 2 components" in importer.load(
+        "t.csv", table, "--dimension", "3", "--dry-run", code=1
+    )
+
+
 def test_a_column_has_one_type(importer):
     said = importer.load(
         "t.csv",
@@ -102,7 +116,7 @@ def test_a_column_has_one_type(importer):
 
 def test_quotes_around_every_cell_say_nothing(importer):
     importer.load("t.csv", '"id","text","year","note"\n"a","x","2031",""\n"b","y","","z"\n')
-    assert importer.payloads() == {"a": {"content": "x", "year": 2031}, "b": {"content": "y", "note": "z"}}
+    assert importer.payloads() == {"a": {"content": "x", "year": 2031, "note": ""}, "b": {"content": "y", "note": "z"}}
 
 
 def test_a_type_can_be_given(importer):

@@ -228,7 +228,7 @@ bool csv_reader::add_object(std::string_view cell, payload_builder& payload) {
 bool csv_reader::add_cell(std::size_t i, payload_builder& payload) {
   const auto& [name, role, format] = columns_[i];
   const auto cell = rows_->text(i);
-  if (cell.empty() && (!rows_->quoted(i) || dialect_.all_quoted)) return true;
+  if (cell.empty() && !rows_->quoted(i)) return true;
   std::optional<std::string> json;
   if (format.type != column_type::text) {
     if (marks_missing_value(cell)) return true;
@@ -276,6 +276,9 @@ read_event csv_reader::read(import_record& out) {
       out.has_text = !cell.empty() || row.quoted(i);
     }
   }
+  if (const auto id = lower_ascii(out.id);
+      !layout_.text.empty() && out.text.empty() && (id == "total" || id == "grand total"))
+    return reject("it is a row of totals");
   if (!read_components(out)) return read_event::reject;
   payload_builder payload(options_, out.text);
   for (std::size_t i = 0; i < width; ++i)

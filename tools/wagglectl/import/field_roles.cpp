@@ -40,19 +40,24 @@ struct vector_candidate {
   }
   std::string option() const { return "--vector-field " + (name.empty() ? parts.begin()->second : name); }
 
-  bool has_vector_name() const {
+  /// The name fits a vector, but other lists of numbers as well.
+  bool has_likely_name() const {
     std::string lower = lower_ascii(name);
-    if (parts.empty())
-      return names_a_vector(name) || (regular && fractional && is_one_of(lower, {"values", "features"}));
+    if (parts.empty()) return names_a_vector(name) || is_one_of(lower, {"values", "features"});
     if (lower.ends_with('_') || lower.ends_with('.')) lower.pop_back();
+    return names_a_vector(lower) || is_one_of(lower, {"", "v", "dim"});
+  }
+
+  bool is_evident() const {
+    if (parts.empty() && (is_plain_vector_name(name) || (fractional && names_a_vector(name)))) return true;
     if (name == "v" && parts.contains(0)) return true;
-    if (!regular || dimension < 2) return false;
-    return names_a_vector(lower) || (fractional && is_one_of(lower, {"", "v", "dim"}));
+    return regular && dimension >= 2 && fractional && has_likely_name();
   }
 
   /// Too much like a vector to embed the text without asking. Coordinates, boxes and quarterly figures are not.
   bool suspicious() const {
     constexpr std::size_t long_enough = 16;
+    if (regular && dimension >= 2 && has_likely_name()) return true;
     if (!regular || dimension < 3) return false;
     if (dimension >= long_enough) return fractional || !has_part(lower_ascii(name), {"id", "token", "mask", "label"});
     if (!fractional || (!parts.empty() && !parts.contains(0))) return false;
@@ -222,7 +227,7 @@ class role_chooser {
     std::vector<vector_candidate> named, others;
     for (auto& candidate : candidates()) {
       if (!in_json_ && candidate.name == "v" && candidate.parts.contains(0)) return take(candidate);
-      if (candidate.has_vector_name())
+      if (candidate.is_evident())
         named.push_back(std::move(candidate));
       else if (candidate.regular && candidate.dimension >= 2)
         others.push_back(std::move(candidate));
@@ -249,7 +254,8 @@ class role_chooser {
       if (one.suspicious())
         return refusal("The source has a text, and " + what + " looks like a vector; add " + one.option() +
                        " to import it as the vector, or --no-vector to keep it in the payload and embed the text");
-      if (one.fractional) layout_.notes.push_back(what + " is payload; if it is the vector, add " + one.option());
+      if (one.fractional || one.parts.empty())
+        layout_.notes.push_back(what + " is payload; if it is the vector, add " + one.option());
     }
     return {};
   }

@@ -81,8 +81,8 @@ void importer::check_target(import_state& start) {
 
 outcome<void> importer::adapt_to_collection() {
   reader_options& reader = options_.reader;
-  using namespace std::chrono;
-  reader.now_ms = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  reader.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
   reader.accept_expired = sources_.exported.has_value();
   reader.integer_ids = sources_.exported || (collection_ && collection_->has_named_vectors);
   // Only a collection that was set up with a model can be expected to embed texts as the other vectors were.
@@ -119,8 +119,10 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   const auto record = std::find_if(first.begin(), first.end(), is_record);
   // Text only: the node's default dimension.
   const std::size_t dimension = options_.reader.dimension ? options_.reader.dimension : summary_.dimension;
-  // A dry run goes on, and names every record that is rejected.
-  if (!dry_run && !exported && dimension == 0 && record == first.end()) {
+  const bool creates = options_.create && unreachable_.empty();
+  // A dry run goes on to name every record that is rejected.
+  if (creates && !(dry_run && first.front().what == read_event::reject) && !exported && dimension == 0 &&
+      record == first.end()) {
     if (first.front().what == read_event::end)
       return usage("The source has no records, so the dimension of '" + options_.collection + "' cannot be inferred",
                    "add --dimension N");
@@ -129,7 +131,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
                      std::to_string(first.front().record.position) + ": " + first.front().reason,
                  "--dry-run shows how the source is read");
   }
-  if (!exported && options_.create && unreachable_.empty() && record != first.end() && record->record.has_named_vectors)
+  if (!exported && creates && record != first.end() && record->record.has_named_vectors)
     return usage("The named vectors of '" + options_.collection + "' cannot be inferred from the source",
                  "create the collection first, or import the file from its export's directory");
   std::string metric = options_.metric.empty() ? summary_.layout.metric : options_.metric;

@@ -27,6 +27,12 @@ result<void> jsonl_reader::open() {
     layout_.notes.push_back("the records are in " + in_quotes(framing_.wrapper) +
                             "; the rest of the outer object is left out");
   if (bare_vectors_) layout_.vector = "each record";
+  from_node_ = roles_.vector == "vector";
+  for (const char* name : {"data", "payload", "metadata", "collection"})
+    from_node_ = from_node_ && fields.find(name) != nullptr;
+  if (from_node_)
+    layout_.notes.emplace_back(
+        "these are points as a node lists them; 'data', 'collection' and 'version' are left out");
   describe_payload(fields);
   return {};
 }
@@ -188,6 +194,7 @@ bool jsonl_reader::read_expiry(json_value member) {
 }
 
 bool jsonl_reader::has_role(std::string_view name, bool is_object) const {
+  if (from_node_ && (name == "data" || name == "collection" || name == "version")) return true;
   return name == roles_.id || name == roles_.text || component_index_.contains(name) ||
          (name == "named_vectors" && is_object) || std::count(roles_.objects.begin(), roles_.objects.end(), name) > 0;
 }
@@ -237,10 +244,6 @@ bool jsonl_reader::read_payload(json_value object, std::string_view vector_name,
     if (explicit_payload && value.missing()) continue;
     if (for_node) out.more.append(",\"").append(member.key).append("\":").append(value.to_text());
     if (for_node || (member.key == vector_name && !vector_name.empty()) || has_role(member.key, value.is_object()))
-      continue;
-    // The node's own responses have the vector under two names.
-    if (std::vector<float> copy;
-        explicit_payload && member.key == "data" && read_floats(value, "data", copy) && copy == out.vector)
       continue;
     if (options_.payload_wanted(member.key)) payload.add(member.key, value.to_text());
   }

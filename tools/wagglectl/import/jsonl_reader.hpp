@@ -29,7 +29,7 @@ class jsonl_reader final : public record_reader {
   bool read_payload(json_value object, std::string_view vector_name, import_record& out);
   /// The member that holds the vector and its name; an empty name when there is none.
   std::pair<std::string_view, json_value> vector_member(json_value object) const;
-  /// Whether the member is the id, the text, a component, the named vectors or a payload object.
+  /// Whether the member is the id, the text, a component, the named vectors, a payload object or part of a listing.
   bool has_role(std::string_view name, bool is_object) const;
 
   lenient_json_parser parser_;
@@ -37,7 +37,8 @@ class jsonl_reader final : public record_reader {
   json_framing framing_;
   field_roles roles_;
   std::unordered_map<std::string_view, std::size_t> component_index_;  ///< the names are those in roles_
-  bool bare_vectors_ = false;                                          ///< records are arrays of numbers, not objects
+  bool from_node_ = false;     ///< records are points as the REST API lists them
+  bool bare_vectors_ = false;  ///< records are arrays of numbers, not objects
   std::string line_;
 };
 

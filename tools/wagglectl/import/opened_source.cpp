@@ -31,7 +31,9 @@ outcome<std::unique_ptr<opened_source>> opened_source::open(const source_file& f
   auto stream = source_stream::open(file.path, format, encoding);
   if (stream && format == "auto" && (*stream)->format() == source_format::documents && names_fields(options))
     stream = source_stream::open(file.path, "csv", encoding);
-  if (!stream) return command_failure(exit_code::usage, stream.error().message);
+  if (!stream)
+    return command_failure(stream.error().code == ec::parse_error ? exit_code::failed : exit_code::usage,
+                           stream.error().message);
   auto source = std::make_unique<opened_source>();
   source->bytes_ = file.bytes;
   source->stream_ = std::move(*stream);

@@ -9,7 +9,7 @@
 
 namespace waggle::ctl {
 namespace {
-using namespace std::string_view_literals;
+using std::string_view_literals::operator""sv;
 
 struct format_row {
   source_format format;

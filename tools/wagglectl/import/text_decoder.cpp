@@ -15,7 +15,7 @@ bool beyond_ascii(char c) { return static_cast<unsigned char>(c) >= 0x80; }
 
 /// By the byte order mark, or by ASCII letters that alternate with zeros. "" for any other text.
 std::string wide_encoding(std::string_view head) {
-  using namespace std::string_view_literals;
+  using std::string_view_literals::operator""sv;
   constexpr std::pair<std::string_view, const char*> marks[] = {{"\xff\xfe\0\0"sv, "UTF-32LE"},
                                                                 {"\0\0\xfe\xff"sv, "UTF-32BE"},
                                                                 {"\xff\xfe", "UTF-16LE"},

@@ -154,6 +154,11 @@ std::optional<float> parse_component(std::string_view text) {
   plain += bare_component(text);
   std::replace(plain.begin(), plain.end(), ',', '.');
   if (parse_all(plain, value)) return static_cast<float>(value);
+  // Thousands are grouped only if a fraction follows, which tells the two marks apart.
+  for (const char mark : {'.', ','})
+    if (const auto number = to_json_number(text, mark);
+        number && number->find('.') != std::string::npos && parse_all(*number, value))
+      return static_cast<float>(value);
   return std::nullopt;
 }
 

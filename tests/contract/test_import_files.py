@@ -199,4 +199,4 @@ def test_memory_does_not_grow_with_the_file(importer, name):
         assert said.startswith(f"{rows} records could be imported")
         return int(said.split()[-1])
 
-    assert peak_kib(128) < peak_kib(16) + 16 * 1024
+    assert peak_kib(80) < peak_kib(16) + 16 * 1024

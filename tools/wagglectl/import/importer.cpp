@@ -84,7 +84,8 @@ outcome<void> importer::adapt_to_collection() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   reader.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
   reader.accept_expired = sources_.exported.has_value();
-  reader.integer_ids = sources_.exported || (collection_ && collection_->has_named_vectors);
+  // Without --create, an export joins points that release 0.1.0 may have imported with strings for ids.
+  reader.integer_ids = (sources_.exported && options_.create) || (collection_ && collection_->has_named_vectors);
   // Only a collection that was set up with a model can be expected to embed texts as the other vectors were.
   reader.reject_missing_vectors = !options_.embed_missing && (!collection_ || collection_->hashes_words);
   if (!collection_) {

@@ -132,6 +132,12 @@ def test_a_repeated_id_is_reported(importer):
     assert "line 3 and 1 more: an earlier record has the same id" in said
 
 
+def test_an_array_is_resumed(importer):
+    importer.load("r.json", json.dumps({"points": [{"vector": [n]} for n in (1, 2, 3)], "next": None}), "--limit", "1")
+    assert "2 records into" in importer.run("r.json", "--resume")
+    assert importer.vectors() == {"1": [1], "2": [2], "3": [3]}
+
+
 def test_an_array_that_is_cut_off_fails(importer):
     said = importer.load("r.json", json.dumps([{"vector": [n]} for n in (1, 2)])[:-1], code=1)
     assert "the source ends before its array is closed; 2 records were loaded" in said

@@ -102,23 +102,22 @@ trial run_trial(std::string_view sample, std::size_t start, std::uint64_t lines,
 trial best_trial(std::string_view sample, std::size_t start, std::uint64_t lines, const reader_options& options,
                  char delimiter) {
   const bool quotes = !options.postgres_text;
-  std::optional<trial> best;
-  // The first wins a tie. Commas are last, because decimal commas and vectors are full of them.
-  for (const char candidate : delimiter != 0 ? std::string(1, delimiter) : std::string("\t;|,")) {
+  trial best = run_trial(sample, start, lines, {delimiter != 0 ? delimiter : ',', quotes}, options);
+  // The later one wins a tie, because decimal commas and vectors are full of commas.
+  for (const char candidate : std::string_view(delimiter != 0 ? "" : "|;\t")) {
     auto t = run_trial(sample, start, lines, {candidate, quotes}, options);
     const std::size_t columns = t.named_header ? t.rows[*t.named_header].width : t.width;
-    if (columns <= 1 && candidate != ',' && delimiter == 0) continue;
-    if (!best || t.rank() > best->rank()) best = std::move(t);
+    if (columns > 1 && t.rank() >= best.rank()) best = std::move(t);
   }
-  csv_syntax syntax = best->syntax;
-  const auto& rows = best->rows;
-  syntax.padded = !rows.empty() && rows[best->named_header.value_or(0)].padded;
+  csv_syntax syntax = best.syntax;
+  const auto& rows = best.rows;
+  syntax.padded = !rows.empty() && rows[best.named_header.value_or(0)].padded;
   if (syntax.delimiter == '\t') {
     const auto plain = run_trial(sample, start, lines, {'\t', false}, options);
     const bool nulls = std::any_of(plain.rows.begin(), plain.rows.end(), [](const auto& row) { return row.has_null; });
     syntax.escapes = options.postgres_text || nulls;
     // Many programs write tab-separated text without any quoting.
-    if (syntax.escapes || (best->broken > 0 && plain.agreeing == plain.rows.size())) syntax.quotes = false;
+    if (syntax.escapes || (best.broken > 0 && plain.agreeing == plain.rows.size())) syntax.quotes = false;
   } else {
     syntax.escapes = options.postgres_text;
   }
@@ -141,7 +140,7 @@ std::vector<std::string> cells_of(std::string_view row, csv_syntax syntax) {
 result<std::vector<std::string>> expand_columns(const std::vector<std::string>& given, std::size_t width) {
   std::vector<std::string> names;
   for (const auto& name : given) {
-    if (!name.ends_with('*')) names.push_back(name);
+    if (!name.ends_with('*') || width == 0) names.push_back(name);
     for (std::size_t i = 0; name.ends_with('*') && i + given.size() <= width; ++i)
       names.push_back(name.substr(0, name.size() - 1) + std::to_string(i));
   }

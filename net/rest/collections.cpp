@@ -31,7 +31,11 @@ answer create_collection_route(handler_context& c) {
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
   const name_reduction reduce = [&c](std::string_view name) { return c.scope.bare_name(name); };
-  auto config = read_config(body->root(), c.config.collections, reduce);
+  auto defaults = c.config.collections;
+  if (const auto provider = body->root()["embedding_provider"]; provider.is_string())
+    if (const auto own = c.db.providers().dimension(std::string(provider.as_string()), defaults.dimension))
+      defaults.dimension = static_cast<decltype(defaults.dimension)>(*own);
+  auto config = read_config(body->root(), defaults, reduce);
   if (!config) co_return config.error();
   ops::wanted_collection wanted{std::move(*config), {}, true};
   if (const auto analysis = body->root()["text_analysis"]; !analysis.missing()) {

@@ -1,5 +1,6 @@
 """Reranking, the model that a collection remembers, and searches while the provider is down."""
 
+import json
 import subprocess
 
 import pytest
@@ -181,3 +182,32 @@ def test_invalid_providers_stop_the_node(models, tmp_path, more, why):
     ]
     checked = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
     assert checked.returncode == 78 and why in checked.stderr, checked
+
+
+def test_the_command_line_creates_with_a_provider_and_a_language_and_searches(start, models, tmp_path):
+    node = start(models.reranker())
+    source = tmp_path / "texts.csv"
+    source.write_text("id,text\na,die Bäume\nb,Baumhaus mit Baumstamm\n")
+
+    def run(*arguments):
+        command = [
+            built("tools/wagglectl/wagglectl"),
+            "--endpoint",
+            f"http://127.0.0.1:{node.port}",
+            "--output",
+            "json",
+        ]
+        return subprocess.run([*command, *arguments], capture_output=True, text=True, timeout=120, check=False)
+
+    def found(*arguments):
+        return [hit["id"] for hit in json.loads(run("search", "trees", "--text", "Baum", *arguments).stdout)["results"]]
+
+    load = ("import", source, "--collection", "trees", "--create")
+    for _ in ("new", "existing"):
+        assert run(*load, "--embedding-provider", "small", "--language", "german").returncode == 0
+    assert node.client().ok("GET", "/collections/trees/vectors/a")["vector"] == embedding("die Bäume")
+    assert found("--keyword-only") == ["a"]
+    assert found("--rerank") == ["b", "a"]
+    for other in (("--embedding-provider", "bm25"), ("--language", "french")):
+        refused = run(*load, *other)
+        assert refused.returncode == 6 and f"omit {other[0]}" in refused.stdout + refused.stderr

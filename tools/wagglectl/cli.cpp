@@ -327,6 +327,8 @@ struct command_line {
     c->add_option("--ef", search.ef, "Candidate list length of the graph search; larger values raise recall and latency")
         ->check(CLI::Range(1, static_cast<int>(limits::ef_search_max)));
     c->add_flag("--exact", search.exact, "Run an exact search, which compares the query with every vector");
+    c->add_flag("--rerank", search.rerank, "Reorder the best candidates for --text with the node's reranker");
+    c->add_flag("--keyword-only", search.keyword_only, "Search for --text by BM25, even if the collection has an embedding model");
     c->add_flag("--vectors", search.vectors, "Include the vectors in JSON output");
   }
 };

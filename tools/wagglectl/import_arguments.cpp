@@ -94,6 +94,9 @@ CLI::App* add_import_command(CLI::App& app, import_options& options) {
       ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
   c->add_option("--metric", options.metric, "Distance metric for --create (default: the source's, or cosine)")
       ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
+  c->add_option("--embedding-provider", options.embedding_provider,
+                "Provider that embeds the texts, for --create (default: the node's)");
+  c->add_option("--language", options.language, "Language of the texts, for --create (default english)");
   c->add_option("--batch", options.batch_records, "Records per request (default 500)")
       ->check(CLI::Range(1, static_cast<int>(batch_records_max)));
   c->add_option("--connections", options.connections, "Number of concurrent requests (default 2)")

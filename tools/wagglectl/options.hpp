@@ -43,6 +43,8 @@ struct search_options {
   std::uint32_t ef = 0;  ///< 0 = the collection's
   bool hybrid = false;
   bool exact = false;
+  bool rerank = false;
+  bool keyword_only = false;
   bool vectors = false;
 };
 
@@ -123,6 +125,8 @@ struct import_options {
   bool overwrite = false;
   bool create = false;
   std::string metric;  ///< "" = the source's, or else cosine
+  std::string embedding_provider;  ///< "" = an export's, or the node's default
+  std::string language;            ///< likewise
   std::uint32_t batch_records = 500;
   std::uint32_t connections = 2;
   std::uint32_t retries = 10;

@@ -47,6 +47,8 @@ outcome<composed> compose(command_context& context, const search_options& o) {
     return usage("There is nothing to search for", "give a JSON array, @FILE, or --text");
   if (o.hybrid && o.text.empty()) return usage("--hybrid needs --text", "a vector is optional there");
   if (!o.hybrid && by_vector && !o.text.empty()) return usage("A vector and --text together need --hybrid");
+  if (o.rerank && o.text.empty()) return usage("--rerank needs --text");
+  if (o.keyword_only && (o.hybrid || by_vector)) return usage("--keyword-only needs --text, without a vector or --hybrid");
   composed out;
   out.target = "/collections/" + encode_segment(o.collection);
   out.target += o.hybrid ? "/hybrid_search" : by_vector ? "/search" : "/search/text";
@@ -71,6 +73,8 @@ outcome<composed> compose(command_context& context, const search_options& o) {
     if (!value || !value->is_object()) return usage("--filter is not a JSON object");
     w.member_raw("filter", value->to_text());
   }
+  if (o.rerank) w.member("rerank", true);
+  if (o.keyword_only) w.member("keyword_only", true);
   if (o.hybrid && o.alpha) w.member("alpha", *o.alpha).member("algorithm", "weighted");
   if (o.ef > 0 || o.exact) {
     w.key("params").begin_object();

@@ -145,7 +145,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   if (!unreachable_.empty()) summary_.collection = in_quotes(options_.collection) + " was not checked: " + unreachable_;
   if (dry_run) return {};
   auto made = target_collection(http_client(where_, client_), options_.collection)
-                  .create(dimension, metric, exported, warnings_);
+                  .create({dimension, metric, options_.embedding_provider, options_.language}, exported, warnings_);
   if (!made) return made.error();
   collection_ = std::move(*made);
   return {};
@@ -157,6 +157,12 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
   summary_.collection = name + " has dimension " + std::to_string(collection_->dimension) + ", the metric " + metric +
                         " and " + std::to_string(collection_->points) +
                         (collection_->points == 1 ? " point" : " points");
+  if (!options_.embedding_provider.empty() && options_.embedding_provider != collection_->embedding_provider)
+    return command_failure(exit_code::conflict, name + " has the embedding provider " + in_quotes(collection_->embedding_provider),
+                           "omit --embedding-provider, or import into a new collection");
+  if (!options_.language.empty() && options_.language != collection_->language)
+    return command_failure(exit_code::conflict, name + " has the language " + in_quotes(collection_->language),
+                           "omit --language, or reindex the collection with another text_analysis");
   const std::string& wanted = options_.metric.empty() ? summary_.layout.metric : options_.metric;
   if (!wanted.empty() && !metric.empty() && wanted != metric)
     warnings_.push_back(name + " keeps its metric " + metric + ", although " +

@@ -15,7 +15,9 @@ collection_facts facts_of(const json_value& collection) {
           metric_option(text_of(collection["similarity_metric"])),
           number_of(collection["vector_count"]),
           collection["named_vectors"].is_object(),
-          text_of(collection["embedding_provider"]) == "bm25"};
+          text_of(collection["embedding_provider"]) == "bm25",
+          std::string(text_of(collection["embedding_provider"])),
+          std::string(text_of(collection["text_analysis"]["language"]))};
 }
 
 /// Joining the chunks of a text does not restore all of its white space.
@@ -62,15 +64,20 @@ outcome<std::optional<collection_facts>> target_collection::find() {
   return found.error();
 }
 
-outcome<collection_facts> target_collection::create(std::size_t dimension, const std::string& metric,
+outcome<collection_facts> target_collection::create(const new_collection& wanted,
                                                     const std::optional<exported_collection>& exported,
                                                     std::vector<std::string>& notes) {
   std::string body;
   json_writer writer(body);
-  writer.begin_object().member("name", name_).member("metric", metric);
-  if (dimension != 0 || (exported && exported->has_named_vectors)) writer.member("dimension", dimension);
+  writer.begin_object().member("name", name_).member("metric", wanted.metric);
+  if (wanted.dimension != 0 || (exported && exported->has_named_vectors)) writer.member("dimension", wanted.dimension);
+  if (!wanted.embedding_provider.empty()) writer.member("embedding_provider", wanted.embedding_provider);
+  if (!wanted.language.empty())
+    writer.key("text_analysis").begin_object().member("language", wanted.language).end_object();
+  else if (exported && !exported->text_analysis.empty())
+    writer.member_raw("text_analysis", exported->text_analysis);
   if (exported) body += exported->members;
-  if (exported && !exported->embedding_provider.empty()) {
+  if (exported && !exported->embedding_provider.empty() && wanted.embedding_provider.empty()) {
     std::string with_provider = body + ",\"embedding_provider\":";
     append_json_string(with_provider, exported->embedding_provider);
     const auto made = api_.post("/collections", with_provider + "}");

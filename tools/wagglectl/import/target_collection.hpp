@@ -20,6 +20,13 @@ struct collection_facts {
   std::uint64_t points = 0;
   bool has_named_vectors = false;
   bool hashes_words = false;  ///< its embedding provider is the built-in one, which is no model
+  std::string embedding_provider, language;
+};
+
+/// A `dimension` of 0 and empty texts leave the choice to the export or the node.
+struct new_collection {
+  std::size_t dimension = 0;
+  std::string metric, embedding_provider, language;
 };
 
 /// Of the first records, those whose ids have points already.
@@ -40,9 +47,9 @@ class target_collection {
 
   /// None if it does not exist.
   outcome<std::optional<collection_facts>> find();
-  /// A `dimension` of 0 is the node's default. An export declares the rest. `notes` gets what could not be as declared.
-  outcome<collection_facts> create(std::size_t dimension, const std::string& metric,
-                                   const std::optional<exported_collection>& exported, std::vector<std::string>& notes);
+  /// An export declares the rest. `notes` gets what could not be as declared.
+  outcome<collection_facts> create(const new_collection& wanted, const std::optional<exported_collection>& exported,
+                                   std::vector<std::string>& notes);
   id_overlap compare(const std::deque<source_event>& first, bool by_direction);
 
  private:

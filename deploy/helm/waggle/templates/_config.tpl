@@ -61,7 +61,7 @@ backup:
 {{- if .Values.embedder.enabled -}}
   {{- $embedder := .Values.embedder -}}
   {{- $url := printf "http://%s-embedder.%s.svc.%s:15020" (include "waggle.name" .) .Release.Namespace .Values.clusterDomain -}}
-  {{- $common := dict "api_key_file" "/run/waggle/secrets/embedder-key" "timeout_ms" 30000 -}}
+  {{- $common := dict "api_key_file" "/run/waggle/secrets/embedder-key" "concurrency" (mul 8 (max 1 $embedder.replicas)) "timeout_ms" 30000 -}}
   {{- $embedding := dict "name" $embedder.provider "url" (print $url "/v1/embeddings") "model" (splitList "@" $embedder.model | first)
     "dimension" (int $embedder.dimension) "batch_max" 256 "batch_bytes_max" 32768 -}}
   {{- $providers := list (merge $embedding $common) -}}

@@ -316,7 +316,7 @@ TEST_CASE("completion: bash completes commands, options and values") {
   CHECK(complete("wagglectl --output j", 2) == "json\n");
   CHECK(complete("wagglectl --endpoint http://x collections d", 4) == "delete delete-snapshot\n");
   CHECK(complete("wagglectl import --form", 2) == "--format\n");
-  CHECK(complete("wagglectl import --format n", 3) == "npy\n");
+  CHECK(complete("wagglectl import --format n", 3) == "npy npz\n");
   CHECK(complete("wagglectl completion z", 2) == "zsh\n");
   CHECK(has(complete("wagglectl collections create --d", 3), "--dimension"));
   CHECK(complete("wagglectl audit v", 2) == "verify\n");

@@ -199,7 +199,7 @@ class role_chooser {
   std::vector<vector_candidate> candidates() const {
     std::vector<vector_candidate> all;
     for (const auto& field : survey_.fields()) {
-      if (field.name == roles_.id || field.name == roles_.text) continue;
+      if (field.name.empty() || field.name == roles_.id || field.name == roles_.text) continue;
       // Under such a name, a value that cannot be read is a broken vector, not payload.
       const bool broken = field.bulky && is_plain_vector_name(field.name);
       if (field.vectors > 0 || broken)

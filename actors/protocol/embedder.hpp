@@ -37,6 +37,8 @@ class embedder {
   virtual bool is_remote(const std::string& provider) const = 0;
   /// The model that the provider is configured with; "" if it names none, or is unknown.
   virtual std::string_view model(const std::string& provider) const = 0;
+  /// Bytes of text that its model reads whole; 0 if that is not configured.
+  virtual std::size_t chunk_size(const std::string& provider) const = 0;
   /// UNSUPPORTED_MODEL if the provider's vectors cannot be compared with those of `model`.
   virtual result<void> check_model(const std::string& provider, std::string_view model) const = 0;
   /// Sends a remote provider as many of `texts`, from the first, as fit into one call. NOT_READY when the provider

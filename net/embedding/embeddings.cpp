@@ -66,7 +66,7 @@ result<std::size_t> embeddings::dimension(const std::string& provider, std::size
   w.begin_object().member("requested", provider).key("available").begin_array();
   for (const auto& p : list(default_dimension)) w.value(p.name);
   w.end_array().end_object();
-  return failure(ec::unsupported_provider, "Embedding provider '" + provider + "' is not available", std::move(details));
+  return failure(ec::unsupported_provider, "Embedding provider '" + provider + "' is not available; the node's embedding.providers_file does not list it", std::move(details));
 }
 
 std::size_t embeddings::calls_waiting() const {
@@ -80,6 +80,11 @@ std::string_view embeddings::model(const std::string& provider) const {
   return it == providers_.end() ? std::string_view() : it->second.model;
 }
 
+std::size_t embeddings::chunk_size(const std::string& provider) const {
+  const auto it = providers_.find(provider);
+  return it == providers_.end() ? 0 : it->second.chunk_size;
+}
+
 result<void> embeddings::check_model(const std::string& provider, std::string_view model) const {
   const auto it = providers_.find(provider);
   if (it == providers_.end()) return {};  // `check` tells that
@@ -88,8 +93,8 @@ result<void> embeddings::check_model(const std::string& provider, std::string_vi
   std::string details;
   json_writer(details).begin_object().member("provider", provider).member("expected", model).member("actual", p.model).end_object();
   return failure(ec::unsupported_model,
-                 "The collection was embedded with model '" + std::string(model) + "', but provider '" + provider + "' now uses '" + p.model +
-                     "', whose vectors cannot be compared with it. Restore the provider's model, or import the texts into a new collection",
+                 "The collection was embedded with model '" + std::string(model) + "', but provider '" + provider + "' now has " +
+                     (p.model.empty() ? "no `model`" : "model '" + p.model + "'") + ", and vectors of two models cannot be compared. Restore the provider's model, or import the texts into a new collection",
                  std::move(details));
 }
 

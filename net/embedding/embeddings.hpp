@@ -33,6 +33,7 @@ struct embedding_provider {
   bool send_dimensions = false;  ///< asks the model to shorten its vectors to `dimension`
   provider_protocol protocol = provider_protocol::openai;
   std::size_t concurrency = 64;            ///< calls in flight
+  std::size_t chunk_size = 0;              ///< the default for texts that it embeds; 0: the node's
   std::vector<std::string> model_aliases;  ///< other names of the same model
 
   bool reranks() const { return protocol != provider_protocol::openai; }
@@ -47,6 +48,7 @@ class embeddings final : public embedder {
   result<std::size_t> dimension(const std::string& provider, std::size_t default_dimension) const override;
   bool is_remote(const std::string& provider) const override { return providers_.contains(provider); }
   std::string_view model(const std::string& provider) const override;
+  std::size_t chunk_size(const std::string& provider) const override;
   result<void> check_model(const std::string& provider, std::string_view model) const override;
   boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) override;
   result<std::string> reranker(const std::string& wanted) const override;

@@ -28,8 +28,8 @@ constexpr argument max_results{"max_results", is_1_to_100, "Maximum number of re
 constexpr argument skipped{"offset", R"("type":"integer","minimum":0)", "Number of results to skip, for paging"};
 constexpr argument metadata{"metadata", is_object, "A JSON payload to store with the point; filters can match it"};
 constexpr argument auto_chunk{"auto_chunk", is_flag, "False stores a long text as one point instead of chunks"};
-constexpr argument chunk_size{"chunk_size", is_count, "Bytes in a chunk of a long text; 2048 if left out"};
-constexpr argument chunk_overlap{"chunk_overlap", is_count, "Bytes that neighbouring chunks share; 256 if left out"};
+constexpr argument chunk_size{"chunk_size", is_count, "Bytes in a chunk of a long text; 2048 or the embedding provider's size if left out"};
+constexpr argument chunk_overlap{"chunk_overlap", is_count, "Bytes that neighbouring chunks share; an eighth of the default chunk size if left out"};
 constexpr argument expires_at{"expires_at", is_count, "Expiry time in Unix milliseconds; never expires if left out"};
 
 // What searches answer.

@@ -1,5 +1,6 @@
 // Inserting texts and vectors (contract rest.md §3 points, §4).
 #include "actors/operations/points.hpp"
+#include "actors/operations/write_support.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/shapes.hpp"
@@ -8,6 +9,20 @@
 
 namespace waggle::rest {
 namespace {
+
+/// A model ignores what is beyond its input limit, so its provider may ask for smaller chunks. A failure shows later, in the write.
+boost::asio::awaitable<ops::text_options> default_text_options(handler_context& c, const std::string& collection) {
+  ops::text_options options;
+  const auto& providers = c.db.providers();
+  const auto sets_size = [&providers](const embedder::listed& one) { return providers.chunk_size(one.name) != 0; };
+  if (std::ranges::none_of(providers.list(0), sets_size)) co_return options;
+  const auto config = co_await ops::embedding_config(c, collection);
+  if (const auto size = config ? providers.chunk_size(config->embedding_provider) : 0; size != 0) {
+    options.chunk_overlap = size * options.chunk_overlap / options.chunk_size;
+    options.chunk_size = size;
+  }
+  co_return options;
+}
 
 /// Each chunk repeats its text's metadata, so memory is reserved before they are cut.
 ops::reply<void> prepare_texts(handler_context& c, std::vector<result<ops::text_item>>& items) {
@@ -31,7 +46,8 @@ answer insert_text(handler_context& c) {
   if (!body) co_return body.error();
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
-  auto reading = c.db.take_in(c.scope, [&] { return read_text(body->root(), {}, c.config.limits.payload_bytes_max); });
+  const auto defaults = co_await default_text_options(c, *name);
+  auto reading = c.db.take_in(c.scope, [&] { return read_text(body->root(), defaults, c.config.limits.payload_bytes_max); });
   auto uncut = co_await std::move(reading);
   std::vector<result<ops::text_item>> items;
   items.push_back(std::move(uncut));
@@ -54,7 +70,8 @@ answer batch_insert_texts(handler_context& c) {
   auto name = collection_of(c, body->root());
   if (!name) co_return name.error();
   decoder fields(body->root());
-  const auto defaults = read_text_options(fields, {});
+  const auto of_collection = co_await default_text_options(c, *name);
+  const auto defaults = read_text_options(fields, of_collection);
   const auto texts = fields.array({"texts"});
   if (fields.failed()) co_return fields.fault();
   if (auto fits = batch_fits(c, texts, "texts"); !fits) co_return fits.error();

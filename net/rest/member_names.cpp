@@ -69,7 +69,7 @@ std::vector<member_meaning> all_meanings() {
       {{"chunk_overlap"}, "W", "only inserts of texts take it"},
       {{"auto_chunk"}, "W", "only inserts of texts take it", true},
       {{"public_key"}, "Wi", "client-side payload encryption is not available"},
-      {{"embedding_provider", "model", "embedding_model"}, "RWC", "the top-level embedding_provider at creation sets a collection's model"},
+      {{"embedding_provider", "model", "embedding_model", "provider"}, "RWC", "the top-level embedding_provider at creation sets a collection's model"},
       {{"prefix"}, "RDC"},
       {{"max_length"}, "RDC"},
       // Collections.

@@ -208,6 +208,25 @@ def test_the_command_line_creates_with_a_provider_and_a_language_and_searches(st
     assert node.client().ok("GET", "/collections/trees/vectors/a")["vector"] == embedding("die Bäume")
     assert found("--keyword-only") == ["a"]
     assert found("--rerank") == ["b", "a"]
+    assert "--embedding-provider" in run("import", source, "--collection", "words", "--create").stdout
+    made = json.loads(run("collections", "create", "c", "--embedding-provider", "small", "--language", "dutch").stdout)
+    assert (made["dimension"], made["text_analysis"]["language"]) == (64, "dutch")
     for other in (("--embedding-provider", "bm25"), ("--language", "french")):
         refused = run(*load, *other)
         assert refused.returncode == 6 and f"omit {other[0]}" in refused.stdout + refused.stderr
+
+
+def test_chunks_have_the_size_that_the_provider_asks_for(make_node, models, tmp_path):
+    client = make_node(providers_setting(tmp_path, models.embedder(chunk_size=200))).start().client()
+    assert client.ok("POST", "/collections", {"name": "docs", "provider": "small"})["embedding_provider"] == "small"
+    text = " ".join(f"word{n}" for n in range(200))
+
+    def longest_embedded(path, body):
+        models.calls.clear()
+        client.ok("POST", path, {"collection": "docs", **body})
+        return max(len(chunk) for call in models.calls for chunk in call["input"])
+
+    assert 150 < longest_embedded("/insert", {"text": text}) <= 200
+    assert 150 < longest_embedded("/insert_texts", {"texts": [text]}) <= 200
+    assert 400 < longest_embedded("/insert", {"text": text, "chunk_size": 500}) <= 500
+    assert not client.ok("POST", "/insert", {"collection": "words", "text": text})["chunked"]

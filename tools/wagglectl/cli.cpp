@@ -164,11 +164,13 @@ struct command_line {
     remove->add_option("name", collection, "Name of the collection")->required();
     create_command = collections->add_subcommand("create", "Create a collection");
     create_command->add_option("name", create.name, "Name of the collection")->required();
-    create_command->add_option("--dimension", create.dimension, "Vector dimension (default 512)")
+    create_command->add_option("--dimension", create.dimension, "Vector dimension (default: the embedding provider's, or 512)")
         ->check(CLI::Range(1, static_cast<int>(limits::dimension_max)));
     create_command->add_option("--metric", create.metric, "Distance metric (default cosine)")
         ->check(CLI::IsMember({"cosine", "euclidean", "dot"}));
     create_command->add_option("--description", create.description, "Description of the collection");
+    create_command->add_option("--embedding-provider", create.embedding_provider, "Provider that embeds its texts (default: the node's)");
+    create_command->add_option("--language", create.language, "Language of its texts (default english)");
     create_command->add_option("--quantization", create.quantization, "How to compress the vectors held in memory")
         ->check(CLI::IsMember({"none", "sq8", "pq", "binary"}));
     snapshots = collections->add_subcommand("snapshots", "List a collection's snapshots");

@@ -27,9 +27,10 @@ struct global_options {
 
 struct create_options {
   std::string name;
-  std::uint32_t dimension = 512;
+  std::uint32_t dimension = 0;  ///< 0 = the provider's, or 512
   std::string metric = "cosine";
   std::string description;
+  std::string embedding_provider, language;  ///< "" = the node's default
   std::string quantization;  ///< "" = the node's default
 };
 

@@ -60,6 +60,8 @@ class provider_reader {
     p.model = text("model");
     p.model_aliases = aliases();
     if (!p.reranks()) p.dimension = static_cast<std::uint32_t>(number("dimension", 0, limits::dimension_max));
+    if (from_["chunk_size"].present()) p.chunk_size = number("chunk_size", 0, limits::chunk_bytes_max);
+    if (p.chunk_size != 0 && p.chunk_size < limits::chunk_bytes_min) refuse("chunk_size must be at least " + std::to_string(limits::chunk_bytes_min));
     p.concurrency = number("concurrency", p.concurrency, 4096);
     p.timeout_ms = static_cast<int>(number("timeout_ms", p.timeout_ms, 300'000));
     p.batch_max = number("batch_max", p.batch_max, 2048);
@@ -101,11 +103,11 @@ class provider_reader {
     return names;
   }
   void refuse_unknown(bool reranks) {
-    for (const auto* name : {"dimension", "send_dimensions", "model_aliases"})
+    for (const auto* name : {"dimension", "send_dimensions", "model_aliases", "chunk_size"})
       if (reranks && from_[name].present()) refuse(std::string(name) + " does not apply to a reranker");
     static constexpr std::string_view known[] = {"name",         "url",        "model",    "dimension",
                                                  "api_key_file", "timeout_ms", "batch_max", "batch_bytes_max",
-                                                 "api_key_header", "send_dimensions", "type", "protocol", "concurrency", "model_aliases"};
+                                                 "api_key_header", "send_dimensions", "type", "protocol", "concurrency", "model_aliases", "chunk_size"};
     for (const auto member : from_.as_object())
       if (std::find(std::begin(known), std::end(known), member.key) == std::end(known))
         refuse("unknown member '" + std::string(member.key) + "'");

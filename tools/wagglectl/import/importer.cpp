@@ -148,6 +148,8 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
                   .create({dimension, metric, options_.embedding_provider, options_.language}, exported, warnings_);
   if (!made) return made.error();
   collection_ = std::move(*made);
+  if (collection_->hashes_words && summary_.dimension == 0 && !exported && options_.embedding_provider.empty())
+    summary_.layout.notes.emplace_back("these texts will be found by their words; to search by meaning, import into a new collection with --embedding-provider");
   return {};
 }
 

@@ -217,12 +217,23 @@ class SearchParams(TypedDict, total=False):
     exact: bool
 
 
+class Rerank(TypedDict, total=False):
+    provider: str
+    candidates: int
+    field: str
+    query: str
+
+
 class SearchOptions(TypedDict, total=False):
     limit: int
     offset: int
     filter: Filter
     threshold: float
     params: SearchParams
+    #: Not in a batch.
+    rerank: bool | Rerank
+    #: Only in `search_text`.
+    keyword_only: bool
     #: Off by default, unlike on the node's routes.
     include_vectors: bool
     include_payload: bool

@@ -118,6 +118,8 @@ def write_batches(
     """Fills `result`, or a new one. An item that is a ValueError is not sent, and fails with that message."""
     if batch_size < 1:
         raise ValueError("batch_size must be at least 1")
+    if isinstance(items, str | bytes) or hasattr(items, "columns"):
+        raise ValueError(f"{member} must be an iterable of dicts; for a DataFrame, use upsert_table")
     request_id = request_id_or_new(request_id)
     result = result or BatchResult()
     try:

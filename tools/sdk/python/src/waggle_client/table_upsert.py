@@ -44,11 +44,15 @@ def _open(source: TableSource, notify: Callable[[str], None], files: ExitStack) 
     return tables.arrow_table(source, notify)
 
 
-def _refuse_foreign_vectors(collection: str) -> Plan[None]:
+def _refuse_foreign_vectors(collection: str, notify: Callable[[str], None]) -> Plan[None]:
     """Word hashes among the vectors of a user's model would be found by its queries, and mean nothing."""
     try:
         found = yield from operations.get_collection(collection)
     except NotFoundError:
+        notify(
+            "The new collection gets the node's default embedding provider, which usually matches words only. "
+            "To search by meaning, first create it with an embedding_provider"
+        )
         return
     if found["embedding_provider"] != _WORD_HASHES:
         return
@@ -104,7 +108,7 @@ def upsert_table(
         found_no_vector = not layout.vector_columns and columns.get("vector_column") is None
         points = Points(layout, found_no_vector, notify)
         if found_no_vector:
-            yield from _refuse_foreign_vectors(collection)
+            yield from _refuse_foreign_vectors(collection, notify)
         if not dry_run:
             path, member = ("/insert_vectors", "vectors") if layout.vector_columns else ("/insert_texts", "texts")
             items = points.of(chain(sample, lines))

@@ -227,6 +227,6 @@ def test_chunks_have_the_size_that_the_provider_asks_for(make_node, models, tmp_
         return max(len(chunk) for call in models.calls for chunk in call["input"])
 
     assert 150 < longest_embedded("/insert", {"text": text}) <= 200
-    assert 150 < longest_embedded("/insert_texts", {"texts": [text]}) <= 200
+    assert 150 < longest_embedded("/insert_texts", {"texts": [{"text": text}]}) <= 200
     assert 400 < longest_embedded("/insert", {"text": text, "chunk_size": 500}) <= 500
     assert not client.ok("POST", "/insert", {"collection": "words", "text": text})["chunked"]

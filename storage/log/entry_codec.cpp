@@ -5,13 +5,12 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "storage/log/entry_version.hpp"
 #include "storage/log/lz4_block.hpp"
 #include "storage/log/point_codec.hpp"
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t format_version = 4, format_version_with_vectors = 5, format_version_with_models = 6;
-constexpr std::uint8_t format_version_oldest = 1;
 constexpr std::uint8_t flag_lz4 = 1;
 constexpr std::size_t compress_bytes_min = 2048;  // LZ4 clears 16 KiB for each entry: most of an upsert's cost here
 constexpr std::size_t head_bytes = 10, sample_bytes = 16 << 10;
@@ -92,7 +91,7 @@ struct op_writer {
     put_optional(w, op.vector, [&](const std::vector<float>& v) { w.floats(v); });
     put_optional(w, op.payload, [&](const std::string& v) { w.text(v); });
     put_optional(w, op.if_version, [&](std::uint64_t v) { w.varint(v); });
-    if (version < format_version_with_vectors) return;
+    if (version < entry_version_with_vectors) return;
     vector_codec::write_named(w, op.named);
     put(w, op.erased);
     put_optional(w, op.replacement, [&](const point& p) { put(w, p); });
@@ -141,7 +140,7 @@ struct op_writer {
     for (const auto& line : op.lines) {
       put(w, line.tenant);
       for (const auto n : {line.searches, line.requests, line.cpu_us, line.bytes_in, line.bytes_out}) w.varint(n);
-      if (version >= format_version_with_models)
+      if (version >= entry_version_with_models)
         for (const auto& counter : model_counters) w.varint(line.models.*counter.value);
     }
   }
@@ -206,7 +205,7 @@ update_point_op get_update_point(byte_reader& r, std::uint8_t version) {
   });
   op.payload = get_optional<std::string>(r, [&] { return std::string(r.text()); });
   op.if_version = get_optional<std::uint64_t>(r, [&] { return r.varint(); });
-  if (version < format_version_with_vectors) return op;
+  if (version < entry_version_with_vectors) return op;
   op.named = vector_codec::read_named(r);
   op.erased = get_strings(r);
   op.replacement = get_optional<point>(r, [&] { return get_point(r); });
@@ -238,7 +237,7 @@ count_reads_op get_count_reads(byte_reader& r, std::uint8_t version) {
     for (auto* n : {&line.searches, &line.requests}) *n = r.varint();
     if (version >= 3)
       for (auto* n : {&line.cpu_us, &line.bytes_in, &line.bytes_out}) *n = r.varint();
-    if (version >= format_version_with_models)
+    if (version >= entry_version_with_models)
       for (const auto& counter : model_counters) line.models.*counter.value = r.varint();
     op.lines.push_back(line);
   }
@@ -381,7 +380,7 @@ struct entry_body {
 result<entry_body> body_of(std::string_view bytes) {
   byte_reader head(bytes);
   const auto version = head.fixed<std::uint8_t>();
-  if (version < format_version_oldest || version > format_version_with_models) return corrupt("unknown version");
+  if (version < entry_version_oldest || version > entry_version_with_models) return corrupt("unknown version");
   const auto flags = head.fixed<std::uint8_t>();
   const auto size = head.fixed<std::uint32_t>();
   const auto crc = head.fixed<std::uint32_t>();
@@ -426,26 +425,8 @@ quota_limits decode_limits_alone(byte_reader& r) {
   return l;
 }
 
-bool needs_entry_version_5(const operation& op) {
-  const auto any_named = [](const std::vector<point>& points) {
-    return std::any_of(points.begin(), points.end(), [](const point& p) { return !p.named.empty(); });
-  };
-  if (const auto* upsert = std::get_if<upsert_points_op>(&op)) return any_named(upsert->points);
-  if (const auto* text = std::get_if<replace_text_op>(&op)) return any_named(text->points);
-  if (const auto* update = std::get_if<update_point_op>(&op)) return !update->named.empty() || !update->erased.empty() || update->replacement;
-  if (const auto* create = std::get_if<create_collection_op>(&op)) return create->config.has_new_vector_kinds();
-  if (const auto* aside = std::get_if<build_aside_op>(&op)) return aside->config.has_new_vector_kinds();
-  return std::holds_alternative<change_vectors_op>(op);
-}
-
-static std::uint8_t oldest_version_for(const operation& op) {
-  const auto* reads = std::get_if<count_reads_op>(&op);
-  if (reads && std::any_of(reads->lines.begin(), reads->lines.end(), [](const auto& line) { return line.models.any(); })) return format_version_with_models;
-  return needs_entry_version_5(op) ? format_version_with_vectors : format_version;
-}
-
 std::string encode_entry(const log_entry& entry) {
-  auto version = format_version;
+  auto version = entry_version_plain;
   for (const auto& part : entry.parts)
     for (const auto& op : part.ops) version = std::max(version, oldest_version_for(op));
   std::string out(head_bytes, '\0');

@@ -243,7 +243,8 @@ def test_no_field_is_dropped(collection):
         "a": {"content": TEXTS[0], "source_content": "x", "title": "A", "lang": "en", "metadata": inner},
         "b": {"content": TEXTS[1], "source_content": "y", "title": "B", "page": 2},
     }
-    assert len(result["notes"]) == 3 and "'source_content'" in result["notes"][0]
+    assert len(result["notes"]) == 4 and "'source_content'" in result["notes"][0]
+    assert "embedding_provider" in result["notes"][1]
 
 
 def test_python_objects_in_a_dataframe(collection):

@@ -165,3 +165,49 @@ def test_another_metric_is_reported(importer):
     assert "warning" not in importer.load("r.jsonl", jsonl(*insects()), "--metric", "dot")
     assert "warning" not in importer.run("r.jsonl") + importer.run("r.jsonl", "--metric", "dot")
     assert "keeps its metric dot, although --metric says euclidean" in importer.run("r.jsonl", "--metric", "euclidean")
+
+
+@pytest.mark.parametrize("kind", [lambda n: {"text": f"part {n} " * 400}, lambda n: {"vector": [1, n]}])
+def test_generated_ids_far_into_a_file_overwrite_nothing(importer, kind):
+    importer.load("first.jsonl", jsonl(*({"id": n, **kind(-n)} for n in (40, 41))))
+    before = importer.point("40")
+    importer.write("second.jsonl", jsonl(*map(kind, range(45))))
+    for words in (["--dry-run"], ["--batch", "30"]):
+        assert "such as '4" in importer.run("second.jsonl", *words, code=6)
+    assert importer.point("40") == before
+    importer.run("second.jsonl", "--overwrite")
+    assert "warning" not in importer.run("second.jsonl")
+
+
+def test_an_edited_file_without_ids_says_what_it_replaces(importer):
+    records = [{"text": f"part {n}", "price": n} for n in range(30)]
+    importer.load("r.jsonl", jsonl(*records))
+    records[25:27] = [{"text": "new"}, {"text": "part 26"}]
+    said = importer.load("r.jsonl", jsonl(*records))
+    assert "another text or vector: 1, such as '26'" in said and "fields that the records lack: 1" in said
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        {"columns": ["text", "emb"], "index": [0, 1], "data": [["x", [0.5, 1]], ["y", [1, 0.5]]]},
+        {"id": {"0": 1, "1": 2}, "text": {"0": "x", "1": "y"}},
+        {"0": {"id": 1, "text": "x"}, "1": {"id": 2, "text": "y"}},
+        {"ids": [11, 12], "documents": ["x", "y"]},
+        {"ids": ["a", "b"], "embeddings": [[0.5, 1], [1, 0.5]], "uris": None},
+    ],
+)
+def test_a_table_in_one_object_is_not_taken_for_a_record(importer, table):
+    assert "orient='records'" in importer.refusal("t.json", json.dumps(table))
+
+
+def test_one_record_with_only_lists_is_a_record(importer):
+    importer.load("r.json", json.dumps({"vector": [1, 2], "tags": ["a", "b"]}))
+    assert importer.payloads() == {"1": {"tags": ["a", "b"]}}
+
+
+def test_a_dry_run_rejects_a_vector_of_zeros_as_the_node_does(importer):
+    importer.write("r.jsonl", jsonl({"vector": [1, 2]}, {"vector": [0, 0]}))
+    assert "0 rejected" in importer.run("r.jsonl", "--dry-run", "--metric", "dot")
+    for words in (["--dry-run"], []):
+        assert "rejected 2: " in importer.run("r.jsonl", *words, code=1)

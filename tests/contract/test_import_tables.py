@@ -217,3 +217,23 @@ def test_it_says_what_it_understood(importer):
     ]
     assert result.startswith("2 records into")
     importer.holds_the_insects(legs=6)
+
+
+def test_a_guessed_encoding_is_named(importer):
+    table = "id,text\na,Łódź\n".encode("cp1250")
+    assert "Windows-1252 is a guess" in importer.load("t.csv", table, "--dry-run")
+    assert "guess" not in importer.run("t.csv", "--encoding", "cp1250")
+    assert importer.payloads() == {"a": {"content": "Łódź"}}
+
+
+def test_a_stray_quote_that_joins_rows_is_reported(importer):
+    table = 'id\ttext\n1\t"Hello\n2\tplain\n3\tsize 5"\n'
+    assert "--no-quotes" in importer.load("t.tsv", table, "--dry-run")
+    importer.run("t.tsv", "--no-quotes")
+    assert [payload["content"] for payload in importer.payloads().values()] == ['"Hello', "plain", 'size 5"']
+
+
+def test_a_code_that_reads_as_a_number_is_reported(importer):
+    assert "--column-type sku=text" in importer.load("t.csv", "text,sku,size\nx,12E3,1E+3\ny,45,2\n", "--dry-run")
+    assert "size=text" not in importer.run("t.csv", "--column-type", "sku=text")
+    assert importer.payloads()["2"] == {"content": "x", "sku": "12E3", "size": 1000}

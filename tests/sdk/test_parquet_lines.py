@@ -351,3 +351,17 @@ def test_memory_does_not_grow_with_the_file(tables, tmp_path, group_rows):
     assert path.stat().st_size > 250 << 20
     path.unlink()
     assert peaks_mib[1] < peaks_mib[0] + 40, peaks_mib
+
+
+def test_the_folders_of_a_partitioned_data_set_are_columns(tables, tmp_path):
+    code = """
+        table = pa.table({"n": [1, 2, 3], "lang": ["de/AT", None, "007"], "year": [2024, -1, 0]})
+        pq.write_to_dataset(table, root, partition_cols=["lang", "year"])
+    """
+    tables.run(code, root=tmp_path / "not=this" / "set")
+    rows = [row for path in tmp_path.rglob("*.parquet") for row in rows_of(tables, path)[0]]
+    assert sorted(rows, key=lambda row: row["n"]) == [
+        {"n": 1, "lang": "de/AT", "year": 2024},
+        {"n": 2, "lang": None, "year": -1},
+        {"n": 3, "lang": "007", "year": 0},
+    ]

@@ -59,6 +59,7 @@ void add_table_options(CLI::App& command, reader_options& reader) {
           "--decimal", [&reader](const std::string& given) { reader.decimal_mark = given == "comma" ? ',' : '.'; },
           "Decimal mark of delimited text (default: detected)")
       ->check(CLI::IsMember({"point", "comma"}));
+  command.add_flag("--no-quotes", reader.no_quotes, "Read quotes in delimited text as ordinary characters");
   command.add_option("--skip-rows", reader.skip_rows, "Number of lines above the header (default: detected)");
   command
       .add_option("--columns", reader.columns,

@@ -16,7 +16,7 @@ import_file_deps = [import_readers_dep, hdf5_dep, zip_dep, zlib_dep, zstd_dep]
 import_files_lib = static_library('wagglectl_import_files',
   custom_target(kwargs: core_unit, output: 'import_files.unity.cpp', input: [
     'import/decompression.cpp', 'import/export_manifest.cpp', 'import/hdf5_file.cpp', 'import/npz_file.cpp',
-    'import/opened_source.cpp', 'import/parquet_rows.cpp', 'import/source_chain.cpp', 'import/source_list.cpp',
+    'import/opened_source.cpp', 'import/overwrite_guard.cpp', 'import/parquet_rows.cpp', 'import/source_chain.cpp', 'import/source_list.cpp',
     'import/source_stream.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: import_file_deps)
 import_files_dep = declare_dependency(link_with: import_files_lib, dependencies: import_readers_dep)

@@ -1,4 +1,5 @@
 // `wagglectl search`: by vector, by text, or hybrid.
+#include <cmath>
 #include <fstream>
 #include <iomanip>
 #include <iostream>
@@ -88,7 +89,11 @@ outcome<composed> compose(command_context& context, const search_options& o) {
 
 std::string score_text(json_value score) {
   std::ostringstream out;
-  out << std::fixed << std::setprecision(4) << (score.is_number() ? score.as_double() : 0.0);
+  const double value = score.is_number() ? score.as_double() : 0.0;
+  if (value != 0 && std::abs(value) < 0.00005)  // a reranker's scores can be this small
+    out << std::scientific << std::setprecision(1) << value;
+  else
+    out << std::fixed << std::setprecision(4) << value;
   return out.str();
 }
 }  // namespace

@@ -54,6 +54,8 @@ void column_evidence::see(std::string_view cell, bool is_quoted, std::uint64_t l
   count(point, with_point);
   count(comma, with_comma);
   if (with_point || with_comma) {
+    if (code_like.empty() && cell.find('E') != cell.npos && cell.find_first_of("+-.,") == cell.npos)
+      code_like = trimmed(cell);
     has_comma = has_comma || cell.find(',') != cell.npos;
     if (with_point && with_comma && with_point != with_comma && ambiguous.empty()) ambiguous = trimmed(cell);
   } else if (parse_boolean(cell, dialect.syntax.escapes && cell.size() == 1).has_value()) {
@@ -88,6 +90,9 @@ result<column_format> choose_column_format(const std::string& name, const column
     if (*mark != 0) {
       const auto& notation = *mark == '.' ? evidence.point : evidence.comma;
       format = {notation.whole == evidence.values ? column_type::integer : column_type::number, *mark};
+      if (!evidence.code_like.empty())
+        notes.push_back(in_quotes(evidence.code_like) + " in " + in_quotes(name) +
+                        " is read as a number; if it is a code, add --column-type " + name + "=text");
     } else if (evidence.other_line != 0 &&
                2 * std::max(evidence.point.numbers, evidence.comma.numbers) >= evidence.values) {
       notes.push_back(in_quotes(name) + " is text, because line " + std::to_string(evidence.other_line) + " has " +

@@ -24,6 +24,7 @@ struct column_evidence {
   bool has_comma = false;
   std::string missing_marker;  ///< the first, such as "n/a"
   std::string ambiguous;       ///< the first number that depends on the decimal mark, such as "1,234"
+  std::string code_like;       ///< the first number such as "12E3", which programs write with a sign or a fraction
   std::string other;           ///< the first value that is neither a number nor a boolean
   std::uint64_t other_line = 0;
 

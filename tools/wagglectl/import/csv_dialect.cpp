@@ -101,7 +101,7 @@ trial run_trial(std::string_view sample, std::size_t start, std::uint64_t lines,
 
 trial best_trial(std::string_view sample, std::size_t start, std::uint64_t lines, const reader_options& options,
                  char delimiter) {
-  const bool quotes = !options.postgres_text;
+  const bool quotes = !options.postgres_text && !options.no_quotes;
   trial best = run_trial(sample, start, lines, {delimiter != 0 ? delimiter : ',', quotes}, options);
   // The later one wins a tie, because decimal commas and vectors are full of commas.
   for (const char candidate : std::string_view(delimiter != 0 ? "" : "|;\t")) {

@@ -25,7 +25,7 @@ read_event document_reader::read(import_record& out) {
   out.text = without_bom(*bytes);
   in_.consume(bytes->size());
   if (trimmed(out.text).empty()) {
-    warn("the document is empty and is left out");
+    warn("the document is empty and is left out; an earlier version of it stays in the collection");
     return read_event::end;
   }
   out.has_text = true;

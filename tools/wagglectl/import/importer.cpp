@@ -138,6 +138,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   std::string metric = options_.metric.empty() ? summary_.layout.metric : options_.metric;
   if (exported && exported->has_named_vectors) metric = summary_.layout.metric;
   if (metric.empty()) metric = "cosine";
+  rejects_zeros_ = metric == "cosine";
   if (!options_.metric.empty() && metric != options_.metric)
     warnings_.push_back("--metric has no effect: the export declares its vectors, with the metric " + metric);
   summary_.collection = in_quotes(options_.collection) + " is new, with the metric " + metric;
@@ -146,6 +147,9 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
   if (dry_run) return {};
   auto made = target_collection(http_client(where_, client_), options_.collection)
                   .create({dimension, metric, options_.embedding_provider, options_.language}, exported, warnings_);
+  if (!made && !options_.embedding_provider.empty() && summary_.dimension != 0)
+    return command_failure(made.error().code, made.error().message + "; the source has vectors of dimension " + std::to_string(dimension) + " in " + summary_.layout.vector,
+                           "omit --embedding-provider, or add --no-vector to embed the texts instead");
   if (!made) return made.error();
   collection_ = std::move(*made);
   if (collection_->hashes_words && summary_.dimension == 0 && !exported && options_.embedding_provider.empty())
@@ -156,6 +160,7 @@ outcome<void> importer::plan_collection(const std::deque<source_event>& first, b
 outcome<void> importer::check_existing(const std::deque<source_event>& first) {
   const std::string name = in_quotes(options_.collection);
   const std::string& metric = collection_->metric;
+  rejects_zeros_ = metric == "cosine";
   summary_.collection = name + " has dimension " + std::to_string(collection_->dimension) + ", the metric " + metric +
                         " and " + std::to_string(collection_->points) +
                         (collection_->points == 1 ? " point" : " points");
@@ -173,6 +178,7 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
   if (collection_->points == 0) return {};
   summary_.collection += "; a record replaces the point with its id";
   if (resumed_ || options_.overwrite) return {};
+  if (!options_.start_id_given) guard_.emplace(target_collection(http_client(where_, client_), options_.collection), metric == "cosine");
   const auto overlap =
       target_collection(http_client(where_, client_), options_.collection).compare(first, metric == "cosine");
   if (!overlap.unchecked.empty())
@@ -185,7 +191,7 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
                                ", belong to other points of " + name + "; nothing was loaded",
                            "add --id-prefix TEXT or --start-id N to keep those points, or --overwrite to replace them");
   warnings_.push_back("records replace points of " + name + " that have another text or vector, such as " + example +
-                      "; --id-prefix keeps them apart");
+                      "; if these are not their new versions, --id-prefix keeps them apart");
   return {};
 }
 
@@ -218,7 +224,9 @@ import_report importer::report_of(const import_ledger& ledger) {
   out.files = ledger_setup().files;
   out.summary = summary_;
   out.warnings = warnings_;
-  for (auto& warning : chain_->finish()) {
+  auto later = chain_->finish();
+  if (guard_) std::ranges::move(guard_->warnings(), std::back_inserter(later));
+  for (auto& warning : later) {
     io_.err << "warning: " << printable(warning) << '\n';
     out.warnings.push_back(std::move(warning));
   }
@@ -245,6 +253,10 @@ void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& l
   std::uint64_t taken = 0;
   std::uint64_t rejects_waiting = 0;
   const auto hand_over = [&] {
+    if (const auto safe = guard_ ? guard_->check() : outcome<void>(); !safe) {
+      source_failure_ = safe.error();
+      return false;
+    }
     rejects_waiting = 0;
     auto batch = builder.take(done.offset, done.consumed);
     batch.end_file = done.file;
@@ -265,6 +277,7 @@ void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& l
       ++rejects_waiting;
     } else {
       if (!builder.fits(event.record) && !hand_over()) return;
+      if (guard_) guard_->add(event.record);
       builder.add(event.record);
       ++taken;
     }
@@ -273,8 +286,7 @@ void importer::feed(batch_builder& builder, batch_queue& queue, import_ledger& l
     if ((builder.full() || rejects_waiting >= batch_records_max) && !hand_over()) return;
   }
   if (ledger.stopped()) return;
-  hand_over();
-  if (event.what == read_event::end || !sources_.resumable) return;
+  if (!hand_over() || event.what == read_event::end || !sources_.resumable) return;
   chain_->next(event);
   limit_reached_ = event.what != read_event::end;
 }
@@ -364,12 +376,22 @@ outcome<import_report> importer::check_only() {
   for (std::uint64_t taken = 0; options_.limit == 0 || taken < options_.limit;) {
     chain_->next(event);
     if (event.what == read_event::end || event.what == read_event::failed) break;
+    const auto& vector = event.record.vector;
+    if (is_record(event) && rejects_zeros_ && !vector.empty() && std::ranges::all_of(vector, [](float x) { return x == 0; })) {
+      event.what = read_event::reject;
+      event.reason = "its vector is all zero, which a cosine collection does not take";
+    }
+    if (guard_ && is_record(event)) guard_->add(event.record);
+    if (guard_ && guard_->pending() >= options_.batch_records)
+      if (const auto safe = guard_->check(); !safe) return safe.error();
     if (is_record(event))
       ++taken;
     else
       ledger.reject({event.record.position, event.reason, event.record.file});
     ledger.count_checked(is_record(event) ? 1 : 0, event.behind.done_bytes);
   }
+  if (guard_)
+    if (const auto safe = guard_->check(); !safe) return safe.error();
   if (auto closed = ledger.close(event.what == read_event::end); !closed) return closed.error();
   import_report report = report_of(ledger);
   if (event.what == read_event::failed) return damaged_source(event);

@@ -11,6 +11,7 @@
 #include "tools/wagglectl/import/import_ledger.hpp"
 #include "tools/wagglectl/import/import_summary.hpp"
 #include "tools/wagglectl/import/interruption.hpp"
+#include "tools/wagglectl/import/overwrite_guard.hpp"
 #include "tools/wagglectl/import/source_chain.hpp"
 #include "tools/wagglectl/import/target_collection.hpp"
 #include "tools/wagglectl/options.hpp"
@@ -74,7 +75,9 @@ class importer {
   source_fingerprint fingerprint_;
   std::string state_file_;
   std::optional<collection_facts> collection_;
+  std::optional<overwrite_guard> guard_;  ///< while generated ids may meet other points
   std::string unreachable_;  ///< why a dry run could not ask the node, or ""
+  bool rejects_zeros_ = false;  ///< the collection's metric is cosine
   import_summary summary_;
   std::vector<std::string> warnings_;  ///< those that are known before anything is sent
   std::uint64_t done_bytes_at_start_ = 0;

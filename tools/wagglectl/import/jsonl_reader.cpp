@@ -8,6 +8,16 @@
 #include "tools/wagglectl/import/text_values.hpp"
 
 namespace waggle::ctl {
+namespace {
+/// As pandas' to_json writes a table unless told otherwise, and as parallel lists: no member is a single value or a vector.
+bool holds_whole_table(const field_survey& fields) {
+  const auto of_one_record = [](const field_profile& field) {
+    const bool nested = field.values == field.arrays + field.objects && field.texts == 0;
+    return !nested || field.name == "named_vectors" || (field.vectors > 0 && field.arrays > 0 && (field.fractional || names_a_vector(field.name) || field.name == "data"));
+  };
+  return fields.fields().size() > 1 && std::ranges::none_of(fields.fields(), of_one_record);
+}
+}  // namespace
 
 result<void> jsonl_reader::open() {
   bool whole = false;
@@ -15,6 +25,10 @@ result<void> jsonl_reader::open() {
   if (!sample) return sample.error();
   framing_ = detect_framing(*sample, whole, options_);
   const auto fields = survey(sample->substr(framing_.start), whole);
+  const bool one_object = framing_.what != json_framing::kind::array && std::ranges::all_of(fields.fields(), [](const auto& field) { return field.values <= 1; });
+  if (whole && one_object && options_.vector_field.empty() && holds_whole_table(fields))
+    return failure(ec::validation_error, "The source is one object that seems to hold a whole table, in " + name_list(fields.names()) +
+                                             "; write one object for each record, as pandas does with to_json(orient='records'). If it is one record, add --vector-field");
   in_.consume(framing_.start);
   auto roles = choose_roles(fields, options_, field_kind::member, has_vector_source(), layout_);
   if (!roles) return roles.error();

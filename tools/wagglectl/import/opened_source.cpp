@@ -39,10 +39,10 @@ outcome<std::unique_ptr<opened_source>> opened_source::open(const source_file& f
   source->stream_ = std::move(*stream);
   const std::string name(format_name(source->format()));
   if (options.describes_table() && !is_table(source->format()))
-    return command_failure(
-        exit_code::usage,
-        "--delimiter, --decimal, --skip-rows, --columns and --column-type are for delimited text, and the format is " +
-            name);
+    return command_failure(exit_code::usage,
+                           "--delimiter, --no-quotes, --decimal, --skip-rows, --columns and --column-type are for "
+                           "delimited text, and the format is " +
+                               name);
   if (options.no_vector && !is_text_format(source->format()) && source->format() != source_format::parquet)
     return command_failure(exit_code::usage, "--no-vector does not apply to the format " + name);
   options.document_path = file.name;

@@ -41,6 +41,7 @@ struct reader_options {
   char delimiter = 0;
   char decimal_mark = 0;
   bool postgres_text = false;
+  bool no_quotes = false;  ///< a quote is always a character
   std::optional<std::uint64_t> skip_rows;
   std::vector<std::string> columns;  ///< the source has no header row then
   std::map<std::string, column_type> column_types;
@@ -52,7 +53,7 @@ struct reader_options {
            std::find(payload_fields.begin(), payload_fields.end(), name) != payload_fields.end();
   }
   bool describes_table() const {
-    return delimiter != 0 || decimal_mark != 0 || skip_rows || !columns.empty() || !column_types.empty();
+    return delimiter != 0 || no_quotes || decimal_mark != 0 || skip_rows || !columns.empty() || !column_types.empty();
   }
 };
 

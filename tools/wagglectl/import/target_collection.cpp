@@ -1,6 +1,8 @@
 #include "tools/wagglectl/import/target_collection.hpp"
 
+#include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "base/text_out.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
@@ -49,6 +51,15 @@ bool holds_record(const json_value& point, const import_record& record, bool by_
   if (record.vector.empty()) return record.has_named_vectors;
   std::vector<float> stored;
   return read_floats(point["vector"], "vector", stored) && about_equal(record.vector, stored, by_direction);
+}
+
+bool has_other_fields(const json_value& point, const import_record& record, json_parser& parser) {
+  if (!point["payload"].is_object()) return false;
+  const auto own = parser.parse(record.payload.empty() ? "{}" : record.payload);
+  // The node gives a chunked text a file_path.
+  for (const auto member : point["payload"].as_object())
+    if (member.key != "content" && member.key != "file_path" && own && !(*own)[member.key].present()) return true;
+  return false;
 }
 }  // namespace
 
@@ -108,6 +119,36 @@ id_overlap target_collection::compare(const std::deque<source_event>& first, boo
     } else if (overlap.different++ == 0) {
       overlap.different_id = event.record.id;
       overlap.generated = event.record.generated_id;
+    }
+  }
+  return overlap;
+}
+
+id_overlap target_collection::compare_batch(const std::vector<import_record>& records, bool by_direction) {
+  std::map<std::string, const import_record*, std::less<>> by_id;
+  for (const auto& record : records) by_id.emplace(record.id, &record);
+  std::string body;
+  json_writer writer(body);
+  writer.begin_object().key("ids").begin_array();
+  for (const auto& [id, record] : by_id) writer.value(id);
+  const bool vectors = std::ranges::any_of(records, [](const auto& record) { return !record.vector.empty(); });
+  writer.end_array().member("with_payload", true).member("with_vector", vectors).end_object();
+  id_overlap overlap;
+  const auto answer = api_.post("/qdrant/collections/" + encode_segment(name_) + "/points", std::move(body));
+  if (!answer) overlap.unchecked = answer.error().message;
+  if (!answer || !(*answer)["result"].is_array()) return overlap;
+  json_parser parser;
+  for (const auto element : (*answer)["result"].as_array()) {
+    const json_value point(element);
+    const auto found =
+        by_id.find(point["id"].is_string() ? std::string(point["id"].as_string()) : point["id"].to_text());
+    if (found == by_id.end()) continue;
+    const import_record& record = *found->second;
+    if (holds_record(point, record, by_direction)) {
+      ++overlap.same;
+      if (has_other_fields(point, record, parser)) ++overlap.losing_fields;
+    } else if (overlap.different++ == 0) {
+      overlap.different_id = record.id;
     }
   }
   return overlap;

@@ -29,13 +29,14 @@ struct new_collection {
   std::string metric, embedding_provider, language;
 };
 
-/// Of the first records, those whose ids have points already.
+/// Of some records, those whose ids have points already.
 struct id_overlap {
   std::size_t same = 0;  ///< the point has the record's text or vector
   std::size_t different = 0;
-  std::string different_id;  ///< the first
-  bool generated = false;    ///< that id was made from a position
-  std::string unchecked;     ///< why the node did not tell, or ""
+  std::size_t losing_fields = 0;  ///< of `same`: the point has payload fields that the record lacks
+  std::string different_id;       ///< the first
+  bool generated = false;         ///< that id was made from a position
+  std::string unchecked;          ///< why the node did not tell, or ""
 };
 
 /// "dot" for the node's "dot_product", and so on.
@@ -51,6 +52,8 @@ class target_collection {
   outcome<collection_facts> create(const new_collection& wanted, const std::optional<exported_collection>& exported,
                                    std::vector<std::string>& notes);
   id_overlap compare(const std::deque<source_event>& first, bool by_direction);
+  /// The same in one request, for records with generated ids.
+  id_overlap compare_batch(const std::vector<import_record>& records, bool by_direction);
 
  private:
   node_api api_;

@@ -1,11 +1,14 @@
 """Reads Parquet files and Arrow streams as rows of JSON, a few rows at a time."""
 
 import os
+import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from io import BufferedReader
-from itertools import islice
+from itertools import islice, takewhile
+from pathlib import Path
+from urllib.parse import unquote
 
 import pyarrow as pa
 import pyarrow.compute as pc
@@ -116,11 +119,29 @@ def _check_format(file: BufferedReader) -> None:
         raise ValueError("its end is missing, as after an interrupted download")
 
 
+def _partitions_of(path: Path) -> dict[str, pa.Scalar]:
+    """Hive partitioning keeps columns only in the names of the folders above a file, as in lang=de/year=2024."""
+    found: dict[str, pa.Scalar] = {}
+    for folder in takewhile(lambda name: "=" in name[1:], reversed(path.absolute().parent.parts)):
+        name, _, text = map(unquote, folder.partition("="))
+        if text == "__HIVE_DEFAULT_PARTITION__":
+            found.setdefault(name, pa.scalar(None, pa.string()))
+        else:
+            found.setdefault(name, pa.scalar(int(text) if re.fullmatch(r"0|-?[1-9][0-9]{0,17}", text) else text))
+    return found
+
+
+def _with_constant(batches: Iterator[pa.RecordBatch], name: str, value: pa.Scalar) -> Iterator[pa.RecordBatch]:
+    for batch in batches:
+        yield batch.append_column(name, pa.repeat(value, len(batch)))
+
+
 class ParquetFile:
     """A local file. Arrow is given the open file, because it would take some paths for URLs."""
 
     def __init__(self, path: str | os.PathLike[str]) -> None:
         self._name = repr(os.fspath(path))
+        self._partitions = _partitions_of(Path(path))
         with reading(self._name):
             self._file = open(path, "rb")  # noqa: SIM115 (closed by `close`)
             try:
@@ -139,7 +160,13 @@ class ParquetFile:
             if self._nanoseconds_overflow():
                 notify("INT96 timestamps are read to the microsecond, because some are before 1678 or after 2261")
                 self._parquet = self._open("us")
-            return _table(self._parquet.schema_arrow, self._batches(self._parquet), self.count, notify)
+            schema, batches = self._parquet.schema_arrow, self._batches(self._parquet)
+            for name, value in self._partitions.items():
+                if name not in schema.names:
+                    notify(f"column {name!r} is taken from the name of the file's folder")
+                    schema = schema.append(pa.field(name, value.type))
+                    batches = _with_constant(batches, name, value)
+            return _table(schema, batches, self.count, notify)
 
     def _open(self, int96_unit: str) -> pq.ParquetFile:
         # Without a buffer size, or with pre-buffering, Arrow reads a whole row group into memory.

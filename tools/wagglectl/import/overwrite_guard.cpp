@@ -1,0 +1,39 @@
+#include "tools/wagglectl/import/overwrite_guard.hpp"
+
+#include "tools/wagglectl/import/text_values.hpp"
+
+namespace waggle::ctl {
+
+void overwrite_guard::add(const import_record& record) {
+  if (record.generated_id && total_.unchecked.empty()) pending_.push_back(record);
+}
+
+outcome<void> overwrite_guard::check() {
+  if (pending_.empty()) return {};
+  const auto overlap = target_.compare_batch(std::exchange(pending_, {}), by_direction_);
+  total_.unchecked = overlap.unchecked;
+  if (overlap.different > 0 && overlap.different >= overlap.same)
+    return command_failure(exit_code::conflict,
+                           "The records have no ids, and their generated ids, such as " +
+                               in_quotes(overlap.different_id) + ", belong to other points",
+                           "add --id-prefix TEXT or --start-id N to keep those points, or --overwrite to replace them");
+  if (total_.different == 0) total_.different_id = overlap.different_id;
+  total_.different += overlap.different;
+  total_.losing_fields += overlap.losing_fields;
+  return {};
+}
+
+std::vector<std::string> overwrite_guard::warnings() const {
+  std::vector<std::string> all;
+  if (total_.different > 0)
+    all.push_back("generated ids replace points that have another text or vector: " + std::to_string(total_.different) +
+                  ", such as " + in_quotes(total_.different_id));
+  if (total_.losing_fields > 0)
+    all.push_back("generated ids replace points with payload fields that the records lack: " +
+                  std::to_string(total_.losing_fields));
+  if (!total_.unchecked.empty())
+    all.push_back("not all generated ids could be compared with the collection's points: " + total_.unchecked);
+  return all;
+}
+
+}  // namespace waggle::ctl

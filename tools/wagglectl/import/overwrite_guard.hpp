@@ -1,0 +1,33 @@
+#pragma once
+// Ids that are made from positions may belong to the points of another file. This compares each batch with the points
+// that it would replace, before it is sent. One thread at a time.
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tools/wagglectl/import/target_collection.hpp"
+
+namespace waggle::ctl {
+
+class overwrite_guard {
+ public:
+  overwrite_guard(target_collection target, bool by_direction)
+      : target_(std::move(target)), by_direction_(by_direction) {}
+
+  /// Ignores a record that has an id of its own.
+  void add(const import_record& record);
+  std::size_t pending() const { return pending_.size(); }
+  /// Of the records since the last call. It fails unless most of those that have a point are that point: then the file
+  /// is an edited version of the same one.
+  outcome<void> check();
+  std::vector<std::string> warnings() const;
+
+ private:
+  target_collection target_;
+  bool by_direction_;
+  std::vector<import_record> pending_;
+  id_overlap total_;
+};
+
+}  // namespace waggle::ctl

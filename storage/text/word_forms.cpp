@@ -152,10 +152,9 @@ std::string without_accents(std::string_view word) {
     const UChar32 c = text.char32At(at);
     if (is_optional_mark(c)) continue;
     const UChar32 base = c < 0x80 ? c : base_letter(c);
-    if (const auto letters = plain_letters(base); !letters.empty())
-      plain.append(letters.data(), static_cast<std::int32_t>(letters.size()));
-    else
-      plain.append(base);
+    const auto letters = plain_letters(base);
+    for (const char16_t letter : letters) plain.append(letter);
+    if (letters.empty()) plain.append(base);
   }
   std::string out;
   plain.toUTF8String(out);

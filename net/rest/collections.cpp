@@ -206,7 +206,7 @@ answer reindex_collection(handler_context& c) {
   w.begin_object().member("job_id", ops::new_id(c)).member("collection", c.scope.path_value(0)).member("state", *builds ? "running" : "completed");
   w.key("params").begin_object().member("m", after.m).member("ef_construction", after.ef_construction);
   w.member("ef_search", after.ef_search).end_object();
-  w.member_raw("text_analysis", analysis.missing() ? complete_text_analysis_in((*reader)->record().notes) : complete_text_analysis(analysis));
+  if (!analysis.missing()) w.member_raw("text_analysis", complete_text_analysis(analysis));
   w.member("progress", *builds ? 0.0 : 1.0).end_object();
   co_return json_response(std::move(out));
 }

@@ -161,7 +161,7 @@ constexpr route_schema schemas[] = {
     {"GET /collections/{name}/snapshots", "{collection: string, snapshots: [Snapshot], incomplete?: [{id: string}], total: integer}", "", ""},
     {"DELETE /collections/{name}/snapshots/{id}", "{collection: string, snapshot_id: string, status: string}", "", ""},
     {"POST /collections/{name}/snapshots/{id}/restore", "{collection: string, snapshot_id: string, status: string}", "", ""},
-    {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, text_analysis: TextAnalysis, progress: number}",
+    {"POST /collections/{name}/reindex", "{job_id: string, collection: string, state: \"running\" | \"completed\", params: Hnsw, text_analysis?: TextAnalysis, progress: number}",
      "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer, text_analysis?: TextAnalysis}", ""},
     {"POST /collections/{name}/reencode", "{job_id: string, collection: string, state: \"running\" | \"completed\", target_encoding: string, progress: number}",
      "{target_encoding: \"sq8\" | \"pq\" | \"binary\" | \"fp32\"}", ""},

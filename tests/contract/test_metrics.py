@@ -22,7 +22,7 @@ REQUIRED = {
     "vectorizer_upsert_rejected_total": ("counter", "reason"),
     "vectorizer_alias_operations_total": ("counter", "operation status"),
     "vectorizer_ttl_vectors_expired_total": ("counter", ""),
-    "waggle_mcp_sessions": ("gauge", ""),
+    "waggle_mcp_sessions", "waggle_model_calls_waiting": ("gauge", ""),
     "waggle_mcp_tool_calls_total": ("counter", "tool outcome"),
     "waggle_mcp_tool_duration_seconds": ("histogram", "tool"),
     "waggle_graphql_operations_total": ("counter", "type outcome"),

@@ -253,7 +253,8 @@ def test_a_reindex_gives_the_scores_of_a_new_collection_and_searches_go_on(node)
         assert time.monotonic() < deadline
     wait_until_ready(client)
     assert client.ok("GET", "/collections/docs")["hnsw"]["m"] == 20
-    assert client.ok(*request)["state"] == "completed"
+    again = client.ok(*request)
+    assert (again["state"], again["text_analysis"]["language"]) == ("completed", "german")
     node.restart()
     assert scored(node.client(), "Baum") == scored(node.client(), "Baum", "twin") != []
 

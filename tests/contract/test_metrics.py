@@ -22,7 +22,7 @@ REQUIRED = {
     "vectorizer_upsert_rejected_total": ("counter", "reason"),
     "vectorizer_alias_operations_total": ("counter", "operation status"),
     "vectorizer_ttl_vectors_expired_total": ("counter", ""),
-    "waggle_mcp_sessions", "waggle_model_calls_waiting": ("gauge", ""),
+    "waggle_mcp_sessions": ("gauge", ""),
     "waggle_mcp_tool_calls_total": ("counter", "tool outcome"),
     "waggle_mcp_tool_duration_seconds": ("histogram", "tool"),
     "waggle_graphql_operations_total": ("counter", "type outcome"),
@@ -76,7 +76,7 @@ REQUIRED = {
 # Those beside the contract.
 OWN = {"waggle_jobs_gathered_total", "waggle_data_encrypted", "waggle_cluster_backup_success_timestamp_seconds", "waggle_cluster_backup_failed", "waggle_cluster_backup_tenants_missing", "waggle_cluster_backup_overdue",
        "waggle_raft_log_bytes", "waggle_backups_corrupt_total", "waggle_backup_schedule_runs_total", "waggle_streams_open", "waggle_log_batches_total", "waggle_log_entries_total", "waggle_tenant_accounts_in_memory",
-       "waggle_tenant_bytes_total", "waggle_tenant_stores_open", "waggle_usage_recounts_total"}
+       "waggle_tenant_bytes_total", "waggle_tenant_stores_open", "waggle_usage_recounts_total", "waggle_model_calls_waiting"}
 POINTS = 9000  # more than a mutable segment holds
 TENANT = "00000000-0000-0000-0000-000000000000"
 

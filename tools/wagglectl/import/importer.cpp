@@ -382,7 +382,7 @@ outcome<import_report> importer::check_only() {
       event.reason = "its vector is all zero, which a cosine collection does not take";
     }
     if (guard_ && is_record(event)) guard_->add(event.record);
-    if (guard_ && guard_->pending() >= options_.batch_records)
+    if (guard_ && guard_->full(options_.batch_records))
       if (const auto safe = guard_->check(); !safe) return safe.error();
     if (is_record(event))
       ++taken;

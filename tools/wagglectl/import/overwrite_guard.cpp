@@ -5,11 +5,15 @@
 namespace waggle::ctl {
 
 void overwrite_guard::add(const import_record& record) {
-  if (record.generated_id && total_.unchecked.empty()) pending_.push_back(record);
+  if (!record.generated_id || !total_.unchecked.empty()) return;
+  pending_.push_back(record);
+  pending_bytes_ +=
+      record.text.size() + record.payload.size() + record.more.size() + record.vector.size() * sizeof(float);
 }
 
 outcome<void> overwrite_guard::check() {
   if (pending_.empty()) return {};
+  pending_bytes_ = 0;
   const auto overlap = target_.compare_batch(std::exchange(pending_, {}), by_direction_);
   total_.unchecked = overlap.unchecked;
   if (overlap.different > 0 && overlap.different >= overlap.same)

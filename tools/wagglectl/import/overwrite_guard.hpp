@@ -17,7 +17,8 @@ class overwrite_guard {
 
   /// Ignores a record that has an id of its own.
   void add(const import_record& record);
-  std::size_t pending() const { return pending_.size(); }
+  /// Whether it holds a batch's worth, in records or in bytes.
+  bool full(std::size_t records) const { return pending_.size() >= records || pending_bytes_ >= record_bytes_max; }
   /// Of the records since the last call. It fails unless most of those that have a point are that point: then the file
   /// is an edited version of the same one.
   outcome<void> check();
@@ -27,6 +28,7 @@ class overwrite_guard {
   target_collection target_;
   bool by_direction_;
   std::vector<import_record> pending_;
+  std::size_t pending_bytes_ = 0;
   id_overlap total_;
 };
 

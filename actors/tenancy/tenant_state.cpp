@@ -166,7 +166,9 @@ class tenant_state final : public tenant_actor::base,
           };
           node_.rt.submit_blocking(std::move(fn));
         },
-        [this](const failure&) { delayed_send(this, std::chrono::seconds(1), tenant_loaded{nullptr}); });
+        [this](const failure& why) {
+          delayed_send(this, std::chrono::seconds(1), tenant_loaded{std::make_shared<result<std::vector<collection_record>>>(why)});
+        });
   }
 
   void loaded(result<std::vector<collection_record>>& catalog) {
@@ -195,21 +197,23 @@ class tenant_state final : public tenant_actor::base,
 
   caf::typed_response_promise<result<bool>> sleep() {
     auto promise = make_response_promise<result<bool>>();
-    if (!loaded_ || asking_ > 0) {
-      promise.deliver(result<bool>(false));
-      return promise;
-    }
+    sleep_if_at_rest([promise](bool at_rest) mutable { promise.deliver(result<bool>(at_rest)); });
+    return promise;
+  }
+
+  /// It makes no promise: one for the idle timer would answer this actor itself, which ends at a message that it does not know.
+  void sleep_if_at_rest(std::function<void(bool)> report) {
+    if (!loaded_ || asking_ > 0) return report(false);
     std::vector<collection_actor> awake;
     for (const auto& [name, e] : by_name_)
       if (e.actor) awake.push_back(*e.actor);
     gather<bool>(this, awake, is_at_rest{}, inner_deadline_ms,
-                 [this, promise, before = uses_](std::vector<result<bool>> replies) mutable {
+                 [this, report = std::move(report), before = uses_](std::vector<result<bool>> replies) {
                    const bool at_rest = uses_ == before && asking_ == 0 &&
                                         std::all_of(replies.begin(), replies.end(), [](const auto& r) { return r && *r; });
-                   promise.deliver(result<bool>(at_rest));
+                   report(at_rest);
                    if (at_rest) quit();
                  });
-    return promise;
   }
 
   void reclaim(const reclaim_memory& m) {
@@ -226,7 +230,7 @@ class tenant_state final : public tenant_actor::base,
     constexpr int looks = 4;
     quiet_looks_ = uses_ == uses_seen_ ? quiet_looks_ + 1 : 0;
     uses_seen_ = uses_;
-    if (quiet_looks_ >= looks) sleep();
+    if (quiet_looks_ >= looks) sleep_if_at_rest([](bool) {});
     delayed_send(this, std::chrono::milliseconds(std::chrono::seconds(node_.idle_hibernate_seconds)) / looks, look_at_idleness{});
   }
 

@@ -50,7 +50,7 @@ if get_option('fuzzers')
 endif
 
 meson.override_find_program('waggle-unity', find_program('tools/precompiled/unity.py'))
-foreach name : ['base', 'auth', 'config', 'metrics', 'graphql']
+foreach name : ['base', 'auth', 'config', 'metrics', 'graphql', 'graph_query']
   set_variable(name + '_dep', subproject(name).get_variable(name + '_dep'))
 endforeach
 

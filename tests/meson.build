@@ -5,7 +5,7 @@ test_dep = declare_dependency(link_with: doctest_main, dependencies: doctest_dep
   compile_args: ['-Og', '-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS'])
 subdir('support')
 foreach suite : ['base', 'seal', 'kv', 'log', 'payload', 'text', 'index', 'shard', 'apply', 'raft', 'replication', 'data', 'runtime', 'audit',
-                 'auth', 'backups', 'config', 'graphql', 'http', 'hub', 'identity', 'mcp', 'peers', 'rest', 'tenants', 'usage', 'wagglectl', 'mock_hub']
+                 'auth', 'backups', 'config', 'graphql', 'graph_query', 'http', 'hub', 'identity', 'mcp', 'peers', 'rest', 'tenants', 'usage', 'wagglectl', 'mock_hub']
   subdir('unit' / suite)
 endforeach
 subdir('sim')
@@ -15,7 +15,8 @@ if get_option('fuzzers')
 else
   # Never built: it gives clang-tidy the flags of this fuzzer, and of its neighbours.
   static_library('fuzz_flags', 'fuzz/fuzz_grpc.cpp', build_by_default: false,
-    include_directories: root_inc, dependencies: grpc_codec_dep)
+    include_directories: root_inc, dependencies: [grpc_codec_dep, graph_query_dep])
 endif
 subdir('mcp/fixture_node')
 subdir('qdrant_grpc')
+subdir('graph_query')

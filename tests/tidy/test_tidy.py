@@ -18,6 +18,7 @@ DIRECTIONS = {
     "config": ["base", "auth"],
     "metrics": ["base"],
     "graphql": ["base"],
+    "graph_query": ["base"],
     "storage/audit": ["base"],
     "storage/compression": ["base"],
     "storage/seal": ["base"],
@@ -72,7 +73,7 @@ DIRECTIONS = {
 
 # One door per library: the only files (prefixes) that may include it.
 DOORS = {
-    r"tao/pegtl": ["subprojects/graphql/"],
+    r"tao/pegtl": ["subprojects/graphql/", "subprojects/graph_query/graph_query/syntax/lexer.cpp"],
     r"simdjson\.h": ["subprojects/base/base/json.hpp"],
     r"cryptopp/": ["subprojects/base/base/checksum.cpp", "subprojects/base/base/crypto.cpp"],
     r"spdlog/": ["subprojects/base/base/log.cpp"],
@@ -82,7 +83,8 @@ DOORS = {
     r"roaring/": ["storage/payload/row_bitmap.cpp"],
     r"hwy/": ["storage/index/"],
     r"faiss/": ["storage/index/"],
-    r"unicode/": ["storage/text/"],
+    r"unicode/": ["storage/text/", "subprojects/graph_query/graph_query/values/unicode.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp"],
+    r"pcre2": ["subprojects/graph_query/graph_query/values/regex.cpp"],
     r"libstemmer": ["storage/text/"],
     r"raft\.h": ["cluster/raft/"],
     r"caf/": ["actors/"],
@@ -268,7 +270,7 @@ def test_names():
 
 def test_every_folder_explains_itself():
     folders = {os.path.dirname(f) for f in product_sources()} | {"tests"}
-    folders = {(os.path.dirname(f) if f.startswith("subprojects/") else f) for f in folders}
+    folders = {("/".join(f.split("/")[:2]) if f.startswith("subprojects/") else f) for f in folders}
     folders = {area_of(f) or f for f in folders if f != "storage" and f != "base"} | {"storage", "subprojects/base"}
     problems = [f"{f}: write a README.md of one screen: what, flow, invariants"
                 for f in sorted(folders) if not os.path.exists(os.path.join(ROOT, f, "README.md"))]

@@ -17,6 +17,9 @@ PYTEST_WORKERS = min(16, 3 * CORES)
 LONG_RUN_WORKERS = min(16, CORES + 1)
 PYTEST_SECONDS_MAX = 5400
 UPGRADE_TESTS = "tests/cluster/test_mixed_versions.py"
+# The openCypher TCK is not part of this repository.
+TCK_FOLDER = Path(os.environ.get("OPENCYPHER_TCK", ROOT.parent / "shared/tck"))
+TCK_TESTS = "tests/graph_query/test_opencypher_tck.py"
 # The suites in which threads meet.
 TSAN_SUITES = ("runtime", "auth")
 # Links to the nodes of the TSAN tree, and to the other programs of the release.

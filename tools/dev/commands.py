@@ -46,6 +46,9 @@ def check(full: bool) -> Tally:
     RELEASE.build()
     tally = run_suites([catalog.LINT, *catalog.native_suites(RELEASE, full)], LOGS, CORES)
     tests = ["tests", f"--ignore={UPGRADE_TESTS}", "--durations=30"]
+    if not catalog.TCK_FOLDER.is_dir():
+        print(f"The openCypher TCK is not run: {catalog.TCK_FOLDER} does not exist. Set OPENCYPHER_TCK to its folder.")
+        tests.append(f"--ignore={catalog.TCK_TESTS}")
     tally += run_suite(catalog.pytest_suite([*tests, "-m", "not full"]), LOGS)
     if full:
         long_runs = catalog.pytest_suite([*tests, "-m", "full"], catalog.LONG_RUN_WORKERS)

@@ -1,0 +1,39 @@
+#include "graph_query/executor/plan.hpp"
+
+namespace waggle::graph_query {
+
+bool run(const plan_ptr& plan, context& c, consumer emit) {
+  budget::spend();
+  if (!plan) return emit();
+  if (plan->per_stream) return plan->per_stream(c, [&](consumer take) { return run(plan->input, c, take); }, emit);
+  return run(plan->input, c, [&] {
+    budget::spend();
+    return plan->per_row(c, emit);
+  });
+}
+
+void row_buffer::append(const context& c) {
+  budget::spend(1 + slots_.size());
+  if (const auto needed = cells_.size() + slots_.size(); needed > cells_.capacity()) {
+    const auto capacity = needed + needed / 2;
+    memory_.grow_to(capacity * sizeof(value));
+    cells_.reserve(capacity);
+  }
+  for (const auto s : slots_) cells_.push_back(c.row[s]);
+  ++size_;
+}
+
+void row_buffer::load(std::size_t row, context& c) const {
+  budget::spend(1 + slots_.size());
+  for (std::size_t i = 0; i < slots_.size(); ++i) c.row[slots_[i]] = cells_[row * slots_.size() + i];
+}
+
+bool row_buffer::replay(context& c, consumer emit) const {
+  for (std::size_t row = 0; row < size_; ++row) {
+    load(row, c);
+    if (!emit()) return false;
+  }
+  return true;
+}
+
+}  // namespace waggle::graph_query

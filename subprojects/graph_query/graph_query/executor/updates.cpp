@@ -1,0 +1,204 @@
+#include "graph_query/executor/updates.hpp"
+
+#include <utility>
+
+#include "graph_query/executor/evaluator.hpp"
+#include "graph_query/executor/traversal.hpp"
+#include "graph_query/store/entities.hpp"
+
+namespace waggle::graph_query {
+namespace {
+
+std::vector<token> intern_labels(const expression_ptr& labels, context& c) {
+  std::vector<token> tokens;
+  if (!labels) return tokens;
+  for (const auto& name : label_names(*labels, c)) tokens.push_back(c.writer.intern(name));
+  return tokens;
+}
+
+value evaluate_map(const expression& e, context& c) {
+  const auto given = evaluate(e, c);
+  if (!given.is_in(types::map | types::entity))
+    fail_at(e.at, errors::wrong_type, "Properties must be a MAP, but are {}", name_of(given.type()));
+  return properties_of(c.data, given);
+}
+
+value new_properties(const node_pattern& element, bool merging, context& c) {
+  auto properties = element.properties ? evaluate_map(*element.properties, c) : value::map({});
+  for (const auto& [key, content] : properties.as_map())
+    if (merging && content.is_null())
+      fail_at(element.properties->at, errors::merge_of_null, "MERGE cannot match or create `{}` as null", key);
+  return properties;
+}
+
+void create_path(const path_pattern& path, bool merging, context& c) {
+  for (const auto& node : path.nodes) {
+    if (node.id.was_bound) continue;
+    const auto properties = new_properties(node, merging, c);
+    c.row[node.id.variable] = c.writer.create_node(intern_labels(node.labels, c), properties.as_map());
+  }
+  for (std::size_t i = 0; i < path.relationships.size(); ++i) {
+    const auto& r = path.relationships[i];
+    const auto type = intern_labels(r.labels, c);
+    if (type.size() != 1) fail_at(r.labels->at, errors::no_single_type, "A new relationship needs exactly one type");
+    const auto properties = new_properties(r, merging, c);
+    auto start = path.nodes[i].id.variable;
+    auto end = path.nodes[i + 1].id.variable;
+    if (r.way == direction::incoming) std::swap(start, end);
+    c.row[r.id.variable] = c.writer.create_relationship(type[0], c.row[start], c.row[end], properties.as_map());
+  }
+  if (path.id.variable != no_slot) c.row[path.id.variable] = path_value(path, c);
+}
+
+std::string key_name(const expression& key, context& c) {
+  if (key.kind == expression_kind::property) return key.name.text;
+  const auto name = evaluate(key.operand(1), c);
+  if (!name.is(value_type::string))
+    fail_at(key.at, errors::key_not_string, "A key must be a STRING, but is {}", name_of(name.type()));
+  return name.as_string();
+}
+
+void apply_item(const set_item& item, context& c) {
+  const bool sets_labels = item.kind == set_kind::add_labels || item.kind == set_kind::remove_labels;
+  const auto entity = evaluate_as(sets_labels ? types::node : types::entity, "SET or REMOVE", *item.entity, c);
+  if (entity.is_null()) return;
+  if (item.kind == set_kind::property) {
+    c.writer.set_properties(entity, {{key_name(*item.key, c), evaluate(*item.source, c)}}, false);
+  } else if (item.kind == set_kind::add_labels) {
+    c.writer.add_labels(entity, intern_labels(item.source, c));
+  } else if (item.kind == set_kind::remove_labels) {
+    std::vector<token> labels;
+    for (const auto& name : label_names(*item.source, c)) labels.push_back(c.data.find_token(name));
+    c.writer.remove_labels(entity, labels);
+  } else {
+    c.writer.set_properties(entity, evaluate_map(*item.source, c).as_map(), item.kind == set_kind::replace_properties);
+  }
+}
+
+void apply_items(const std::vector<set_item>& items, context& c) {
+  for (const auto& item : items) apply_item(item, c);
+}
+
+/// 0 unless the clause commits in batches.
+std::uint64_t rows_per_batch(const clause& owner, context& c) {
+  const auto* call = std::get_if<subquery_clause>(&owner.body);
+  if (!call || !call->batch_rows) return 0;
+  if (!c.commit_batch) fail(errors::cannot_commit, "IN TRANSACTIONS cannot run inside an explicit transaction");
+  const auto rows = evaluate_row_count(*call->batch_rows, c);
+  if (rows == 0) fail_at(call->batch_rows->at, errors::out_of_range, "A batch needs at least one row");
+  return rows;
+}
+
+}  // namespace
+
+stream_step barrier(const clause& owner, row_step step, bool is_last) {
+  auto kept = owner.visible;
+  kept.insert(kept.end(), owner.introduced.begin(), owner.introduced.end());
+  if (is_last) kept.clear();
+  return [&owner, step = std::move(step), kept = std::move(kept)](context& c, row_source input, consumer emit) {
+    row_buffer after(kept);
+    {
+      row_buffer before(owner.visible);
+      input([&] {
+        before.append(c);
+        return true;
+      });
+      try {
+        const auto batch = rows_per_batch(owner, c);
+        for (std::size_t row = 0; row < before.size(); ++row) {
+          before.load(row, c);
+          step(c, [&] {
+            after.append(c);
+            return true;
+          });
+          if (batch != 0 && ((row + 1) % batch == 0 || row + 1 == before.size())) c.commit_batch(c.writer.finish());
+        }
+      } catch (query_error& error) {
+        if (error.at == no_offset) error.at = owner.at;
+        throw;
+      }
+    }
+    return after.replay(c, emit);
+  };
+}
+
+row_step create_paths(const create_clause& clause) {
+  return [&clause](context& c, consumer emit) {
+    for (const auto& path : clause.paths) create_path(path, false, c);
+    return emit();
+  };
+}
+
+row_step set_items(const set_clause& clause) {
+  return [&clause](context& c, consumer emit) {
+    apply_items(clause.items, c);
+    return emit();
+  };
+}
+
+row_step delete_entities(const delete_clause& clause) {
+  return [&clause](context& c, consumer emit) {
+    // All targets are evaluated first: one may be read from another.
+    value_list targets;
+    for (const auto& e : clause.targets) targets.push_back(evaluate_as(types::entity | types::path, "DELETE", *e, c));
+    for (const auto& target : targets) {
+      if (target.is_null()) continue;
+      for (const auto& entity : target.is(value_type::path) ? std::span(target.as_list()) : std::span(&target, 1)) {
+        budget::spend();
+        c.writer.erase(entity, clause.detach);
+      }
+    }
+    return emit();
+  };
+}
+
+row_step merge_path(const clause& owner, plan_ptr match) {
+  return [&owner, match = std::move(match)](context& c, consumer emit) {
+    const auto& merge = std::get<merge_clause>(owner.body);
+    row_buffer matches(owner.introduced);
+    run(match, c, [&] {
+      matches.append(c);
+      return true;
+    });
+    if (matches.size() == 0) {
+      create_path(merge.pattern.paths[0], true, c);
+      apply_items(merge.on_create, c);
+      return emit();
+    }
+    return matches.replay(c, [&] {
+      apply_items(merge.on_match, c);
+      return emit();
+    });
+  };
+}
+
+row_step for_each_element(const foreach_clause& clause, plan_ptr body) {
+  return [&clause, body = std::move(body)](context& c, consumer emit) {
+    const auto list = evaluate_as(types::list, "FOREACH", *clause.list, c);
+    if (list.is_null()) return emit();
+    for (const auto& item : list.as_list()) {
+      c.row[clause.element.variable] = item;
+      run(body, c, [] { return true; });
+    }
+    return emit();
+  };
+}
+
+row_step change_schema(const schema_clause& clause) {
+  return [&clause](context& c, consumer emit) {
+    const auto name = clause.name ? evaluate(*clause.name, c) : value::string("");
+    if (clause.name && (!name.is(value_type::string) || name.as_string().empty()))
+      fail_at(clause.name->at, errors::wrong_type, "The name must be a STRING that is not empty");
+    if (clause.drop) {
+      c.writer.drop_index(name.as_string(), clause.constraint, clause.conditional);
+      return emit();
+    }
+    index_definition index{
+        name.as_string(), clause.entities, c.writer.intern(clause.label.text), {}, clause.constraint};
+    for (const auto& key : clause.properties) index.properties.push_back(c.writer.intern(key.text));
+    c.writer.create_index(std::move(index), clause.conditional);
+    return emit();
+  };
+}
+
+}  // namespace waggle::graph_query

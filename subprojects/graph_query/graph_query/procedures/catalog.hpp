@@ -1,0 +1,67 @@
+#pragma once
+// The procedures that CALL can name. A catalog is filled once and then shared by all threads and tenants; it outlives
+// the statements that are compiled against it.
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "graph_query/function_ref.hpp"
+#include "graph_query/store/writer.hpp"
+
+namespace waggle::graph_query {
+
+struct procedure_field {
+  std::string name;
+  type_set type = types::any;
+};
+
+struct procedure_call {
+  /// One per input: null, or of its type. One that was left out is null.
+  std::span<const value> arguments;
+  const graph& data;
+  /// Null unless the procedure `writes`.
+  graph_writer* writer;
+  /// Takes one value per output, and returns false if it wants no more rows.
+  function_ref<bool(std::span<const value>)> yield;
+
+  /// Fails for null.
+  const value& required(std::size_t i) const;
+  /// Empty for null.
+  const value_map& map_or_empty(std::size_t i) const;
+};
+
+struct procedure {
+  std::string name;
+  std::vector<procedure_field> inputs;
+  /// Without any, a call passes each row on unchanged.
+  std::vector<procedure_field> outputs;
+  /// Returns false if `yield` did.
+  std::function<bool(const procedure_call&)> call;
+  /// How many of the last inputs may be left out.
+  std::size_t optional = 0;
+  /// It must not delete: that needs another permission.
+  bool writes = false;
+};
+
+class procedure_catalog {
+ public:
+  /// It starts with the built-in procedures.
+  procedure_catalog();
+
+  void add(procedure p);
+  /// In any letter case; null if there is none.
+  const procedure* find(std::string_view name) const;
+
+ private:
+  std::map<std::string, procedure> by_name_;
+};
+
+void add_schema_procedures(procedure_catalog& catalog);
+void add_metadata_procedure(procedure_catalog& catalog);
+void add_write_procedures(procedure_catalog& catalog);
+
+}  // namespace waggle::graph_query

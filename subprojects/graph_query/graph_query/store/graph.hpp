@@ -1,0 +1,119 @@
+#pragma once
+// The graph that a statement reads and changes: one tenant's, as one transaction sees it. It knows records, adjacency
+// and indexes, but no rules of the language. One thread at a time.
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "graph_query/function_ref.hpp"
+#include "graph_query/values/value.hpp"
+
+namespace waggle::graph_query {
+
+struct property {
+  token key;
+  value content;
+};
+/// Sorted by key, without nulls.
+using property_list = std::vector<property>;
+
+/// Null if the key is absent.
+const value* find(const property_list& properties, token key);
+
+struct node_record {
+  std::vector<token> labels;
+  property_list properties;
+};
+
+struct relationship_record {
+  token type = no_token;
+  entity_id start = 0;
+  entity_id end = 0;
+  property_list properties;
+};
+
+enum class entity_kind : std::uint8_t { node, relationship };
+
+/// What nodes and relationships have in common. A relationship's type is its only label.
+struct entity_view {
+  std::span<const token> labels;
+  /// Null if there is no such entity.
+  const property_list* properties = nullptr;
+};
+
+enum class direction : std::uint8_t { outgoing, incoming, both };
+
+/// A relationship, seen from one of its nodes.
+struct edge {
+  entity_id relationship;
+  token type;
+  entity_id neighbour;
+};
+
+/// An ordered index of the entities that have the label and all the properties.
+struct index_definition {
+  std::string name;
+  entity_kind entities = entity_kind::node;
+  token label = no_token;
+  std::vector<token> properties;
+  /// It belongs to the uniqueness constraint of the same name.
+  bool unique = false;
+};
+
+/// The entity's key in that index: the value, or a list of them. Null if the index does not cover the entity.
+value index_key(const index_definition& index, const entity_view& entity);
+
+struct index_statistics {
+  std::int64_t entries = 0;
+  std::int64_t distinct_keys = 0;
+};
+
+/// A visitor returns false to stop, and then so does the scan. It must not change the graph. Pointers, views and
+/// references are valid until the next change.
+class graph {
+ public:
+  using id_visitor = function_ref<bool(entity_id)>;
+
+  virtual ~graph() = default;
+
+  /// `no_token` for a name that was never used.
+  virtual token find_token(std::string_view name) const = 0;
+  virtual const std::string& token_name(token t) const = 0;
+  /// Tokens are numbered from 0.
+  virtual token token_count() const = 0;
+
+  virtual const node_record* node(entity_id id) const = 0;
+  virtual const relationship_record* relationship(entity_id id) const = 0;
+  entity_view view(entity_kind kind, entity_id id) const;
+
+  virtual bool scan(entity_kind kind, id_visitor visit) const = 0;
+  virtual bool scan_label(token label, id_visitor visit) const = 0;
+  /// The node's relationships of these distinct types, or of all if there are none. A loop is visited once.
+  virtual bool expand(entity_id node, direction way, std::span<const token> types,
+                      function_ref<bool(const edge&)> visit) const = 0;
+
+  virtual std::vector<const index_definition*> indexes() const = 0;
+  const index_definition* find_index(std::string_view name) const;
+  /// The entities whose keys lie between two inclusive bounds in the order of ORDER BY. One bound may be null, which
+  /// stands for the first or last value of the other's type.
+  virtual bool scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const = 0;
+
+  virtual std::int64_t count(entity_kind kind) const = 0;
+  virtual std::int64_t count(entity_kind kind, token label) const = 0;
+  virtual index_statistics statistics(std::string_view index) const = 0;
+
+  virtual token intern(std::string_view name) = 0;
+  /// Greater than every id of that kind that was ever put.
+  virtual entity_id next_id(entity_kind kind) const = 0;
+  virtual void put(entity_id id, node_record record) = 0;
+  /// The type and the nodes of an existing relationship do not change.
+  virtual void put(entity_id id, relationship_record record) = 0;
+  /// Erasing a node leaves its relationships.
+  virtual void erase(entity_kind kind, entity_id id) = 0;
+  virtual void add_index(index_definition definition) = 0;
+  virtual void drop_index(std::string_view name) = 0;
+};
+
+}  // namespace waggle::graph_query

@@ -1,0 +1,239 @@
+#include "graph_query/store/memory_graph.hpp"
+
+#include <algorithm>
+#include <atomic>
+
+#include "graph_query/budget.hpp"
+#include "graph_query/error.hpp"
+#include "graph_query/values/comparison.hpp"
+
+namespace waggle::graph_query {
+namespace {
+
+editor new_editor() {
+  static std::atomic<std::uint64_t> last = 0;
+  return editor{++last};
+}
+
+/// Visits the entries from the first one that is not before the range, for as long as they are within it.
+template <class Map, class IsBefore, class IsWithin, class Visit>
+bool scan_range(const Map& map, const IsBefore& is_before, const IsWithin& is_within, const Visit& visit) {
+  bool wanted = true;
+  map.scan(is_before, [&](const auto& key, const auto& mapped) {
+    if (!is_within(key)) return false;
+    budget::spend();
+    wanted = visit(key, mapped);
+    return wanted;
+  });
+  return wanted;
+}
+
+template <class Map>
+bool scan_ids(const Map& map, graph::id_visitor visit) {
+  return scan_range(
+      map, [](entity_id) { return false; }, [](entity_id) { return true; },
+      [&](entity_id id, const auto&) { return visit(id); });
+}
+
+}  // namespace
+
+memory_graph::memory_graph() : editor_(new_editor()) {}
+
+std::unique_ptr<memory_graph> memory_graph::fork(const std::shared_ptr<const memory_graph>& original) {
+  std::unique_ptr<memory_graph> copy(new memory_graph(*original));
+  copy->editor_ = new_editor();
+  return copy;
+}
+
+token memory_graph::find_token(std::string_view name) const {
+  const auto* found = tokens_.find(name);
+  return found ? *found : no_token;
+}
+
+const std::string& memory_graph::token_name(token t) const { return *names_.find(t); }
+
+token memory_graph::intern(std::string_view name) {
+  if (const auto* found = tokens_.find(name)) return *found;
+  const auto t = token_count();
+  tokens_.put(editor_, std::string(name), t);
+  names_.put(editor_, t, std::string(name));
+  return t;
+}
+
+bool memory_graph::scan(entity_kind kind, id_visitor visit) const {
+  return kind == entity_kind::node ? scan_ids(nodes_, visit) : scan_ids(relationships_, visit);
+}
+
+bool memory_graph::scan_label(token label, id_visitor visit) const {
+  return scan_range(
+      nodes_by_label_, [&](const auto& key) { return key.first < label; },
+      [&](const auto& key) { return key.first == label; },
+      [&](const auto& key, no_value) { return visit(key.second); });
+}
+
+bool memory_graph::expand_one(const edge_key& first, bool any_type, bool skip_loops,
+                              function_ref<bool(const edge&)> visit) const {
+  return scan_range(
+      edges_, [&](const edge_key& key) { return key < first; },
+      [&](const edge_key& key) {
+        return key.node == first.node && key.way == first.way && (any_type || key.type == first.type);
+      },
+      [&](const edge_key& key, entity_id neighbour) {
+        return (skip_loops && neighbour == key.node) || visit({key.relationship, key.type, neighbour});
+      });
+}
+
+bool memory_graph::expand(entity_id node, direction way, std::span<const token> types,
+                          function_ref<bool(const edge&)> visit) const {
+  for (const auto side : {direction::outgoing, direction::incoming}) {
+    if (way != side && way != direction::both) continue;
+    const bool skip_loops = way == direction::both && side == direction::incoming;
+    budget::spend(1 + types.size());
+    if (types.empty() && !expand_one({node, side, 0, 0}, true, skip_loops, visit)) return false;
+    for (const auto type : types)
+      if (!expand_one({node, side, type, 0}, false, skip_loops, visit)) return false;
+  }
+  return true;
+}
+
+bool memory_graph::index_entry::operator<(const index_entry& other) const {
+  const auto by_key = order(key, other.key);
+  return std::is_eq(by_key) ? id < other.id : std::is_lt(by_key);
+}
+
+bool memory_graph::ordered_index::contains(const value& key) const {
+  bool found = false;
+  entries.scan([&](const index_entry& e) { return std::is_lt(order(e.key, key)); },
+               [&](const index_entry& e, no_value) {
+                 found = std::is_eq(order(e.key, key));
+                 return false;
+               });
+  return found;
+}
+
+std::vector<const index_definition*> memory_graph::indexes() const {
+  std::vector<const index_definition*> definitions;
+  definitions.reserve(indexes_.size());
+  for (const auto& index : indexes_) definitions.push_back(index.definition.get());
+  return definitions;
+}
+
+const memory_graph::ordered_index& memory_graph::index_named(std::string_view name) const {
+  for (const auto& index : indexes_)
+    if (index.definition->name == name) return index;
+  fail(errors::schema_not_found, "Index `{}` does not exist", name);
+}
+
+bool memory_graph::scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const {
+  const int rank = rank_of(low.is_null() ? high.type() : low.type());
+  return scan_range(
+      index_named(name).entries,
+      [&](const index_entry& e) {
+        return low.is_null() ? rank_of(e.key.type()) < rank : std::is_lt(order(e.key, low));
+      },
+      [&](const index_entry& e) {
+        return high.is_null() ? rank_of(e.key.type()) == rank : std::is_lteq(order(e.key, high));
+      },
+      [&](const index_entry& e, no_value) { return visit(e.id); });
+}
+
+std::int64_t memory_graph::count(entity_kind kind) const {
+  return static_cast<std::int64_t>(kind == entity_kind::node ? nodes_.size() : relationships_.size());
+}
+
+std::int64_t memory_graph::count(entity_kind kind, token label) const {
+  const auto* found = label_counts_.find(std::pair(kind, label));
+  return found ? *found : 0;
+}
+
+index_statistics memory_graph::statistics(std::string_view index) const {
+  const auto& found = index_named(index);
+  return {static_cast<std::int64_t>(found.entries.size()), found.distinct_keys};
+}
+
+void memory_graph::count_label(entity_kind kind, entity_id id, token label, int change) {
+  label_counts_.put(editor_, {kind, label}, count(kind, label) + change);
+  if (kind != entity_kind::node) return;
+  if (change > 0) {
+    nodes_by_label_.put(editor_, {label, id}, {});
+  } else {
+    nodes_by_label_.erase(editor_, {label, id});
+  }
+}
+
+void memory_graph::reindex(ordered_index& index, entity_id id, const entity_view& before, const entity_view& after) {
+  const auto old_key = index_key(*index.definition, before);
+  auto new_key = index_key(*index.definition, after);
+  if (std::is_eq(order(old_key, new_key))) return;
+  if (!old_key.is_null()) {
+    index.entries.erase(editor_, {old_key, id});
+    if (!index.contains(old_key)) --index.distinct_keys;
+  }
+  if (!new_key.is_null()) {
+    if (!index.contains(new_key)) ++index.distinct_keys;
+    index.entries.put(editor_, {std::move(new_key), id}, {});
+  }
+}
+
+void memory_graph::derive(entity_kind kind, entity_id id, const entity_view& before, const entity_view& after) {
+  budget::spend(1 + indexes_.size());
+  if (!std::ranges::equal(before.labels, after.labels)) {
+    budget::spend(before.labels.size() + after.labels.size());
+    for (const auto label : before.labels) count_label(kind, id, label, -1);
+    for (const auto label : after.labels) count_label(kind, id, label, 1);
+  }
+  for (auto& index : indexes_)
+    if (index.definition->entities == kind) reindex(index, id, before, after);
+  auto& next = next_ids_.at(static_cast<std::size_t>(kind));
+  next = std::max(next, id + 1);
+}
+
+void memory_graph::put(entity_id id, node_record record) {
+  derive(entity_kind::node, id, view(entity_kind::node, id), {record.labels, &record.properties});
+  nodes_.put(editor_, id, std::move(record));
+}
+
+void memory_graph::put(entity_id id, relationship_record record) {
+  const auto before = view(entity_kind::relationship, id);
+  derive(entity_kind::relationship, id, before, {{&record.type, 1}, &record.properties});
+  if (!before.properties) {
+    edges_.put(editor_, {record.start, direction::outgoing, record.type, id}, record.end);
+    edges_.put(editor_, {record.end, direction::incoming, record.type, id}, record.start);
+  }
+  relationships_.put(editor_, id, std::move(record));
+}
+
+void memory_graph::erase(entity_kind kind, entity_id id) {
+  const auto before = view(kind, id);
+  if (!before.properties) return;
+  derive(kind, id, before, {});
+  if (kind == entity_kind::node) {
+    nodes_.erase(editor_, id);
+    return;
+  }
+  const auto& record = *relationship(id);
+  edges_.erase(editor_, {record.start, direction::outgoing, record.type, id});
+  edges_.erase(editor_, {record.end, direction::incoming, record.type, id});
+  relationships_.erase(editor_, id);
+}
+
+void memory_graph::add_index(index_definition definition) {
+  ordered_index index{std::make_shared<const index_definition>(std::move(definition)), {}, 0};
+  const auto kind = index.definition->entities;
+  const auto add_entity = [&](entity_id id) {
+    reindex(index, id, {}, view(kind, id));
+    return true;
+  };
+  if (kind == entity_kind::node) {
+    scan_label(index.definition->label, add_entity);
+  } else {
+    scan(kind, add_entity);
+  }
+  indexes_.push_back(std::move(index));
+}
+
+void memory_graph::drop_index(std::string_view name) {
+  indexes_.erase(indexes_.begin() + (&index_named(name) - indexes_.data()));
+}
+
+}  // namespace waggle::graph_query

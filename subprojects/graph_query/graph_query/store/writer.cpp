@@ -1,0 +1,257 @@
+#include "graph_query/store/writer.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "graph_query/error.hpp"
+#include "graph_query/limits.hpp"
+#include "graph_query/store/entities.hpp"
+#include "graph_query/values/comparison.hpp"
+#include "graph_query/values/printing.hpp"
+
+namespace waggle::graph_query {
+namespace {
+
+/// About what a record takes in memory, with its entries in adjacency and indexes.
+constexpr std::size_t entity_bytes = 256;
+
+void check_name(std::string_view name) {
+  if (name.empty() || name.size() > limits::name_bytes || name.find('\0') != std::string_view::npos)
+    fail(errors::invalid_argument, "A name in the graph has 1 to {} bytes and no NUL character", limits::name_bytes);
+}
+
+void check_storable(const std::string& key, const value& v) {
+  if (v.is_in(types::scalar)) return;
+  if (!v.is(value_type::list))
+    fail(errors::invalid_property, "Property `{}` cannot be {}; store a scalar or a list of scalars", key,
+         name_of(v.type()));
+  const auto& items = v.as_list();
+  budget::spend(items.size());
+  for (const auto& item : items) {
+    if (!item.is_in(types::scalar))
+      fail(errors::invalid_property, "Property `{}` cannot be a list with {}", key, name_of(item.type()));
+    if (rank_of(item.type()) != rank_of(items[0].type()))
+      fail(errors::invalid_property, "Property `{}` cannot be a list of both {} and {}", key, name_of(items[0].type()),
+           name_of(item.type()));
+  }
+}
+
+/// Returns how many were new.
+std::int64_t append_new(std::vector<token>& labels, const std::vector<token>& more) {
+  const auto before = std::ssize(labels);
+  for (const auto label : more) {
+    budget::spend_on_bytes(labels.size() * sizeof(token));
+    if (std::ranges::find(labels, label) == labels.end()) labels.push_back(label);
+  }
+  return std::ssize(labels) - before;
+}
+
+std::string describe_index(const graph& g, const index_definition& index) {
+  auto text = g.token_name(index.label) + "(";
+  for (const auto key : index.properties) text += g.token_name(key) + (key == index.properties.back() ? ")" : ", ");
+  return text;
+}
+
+std::string generated_name(const graph& g, const index_definition& index) {
+  auto stem = (index.unique ? "constraint_" : "index_") + g.token_name(index.label);
+  for (const auto key : index.properties) stem += "_" + g.token_name(key);
+  auto name = stem;
+  for (int number = 2; g.find_index(name); ++number) name = stem + "_" + std::to_string(number);
+  return name;
+}
+
+std::vector<entity_id> take_sorted(std::unordered_set<entity_id>& ids) {
+  std::vector<entity_id> sorted(ids.begin(), ids.end());
+  std::sort(sorted.begin(), sorted.end());
+  ids = {};
+  return sorted;
+}
+
+}  // namespace
+
+token graph_writer::intern(std::string_view name) {
+  budget::spend_on_bytes(name.size());
+  if (const auto known = graph_.find_token(name); known != no_token) return known;
+  check_name(name);
+  memory_.add(2 * (sizeof(std::string) + name.size()));
+  return graph_.intern(name);
+}
+
+void graph_writer::touch(entity_kind kind, entity_id id) {
+  if ((kind == entity_kind::node ? nodes_ : relationships_).insert(id).second) memory_.add(entity_bytes);
+}
+
+void graph_writer::apply(property_list& list, const value_map& properties) {
+  for (const auto& entry : properties) {
+    const auto& content = entry.second;
+    budget::spend_on_bytes(list.size() * sizeof(property));
+    const auto key = content.is_null() ? graph_.find_token(entry.first) : intern(entry.first);
+    const auto at = std::partition_point(list.begin(), list.end(), [&](const property& p) { return p.key < key; });
+    const bool present = at != list.end() && at->key == key;
+    if (content.is_null() && !present) continue;
+    ++counters_.properties_set;
+    if (content.is_null()) {
+      list.erase(at);
+      continue;
+    }
+    check_storable(entry.first, content);
+    if (present) {
+      at->content = content;
+    } else {
+      memory_.add(sizeof(property));
+      list.insert(at, {key, content});
+    }
+  }
+}
+
+value graph_writer::create_node(const std::vector<token>& labels, const value_map& properties) {
+  node_record record;
+  counters_.labels_added += append_new(record.labels, labels);
+  memory_.add(record.labels.size() * sizeof(property));
+  record.properties.reserve(properties.size());
+  apply(record.properties, properties);
+  const auto id = graph_.next_id(entity_kind::node);
+  touch(entity_kind::node, id);
+  graph_.put(id, std::move(record));
+  ++counters_.nodes_created;
+  return value::node(id);
+}
+
+value graph_writer::create_relationship(token type, const value& start, const value& end, const value_map& properties) {
+  for (const auto* node : {&start, &end}) {
+    if (!node->is(value_type::node))
+      fail(errors::wrong_type, "A relationship needs a node at each end, but got {}", name_of(node->type()));
+    existing(graph_, *node);
+  }
+  relationship_record record{type, start.id(), end.id(), {}};
+  record.properties.reserve(properties.size());
+  apply(record.properties, properties);
+  const auto id = graph_.next_id(entity_kind::relationship);
+  touch(entity_kind::relationship, id);
+  graph_.put(id, std::move(record));
+  ++counters_.relationships_created;
+  return value::relationship(id, type);
+}
+
+void graph_writer::set_properties(const value& entity, const value_map& properties, bool replace) {
+  budget::spend(existing(graph_, entity).properties->size());
+  touch(kind_of(entity), entity.id());
+  const auto update = [&](auto record) {
+    const auto is_absent = [&](const property& p) { return !find(properties, graph_.token_name(p.key)); };
+    if (replace) counters_.properties_set += static_cast<std::int64_t>(std::erase_if(record.properties, is_absent));
+    apply(record.properties, properties);
+    graph_.put(entity.id(), std::move(record));
+  };
+  if (entity.is(value_type::node)) {
+    update(*graph_.node(entity.id()));
+  } else {
+    update(*graph_.relationship(entity.id()));
+  }
+}
+
+void graph_writer::add_labels(const value& node, const std::vector<token>& labels) {
+  budget::spend(existing(graph_, node).properties->size());
+  auto record = *graph_.node(node.id());
+  const auto added = append_new(record.labels, labels);
+  if (added == 0) return;
+  counters_.labels_added += added;
+  memory_.add(static_cast<std::size_t>(added) * sizeof(property));
+  touch(entity_kind::node, node.id());
+  graph_.put(node.id(), std::move(record));
+}
+
+void graph_writer::remove_labels(const value& node, const std::vector<token>& labels) {
+  budget::spend(existing(graph_, node).properties->size());
+  auto record = *graph_.node(node.id());
+  const std::set<token> unwanted(labels.begin(), labels.end());
+  budget::spend(record.labels.size());
+  const auto removed = std::erase_if(record.labels, [&](token label) { return unwanted.contains(label); });
+  if (removed == 0) return;
+  counters_.labels_removed += static_cast<std::int64_t>(removed);
+  touch(entity_kind::node, node.id());
+  graph_.put(node.id(), std::move(record));
+}
+
+void graph_writer::erase(const value& entity, bool detach) {
+  const auto kind = kind_of(entity);
+  if (detach && kind == entity_kind::node) {
+    value_list attached;
+    graph_.expand(entity.id(), direction::both, {}, [&](const edge& e) {
+      touch(entity_kind::relationship, e.relationship);
+      attached.push_back(value::relationship(e.relationship, e.type));
+      return true;
+    });
+    for (const auto& relationship : attached) erase(relationship, false);
+  }
+  if (!graph_.view(kind, entity.id()).properties) return;
+  touch(kind, entity.id());
+  graph_.erase(kind, entity.id());
+  ++(kind == entity_kind::node ? counters_.nodes_deleted : counters_.relationships_deleted);
+}
+
+void graph_writer::create_index(index_definition index, bool unless_exists) {
+  if (std::set(index.properties.begin(), index.properties.end()).size() != index.properties.size())
+    fail(errors::invalid_argument, "An index cannot have the same property twice");
+  const auto others = graph_.indexes();
+  for (const auto* other : others) {
+    const bool same_schema =
+        other->entities == index.entities && other->label == index.label && other->properties == index.properties;
+    if (!same_schema && other->name != index.name) continue;
+    // A plain index does not do the work of a constraint, so that request is not silently dropped.
+    if (unless_exists && (other->unique || !index.unique)) return;
+    fail(errors::schema_conflict, "{} `{}` on {} exists already", other->unique ? "Constraint" : "Index", other->name,
+         describe_index(graph_, *other));
+  }
+  if (others.size() >= limits::indexes)
+    fail(errors::too_many_indexes, "A graph has at most {} indexes and constraints", limits::indexes);
+  if (index.name.empty()) index.name = generated_name(graph_, index);
+  check_name(index.name);
+  graph_.add_index(index);
+  indexes_changed_ = true;
+  ++(index.unique ? counters_.constraints_added : counters_.indexes_added);
+  const auto counts = graph_.statistics(index.name);
+  if (!index.unique || counts.entries == counts.distinct_keys) return;
+  graph_.scan(index.entities, [&](entity_id id) {
+    check_unique(index, id);
+    return true;
+  });
+}
+
+void graph_writer::drop_index(const std::string& name, bool constraint, bool if_exists) {
+  const auto* index = graph_.find_index(name);
+  if (index && index->unique && !constraint)
+    fail(errors::owned_index, "Index `{}` belongs to a constraint; use DROP CONSTRAINT", name);
+  if (!index || index->unique != constraint) {
+    if (if_exists) return;
+    fail(errors::schema_not_found, "{} `{}` does not exist", constraint ? "Constraint" : "Index", name);
+  }
+  graph_.drop_index(name);
+  indexes_changed_ = true;
+  ++(constraint ? counters_.constraints_removed : counters_.indexes_removed);
+}
+
+void graph_writer::check_unique(const index_definition& index, entity_id id) const {
+  const auto key = index_key(index, graph_.view(index.entities, id));
+  if (key.is_null() || graph_.scan_index(index.name, key, key, [&](entity_id other) { return other == id; })) return;
+  fail(errors::not_unique, "Constraint `{}` allows only one {} with {}", index.name, describe_index(graph_, index),
+       literal_text(key));
+}
+
+graph_changes graph_writer::finish() {
+  graph_changes changes{take_sorted(nodes_), take_sorted(relationships_), std::exchange(indexes_changed_, false)};
+  if (changes.empty()) return changes;
+  for (const auto id : changes.nodes)
+    if (!graph_.node(id) && !graph_.expand(id, direction::both, {}, [](const edge&) { return false; }))
+      fail(errors::connected_node, "Node {} still has relationships; delete them too, or use DETACH DELETE", id);
+  for (const auto* index : graph_.indexes()) {
+    if (!index->unique) continue;
+    for (const auto id : index->entities == entity_kind::node ? changes.nodes : changes.relationships) {
+      budget::spend();
+      check_unique(*index, id);
+    }
+  }
+  memory_.clear();
+  return changes;
+}
+
+}  // namespace waggle::graph_query

@@ -1,0 +1,70 @@
+#pragma once
+// Changes the graph for one run of a statement: checks names, values and constraints, counts, and notes what it
+// touched. One thread.
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "graph_query/budget.hpp"
+#include "graph_query/store/graph.hpp"
+
+namespace waggle::graph_query {
+
+struct update_counters {
+  std::int64_t nodes_created = 0, nodes_deleted = 0;
+  std::int64_t relationships_created = 0, relationships_deleted = 0;
+  std::int64_t properties_set = 0;
+  std::int64_t labels_added = 0, labels_removed = 0;
+  std::int64_t indexes_added = 0, indexes_removed = 0;
+  std::int64_t constraints_added = 0, constraints_removed = 0;
+};
+
+/// What may differ from before. The graph has the new state; an entity that it lacks was deleted.
+struct graph_changes {
+  /// Ascending.
+  std::vector<entity_id> nodes, relationships;
+  bool indexes = false;
+
+  bool empty() const { return nodes.empty() && relationships.empty() && !indexes; }
+};
+
+class graph_writer {
+ public:
+  explicit graph_writer(graph& g) : graph_(g) {}
+
+  /// Fails for a name that cannot be stored.
+  token intern(std::string_view name);
+
+  /// Null properties are left out.
+  value create_node(const std::vector<token>& labels, const value_map& properties);
+  value create_relationship(token type, const value& start, const value& end, const value_map& properties);
+  /// A null removes the property. With `replace`, so does being absent.
+  void set_properties(const value& entity, const value_map& properties, bool replace);
+  void add_labels(const value& node, const std::vector<token>& labels);
+  void remove_labels(const value& node, const std::vector<token>& labels);
+  /// Does nothing to an entity that is deleted already.
+  void erase(const value& entity, bool detach);
+
+  /// An empty name is replaced by one that is made from the definition.
+  void create_index(index_definition index, bool unless_exists);
+  void drop_index(const std::string& name, bool constraint, bool if_exists);
+
+  /// Ends a transaction: checks that no deleted node has relationships and that no constraint is violated.
+  graph_changes finish();
+  const update_counters& counters() const { return counters_; }
+
+ private:
+  void touch(entity_kind kind, entity_id id);
+  void apply(property_list& list, const value_map& properties);
+  void check_unique(const index_definition& index, entity_id id) const;
+
+  graph& graph_;
+  update_counters counters_;
+  std::unordered_set<entity_id> nodes_, relationships_;
+  bool indexes_changed_ = false;
+  reservation memory_;
+};
+
+}  // namespace waggle::graph_query

@@ -1,0 +1,165 @@
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "graph_query/syntax/parser.hpp"
+
+namespace waggle::graph_query {
+namespace {
+
+using parse_function = expression_ptr (*)(cursor&);
+
+template <class Meaning>
+std::optional<Meaning> accept_one(cursor& in, std::initializer_list<std::pair<std::string_view, Meaning>> choices) {
+  for (const auto& [words, meaning] : choices)
+    if (in.accept(words)) return meaning;
+  return std::nullopt;
+}
+
+expression_ptr parse_left_associative(cursor& in, parse_function parse_operand,
+                                      std::initializer_list<std::pair<std::string_view, expression_kind>> operators) {
+  for (auto left = parse_operand(in);;) {
+    const auto at = in.here();
+    const auto kind = accept_one(in, operators);
+    if (!kind) return left;
+    auto right = parse_operand(in);
+    left = make_expression(*kind, at, {std::move(left), std::move(right)});
+  }
+}
+
+/// One node for the whole chain, so that a generated filter with thousands of alternatives stays flat.
+expression_ptr parse_chain(cursor& in, parse_function parse_operand, std::string_view word, expression_kind kind) {
+  auto first = parse_operand(in);
+  if (!in.sees(word)) return first;
+  const auto at = in.here();
+  std::vector<expression_ptr> operands{std::move(first)};
+  while (in.accept(word)) operands.push_back(parse_operand(in));
+  return make_expression(kind, at, std::move(operands));
+}
+
+expression_ptr parse_subscript(cursor& in, expression_ptr subject, offset at) {
+  auto start = in.sees("..") ? nullptr : parse_expression(in);
+  if (!in.accept("..")) {
+    in.expect("]");
+    return make_expression(expression_kind::subscript, at, {std::move(subject), std::move(start)});
+  }
+  auto end = in.sees("]") ? nullptr : parse_expression(in);
+  in.expect("]");
+  return make_expression(expression_kind::slice, at, {std::move(subject), std::move(start), std::move(end)});
+}
+
+expression_ptr parse_signed(cursor& in) {
+  const auto at = in.here();
+  const bool negative = in.accept("-");
+  if (!negative && !in.accept("+")) return parse_postfix(in);
+  if (in.peek().kind == lexeme_kind::number) return make_literal(number_value(in.take(), negative), at);
+  const cursor::level nested(in, in.bar_ends_expression());
+  return make_expression(negative ? expression_kind::negation : expression_kind::unary_plus, at, {parse_signed(in)});
+}
+
+expression_ptr parse_power(cursor& in) {
+  return parse_left_associative(in, parse_signed, {{"^", expression_kind::power}});
+}
+
+expression_ptr parse_product(cursor& in) {
+  using kind = expression_kind;
+  return parse_left_associative(in, parse_power, {{"*", kind::multiply}, {"/", kind::divide}, {"%", kind::modulo}});
+}
+
+expression_ptr parse_sum(cursor& in) {
+  return parse_left_associative(in, parse_product, {{"+", expression_kind::add}, {"-", expression_kind::subtract}});
+}
+
+expression_ptr parse_predicate(cursor& in) {
+  using choice = expression_kind;
+  for (auto left = parse_sum(in);;) {
+    const auto at = in.here();
+    const auto kind = accept_one<choice>(in, {{"IS NULL", choice::is_null},
+                                              {"IS NOT NULL", choice::is_not_null},
+                                              {"IN", choice::in},
+                                              {"STARTS WITH", choice::starts_with},
+                                              {"ENDS WITH", choice::ends_with},
+                                              {"CONTAINS", choice::contains},
+                                              {"=~", choice::matches}});
+    if (!kind) return left;
+    std::vector<expression_ptr> operands{std::move(left)};
+    if (kind != choice::is_null && kind != choice::is_not_null) operands.push_back(parse_sum(in));
+    left = make_expression(*kind, at, std::move(operands));
+  }
+}
+
+std::optional<comparator> accept_comparator(cursor& in) {
+  using enum comparator;
+  if (in.peek().kind != lexeme_kind::sign) return std::nullopt;
+  return accept_one<comparator>(in, {{"=", equal},
+                                     {"<>", not_equal},
+                                     {"!=", not_equal},
+                                     {"<", less},
+                                     {"<=", less_or_equal},
+                                     {">", greater},
+                                     {">=", greater_or_equal}});
+}
+
+expression_ptr parse_comparison(cursor& in) {
+  std::vector<expression_ptr> operands{parse_predicate(in)};
+  std::vector<comparator> comparators;
+  const auto at = in.here();
+  while (const auto next = accept_comparator(in)) {
+    comparators.push_back(*next);
+    operands.push_back(parse_predicate(in));
+  }
+  if (comparators.empty()) return operands[0];
+  auto chain = make_expression(expression_kind::comparison, at, std::move(operands));
+  chain->comparators = std::move(comparators);
+  return chain;
+}
+
+expression_ptr parse_not(cursor& in) {
+  const auto at = in.here();
+  if (!in.accept("NOT")) return parse_comparison(in);
+  const cursor::level nested(in, in.bar_ends_expression());
+  return make_expression(expression_kind::logical_not, at, {parse_not(in)});
+}
+
+expression_ptr parse_and(cursor& in) { return parse_chain(in, parse_not, "AND", expression_kind::logical_and); }
+expression_ptr parse_xor(cursor& in) { return parse_chain(in, parse_and, "XOR", expression_kind::logical_xor); }
+
+expression_ptr parse_or(cursor& in, bool bar_ends_expression) {
+  const cursor::level nested(in, bar_ends_expression);
+  auto e = parse_chain(in, parse_xor, "OR", expression_kind::logical_or);
+  in.height_seen = std::max<std::size_t>(in.height_seen, e->height);
+  return e;
+}
+
+}  // namespace
+
+expression_ptr parse_expression(cursor& in) { return parse_or(in, false); }
+
+expression_ptr parse_expression_before_bar(cursor& in) { return parse_or(in, true); }
+
+expression_ptr parse_postfix(cursor& in) {
+  for (auto subject = parse_atom(in);;) {
+    const auto at = in.here();
+    if (in.accept(".")) {
+      subject = make_expression(expression_kind::property, subject->at, {subject});
+      subject->name = in.take_symbol("a property key");
+    } else if (in.accept("[")) {
+      subject = parse_subscript(in, subject, at);
+    } else if (in.sees(":")) {
+      return make_expression(expression_kind::has_labels, at, {subject, parse_labels(in)});
+    } else {
+      return subject;
+    }
+  }
+}
+
+std::vector<expression_ptr> parse_expressions_until(cursor& in, std::string_view closing) {
+  std::vector<expression_ptr> items;
+  while (!in.accept(closing)) {
+    if (!items.empty() && !in.accept(",")) in.unexpected("',' or '" + std::string(closing) + "'");
+    items.push_back(parse_expression(in));
+  }
+  return items;
+}
+
+}  // namespace waggle::graph_query

@@ -1,0 +1,16 @@
+#pragma once
+// The arithmetic operators. Null in, null out; an integer overflow or a wrong type is an error. Pure; any thread.
+#include "graph_query/values/value.hpp"
+
+namespace waggle::graph_query {
+
+/// Also joins strings and lists.
+value add(const value& a, const value& b);
+value subtract(const value& a, const value& b);
+value multiply(const value& a, const value& b);
+value divide(const value& a, const value& b);
+value modulo(const value& a, const value& b);
+value power(const value& a, const value& b);
+value negate(const value& a);
+
+}  // namespace waggle::graph_query

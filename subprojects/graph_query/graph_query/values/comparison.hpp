@@ -1,0 +1,35 @@
+#pragma once
+// Cypher's four relations between values: equality, comparability, orderability and equivalence. Pure; any thread.
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "graph_query/values/value.hpp"
+
+namespace waggle::graph_query {
+
+/// `=`. Empty where the answer is null.
+std::optional<bool> equals(const value& a, const value& b);
+
+/// `<` and its kin. Unordered beside NaN, where they are all false; empty where the answer is null.
+std::optional<std::partial_ordering> compare(const value& a, const value& b);
+
+/// The total order of ORDER BY and of indexes. What is equivalent in it is one value for DISTINCT and for grouping.
+std::weak_ordering order(const value& a, const value& b);
+
+/// The place of a type in that order. Integers and floats share one.
+int rank_of(value_type t);
+
+/// Equal for equivalent values. It differs between processes, so that users cannot prepare collisions.
+std::size_t hash_of(const value& v);
+
+/// The hash and the equality of unordered containers whose keys are values, or rows of them.
+struct by_equivalence {
+  std::size_t operator()(const value& v) const { return hash_of(v); }
+  bool operator()(const value& a, const value& b) const { return std::is_eq(order(a, b)); }
+  std::size_t operator()(const value_list& row) const;
+  bool operator()(const value_list& a, const value_list& b) const;
+};
+
+}  // namespace waggle::graph_query

@@ -1,7 +1,6 @@
-#include <fmt/core.h>
-
 #include <algorithm>
 
+#include "base/uuid.hpp"
 #include "graph_query/budget.hpp"
 #include "graph_query/error.hpp"
 #include "graph_query/functions/functions.hpp"
@@ -67,13 +66,6 @@ value replace_text(const invocation& in) {
   return value::string(std::move(out));
 }
 
-value random_uuid(const invocation& in) {
-  const auto high = in.env.random();
-  const auto low = in.env.random();
-  return value::string(fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:012x}", high >> 32, high >> 16 & 0xffff,
-                                   high & 0xfff, low >> 50 | 0x8000, low & 0xffff'ffff'ffff));
-}
-
 value lower_case(const invocation& in) { return value::string(to_lower(in[0].as_string())); }
 value upper_case(const invocation& in) { return value::string(to_upper(in[0].as_string())); }
 
@@ -98,7 +90,7 @@ std::span<const function> string_functions() {
       {"right", {string, integer}, string, last_characters},
       {"split", {string, string}, list, split_text},
       {"replace", {string, string, string}, string, replace_text},
-      {"randomUUID", {}, string, random_uuid, 0, behaviour::varies},
+      {"randomUUID", {}, string, [](call) { return value::string(new_uuid_v4()); }, 0, behaviour::varies},
   });
   return table;
 }

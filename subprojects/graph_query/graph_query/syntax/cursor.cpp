@@ -40,7 +40,11 @@ const lexeme& cursor::take() {
 
 std::string_view cursor::text_since(offset start) const {
   const auto& last = lexemes_[next_ - 1];
-  return statement_.substr(start, last.at + last.text.size() - start);
+  const auto text = statement_.substr(start, last.at + last.text.size() - start);
+  // The syntax tree keeps a copy, and nested subqueries each keep one of the same text.
+  budget::spend_on_bytes(text.size());
+  budget::charge(text.size());
+  return text;
 }
 
 bool cursor::sees(std::string_view word, std::size_t ahead) const {

@@ -62,6 +62,7 @@ DIRECTIONS = {
     "net/qdrant": [*API, "storage/segment", "storage/shard", "actors/backup", "actors/operations", "net/rest"],
     "net/vectorizer": [*API, "actors/operations", "net/rest"],
     "net/grpc": ["base", "net/http"],
+    "net/bolt": ["base", "graph_query", "net/http"],
     "net/mcp": [*API, "actors/metering", "actors/operations", "actors/runtime", "net/rest"],
     "net/graphql_front": [*API, "graphql", "actors/operations", "net/rest"],
     "net/console": ["base", "net/http", "net/rest"],

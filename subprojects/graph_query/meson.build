@@ -15,7 +15,7 @@ graph_query_lib = static_library('waggle_graph_query',
     'graph_query/store/entities.cpp', 'graph_query/store/graph.cpp', 'graph_query/store/memory_graph.cpp',
     'graph_query/store/writer.cpp', 'graph_query/procedures/catalog.cpp',
     'graph_query/procedures/metadata_procedure.cpp', 'graph_query/procedures/schema_procedures.cpp',
-    'graph_query/procedures/write_procedures.cpp']),
+    'graph_query/procedures/server_procedures.cpp', 'graph_query/procedures/write_procedures.cpp']),
   custom_target(command: unity, output: 'functions.unity.cpp', input: [
     'graph_query/functions/conversion_functions.cpp', 'graph_query/functions/functions.cpp',
     'graph_query/functions/graph_functions.cpp', 'graph_query/functions/list_functions.cpp',

@@ -19,5 +19,8 @@ inline constexpr std::size_t regex_bytes = 4096;
 /// What one regular expression may keep for backtracking.
 inline constexpr std::size_t regex_heap_kib = 4096;
 inline constexpr std::size_t indexes = 256;
+/// Labels, and properties, of one index.
+inline constexpr std::size_t index_members = 256;
+inline constexpr std::size_t vector_dimensions = 65536;
 
 }  // namespace waggle::graph_query::limits

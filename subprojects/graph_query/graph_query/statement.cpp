@@ -80,6 +80,7 @@ run_result statement::run(graph& g, const value& parameters, const run_options& 
             {g, options.transaction_time, options.statement_time},
             graph_writer(g),
             options.commit_batch,
+            options.nearest,
             value_list(facts.slot_count),
             {},
             std::vector<token>(facts.symbol_count, no_token)};

@@ -3,18 +3,22 @@
 // Both compiling and running throw `query_error`, or `work_stopped` past the thread's `work_limit`.
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "graph_query/access_needs.hpp"
 #include "graph_query/budget.hpp"
-#include "graph_query/executor/context.hpp"
+#include "graph_query/error.hpp"
 #include "graph_query/procedures/catalog.hpp"
-#include "graph_query/semantics/analysis.hpp"
 
 namespace waggle::graph_query {
+
+/// Makes the changes so far durable, or throws. The statement goes on with the same graph.
+using batch_committer = std::function<void(const graph_changes&)>;
 
 struct run_options {
   budget_limits limits;
@@ -23,6 +27,8 @@ struct run_options {
   std::int64_t statement_time = 0;
   /// Without it, IN TRANSACTIONS is refused.
   batch_committer commit_batch;
+  /// To its candidates come the entities that the statement has changed, and all are scored from their properties.
+  candidate_source nearest = {};
 };
 
 struct run_result {

@@ -6,20 +6,19 @@
 #include <vector>
 
 #include "graph_query/functions/functions.hpp"
+#include "graph_query/statement.hpp"
 #include "graph_query/store/writer.hpp"
 #include "graph_query/syntax/expression.hpp"
 #include "graph_query/values/regex.hpp"
 
 namespace waggle::graph_query {
 
-/// Makes the changes so far durable, or throws. The statement goes on with the same graph.
-using batch_committer = std::function<void(const graph_changes&)>;
-
 struct context {
   const graph& data;
   environment env;
   graph_writer writer;
   const batch_committer& commit_batch;
+  const candidate_source& nearest;
   /// The current row. Operators change their own slots in place and pass control on.
   value_list row;
   value_list parameters;

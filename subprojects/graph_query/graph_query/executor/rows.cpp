@@ -88,7 +88,8 @@ row_step call_procedure(const call_clause& clause) {
       for (const auto& item : clause.yields) c.row[item.column.variable] = outputs[item.field_index];
       return emit();
     };
-    const bool wanted = callee.call({arguments, c.data, callee.writes ? &c.writer : nullptr, yield});
+    const bool wanted =
+        callee.call({arguments, c.data, callee.writes ? &c.writer : nullptr, yield, c.writer, c.nearest});
     return callee.outputs.empty() ? emit() : wanted;
   };
 }

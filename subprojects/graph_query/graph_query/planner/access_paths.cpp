@@ -79,7 +79,7 @@ class access_search {
     }
     if (restrictions_.empty()) return std::move(best_);
     for (const auto* index : g_.indexes())
-      if (index->entities == element_.target.kind) offer_index(*index);
+      if (index->kind == index_kind::range && index->entities == element_.target.kind) offer_index(*index);
     return std::move(best_);
   }
 
@@ -130,11 +130,14 @@ class access_search {
 
   void offer_index(const index_definition& index) {
     budget::spend(1 + labels_.size());
-    const auto& wanted = g_.token_name(index.label);
-    const auto label = std::ranges::find_if(labels_, [&](const auto& entry) { return entry.first->text == wanted; });
-    const bool is_its_type = !on_nodes() && element_.types->size() == 1 && element_.types->front().text == wanted;
-    if (label == labels_.end() && !is_its_type) return;
-    const auto* label_test = label == labels_.end() ? nullptr : label->second;
+    const predicate* label_test = nullptr;
+    if (index.label != no_token) {
+      const auto& wanted = g_.token_name(index.label);
+      const auto label = std::ranges::find_if(labels_, [&](const auto& entry) { return entry.first->text == wanted; });
+      const bool is_its_type = !on_nodes() && element_.types->size() == 1 && element_.types->front().text == wanted;
+      if (label == labels_.end() && !is_its_type) return;
+      if (label != labels_.end()) label_test = label->second;
+    }
     const auto counts = g_.statistics(index.name);
     const auto entries = std::max(static_cast<double>(counts.entries), 1.0);
     const auto per_key = entries / std::max(static_cast<double>(counts.distinct_keys), 1.0);

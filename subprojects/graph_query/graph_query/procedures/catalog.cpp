@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "graph_query/error.hpp"
+#include "graph_query/procedures/built_in.hpp"
 #include "graph_query/values/unicode.hpp"
 
 namespace waggle::graph_query {
@@ -17,7 +18,8 @@ const value_map& procedure_call::map_or_empty(std::size_t i) const {
   return arguments[i].is_null() ? empty : arguments[i].as_map();
 }
 
-procedure_catalog::procedure_catalog() {
+procedure_catalog::procedure_catalog(std::string version) {
+  add_server_procedures(*this, std::move(version));
   add_schema_procedures(*this);
   add_metadata_procedure(*this);
   add_write_procedures(*this);

@@ -19,6 +19,11 @@ struct procedure_field {
   type_set type = types::any;
 };
 
+/// Proposes the entities of a vector index that are nearest to a query. They may be stale or repeated. If it returns
+/// false, or too few, the index is scanned.
+using candidate_source = std::function<bool(const index_definition&, std::span<const float> query, std::size_t k,
+                                            std::vector<entity_id>& candidates)>;
+
 struct procedure_call {
   /// One per input: null, or of its type. One that was left out is null.
   std::span<const value> arguments;
@@ -27,6 +32,10 @@ struct procedure_call {
   graph_writer* writer;
   /// Takes one value per output, and returns false if it wants no more rows.
   function_ref<bool(std::span<const value>)> yield;
+  /// What the statement has changed so far.
+  const graph_writer& changes;
+  /// It may be empty.
+  const candidate_source& nearest;
 
   /// Fails for null.
   const value& required(std::size_t i) const;
@@ -45,12 +54,15 @@ struct procedure {
   std::size_t optional = 0;
   /// It must not delete: that needs another permission.
   bool writes = false;
+  bool searches_vectors = false;
+  /// It writes, and creates an index.
+  bool changes_schema = false;
 };
 
 class procedure_catalog {
  public:
-  /// It starts with the built-in procedures.
-  procedure_catalog();
+  /// It starts with the built-in procedures. `version` is Waggle's, for dbms.components.
+  explicit procedure_catalog(std::string version = "0");
 
   void add(procedure p);
   /// In any letter case; null if there is none.
@@ -59,9 +71,5 @@ class procedure_catalog {
  private:
   std::map<std::string, procedure> by_name_;
 };
-
-void add_schema_procedures(procedure_catalog& catalog);
-void add_metadata_procedure(procedure_catalog& catalog);
-void add_write_procedures(procedure_catalog& catalog);
 
 }  // namespace waggle::graph_query

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "graph_query/error.hpp"
-#include "graph_query/procedures/catalog.hpp"
+#include "graph_query/procedures/built_in.hpp"
 
 namespace waggle::graph_query {
 namespace {

@@ -2,7 +2,7 @@
 #include <array>
 
 #include "graph_query/budget.hpp"
-#include "graph_query/procedures/catalog.hpp"
+#include "graph_query/procedures/built_in.hpp"
 
 namespace waggle::graph_query {
 namespace {
@@ -35,7 +35,8 @@ bool list_property_keys(const procedure_call& in) {
 
 value name_list(const graph& g, std::span<const token> tokens) {
   value_list names;
-  for (const auto t : tokens) names.push_back(value::string(g.token_name(t)));
+  for (const auto t : tokens)
+    if (t != no_token) names.push_back(value::string(g.token_name(t)));
   return value::list(std::move(names));
 }
 
@@ -84,7 +85,7 @@ bool list_constraints(const procedure_call& in) {
 
 bool list_node_index_statistics(const procedure_call& in) {
   return for_each_index(in.data, [&](const index_definition& index) {
-    if (index.entities != entity_kind::node) return true;
+    if (index.entities != entity_kind::node || index.kind != index_kind::range || index.label == no_token) return true;
     const auto [entries, keys] = in.data.statistics(index.name);
     const auto selectivity = entries == 0 ? 1 : static_cast<double>(keys) / static_cast<double>(entries);
     return in.yield(std::array{value::string(index.name), value::string(in.data.token_name(index.label)),

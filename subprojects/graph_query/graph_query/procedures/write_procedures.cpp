@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "graph_query/error.hpp"
-#include "graph_query/procedures/catalog.hpp"
+#include "graph_query/procedures/built_in.hpp"
 #include "graph_query/store/entities.hpp"
 #include "graph_query/values/comparison.hpp"
 

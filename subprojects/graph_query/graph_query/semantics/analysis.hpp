@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "graph_query/access_needs.hpp"
 #include "graph_query/syntax/clauses.hpp"
 
 namespace waggle::graph_query {
@@ -33,12 +34,6 @@ struct variable {
 };
 
 using scope = std::map<std::string, variable, std::less<>>;
-
-/// The permissions that a statement needs besides reading.
-struct access_needs {
-  bool writes = false;
-  bool deletes = false;
-};
 
 struct analysis {
   const procedure_catalog& procedures;

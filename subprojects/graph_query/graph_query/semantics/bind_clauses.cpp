@@ -159,6 +159,8 @@ class clause_binder {
     if (!call.callee) fail_at(at, errors::unknown_procedure, "Unknown procedure {}", call.name);
     bind_procedure_arguments(a_, names_, call, at, is_alone_);
     if (call.callee->writes) begin_write();
+    if (call.callee->searches_vectors) a_.access.vector_search = true;
+    if (call.callee->changes_schema) a_.access.schema = true;
     const auto& outputs = call.callee->outputs;
     if (call.yields_all || (is_alone_ && call.yields.empty())) {
       for (const auto& output : outputs) call.yields.push_back({output.name, {output.name, at}});
@@ -181,6 +183,7 @@ class clause_binder {
       fail_at(current_->at, errors::invalid_composition,
               "IN TRANSACTIONS cannot be nested, be part of a UNION, or follow another write");
     bind_row_count(a_, names_, *call.batch_rows);
+    a_.access.batches = true;
   }
 
   void on(subquery_clause& call) {
@@ -206,6 +209,7 @@ class clause_binder {
   void on(schema_clause& command) {
     begin_update();
     (command.drop ? a_.access.deletes : a_.access.writes) = true;
+    a_.access.schema = true;
     if (command.name) bind_expression(a_, names_, *command.name);
   }
 

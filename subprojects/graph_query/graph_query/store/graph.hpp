@@ -12,6 +12,9 @@
 
 namespace waggle::graph_query {
 
+class text_analyzers;
+class text_index;
+
 struct property {
   token key;
   value content;
@@ -52,7 +55,11 @@ struct edge {
   entity_id neighbour;
 };
 
-/// An ordered index of the entities that have the label and all the properties.
+enum class index_kind : std::uint8_t { range, vector, fulltext };
+enum class vector_similarity : std::uint8_t { cosine, euclidean };
+
+/// A range index orders the entities that have the label and all the properties. On nodes, `no_token` as its label
+/// stands for all nodes. A full-text index covers those that have any of its labels and any of its properties.
 struct index_definition {
   std::string name;
   entity_kind entities = entity_kind::node;
@@ -60,10 +67,25 @@ struct index_definition {
   std::vector<token> properties;
   /// It belongs to the uniqueness constraint of the same name.
   bool unique = false;
+  index_kind kind = index_kind::range;
+  /// Of a full-text index, beyond `label`.
+  std::vector<token> more_labels = {};
+  /// Of a vector index.
+  std::uint32_t dimensions = 0;
+  vector_similarity similarity = vector_similarity::cosine;
+  /// Of a full-text index.
+  std::string analyzer = {};
+
+  bool operator==(const index_definition&) const = default;
 };
 
-/// The entity's key in that index: the value, or a list of them. Null if the index does not cover the entity.
+/// Whether the entity exists and has a label of the index.
+bool has_indexed_label(const index_definition& index, const entity_view& entity);
+/// The entity's key in a range index: the value, or a list of them. Null if the index does not cover the entity.
 value index_key(const index_definition& index, const entity_view& entity);
+/// False if the vector index does not cover the entity: it lacks the label, or its property is not a list of that many
+/// numbers that are finite as floats, or is zero under cosine similarity.
+bool indexed_vector(const index_definition& index, const entity_view& entity, std::vector<float>& out);
 
 struct index_statistics {
   std::int64_t entries = 0;
@@ -87,21 +109,31 @@ class graph {
   virtual const node_record* node(entity_id id) const = 0;
   virtual const relationship_record* relationship(entity_id id) const = 0;
   entity_view view(entity_kind kind, entity_id id) const;
+  /// False if there is no such node.
+  virtual bool has_label(entity_id node, token label) const = 0;
 
   virtual bool scan(entity_kind kind, id_visitor visit) const = 0;
+  virtual bool scan_relationships(function_ref<bool(entity_id, const relationship_record&)> visit) const = 0;
   virtual bool scan_label(token label, id_visitor visit) const = 0;
   /// The node's relationships of these distinct types, or of all if there are none. A loop is visited once.
   virtual bool expand(entity_id node, direction way, std::span<const token> types,
                       function_ref<bool(const edge&)> visit) const = 0;
+  /// How many relationships `expand` would visit.
+  virtual std::int64_t degree(entity_id node, direction way, std::span<const token> types) const = 0;
 
   virtual std::vector<const index_definition*> indexes() const = 0;
   const index_definition* find_index(std::string_view name) const;
   /// The entities whose keys lie between two inclusive bounds in the order of ORDER BY. One bound may be null, which
   /// stands for the first or last value of the other's type.
   virtual bool scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const = 0;
+  /// Of a full-text index.
+  virtual const text_index& postings(std::string_view name) const = 0;
+  /// Null if the graph can have no full-text index.
+  virtual const text_analyzers* analyzers() const = 0;
 
   virtual std::int64_t count(entity_kind kind) const = 0;
   virtual std::int64_t count(entity_kind kind, token label) const = 0;
+  /// Of a range index.
   virtual index_statistics statistics(std::string_view index) const = 0;
 
   virtual token intern(std::string_view name) = 0;

@@ -47,27 +47,95 @@ std::int64_t append_new(std::vector<token>& labels, const std::vector<token>& mo
 }
 
 std::string describe_index(const graph& g, const index_definition& index) {
-  auto text = g.token_name(index.label) + "(";
+  auto text = index.label == no_token ? "node" : g.token_name(index.label);
+  for (const auto label : index.more_labels) text += "|" + g.token_name(label);
+  text += "(";
   for (const auto key : index.properties) text += g.token_name(key) + (key == index.properties.back() ? ")" : ", ");
   return text;
 }
 
 std::string generated_name(const graph& g, const index_definition& index) {
-  auto stem = (index.unique ? "constraint_" : "index_") + g.token_name(index.label);
+  std::string stem = index.unique ? "constraint" : "index";
+  if (index.kind != index_kind::range) stem = index.kind == index_kind::vector ? "vector" : "fulltext";
+  if (index.label != no_token) stem += "_" + g.token_name(index.label);
   for (const auto key : index.properties) stem += "_" + g.token_name(key);
   auto name = stem;
   for (int number = 2; g.find_index(name); ++number) name = stem + "_" + std::to_string(number);
   return name;
 }
 
-std::vector<entity_id> take_sorted(std::unordered_set<entity_id>& ids) {
-  std::vector<entity_id> sorted(ids.begin(), ids.end());
-  std::sort(sorted.begin(), sorted.end());
-  ids = {};
-  return sorted;
+std::vector<token> labels_of(const index_definition& index) {
+  auto labels = index.more_labels;
+  if (index.label != no_token) labels.push_back(index.label);
+  return labels;
+}
+
+void check_members(const graph& g, const std::vector<token>& members, std::string_view what) {
+  if (members.size() > limits::index_members)
+    fail(errors::invalid_argument, "An index has at most {} labels and as many properties", limits::index_members);
+  if (std::set(members.begin(), members.end()).size() != members.size())
+    fail(errors::invalid_argument, "An index cannot have the same {} twice", what);
+  if (std::ranges::any_of(members, [&](token t) { return t >= g.token_count(); }))
+    fail(errors::invalid_argument, "An index has a {} that the graph does not know", what);
+}
+
+void check_analyzer(const graph& g, const std::string& analyzer) {
+  if (!g.analyzers()) fail(errors::invalid_argument, "This graph has no text analyzers, and so no full-text indexes");
+  const auto names = g.analyzers()->names();
+  if (std::ranges::find(names, analyzer) == names.end())
+    fail(errors::invalid_argument, "Unknown analyzer `{}`; db.index.fulltext.listAvailableAnalyzers() lists them",
+         analyzer);
+}
+
+/// Everything but the name.
+void check_definition(const graph& g, const index_definition& index) {
+  const auto require = [](bool condition, std::string_view message) {
+    if (!condition) fail(errors::invalid_argument, "{}", message);
+  };
+  require(index.kind <= index_kind::fulltext && index.entities <= entity_kind::relationship &&
+              index.similarity <= vector_similarity::euclidean,
+          "An index has an unknown kind, entity type or similarity");
+  require(!index.properties.empty(), "An index needs a property");
+  require(index.label != no_token || (index.kind == index_kind::range && index.entities == entity_kind::node),
+          "An index needs a label or a type");
+  check_members(g, index.properties, "property");
+  check_members(g, labels_of(index), "label");
+  require(!index.unique || index.kind == index_kind::range, "Only a range index can be unique");
+  if (index.kind == index_kind::vector) {
+    require(index.properties.size() == 1, "A vector index has one property");
+    if (index.dimensions == 0 || index.dimensions > limits::vector_dimensions)
+      fail(errors::invalid_argument, "A vector index has 1 to {} dimensions", limits::vector_dimensions);
+  } else {
+    require(index.dimensions == 0 && index.similarity == vector_similarity::cosine,
+            "Only a vector index has dimensions and a similarity");
+  }
+  if (index.kind == index_kind::fulltext) return check_analyzer(g, index.analyzer);
+  require(index.more_labels.empty(), "Only a full-text index can have several labels or types");
+  require(index.analyzer.empty(), "Only a full-text index has an analyzer");
+}
+
+bool have_same_schema(const index_definition& a, const index_definition& b) {
+  if (a.kind != b.kind || a.entities != b.entities) return false;
+  if (a.kind != index_kind::fulltext) return a.label == b.label && a.properties == b.properties;
+  return std::ranges::is_permutation(labels_of(a), labels_of(b)) &&
+         std::ranges::is_permutation(a.properties, b.properties);
 }
 
 }  // namespace
+
+void check_index(const graph& g, const index_definition& index) {
+  check_name(index.name);
+  check_definition(g, index);
+}
+
+std::vector<entity_id> graph_writer::touched_ids::take_sorted() {
+  std::vector<entity_id> sorted(older.begin(), older.end());
+  std::sort(sorted.begin(), sorted.end());
+  for (; first_new < end_of_new; ++first_new) sorted.push_back(first_new);
+  if (!older.empty()) older = {};
+  some_reported = some_reported || !sorted.empty();
+  return sorted;
+}
 
 token graph_writer::intern(std::string_view name) {
   budget::spend_on_bytes(name.size());
@@ -77,58 +145,89 @@ token graph_writer::intern(std::string_view name) {
   return graph_.intern(name);
 }
 
-void graph_writer::touch(entity_kind kind, entity_id id) {
-  if ((kind == entity_kind::node ? nodes_ : relationships_).insert(id).second) memory_.add(entity_bytes);
+entity_id graph_writer::new_id(entity_kind kind) {
+  memory_.add(entity_bytes);
+  auto& ids = touched_.at(static_cast<std::size_t>(kind));
+  const auto id = graph_.next_id(kind);
+  // Somebody else may have taken ids in between.
+  if (id != ids.end_of_new) {
+    for (; ids.first_new < ids.end_of_new; ++ids.first_new) ids.older.insert(ids.first_new);
+    ids.first_new = id;
+  }
+  ids.end_of_new = id + 1;
+  return id;
 }
 
-void graph_writer::apply(property_list& list, const value_map& properties) {
-  for (const auto& entry : properties) {
-    const auto& content = entry.second;
-    budget::spend_on_bytes(list.size() * sizeof(property));
-    const auto key = content.is_null() ? graph_.find_token(entry.first) : intern(entry.first);
-    const auto at = std::partition_point(list.begin(), list.end(), [&](const property& p) { return p.key < key; });
-    const bool present = at != list.end() && at->key == key;
-    if (content.is_null() && !present) continue;
-    ++counters_.properties_set;
-    if (content.is_null()) {
-      list.erase(at);
-      continue;
-    }
-    check_storable(entry.first, content);
-    if (present) {
-      at->content = content;
-    } else {
-      memory_.add(sizeof(property));
-      list.insert(at, {key, content});
-    }
+void graph_writer::touch(entity_kind kind, entity_id id) {
+  auto& ids = touched_.at(static_cast<std::size_t>(kind));
+  if (id >= ids.end_of_new)
+    for (; ids.first_new < ids.end_of_new; ++ids.first_new) ids.older.insert(ids.first_new);
+  if ((id < ids.first_new || id >= ids.end_of_new) && ids.older.insert(id).second) memory_.add(entity_bytes);
+}
+
+bool graph_writer::visit_touched(entity_kind kind, function_ref<void(entity_id)> visit) const {
+  const auto& ids = touched_.at(static_cast<std::size_t>(kind));
+  if (ids.some_reported) return false;
+  for (const auto id : ids.older) visit(id);
+  for (auto id = ids.first_new; id < ids.end_of_new; ++id) visit(id);
+  return true;
+}
+
+void graph_writer::assign(property_list& list, token key, const value& content) {
+  budget::spend_on_bytes(list.size() * sizeof(property));
+  const auto at = std::partition_point(list.begin(), list.end(), [&](const property& p) { return p.key < key; });
+  const bool present = at != list.end() && at->key == key;
+  if (content.is_null() && !present) return;
+  ++counters_.properties_set;
+  if (content.is_null()) {
+    list.erase(at);
+    return;
+  }
+  if (!content.is_in(types::scalar)) check_storable(graph_.token_name(key), content);
+  if (present) {
+    at->content = content;
+  } else {
+    memory_.add(sizeof(property));
+    list.insert(at, {key, content});
   }
 }
 
+void graph_writer::apply(property_list& list, const value_map& properties) {
+  if (list.empty()) list.reserve(properties.size());
+  for (const auto& [key, content] : properties)
+    assign(list, content.is_null() ? graph_.find_token(key) : intern(key), content);
+}
+
 value graph_writer::create_node(const std::vector<token>& labels, const value_map& properties) {
-  node_record record;
+  property_list list;
+  apply(list, properties);
+  return insert_node(labels, std::move(list));
+}
+
+value graph_writer::create_relationship(token type, const value& start, const value& end, const value_map& properties) {
+  property_list list;
+  apply(list, properties);
+  return insert_relationship(type, start, end, std::move(list));
+}
+
+value graph_writer::insert_node(const std::vector<token>& labels, property_list properties) {
+  node_record record{{}, std::move(properties)};
   counters_.labels_added += append_new(record.labels, labels);
   memory_.add(record.labels.size() * sizeof(property));
-  record.properties.reserve(properties.size());
-  apply(record.properties, properties);
-  const auto id = graph_.next_id(entity_kind::node);
-  touch(entity_kind::node, id);
+  const auto id = new_id(entity_kind::node);
   graph_.put(id, std::move(record));
   ++counters_.nodes_created;
   return value::node(id);
 }
 
-value graph_writer::create_relationship(token type, const value& start, const value& end, const value_map& properties) {
+value graph_writer::insert_relationship(token type, const value& start, const value& end, property_list properties) {
   for (const auto* node : {&start, &end}) {
     if (!node->is(value_type::node))
       fail(errors::wrong_type, "A relationship needs a node at each end, but got {}", name_of(node->type()));
     existing(graph_, *node);
   }
-  relationship_record record{type, start.id(), end.id(), {}};
-  record.properties.reserve(properties.size());
-  apply(record.properties, properties);
-  const auto id = graph_.next_id(entity_kind::relationship);
-  touch(entity_kind::relationship, id);
-  graph_.put(id, std::move(record));
+  const auto id = new_id(entity_kind::relationship);
+  graph_.put(id, relationship_record{type, start.id(), end.id(), std::move(properties)});
   ++counters_.relationships_created;
   return value::relationship(id, type);
 }
@@ -190,13 +289,13 @@ void graph_writer::erase(const value& entity, bool detach) {
 }
 
 void graph_writer::create_index(index_definition index, bool unless_exists) {
-  if (std::set(index.properties.begin(), index.properties.end()).size() != index.properties.size())
-    fail(errors::invalid_argument, "An index cannot have the same property twice");
+  if (index.kind == index_kind::fulltext && index.analyzer.empty() && graph_.analyzers())
+    index.analyzer = graph_.analyzers()->default_name();
+  check_definition(graph_, index);
   const auto others = graph_.indexes();
   for (const auto* other : others) {
-    const bool same_schema =
-        other->entities == index.entities && other->label == index.label && other->properties == index.properties;
-    if (!same_schema && other->name != index.name) continue;
+    budget::spend(1 + other->properties.size() * other->properties.size() / 64);
+    if (!have_same_schema(*other, index) && other->name != index.name) continue;
     // A plain index does not do the work of a constraint, so that request is not silently dropped.
     if (unless_exists && (other->unique || !index.unique)) return;
     fail(errors::schema_conflict, "{} `{}` on {} exists already", other->unique ? "Constraint" : "Index", other->name,
@@ -209,8 +308,9 @@ void graph_writer::create_index(index_definition index, bool unless_exists) {
   graph_.add_index(index);
   indexes_changed_ = true;
   ++(index.unique ? counters_.constraints_added : counters_.indexes_added);
+  if (!index.unique) return;
   const auto counts = graph_.statistics(index.name);
-  if (!index.unique || counts.entries == counts.distinct_keys) return;
+  if (counts.entries == counts.distinct_keys) return;
   graph_.scan(index.entities, [&](entity_id id) {
     check_unique(index, id);
     return true;
@@ -238,7 +338,7 @@ void graph_writer::check_unique(const index_definition& index, entity_id id) con
 }
 
 graph_changes graph_writer::finish() {
-  graph_changes changes{take_sorted(nodes_), take_sorted(relationships_), std::exchange(indexes_changed_, false)};
+  graph_changes changes{touched_[0].take_sorted(), touched_[1].take_sorted(), std::exchange(indexes_changed_, false)};
   if (changes.empty()) return changes;
   for (const auto id : changes.nodes)
     if (!graph_.node(id) && !graph_.expand(id, direction::both, {}, [](const edge&) { return false; }))

@@ -1,6 +1,7 @@
 #pragma once
 // Changes the graph for one run of a statement: checks names, values and constraints, counts, and notes what it
 // touched. One thread.
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,6 +31,9 @@ struct graph_changes {
   bool empty() const { return nodes.empty() && relationships.empty() && !indexes; }
 };
 
+/// Fails unless the graph could have this index, whatever other indexes it has.
+void check_index(const graph& g, const index_definition& index);
+
 class graph_writer {
  public:
   explicit graph_writer(graph& g) : graph_(g) {}
@@ -40,6 +44,10 @@ class graph_writer {
   /// Null properties are left out.
   value create_node(const std::vector<token>& labels, const value_map& properties);
   value create_relationship(token type, const value& start, const value& end, const value_map& properties);
+  /// The same in two steps, for a caller that has the tokens of its keys. A null removes the property from the list.
+  void assign(property_list& list, token key, const value& content);
+  value insert_node(const std::vector<token>& labels, property_list properties);
+  value insert_relationship(token type, const value& start, const value& end, property_list properties);
   /// A null removes the property. With `replace`, so does being absent.
   void set_properties(const value& entity, const value_map& properties, bool replace);
   void add_labels(const value& node, const std::vector<token>& labels);
@@ -47,22 +55,35 @@ class graph_writer {
   /// Does nothing to an entity that is deleted already.
   void erase(const value& entity, bool detach);
 
-  /// An empty name is replaced by one that is made from the definition.
+  /// An empty name is replaced by one that is made from the definition, and an empty analyzer by the default.
   void create_index(index_definition index, bool unless_exists);
   void drop_index(const std::string& name, bool constraint, bool if_exists);
 
   /// Ends a transaction: checks that no deleted node has relationships and that no constraint is violated.
   graph_changes finish();
   const update_counters& counters() const { return counters_; }
+  /// Visits what this writer has changed. Returns false, without a visit, if `finish` has reported some of that.
+  bool visit_touched(entity_kind kind, function_ref<void(entity_id)> visit) const;
 
  private:
+  /// New entities have consecutive ids, so only the older ones need a set.
+  struct touched_ids {
+    entity_id first_new = 0;
+    entity_id end_of_new = 0;
+    std::unordered_set<entity_id> older;
+    bool some_reported = false;
+
+    std::vector<entity_id> take_sorted();
+  };
+
+  entity_id new_id(entity_kind kind);
   void touch(entity_kind kind, entity_id id);
   void apply(property_list& list, const value_map& properties);
   void check_unique(const index_definition& index, entity_id id) const;
 
   graph& graph_;
   update_counters counters_;
-  std::unordered_set<entity_id> nodes_, relationships_;
+  std::array<touched_ids, 2> touched_;
   bool indexes_changed_ = false;
   reservation memory_;
 };

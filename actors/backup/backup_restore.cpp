@@ -19,6 +19,7 @@ struct target {
   std::string name;
   bool wanted = false;
   bool exists = false;
+  bool stays = false;  ///< it is skipped, whatever is there
   std::vector<std::string> aliases;  ///< those that nobody has
 };
 
@@ -55,20 +56,23 @@ result<std::vector<target>> plan(const node_services& node, const tenant_context
     to.name = other == wish.rename.end() ? one.config.name + wish.suffix : other->second;
     to.wanted = !wish.collections || std::ranges::find(*wish.collections, one.config.name) != wish.collections->end();
     if (!to.wanted) continue;
-    if (const auto good = collection_name::parse(to.name, "target_suffix"); !good) return good.error();
+    if (one.config.is_graph()) {
+      if (other != wish.rename.end()) return failure::validation("rename", "cannot name the graph: a tenant has only one");
+      // A suffix asks for copies beside the originals, and there is no place for a second graph.
+      to.stays = !wish.suffix.empty();
+      to.name = one.config.name;
+      if (to.stays) continue;
+    } else if (const auto good = collection_name::parse(to.name, "target_suffix"); !good) {
+      return good.error();
+    }
     if (!names.insert(to.name).second) return failure::validation("rename", "gives two collections the name '" + to.name + "'");
     const auto there = std::ranges::find_if(view->collections(), [&to](const auto& c) { return c.record.config.name == to.name; });
     to.exists = there != view->collections().end();
     if ((to.exists && !wish.overwrite) || !one.problem.empty()) continue;
     for (const auto& alias : one.aliases)
       if (wish.aliases && taken.insert(alias).second) to.aliases.push_back(alias);
-    ++more.collections;
-    more.points += one.points;
-    more.bytes += one.bytes;
-    if (!to.exists) continue;
-    ++less.collections;
-    less.points += there->points;
-    less.bytes += there->bytes;
+    more += growth_by(one.config, one.points, one.bytes);
+    if (to.exists) less += growth_by(one.config, there->points, there->bytes);
   }
   if (auto room = check_room(limits, account->value_or(tenant_record{}).now, more, less); !room) return room.error();
   return targets;
@@ -206,7 +210,7 @@ backup_reply<restore_report> backup_restorer::bring_all_back(tenant_id user, sav
   auto open = [this, &from] { return from.open(with_.bounds); };
   const auto reader = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(open));
   if (!reader) co_return reader.error();
-  const auto is_skipped = [&wish](const target& to) { return to.wanted && to.exists && !wish.overwrite; };
+  const auto is_skipped = [&wish](const target& to) { return to.wanted && (to.stays || (to.exists && !wish.overwrite)); };
   std::vector<result<void>> done(saved->size());
   std::vector<std::optional<collection_record>> built(saved->size());
   for (std::size_t i = 0; i < saved->size(); ++i) {

@@ -35,6 +35,7 @@ result<write_outcome> settled(call_context& scope, result<write_outcome> done, b
 }
 
 bool is_bulk(const write_command& command) {
+  if (command.on_proposed) return false;  // others wait for it
   constexpr std::size_t points_min = 64;
   std::size_t points = 0;
   for (const auto& op : command.ops) {
@@ -53,6 +54,8 @@ result<void> may_use(const call_context& scope, const collection_record& one) {
   }
   return may;
 }
+
+failure not_found(const std::string& name) { return failure(ec::collection_not_found, "Collection '" + name + "' not found"); }
 
 /// A part of a call, with the same consistency and an earlier deadline.
 class shorter_call final : public call_context {
@@ -114,13 +117,14 @@ database::reply<Reply> database::ask_tenant(call_context& scope, Request request
 database::reply<std::string> database::admit(call_context& scope, std::string name) {
   name = scope.bare_name(name);
   scope.names_collection(name);
+  if (name == graph_collection_name) co_return not_found(name);
   if (!scope.is_limited()) co_return name;
   open_collection message{scope.who(), name, false};
   auto found = co_await ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
   const auto real = found ? (*found)->record().config.name : name;
   if (auto may = found ? may_use(scope, (*found)->record()) : scope.may_use(name); !may) {
     if (may.error().code != ec::collection_not_found) co_return may.error();
-    co_return failure(ec::collection_not_found, "Collection '" + name + "' not found");
+    co_return not_found(name);
   }
   co_return real;
 }
@@ -134,6 +138,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
   } else {
     name = scope.bare_name(name);
     scope.names_collection(name);
+    if (name == graph_collection_name) co_return not_found(name);
   }
   open_collection message{scope.who(), name, views, scope.deadline_us()};
   using opened = std::shared_ptr<const collection_reader>;
@@ -152,6 +157,15 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
 database::reply<std::shared_ptr<const collection_reader>> database::open_as_is(call_context& scope, std::string name, bool views) {
   open_collection message{scope.who(), std::move(name), views, scope.deadline_us()};
   return ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
+}
+
+database::reply<std::shared_ptr<tenant_graph>> database::graph(call_context& scope) {
+  if (scope.is_limited()) co_return failure(ec::forbidden, "A key that is limited to collections cannot use the graph");
+  using opened = std::shared_ptr<tenant_graph>;
+  open_graph message{scope.who()};
+  if (const auto to = known_tenants().find(scope.who().tenant()); to != known_tenants().end())
+    if (auto now = ask_now<opened>(rt_, to->second, message)) co_return std::move(*now);
+  co_return co_await ask_tenant<opened>(scope, std::move(message));
 }
 
 /// Loading a collection starts its builds. The load goes on when the wait for it has ended.
@@ -207,13 +221,14 @@ database::reply<write_outcome> database::create(call_context& scope, collection_
                                                std::string_view step, std::string notes) {
   std::string key(scope.request_key());
   if (!key.empty() && !step.empty()) key.append("\n").append(step);
-  scope.names_collection(config.name);
+  const bool counts = !config.is_graph();
+  if (counts) scope.names_collection(config.name);
   if (auto may = scope.may_use(config.name); !may) co_return may.error();
   create_collection message{scope.who(), std::make_shared<const collection_config>(std::move(config)), std::move(notes), key,
                             key.empty() ? 0 : scope.fingerprint(), scope.limits()};
   auto done = co_await ask_tenant<write_outcome>(scope, std::move(message));
-  if (spread_ && done && done->code == ec::ok && done->collection && !done->repeated) co_await spread_->made(scope, *done->collection);
-  co_return settled(scope, std::move(done), true);
+  if (counts && spread_ && done && done->code == ec::ok && done->collection && !done->repeated) co_await spread_->made(scope, *done->collection);
+  co_return settled(scope, std::move(done), counts);
 }
 
 /// No longer than a few seconds, or a third of the request's time: builds may get none on a node that is busy.

@@ -53,6 +53,12 @@ class database {
   reply<write_outcome> write(call_context& scope, std::string name, std::shared_ptr<write_command> command);
   /// The same in the tenant's own group, whoever asks, and a refusal of the log is an outcome.
   reply<write_outcome> submit(call_context& scope, std::string name, std::shared_ptr<write_command> command);
+  /// FORBIDDEN for a key that is limited to collections.
+  reply<std::shared_ptr<tenant_graph>> graph(call_context& scope);
+  /// The graph's collection, which `open` and `write` do not find; it is written by `submit`.
+  reply<std::shared_ptr<const collection_reader>> open_graph_points(call_context& scope, bool views) {
+    return open_as_is(scope, std::string(graph_collection_name), views);
+  }
   /// Writes of points wait for so long; 0: no longer. True when none is under way.
   reply<bool> hold(call_context& scope, std::string name, int ms);
   /// What the tenant holds and used, as of the last write. Wakes nobody.

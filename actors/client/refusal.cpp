@@ -12,6 +12,9 @@ std::string message_of(const quota_refusal& q) {
     case quota_type::vector_count:
       return "Vector quota exceeded. Estimated " + std::to_string(q.requested) +
              " vectors needed. Please upgrade your plan or delete unused vectors.";
+    case quota_type::node_count: return "Node quota exceeded. Please upgrade your plan or delete unused nodes.";
+    case quota_type::relationship_count: return "Relationship quota exceeded. Please upgrade your plan or delete unused relationships.";
+    case quota_type::graph_storage: return "Graph storage quota exceeded. Please upgrade your plan or free storage.";
     case quota_type::requests_per_month: return "Monthly usage quota exceeded.";
     case quota_type::storage: break;
   }
@@ -26,6 +29,9 @@ std::string_view name_of(quota_type type) {
   switch (type) {
     case quota_type::collection_count: return "collection_count";
     case quota_type::vector_count: return "vector_count";
+    case quota_type::node_count: return "node_count";
+    case quota_type::relationship_count: return "relationship_count";
+    case quota_type::graph_storage: return "graph_storage";
     case quota_type::requests_per_month: return "requests_per_month";
     case quota_type::storage: break;
   }

@@ -22,7 +22,12 @@ inline bool is_stale_selection(const failure& f) { return f.code == ec::not_read
 
 struct growth {
   std::uint64_t collections = 0, points = 0, bytes = 0;
+  growth& operator+=(const growth& more) { return *this = {collections + more.collections, points + more.points, bytes + more.bytes}; }
 };
+/// A graph counts as no collection, and its points as no vectors.
+inline growth growth_by(const collection_config& config, std::uint64_t points, std::uint64_t bytes) {
+  return config.is_graph() ? growth{0, 0, bytes} : growth{1, points, bytes};
+}
 /// For work of several entries, so that nothing is begun that can't end well. The entries themselves decide exactly. QUOTA_EXCEEDED.
 result<void> check_room(const quota_limits& limits, const usage_mark& now, const growth& more, const growth& less = {});
 

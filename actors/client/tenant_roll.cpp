@@ -20,7 +20,8 @@ tenant_roll::reply<std::vector<std::string>> tenant_roll::collections(tenant_con
     auto catalog = collections_of(write_overlay(kv), tenant_keyspace(who));
     if (!catalog) return catalog.error();
     std::vector<std::string> names;
-    for (auto& record : *catalog) names.push_back(std::move(record.config.name));
+    for (auto& record : *catalog)
+      if (!record.config.is_graph()) names.push_back(std::move(record.config.name));
     std::sort(names.begin(), names.end());
     return names;
   };

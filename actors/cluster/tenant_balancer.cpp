@@ -17,7 +17,7 @@ boost::asio::awaitable<result<std::vector<planned_tenant_move>>> tenant_balancer
     const auto lines = co_await with_.roll.page(after, page_size);
     if (!lines) co_return lines.error();
     for (const auto& line : *lines) {
-      if (line.tenant.is_nil() || line.account.now.collections == 0) continue;
+      if (line.tenant.is_nil() || !line.account.now.has_data()) continue;
       // The account includes distributed collections, which do not move with their tenant.
       const std::uint64_t bytes = line.account.annexes == 0 ? line.account.now.bytes : 0;
       tenants.push_back({line.tenant, with_.groups.home_of(line.tenant).id, bytes});

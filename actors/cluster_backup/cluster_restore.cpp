@@ -107,7 +107,7 @@ cluster_keeper::reply<void> cluster_keeper::must_be_empty() {
     const auto page = co_await with_.roll.page(after, tenants_per_page);
     if (!page) co_return page.error();
     for (const auto& line : *page)
-      if (line.account.now.collections > 0)
+      if (line.account.now.has_data())
         co_return failure(ec::conflict, "This cluster is not empty: tenant " + to_string(line.tenant) + " has " + std::to_string(line.account.now.collections) +
                                             " collections. Restore into a new cluster");
     after = page->empty() ? std::nullopt : std::optional(page->back().tenant);

@@ -35,7 +35,7 @@ class collection_state final : public collection_actor::base, public tenanted {
         [this](const open_reader& m) { return open(m); },
         [this](const write_points& m) {
           auto promise = make_response_promise<write_reply>();
-          if (!restoring_ && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op, filter_write_op>)) shards_.preload(m.who);
+          if (!restoring_ && record_->is_indexed() && std::ranges::none_of(m.command->ops, holds_one_of<snapshot_task_op, delete_snapshot_op, filter_write_op>)) shards_.preload(m.who);
           write_within_budget(m.command, promise);
           return promise;
         },
@@ -74,7 +74,7 @@ class collection_state final : public collection_actor::base, public tenanted {
 
   caf::typed_response_promise<reader_reply> open(const open_reader& m) {
     auto promise = make_response_promise<reader_reply>();
-    if (auto reader = shards_.make_yielding_reader(); !m.views || restoring_ || (reader->has_views() && !reader->is_late())) {
+    if (auto reader = shards_.make_yielding_reader(); !m.views || !record_->is_indexed() || restoring_ || (reader->has_views() && !reader->is_late())) {
       promise.deliver(reader_reply(std::move(reader)));
       return promise;
     }
@@ -148,6 +148,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     }
     restores_proposed_ += restores;
     const bool large = command->large && !restores;
+    const auto on_proposed = std::move(command->on_proposed);
     auto split = split_write(std::move(*command), record_->config.shard_count);
     if (split.parts.empty()) {
       promise.deliver(write_reply(write_outcome{}));
@@ -157,6 +158,7 @@ class collection_state final : public collection_actor::base, public tenanted {
     ++writing_;
     if (large) return encode_on_pool(std::move(entry), growing, std::move(split.places), std::move(promise));
     propose_entry(std::make_shared<std::string>(encode_entry(entry)), growing, restores, std::move(split.places), std::move(promise));
+    if (on_proposed) on_proposed();
   }
 
   void encode_on_pool(log_entry entry, bool growing, std::vector<std::size_t> order, write_promise promise) {

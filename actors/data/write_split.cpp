@@ -3,6 +3,7 @@
 #include <map>
 
 #include "actors/data/collection_reader.hpp"
+#include "storage/apply/graph_header.hpp"
 #include "storage/apply/snapshot_task.hpp"
 
 namespace waggle {
@@ -160,11 +161,14 @@ bool begins_restore(const std::vector<operation>& ops) {
 }
 
 bool grows(const std::vector<operation>& ops) {
+  const bool of_graph = !ops.empty() && std::holds_alternative<commit_graph_op>(ops.front());
   for (const auto& op : ops) {
+    const auto* upsert = of_graph ? std::get_if<upsert_points_op>(&op) : nullptr;
+    if (upsert && upsert->points.size() == 1 && upsert->points.front().id.str() == graph_header_id) continue;
     if (const auto* text = std::get_if<replace_text_op>(&op); text && text->points.empty()) continue;
     if (const auto* staged = std::get_if<filter_write_op>(&op); staged && staged->patch.empty()) continue;
     if (const auto* task = std::get_if<snapshot_task_op>(&op); task && task->what == snapshot_task_op::action::freeing_step) continue;
-    if (!holds_one_of<delete_points_op, delete_collection_op, delete_snapshot_op, shard_terms_op>(op)) return true;
+    if (!holds_one_of<delete_points_op, delete_collection_op, delete_snapshot_op, shard_terms_op, commit_graph_op>(op)) return true;
   }
   return false;
 }

@@ -15,7 +15,7 @@ collection_registrar::collection_registrar(runtime& rt, hub_api& hub, ledger& bo
 
 void collection_registrar::take(const std::vector<catalog_change>& changes) {
   for (const auto& change : changes)
-    if ((change.created || change.dropped) && !is_annex(change.record.owner)) news_.push(change);
+    if ((change.created || change.dropped) && !is_annex(change.record.owner) && !change.record.config.is_graph()) news_.push(change);
   arrived_.notify();
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "storage/apply/graph_header.hpp"
+
 namespace waggle {
 
 tenant_limits with_quota(tenant_limits limits, const hub_quota& q) {
@@ -16,6 +18,9 @@ tenant_limits with_quota(tenant_limits limits, const hub_quota& q) {
   take(q.points, limits.quota.points);
   take(q.bytes, limits.quota.bytes);
   take(q.per_month, limits.quota.requests_per_month);
+  take(q.nodes, limits.quota.graph.nodes);
+  take(q.relationships, limits.quota.graph.relationships);
+  take(q.graph_bytes, limits.quota.graph.bytes);
   take_rate(q.per_minute, limits.rates.per_minute);
   take_rate(q.per_hour, limits.rates.per_hour);
   take_rate(q.per_day, limits.rates.per_day);
@@ -38,6 +43,7 @@ void limits_source::configure(const settings& config) {
   const auto& q = config.quotas;
   const std::lock_guard guard(lock_);
   defaults_ = {{q.collections, q.points, q.bytes, q.requests_per_month}, config.rate_limiting};
+  defaults_.quota.graph = {q.nodes, q.relationships, q.graph_bytes};
   ++reloads_;
 }
 
@@ -93,6 +99,7 @@ boost::asio::awaitable<tenant_limits> limits_source::last_known(tenant_id tenant
   if (!account || account->limits.said_ms == 0) co_return configured;
   auto limits = configured;
   limits.quota = account->limits;
+  if (account->graph_stamp < commit_stamp_bit) limits.quota.graph = configured.quota.graph;  // no commit has carried them
   limits.origin = limits_origin::lease;
   limits.updated_ms = account->limits.said_ms;
   co_return in_force(std::move(limits), configured, rule_, time_.unix_ms());

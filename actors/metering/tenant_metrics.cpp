@@ -215,7 +215,9 @@ tenant_metrics::listed tenant_metrics::quota_use(const account_board& accounts, 
   using by_type = std::array<std::uint64_t, quota_types>;
   listed out;
   const auto list = [&out](const std::string& name, const by_type& use) {
-    for (std::size_t type = 0; type < quota_types; ++type)
+    // Only who has a graph has series for it.
+    const auto types = use.back() > 0 ? quota_types : static_cast<std::size_t>(quota_type::node_count);
+    for (std::size_t type = 0; type < types; ++type)
       out.push_back({{name, std::string(name_of_quota(type))}, static_cast<double>(use[type])});
   };
   by_type others{};
@@ -224,7 +226,8 @@ tenant_metrics::listed tenant_metrics::quota_use(const account_board& accounts, 
     if (account.now.position == 0) return;
     const auto& now = account.now;
     // In the order of quota_type.
-    const by_type use{now.collections, now.points, now.bytes, account.month == month ? account.month_requests : 0};
+    const by_type use{now.collections, now.points, now.bytes, account.month == month ? account.month_requests : 0,
+                      now.graph.nodes, now.graph.relationships, now.graph.bytes};
     if (with_series.before.contains(tenant)) return list(to_string(tenant), use);
     for (std::size_t type = 0; type < quota_types; ++type) others[type] += use[type];
   });

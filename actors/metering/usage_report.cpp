@@ -52,6 +52,10 @@ usage_report report_of(const ledger_identity& ledger, const tenant_id& tenant, c
   w.member("period_start", time(from.time_ms)).member("period_end", time(end_ms)).member("timestamp", time(end_ms));
   w.member("is_test", false).member("vector_count", to.points).member("storage_bytes", to.bytes);
   w.member("collection_count", to.collections);
+  if (from.graph.bytes > 0 || to.graph.bytes > 0) {
+    w.key("graph").begin_object().member("node_count", to.graph.nodes).member("relationship_count", to.graph.relationships);
+    w.member("storage_bytes", to.graph.bytes).end_object();
+  }
   write_deltas(w, from.total, to.total);
   w.key("collections").begin_array();
   for (const auto& c : held) {

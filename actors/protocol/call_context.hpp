@@ -33,7 +33,7 @@ struct scoped_access {
   bool read_write_manages_collections = true;
 };
 
-constexpr std::size_t quota_types = 4;
+constexpr std::size_t quota_types = 7;
 /// What was decided about a tenant's growth, by quota_type.
 struct quota_decisions {
   std::array<std::uint32_t, quota_types> allowed{};
@@ -129,8 +129,10 @@ class call_context {
     quota_decisions quotas;
     std::uint32_t calls = 0;                   ///< of other routes: they have records of their own
     std::optional<std::int64_t> staleness_ms;  ///< of the oldest shard that answered without leading
+    char permission_class = 0;                 ///< if it turned out to need more than its route's
   };
   const observations& seen() const { return seen_; }
+  void needs_class(char permission_class) { seen_.permission_class = permission_class; }
   void calls_route() { ++seen_.calls; }
   /// How often this request has called the same before, and that it does so now.
   std::size_t called_before(std::uint64_t fingerprint) {

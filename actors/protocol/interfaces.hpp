@@ -14,6 +14,7 @@
 namespace waggle {
 
 class collection_reader;
+class tenant_graph;
 class view_cell;
 struct collection_summary;
 struct grant_tenant;
@@ -81,6 +82,8 @@ using tenant_actor = caf::typed_actor<
     asks_as_tenant<write_collection, write_outcome>,
     asks_as_tenant<flush_collection, bool>,
     asks_as_tenant<hold_collection, bool>,
+    /// What it keeps in memory of its property graph; empty until a statement loads it.
+    asks_as_tenant<open_graph, std::shared_ptr<tenant_graph>>,
     /// From the replication group: a collection was made, changed or dropped; acked before the writer is answered.
     asks<catalog_changed, bool>,
     /// Ends, with all that is awake below it, if nothing is under way; the next request finds a new one.

@@ -32,6 +32,8 @@ struct write_command {
   quota_limits limits;  ///< the tenant's
   bool large = false;   ///< its log entry is encoded off the workers
   std::int64_t deadline_us = 0;  ///< steady clock, 0 = none: a wait for memory ends before it
+  /// Called by the collection's actor once no later write can overtake this one. Not called for every write that fails.
+  std::function<void()> on_proposed = nullptr;
 };
 
 // → tenant_directory
@@ -97,6 +99,9 @@ struct hold_collection {
   tenant_context who;
   std::string name;
   int ms = 0;  ///< 0: no longer
+};
+struct open_graph {
+  tenant_context who;
 };
 struct catalog_changed {
   std::shared_ptr<const catalog_change> change;
@@ -212,6 +217,7 @@ WAGGLE_MESSAGE(waggle::open_collection)
 WAGGLE_MESSAGE(waggle::write_collection)
 WAGGLE_MESSAGE(waggle::flush_collection)
 WAGGLE_MESSAGE(waggle::hold_collection)
+WAGGLE_MESSAGE(waggle::open_graph)
 WAGGLE_MESSAGE(waggle::catalog_changed)
 WAGGLE_MESSAGE(waggle::tenant_loaded)
 WAGGLE_MESSAGE(waggle::hibernate)

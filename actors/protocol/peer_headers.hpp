@@ -16,7 +16,8 @@ namespace waggle::peer_wire {
 /// 14: text analysis and the embedding model in notes; metering of models.
 inline constexpr std::uint32_t named_vectors_since = 13;
 inline constexpr std::uint32_t text_analysis_since = 14, models_since = 14;
-inline constexpr std::uint32_t speaks = 14;
+inline constexpr std::uint32_t graph_since = 15;
+inline constexpr std::uint32_t speaks = 15;
 
 // From a client they are nothing, and are not passed on.
 /// raft | raft-chunk | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | segments | yield | moved | removed; none: a client's request

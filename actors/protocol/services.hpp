@@ -8,6 +8,7 @@
 #include "actors/protocol/build_pool.hpp"
 #include "actors/protocol/index_figures.hpp"
 #include "actors/protocol/loaded_shards.hpp"
+#include "actors/protocol/open_graphs.hpp"
 #include "actors/protocol/segment_registry.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/runtime.hpp"
@@ -73,6 +74,7 @@ struct node_services : group_services {
   std::shared_ptr<tenant_exits> exits = std::make_shared<tenant_exits>();
   std::shared_ptr<segment_registry> segments = std::make_shared<segment_registry>();
   std::shared_ptr<loaded_shards> loaded = std::make_shared<loaded_shards>();
+  std::shared_ptr<open_graphs> graphs = std::make_shared<open_graphs>();
 };
 
 /// Null for one that is at home.

@@ -43,7 +43,7 @@ result<std::optional<tenant_id>> history_upkeep::find_new(const std::optional<te
   std::string known;
   const auto visited = visit_accounts(node_.kv, after, [&](const tenant_id& tenant, const tenant_record& account) {
     // Nothing begins for a tenant who has nothing, or was erased.
-    if (account.now.collections == 0 || !may_work_for(tenant)) return true;
+    if (!account.now.has_data() || !may_work_for(tenant)) return true;
     const auto found = node_.kv.get(kv_family::meta, history_keys::mirror(tenant), known);
     if (!found) bad = found.error();
     if (found && !*found) next = tenant;

@@ -43,7 +43,7 @@ boost::asio::awaitable<void> tenant_census::count() {
     if (!awake) co_return;
     auto is_awake = awake->begin();
     for (const auto& [tenant, account] : *page) {
-      const auto state = state_name(keeper_, suspended_by_hub_(tenant), tenant, *is_awake++, account.now.collections);
+      const auto state = state_name(keeper_, suspended_by_hub_(tenant), tenant, *is_awake++, account.now.has_data());
       ++found[static_cast<std::size_t>(std::ranges::find(states, state) - states.begin())];
     }
     more = page->size() == page_tenants;

@@ -230,7 +230,7 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job,
   // On record before it happens: a second attempt finds nothing to count. Once that is written, the account is known to be of this erasure.
   const auto held = account->value_or(tenant_record{});
   auto note = [&held, before](tenant_standing& s) {
-    if (held.now.collections > 0) s.erased = {held.now.collections, held.now.points, held.now.bytes - held.backup_bytes};
+    if (held.now.has_data()) s.erased = {held.now.collections, held.now.points, held.now.bytes - held.backup_bytes};
     return unless_over(s, before);
   };
   if (standing = co_await change(tenant, std::move(note)); !standing) co_return standing.error();

@@ -334,7 +334,8 @@ class tenant_state final : public tenant_actor::base,
   void list(const list_collections&, Promise promise) {
     auto readers = std::make_shared<std::vector<std::shared_ptr<const collection_reader>>>();
     // What is awake shows its index through its own reader; listing wakes nobody.
-    for (const auto& [name, e] : by_name_) readers->push_back(e.reader ? e.reader : reader_without_views(e));
+    for (const auto& [name, e] : by_name_)
+      if (name != graph_collection_name) readers->push_back(e.reader ? e.reader : reader_without_views(e));
     promise.deliver(result<std::shared_ptr<const std::vector<std::shared_ptr<const collection_reader>>>>(readers));
   }
 

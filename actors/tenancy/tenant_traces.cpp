@@ -178,7 +178,7 @@ tenant_keeper::reply<void> tenant_keeper::clean_up_after(tenant_id tenant, stand
   if (!left) co_return left.error();
   const auto account = co_await with_.roll.account(tenant);
   if (!account) co_return account.error();
-  const bool is_back = !home.status->elsewhere && *account && (*account)->now.collections > 0;
+  const bool is_back = !home.status->elsewhere && *account && (*account)->now.has_data();
   if (is_back) {
     // A tenant that is awake has removed the files of collections that are gone.
     if (const auto awake = co_await wake(tenant); !awake) co_return awake;

@@ -1,5 +1,6 @@
 #include "actors/transfer/collection_transfer.hpp"
 
+#include "actors/backup/built_aside.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/crypto.hpp"
@@ -51,6 +52,7 @@ collection_transfer::reply<void> collection_transfer::copy(std::string plan, col
   }
   if (copy.config.name == move.name) co_return result<void>();
   shard_ops rename{shard_id{}, {rename_collection_op{move.name}}};
+  if (copy.aside()) rename.ops = {take_place_op{move.name}, set_notes_op{(*source)->notes, ""}};
   if (const auto& aliases = (*source)->aliases; !aliases.empty()) {
     change_aliases_op names;
     for (const auto& alias : aliases) names.changes.push_back({alias, move.name});
@@ -65,8 +67,13 @@ collection_transfer::reply<std::optional<collection_record>> collection_transfer
                                                                                             const collection_move& move) {
   if (!to_ && to_.error().code == ec::tenant_not_found) co_return std::nullopt;
   if (!to_) co_return to_.error();
-  auto look = [&kv = node_.kv, owner = *to_, id = move.copy, name = unfinished_name(plan, move.source)] {
-    return id.value > 0 ? find_stored(kv, owner, id) : find_stored(kv, owner, name);
+  auto look = [&kv = node_.kv, owner = *to_, id = move.copy, name = unfinished_name(plan, move.source)]() -> result<std::optional<collection_record>> {
+    auto found = id.value > 0 ? find_stored(kv, owner, id) : find_stored(kv, owner, name);
+    if (!found || *found || id.value == 0) return found;
+    auto staged = all_aside(kv, owner);
+    if (!staged) return staged.error();
+    const auto copy = std::ranges::find(*staged, id, &collection_record::id);
+    return copy == staged->end() ? std::nullopt : std::optional(std::move(*copy));
   };
   co_return co_await run_blocking(node_.rt, std::move(look));
 }
@@ -92,12 +99,14 @@ collection_transfer::reply<collection_record> collection_transfer::make_copy(std
   if (there->taken) co_return failure(ec::collection_already_exists);
   const auto limits = co_await limits_.find(move.owner);
   // What would not fit is not begun; what others take meanwhile is refused by the entries themselves.
-  const auto room_left = check_room(limits.quota, there->account.now, {1, there->source.points, there->source.bytes});
+  const auto room_left = check_room(limits.quota, there->account.now, growth_by(source.config, there->source.points, there->source.bytes));
   if (!room_left) co_return room_left.error();
   auto config = source.config;
   config.name = unfinished_name(plan, source.id);
-  shard_ops create{shard_id{}, {create_collection_op{std::move(config)}}};
-  if (!source.notes.empty()) create.ops.push_back(set_notes_op{source.notes, ""});
+  // Under another name, a graph would count as a collection of vectors.
+  const bool aside = source.config.is_graph();
+  shard_ops create{shard_id{}, {aside ? operation(build_aside_op{std::move(config)}) : operation(create_collection_op{std::move(config)})}};
+  if (!aside && !source.notes.empty()) create.ops.push_back(set_notes_op{source.notes, ""});
   if (source.ttl_seconds != 0) create.ops.push_back(set_ttl_op{source.ttl_seconds});
   const collection_id none;
   const auto made = co_await enter(move.owner, none, std::move(create), limits.quota, true);

@@ -74,9 +74,10 @@ result<std::vector<collection_move>> moves_for(const node_services& node, const 
       continue;
     }
     auto& account = target->account;
-    if (auto room = check_room(limits, account, {1, source.points, source.bytes}); !room) return room.error();
-    ++account.collections;
-    account.points += source.points;
+    const auto more = growth_by(source.record.config, source.points, source.bytes);
+    if (auto room = check_room(limits, account, more); !room) return room.error();
+    account.collections += more.collections;
+    account.points += more.points;
     account.bytes += source.bytes;
   }
   return moves;

@@ -135,14 +135,15 @@ tenant_migration::reply<std::vector<collection_move>> tenant_migration::moves_fo
     if (!target) co_return target.error();
     auto& account = accounts.try_emplace(move.owner, target->second).first->second;
     const auto limits = co_await limits_.find(move.owner);
-    const auto room = check_room(limits.quota, account, {1, source.points, source.bytes});
+    const auto more = growth_by(source.record.config, source.points, source.bytes);
+    const auto room = check_room(limits.quota, account, more);
     if (target->first || !room) {
       move.status = target->first ? move_status::skipped : move_status::failed;
       move.error = shown(target->first ? failure(ec::collection_already_exists) : room.error());
       continue;
     }
-    ++account.collections;
-    account.points += source.points;
+    account.collections += more.collections;
+    account.points += more.points;
     account.bytes += source.bytes;
   }
   if (named < what.owners.size()) co_return failure::validation("map", "names a collection that is not among the unowned ones; GET /hub/migration lists them");

@@ -123,7 +123,7 @@ answer cluster_tenants(tenant_admin_context& c) {
   w.begin_object().key("tenants").begin_array();
   auto is_awake = awake->begin();
   for (const auto& line : *page) {
-    const auto state = state_name(c.keeper, c.door.suspended(line.tenant), line.tenant, *is_awake++, line.account.now.collections);
+    const auto state = state_name(c.keeper, c.door.suspended(line.tenant), line.tenant, *is_awake++, line.account.now.has_data());
     // HiveHub has told this node neither the name nor the beginning.
     w.begin_object().member("tenant_id", to_string(line.tenant)).key("name").null().key("created_at").null();
     w.member("storage_used_bytes", line.account.now.bytes);

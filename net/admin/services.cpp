@@ -19,7 +19,7 @@ boost::asio::awaitable<std::string_view> state_of_tenant(tenant_admin_context& c
   std::vector<tenant_id> one{tenant};
   const auto awake = co_await c.keeper.awake(std::move(one));
   const auto account = co_await c.roll.account(tenant);
-  const bool has_some = account && *account && (*account)->now.collections > 0;
+  const bool has_some = account && *account && (*account)->now.has_data();
   co_return state_name(c.keeper, c.door.suspended(tenant), tenant, awake && awake->front(), has_some ? 1 : 0);
 }
 

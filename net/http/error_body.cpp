@@ -37,7 +37,11 @@ http_response error_response(const failure& why, std::string_view correlation_id
   response.status = row.http_status;
   json_writer w(response.body);
   w.begin_object().member("error_type", error_type).member("code", row.name);
-  w.member("error", style == error_style::auth ? error_type : shown.message).member("message", shown.message);
+  if (shown.code >= ec::cypher_syntax_error && shown.code <= ec::constraint_violation && !shown.details.empty())
+    w.member_raw("error", shown.details);  // the graph's contract has an object here
+  else
+    w.member("error", style == error_style::auth ? error_type : shown.message);
+  w.member("message", shown.message);
   w.member("status_code", row.http_status).member("request_id", correlation_id);
   w.member_raw("details", shown.details.empty() ? std::string_view("{}") : shown.details);
   if (retry_after > 0) w.member("retry_after_seconds", retry_after);

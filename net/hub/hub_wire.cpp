@@ -243,6 +243,10 @@ result<hub_verdict<hub_quota>> read_quota_answer(int status, std::string_view bo
            take_limit(group, "requests_per_minute", q.per_minute) &&
            take_limit(group, "requests_per_hour", q.per_hour) && take_limit(group, "requests_per_day", q.per_day) &&
            take_limit(group, "requests_per_month", q.per_month);
+  for (const auto& group : {root, root["limits"]})
+    good = good && take_limit(group, "max_nodes", q.nodes) && take_limit(group, "max_relationships", q.relationships) &&
+           take_limit(group, "max_graph_storage_mb", q.graph_bytes);
+  if (auto& mib = q.graph_bytes.most) *mib = std::min(*mib, UINT64_MAX >> 20) << 20;
   if (!good) return malformed("a limit is neither a number nor null");
   const auto lease = (*parsed)["lease"].is_object() ? (*parsed)["lease"] : root["lease"];
   if (const auto expires = lease["expires_at"]; expires.present()) {

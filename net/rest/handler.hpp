@@ -13,12 +13,14 @@ namespace waggle::rest {
 
 class route_caller;
 struct request_shape;
+struct route;
 
 /// The request, and the caller's own data. Any other service comes with the route's group (`context_with`).
 struct handler_context : ops::context {
   request_scope& scope;
   route_caller& routes;  ///< for handlers that speak another protocol
   const request_shape* body_shape = nullptr;  ///< set by the pipeline; null = members are not checked
+  const route* called = nullptr;              ///< set by the pipeline
 
   http_request& http() { return scope.http(); }
 };

@@ -126,7 +126,9 @@ boost::asio::awaitable<http_response> pipeline::serve(http_request& request, enc
     thrown = std::current_exception();
     response.status = 500;
   }
-  const auto audited = to_record(request, match, outcome, response.status);
+  std::unique_ptr<std::pair<route, route_match>> raised;
+  const auto& ran = as_it_ran(match, outcome, raised);
+  const auto audited = to_record(request, ran, outcome, response.status);
   const bool first = audited && is_recorded_first(*audited);
   if (first)
     if (const auto recorded = co_await audit_->record(*audited); !recorded) response = refuse(recorded.error(), request, match, outcome);
@@ -140,7 +142,7 @@ boost::asio::awaitable<http_response> pipeline::serve(http_request& request, enc
     if (const auto done = co_await encoded->encode(response, owner); !done) response = refuse(done.error(), request, match, outcome);
   request.memory->handled(response.body.size());
   count(match, request, response.status, outcome);
-  tell_hub(request, match, response.status, outcome);
+  tell_hub(request, ran, response.status, outcome);
   if (const auto coding = large_response_coding(request, response); coding != body_coding::identity)
     co_await compress_response(db_.rt(), owner, coding, response);
   if (audited && !first) {
@@ -211,7 +213,7 @@ boost::asio::awaitable<http_response> pipeline::answer_once(http_request& reques
   if (!answer) co_return refuse(answer.error(), request, match, outcome);
   // Responses that nobody reads must not pile up. A write has happened by now, so its response is always sent.
   // Building a response takes twice its size, and this one is built. Encoding it takes its parsed form and the message.
-  if (match.found && match.found->permission == 'R')
+  if (match.found && match.found->permission == 'R' && outcome.seen.permission_class == 0 && !(outcome.elsewhere && uses_graph(*match.found)))
     if (const auto room = request.memory->reserve_answer(encoded ? 2 * answer->body.size() : answer->body.size() / 2); !room)
       co_return refuse(room.error(), request, match, outcome);
   if (!outcome.elsewhere) tell_tenant(outcome, *answer);
@@ -284,7 +286,8 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   }
   const auto waits_for = forwarder_ && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
   if (waits_for) {
-    auto where = co_await forwarder_->find(request, *waits_for, calls_routes(*match.found) ? request_forwarder::reads_and_writes : match.found->permission);
+    const bool any_class = calls_routes(*match.found) || uses_graph(*match.found);
+    auto where = co_await forwarder_->find(request, *waits_for, any_class ? request_forwarder::reads_and_writes : match.found->permission);
     if (!where) co_return where.error();
     outcome.elsewhere = where->answer.has_value();
     if (where->answer) co_return std::move(*where->answer);
@@ -384,6 +387,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   auto& scope = context.scope;
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
+  context.called = &to;
   if (const auto* shape = to.shape.get()) {
     if (shape->body) context.body_shape = &*shape->body;
     if (!context.http().parameters.empty() || !shape->reads_body)
@@ -402,8 +406,9 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
                {"correlation_id", context.http().correlation_id}, {"traceparent", trace_parent(context.http())}});
   if (const auto stale_ms = std::max(outcome.staleness_ms, scope.seen().staleness_ms); answer && stale_ms)
     answer->headers.push_back({"X-Waggle-Staleness-Ms", std::to_string(*stale_ms)});
-  if (answer && node_.members && is_write(to.permission)) {
+  if (answer && node_.members && (is_write(to.permission) || outcome.seen.permission_class != 0)) {
     const auto& members = *node_.members;
+    if (!is_write(to.permission)) copies = read_write_concern(context.http()).value();  // checked by raise_class
     const auto wanted = co_await with_factor(scope, copies);
     if (wanted.more_than_majority())
       if (const auto there = co_await wait_for_copies(wanted, *members.groups().home_of(tenant).status, members.lines(),

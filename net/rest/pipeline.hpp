@@ -50,6 +50,7 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   boost::asio::awaitable<result<principal_ptr>> who_now(handler_context& outer) override;
   void tell_tenant(const handler_context& outer, http_response& head) const override;
   result<void> admit(const principal& who, const route& to) const override { return admission_.authorize(who, to.permission, to.function); }
+  result<void> raise_class(handler_context& c, char permission_class) const override;
   front_metrics& counted() override { return fronts_; }
 
  private:
@@ -99,6 +100,8 @@ class pipeline final : public http_handler, public codec_handler, public route_c
                                                            request_outcome& outcome);
   /// Of a route that another one has called, or was about to.
   boost::asio::awaitable<result<void>> record_call(const http_request& request, const route_match& match, const request_outcome& outcome, int status);
+  /// The match with the class that the request turned out to need. It may point to `raised`.
+  static const route_match& as_it_ran(const route_match& match, const request_outcome& outcome, std::unique_ptr<std::pair<route, route_match>>& raised);
   /// None: it gets no record.
   std::optional<audited_request> to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const;
   http_response refuse(const failure& why, const http_request& request, const route_match& match,

@@ -49,10 +49,29 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   auto answer = co_await run_called(outer, request, known_as, outcome);
   if (!answer) outcome.code = answer.error().code;
   const int status = answer ? answer->status : info(outcome.code).http_status;
-  if (const auto recorded = co_await record_call(request, known_as, outcome, status); !recorded) answer = recorded.error();
+  std::unique_ptr<std::pair<route, route_match>> raised;
+  const auto& ran = as_it_ran(known_as, outcome, raised);
+  if (const auto recorded = co_await record_call(request, ran, outcome, status); !recorded) answer = recorded.error();
   count(match, request, status, outcome);
-  tell_hub(request, known_as, status, outcome);
+  tell_hub(request, ran, status, outcome);
   co_return answer;
+}
+
+result<void> pipeline::raise_class(handler_context& c, char permission_class) const {
+  const route raised{c.called->method, c.called->path, permission_class, c.called->function, nullptr, {}, {}};
+  c.scope.needs_class(permission_class);
+  if (auto admitted = admit(*c.who, raised); !admitted) return admitted;
+  if (audit_ && audit_->must_refuse(raised)) return failure(ec::audit_unavailable);
+  const auto copies = copies_wanted(raised, c.http(), c.scope.who().tenant());
+  return copies ? result<void>() : copies.error();
+}
+
+const route_match& pipeline::as_it_ran(const route_match& match, const request_outcome& outcome, std::unique_ptr<std::pair<route, route_match>>& raised) {
+  if (!match.found || outcome.seen.permission_class == 0) return match;
+  raised = std::make_unique<std::pair<route, route_match>>(*match.found, match);
+  raised->first.permission = outcome.seen.permission_class;
+  raised->second.found = &raised->first;
+  return raised->second;
 }
 
 boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const route& to, ec why, std::string_view collection) {

@@ -40,6 +40,8 @@ class route_caller {
   virtual void tell_tenant(const handler_context& outer, http_response& head) const = 0;
   /// Whether `who` may call the route at all: class, list of functions, tenant.
   virtual result<void> admit(const principal& who, const route& to) const = 0;
+  /// For a route whose class depends on its input: checks the request again with that class, under which it is then recorded.
+  virtual result<void> raise_class(handler_context& c, char permission_class) const = 0;
 
   virtual const route_table& table() const = 0;
   virtual front_metrics& counted() = 0;

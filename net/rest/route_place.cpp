@@ -16,6 +16,11 @@ tenant_id subject_of(const route_match& match, const principal& who, const http_
   return who.tenant.value_or(tenant_id{});
 }
 
+bool uses_graph(const route& to) {
+  constexpr std::array<std::string_view, 7> starts{"/cypher", "/data/", "/graph/stats", "/ingest", "/knn_traverse", "/property_keys", "/schema/"};
+  return std::ranges::any_of(starts, [&to](std::string_view start) { return to.path.starts_with(start); });
+}
+
 bool is_for_any_node(const route& to, const node_state& node) {
   if (to.permission == 'P' || to.path == "/graphiql" || to.function == "cluster.role" || to.function == "replication.status") return true;
   // Each node has keys and a store of its own.

@@ -55,6 +55,9 @@ inline bool is_write(char permission) { return permission == 'W' || permission =
 /// Whatever it is asked for, other routes do.
 inline bool calls_routes(const route& to) { return to.function == "mcp" || to.function == "graphql"; }
 
+/// Only the leader keeps a graph in memory, and a statement may write whatever its route's class.
+bool uses_graph(const route& to);
+
 /// Its handler writes to the connection, so it stays on that thread. All others may run on any (handler_ticket.hpp).
 inline bool may_stream(const route& to) { return to.function == "mcp" || to.function == "backup.download"; }
 

@@ -150,7 +150,7 @@ result<recounted> recount(const write_overlay& store, const tenant_id& owner, Co
   const auto backups = bytes_of_backups(store, owner);
   if (!backups) return backups.error();
   recounted out;
-  out.collections = collections->size();
+  out.collections = static_cast<std::uint64_t>(std::ranges::count_if(*collections, [](const auto& c) { return !c.config.is_graph(); }));
   out.bytes = *backups;
   for (const auto& c : *collections)
     for (std::uint32_t s = 0; s < c.config.shard_count; ++s) {
@@ -158,7 +158,7 @@ result<recounted> recount(const write_overlay& store, const tenant_id& owner, Co
       if (!there) return there.error();
       const auto kept = snapshot_bytes(store, keys, c.id, shard_id(s));
       if (!kept) return kept.error();
-      out.points += there->points;
+      if (!c.config.is_graph()) out.points += there->points;
       out.bytes += there->bytes + *kept;
     }
   return out;
@@ -190,7 +190,7 @@ result<std::optional<recounted>> find_drift(const kv_store& kv, const tenant_id&
   if (!before) return before.error();
   if (!*before) return std::optional<recounted>();
   const auto& now = (*before)->now;
-  const auto counted = now.points > points_max ? recount_shards(store, owner) : recount_points(store, owner);
+  const auto counted = now.points + now.graph.nodes + now.graph.relationships > points_max ? recount_shards(store, owner) : recount_points(store, owner);
   if (!counted) return counted.error();
   const auto after = load_account(store, owner);
   if (!after) return after.error();

@@ -40,10 +40,12 @@ result<void> state_machine::runner::operator()(const take_place_op& op) {
   const auto& old = *holder;
   // A collection that is only called so, too, is not meant.
   if (old && (!op.replace || old->config.name != op.name)) return refuse(ec::collection_already_exists);
+  const bool is_graph = op.name == graph_collection_name;
+  graph_before_ = tenant_->now.graph;
   if (old) {
     if (auto dropped = drop_collection(old, false); !dropped) return dropped;
     tx_.catalog.pop_back();  // told together with what comes
-  } else if (!may_have_another_collection()) {
+  } else if (!is_graph && !may_have_another_collection()) {
     return {};
   }
   collection_record record = *collection_;
@@ -53,9 +55,10 @@ result<void> state_machine::runner::operator()(const take_place_op& op) {
     out_.inserted += held->points;
     out_.bytes_added += held->bytes;
   }
-  ++tenant_->now.collections;
-  ++tenant_->now.total.collections_created;
-  ++tx_.totals.collections;
+  if (is_graph)
+    tenant_->graph_stamp = record.id.value;  // ids never come back, and no commit has so low a stamp
+  else
+    count_new_collection();
   record.config.name = op.name;
   record.created_ms = record.updated_ms = entry_.time_ms;
   // To others it is the same collection as before.

@@ -48,16 +48,19 @@ bool state_machine::runner::may_have_another_collection() {
   return false;
 }
 
+void state_machine::runner::count_new_collection() {
+  ++tenant_->now.collections;
+  ++tenant_->now.total.collections_created;
+  ++tx_.totals.collections;
+}
+
 result<void> state_machine::runner::operator()(const create_collection_op& op) {
   bool taken = false;
   if (auto read = name_taken(op.config.name, taken); !read) return read;
   if (taken) return refuse(ec::collection_already_exists);
-  if (!may_have_another_collection()) return {};
-  auto& account = tenant_->now;
+  if (!op.config.is_graph() && !may_have_another_collection()) return {};
   const auto id = collection_id(++tenant_->last_collection.value);
-  ++account.collections;
-  ++account.total.collections_created;
-  ++tx_.totals.collections;
+  if (!op.config.is_graph()) count_new_collection();
   tx_.overlay.put(meta, keys_.name_record(op.config.name), tenant_keyspace::be64(id.value));
   const auto uuid = collection_uuid(entry_.owner, op.config.name);
   put_collection({entry_.owner, id, op.config, entry_.time_ms, entry_.time_ms, uuid});
@@ -206,7 +209,7 @@ result<void> state_machine::runner::change_alias(const change_aliases_op::change
   if (*had && took_place_) return {};
   auto gets = change.collection.empty() ? result<std::shared_ptr<const collection_record>>(nullptr) : holder_of(change.collection);
   if (!gets) return gets.error();
-  if (!change.collection.empty() && !*gets) return refuse(ec::collection_not_found, "Collection '" + change.collection + "' not found");
+  if (!change.collection.empty() && (!*gets || (*gets)->config.is_graph())) return refuse(ec::collection_not_found, "Collection '" + change.collection + "' not found");
   if (*had && (*had)->config.name == change.alias) return refuse(ec::collection_already_exists);
   if (*had && *gets ? (*had)->id == (*gets)->id : *had == *gets) return {};
   if (*gets) {
@@ -245,6 +248,7 @@ result<void> state_machine::runner::operator()(const delete_unchanged_op& op) {
 result<void> state_machine::runner::drop_collection(const std::shared_ptr<const collection_record>& record,
                                                     bool only_empty) {
   std::uint64_t bytes = 0;
+  const auto deleted_before = out_.deleted;
   for (std::uint32_t s = 0; s < record->config.shard_count; ++s) {
     // Counts come from this batch's writer if it has one: its changes are not in the store yet.
     auto writer = tx_.shard(record, shard_id(s));
@@ -273,9 +277,15 @@ result<void> state_machine::runner::drop_collection(const std::shared_ptr<const 
   tx_.overlay.erase(meta, keys_.name_record(record->config.name));
   for (const auto& alias : record->aliases) tx_.overlay.erase(meta, keys_.name_record(alias));
   tx_.overlay.erase(meta, keys_.collection_record(record->id));
-  if (tenant_->now.collections > 0) --tenant_->now.collections;
-  ++tenant_->now.total.collections_deleted;
-  if (tx_.totals.collections > 0 && !is_annex(entry_.owner)) --tx_.totals.collections;
+  if (record->config.is_graph()) {
+    out_.deleted = deleted_before;
+    tenant_->now.graph = {};
+    tenant_->graph_stamp = 0;
+  } else {
+    if (tenant_->now.collections > 0) --tenant_->now.collections;
+    ++tenant_->now.total.collections_deleted;
+    if (tx_.totals.collections > 0 && !is_annex(entry_.owner)) --tx_.totals.collections;
+  }
   machine_.collections_.erase(keys_.collection_record(record->id));
   tx_.catalog.push_back({*record, true});
   return {};
@@ -293,7 +303,9 @@ result<void> state_machine::runner::operator()(const erase_tenant_op&) {
     if (auto dropped = drop_collection(std::make_shared<const collection_record>(std::move(record)), false); !dropped)
       return dropped;
   // Where the tenant's database could not be used it went first, with all that it held; the account still says how much that was.
-  if (auto& now = tenant_->now; now.collections > 0) {
+  if (auto& now = tenant_->now; now.has_data()) {
+    now.graph = {};
+    tenant_->graph_stamp = 0;
     now.total.collections_deleted += std::exchange(now.collections, 0);
     out_.deleted = now.points;
     out_.bytes_freed = now.bytes - tenant_->backup_bytes;

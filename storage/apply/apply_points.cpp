@@ -28,6 +28,8 @@ result<write_outcome> state_machine::runner::run() {
     out_.inserted = out_.updated = out_.deleted = out_.bytes_added = out_.bytes_freed = 0;
   if (out_.code == ec::ok && collection_ && is_annex(entry_.owner))
     if (auto counted = count_for_shard(); !counted) return counted.error();
+  if (out_.code == ec::ok && about_graph())
+    if (auto counted = count_graph(); !counted) return counted.error();
   if (out_.code == ec::ok) settle(out_.collection || tenant_->now.total.collections_deleted != dropped);
   if (out_.code == ec::ok)
     if (auto kept = keep_changes(); !kept) return kept.error();
@@ -62,6 +64,7 @@ result<void> state_machine::runner::run_parts() {
     if (collection_ && shard_.value >= collection_->config.shard_count) return refuse(ec::collection_not_found);
     for (const auto& op : part.ops) {
       if (!collection_ && !of_no_collection(op)) return refuse(ec::collection_not_found);
+      if (about_graph() && !may_change_graph(op)) return refuse(ec::collection_not_found);
       if (collection_ && collection_->spread && is_about_points(op)) return refuse(ec::not_ready, has_moved);
       if (collection_ && collection_->locked() && is_about_points(op) && !holds_one_of<filter_write_op>(op))
         return refuse(ec::not_ready, std::string(snapshot_task_running));
@@ -84,8 +87,12 @@ result<void> state_machine::runner::refuse(ec code, std::string message) {
 result<void> state_machine::runner::keep(const result<item_outcome>& item, const std::string& id) {
   if (!item) return item.error();
   if (tx_.written_by_entry() > written_bytes_max) return failure(ec::payload_too_large, "The write would change more than 512 MiB of points; send fewer ids");
-  out_.items.push_back(*item);
-  if (!entry_.request.is_nil()) out_.ids.push_back(id);
+  if (!commits_graph_) {
+    out_.items.push_back(*item);
+    if (!entry_.request.is_nil()) out_.ids.push_back(id);
+  } else if (item->code != ec::ok) {
+    return failure(ec::payload_too_large, "The indexed vectors of '" + id + "' are too large");
+  }
   end_slice_if_over();
   return {};
 }
@@ -158,7 +165,7 @@ result<item_outcome> state_machine::runner::copy_one(shard_writer& from, shard_w
 result<void> state_machine::runner::operator()(const copy_points_op& op) {
   auto source = machine_.find_collection(tx_, entry_.owner, op.source);
   if (!source) return source.error();
-  if (!*source || op.source_shard.value >= (*source)->config.shard_count) return refuse(ec::collection_not_found);
+  if (!*source || (*source)->config.is_graph() || op.source_shard.value >= (*source)->config.shard_count) return refuse(ec::collection_not_found);
   if ((*source)->spread) return refuse(ec::not_ready, has_moved);
   if ((*source)->locked()) return refuse(ec::not_ready, std::string(snapshot_task_running));
   auto from = tx_.shard(*source, op.source_shard);

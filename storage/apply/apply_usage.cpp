@@ -56,7 +56,9 @@ void state_machine::runner::settle(bool catalog) {
   }
   // HiveHub's last word stays with the tenant, also when it is that there are no limits.
   if (limits.said_ms == 0) return;
+  const auto graph = commits_graph_ ? limits.graph : tenant_->limits.graph;
   tenant_->limits = limits;
+  tenant_->limits.graph = graph;
   tenant_->limits.no_growth = false;
 }
 

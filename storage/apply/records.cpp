@@ -192,6 +192,7 @@ constexpr std::uint8_t expiring_tenant_version = 4;  // says no more than that b
 constexpr std::uint8_t tenant_version_with_backups = 5;
 constexpr std::uint8_t tenant_version_with_annexes = 6;
 constexpr std::uint8_t tenant_version_with_models = 7;
+constexpr std::uint8_t tenant_version_with_graph = 8;
 
 template <class Counters, class Each>
 void each_counter(Counters& u, std::uint8_t record_version, Each each) {
@@ -208,6 +209,8 @@ void put(byte_writer& w, const usage_mark& m, std::uint8_t record_version) {
   w.fixed(m.time_ms);
   each_counter(m.total, record_version, [&](std::uint64_t v) { w.varint(v); });
   for (const auto v : {m.collections, m.points, m.bytes}) w.varint(v);
+  if (record_version >= tenant_version_with_graph)
+    for (const auto v : {m.graph.nodes, m.graph.relationships, m.graph.bytes}) w.varint(v);
 }
 usage_mark get_mark(byte_reader& r, std::uint8_t record_version) {
   usage_mark m;
@@ -215,14 +218,21 @@ usage_mark get_mark(byte_reader& r, std::uint8_t record_version) {
   m.time_ms = r.fixed<std::int64_t>();
   each_counter(m.total, record_version, [&](std::uint64_t& v) { v = r.varint(); });
   for (auto* v : {&m.collections, &m.points, &m.bytes}) *v = r.varint();
+  if (record_version >= tenant_version_with_graph)
+    for (auto* v : {&m.graph.nodes, &m.graph.relationships, &m.graph.bytes}) *v = r.varint();
   return m;
+}
+
+bool tells_of_graph(const tenant_record& record) {
+  return record.graph_stamp != 0 || record.limits.graph != graph_limits{} || record.now.graph.bytes > 0 || record.reported.graph.bytes > 0 ||
+         (record.reporting && record.reporting->graph.bytes > 0);
 }
 }  // namespace
 
 std::string encode_mark(const usage_mark& mark) {
   std::string out;
   byte_writer w(out);
-  const auto written = mark.total.models.any() ? tenant_version_with_models : tenant_version;
+  const auto written = mark.graph.bytes > 0 ? tenant_version_with_graph : mark.total.models.any() ? tenant_version_with_models : tenant_version;
   w.fixed(written);
   put(w, mark, written);
   return out;
@@ -231,7 +241,7 @@ std::string encode_mark(const usage_mark& mark) {
 result<usage_mark> decode_mark(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found != tenant_version && found != tenant_version_with_models) return corrupt("usage mark version");
+  if (found != tenant_version && found != tenant_version_with_models && found != tenant_version_with_graph) return corrupt("usage mark version");
   const auto mark = get_mark(r, found);
   if (!r.done()) return corrupt("usage mark");
   return mark;
@@ -241,7 +251,8 @@ std::string encode_tenant(const tenant_record& record) {
   std::string out;
   byte_writer w(out);
   // The other marks are older, and counters only grow.
-  const auto written = record.now.total.models.any() ? tenant_version_with_models
+  const auto written = tells_of_graph(record)    ? tenant_version_with_graph
+                       : record.now.total.models.any() ? tenant_version_with_models
                        : record.annexes != 0     ? tenant_version_with_annexes
                        : record.backup_bytes > 0 ? tenant_version_with_backups
                        : record.expires          ? expiring_tenant_version
@@ -261,13 +272,17 @@ std::string encode_tenant(const tenant_record& record) {
   }
   if (written >= tenant_version_with_annexes)
     for (const auto n : {record.annexes, record.leased.points, record.leased.bytes}) w.varint(n);
+  if (written >= tenant_version_with_graph) {
+    w.fixed(record.graph_stamp);
+    encode_graph_limits(w, record.limits.graph);
+  }
   return out;
 }
 
 result<decoded_tenant> decode_tenant(std::string_view bytes) {
   byte_reader r(bytes);
   const auto found = r.fixed<std::uint8_t>();
-  if (found < 1 || found > tenant_version_with_models) return corrupt("tenant version");
+  if (found < 1 || found > tenant_version_with_graph) return corrupt("tenant version");
   decoded_tenant out;
   auto& record = out.record;
   record.expires = found == expiring_tenant_version;
@@ -289,6 +304,10 @@ result<decoded_tenant> decode_tenant(std::string_view bytes) {
     }
     if (found >= tenant_version_with_annexes)
       for (auto* n : {&record.annexes, &record.leased.points, &record.leased.bytes}) *n = r.varint();
+    if (found >= tenant_version_with_graph) {
+      record.graph_stamp = r.fixed<std::uint64_t>();
+      record.limits.graph = decode_graph_limits(r);
+    }
   }
   if (!r.done()) return corrupt("tenant");
   return out;

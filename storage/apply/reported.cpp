@@ -39,6 +39,7 @@ result<reported_collections> collections_held(const write_overlay& store, const 
   reported_collections list;
   for (const auto& c : *collections) {
     if (list.size() == report_collections_max) break;
+    if (c.config.is_graph()) continue;
     reported_collection one{c.uuid, c.config.name, 0, 0};
     for (std::uint32_t s = 0; s < c.config.shard_count; ++s) {
       const auto counted = counters(c, shard_id(s));

@@ -63,6 +63,8 @@ class state_machine::runner {
   // Collections that are spread over groups: apply_spread.cpp.
   result<void> operator()(const spread_op& op);
   result<void> operator()(const shard_terms_op& op);
+  // The property graph: apply_graph.cpp.
+  result<void> operator()(const commit_graph_op& op);
 
  private:
   result<void> run_parts();
@@ -89,6 +91,11 @@ class state_machine::runner {
   result<void> drop_shard(collection_id id);
   /// Refuses what grows beyond the entry's terms; enters the rest into the shard's account.
   result<void> count_for_shard();
+  // apply_graph.cpp
+  bool about_graph() const { return collection_ && collection_->config.is_graph(); }
+  bool may_change_graph(const operation& op) const;
+  /// Refuses what grows beyond the graph's limits; enters its size into the owner's account.
+  result<void> count_graph();
   // apply_filter_writes.cpp
   result<void> begin_staging(std::uint64_t attempt, snapshot_progress& progress);
   result<void> stage_matches(const filter_write_op& op, staged_write& staged);
@@ -120,6 +127,7 @@ class state_machine::runner {
   result<void> name_taken(const std::string& name, bool& taken);
   /// False: refused.
   bool may_have_another_collection();
+  void count_new_collection();
   void drop_aside();
   /// What it held goes into the outcome.
   result<void> drop_collection(const std::shared_ptr<const collection_record>& record, bool only_empty);
@@ -144,6 +152,8 @@ class state_machine::runner {
   result<void> kept_;      ///< whether what was could be read
   bool took_place_ = false;  ///< the entry's collection, which was aside: it takes no name from others
   bool is_told_ = false;     ///< the outcome is of what shards have done, and nothing to refuse
+  bool commits_graph_ = false;
+  graph_size graph_before_;  ///< set by whatever may make the graph grow
   shard_terms terms_;
 };
 

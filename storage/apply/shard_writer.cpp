@@ -98,7 +98,7 @@ result<void> shard_writer::retire(const point_record& old, seq_no at) {
   if (const auto& task = collection_->task; task && task->kind == task_kind::snapshot && old.seq <= task->last_seqs[shard_.value])
     overlay_.put(points, keys_.snapshot_point(collection_->id, shard_, task->snapshot, old.data.id.str()), encode_point(old.seq, old.data));
   overlay_.erase(points, keys_.change(collection_->id, shard_, old.seq));
-  overlay_.put(points, keys_.tombstone(collection_->id, shard_, old.seq), tenant_keyspace::be64(at.value));
+  if (collection_->is_indexed()) overlay_.put(points, keys_.tombstone(collection_->id, shard_, old.seq), tenant_keyspace::be64(at.value));
   if (old.data.expires_ms != 0) {
     overlay_.erase(points, keys_.expiry(collection_->id, shard_, old.data.expires_ms, old.seq));
     --counters_.expiring;
@@ -122,7 +122,7 @@ void shard_writer::add_row(point&& p) {
   written_ += logical_bytes(p);
   counters_.payload_bytes += p.payload.size();
   ++counters_.points;
-  delta_.rows.push_back({seq, std::move(p)});
+  if (collection_->is_indexed()) delta_.rows.push_back({seq, std::move(p)});
 }
 
 result<item_outcome> shard_writer::upsert(point&& p, write_outcome& out) {

@@ -80,7 +80,8 @@ archived_collection read_collection_settings(const said_collection& said, const 
   // What the file says of the settings comes behind what it is.
   std::string request;
   json_writer w(request);
-  w.begin_object().member("name", said.name).member("dimension", said.dimension).member("metric", said.metric).end_object();
+  const bool is_graph = said.name == graph_collection_name;  // no request may have that name
+  w.begin_object().member("name", is_graph ? "graph" : said.name).member("dimension", said.dimension).member("metric", said.metric).end_object();
   if (said.config.size() > 2) request.replace(request.size() - 1, 1, "," + said.config.substr(1));
   const auto root = parser.parse(request);
   auto config = root ? rest::read_config(*root, defaults, {}) : result<collection_config>(root.error());
@@ -89,6 +90,7 @@ archived_collection read_collection_settings(const said_collection& said, const 
     if (auto read = read_belongings(*root, out); !read) config = read.error();
   if (config) {
     out.config = std::move(*config);
+    if (is_graph) out.config.name = said.name;
     return out;
   }
   archived_collection none;

@@ -79,6 +79,7 @@ void append_bytes(std::string& out, const T* values, std::size_t count) {
 /// A collection's name is a file's, unless it is too long with an ending, or hidden; then one that no collection can have.
 std::string file_name_of(const collection_record& record) {
   const auto& name = record.config.name;
+  if (record.config.is_graph()) return "#graph";
   const bool fits = name.size() <= limits::collection_name_bytes_max - std::string_view(".jsonl").size() && !name.starts_with('.');
   return fits ? name : "#" + to_string(record.id);
 }

@@ -217,7 +217,7 @@ result<point> json_archive_reader::read_one_point() {
 
 result<archived_collection> json_archive_reader::finish_collection() {
   const auto name = collection_name::parse(now_.name);
-  if (!name) return not_a_backup("A collection's name is not valid: " + name.error().message);
+  if (!name && now_.name != graph_collection_name) return not_a_backup("A collection's name is not valid: " + name.error().message);
   if (!names_.insert(now_.name).second) return not_a_backup("The backup has collection '" + now_.name + "' twice");
   if (now_.said_points && *now_.said_points != now_.points)
     return not_a_backup("Collection '" + now_.name + "' has a different number of vectors than the backup declares");

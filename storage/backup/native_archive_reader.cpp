@@ -124,7 +124,7 @@ result<archived_collection> native_archive_reader::finish_collection() {
   const said_collection said{bare_name_of(one.name), metric.is_string() ? std::string(metric.as_string()) : std::string(),
                              config.is_object() ? config.to_text() : std::string(), one.dimension};
   const auto name = collection_name::parse(said.name);
-  if (!name) return not_a_backup("A collection's name is not valid: " + name.error().message);
+  if (!name && said.name != graph_collection_name) return not_a_backup("A collection's name is not valid: " + name.error().message);
   if (!names_.insert(said.name).second) return not_a_backup("The backup has collection '" + said.name + "' twice");
   if (points_ != one.points) return not_a_backup("Collection '" + said.name + "' has a different number of vectors than the backup declares");
   auto out = read_collection_settings(said, limits_.defaults, parser_);

@@ -2,10 +2,14 @@
 // The settings of a collection, as operations carry them. Pure values; any thread.
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "storage/types.hpp"
 
 namespace waggle {
+
+/// The collection whose points are the tenant's property graph (ADR 0081). No client can give a collection this name.
+inline constexpr std::string_view graph_collection_name = ":graph";
 
 /// How a collection is made. Fixed at creation except `description`, `hnsw`, `quantization`, `replication_factor`.
 struct collection_config {
@@ -25,6 +29,7 @@ struct collection_config {
   bool has_new_vector_kinds() const {
     return dimension == 0 || measure == metric::manhattan || vectors != vector_schema{};
   }
+  bool is_graph() const { return name == graph_collection_name; }
   bool may_lack_default_vector() const { return dimension == 0 || vectors.default_optional; }
   bool operator==(const collection_config&) const = default;
 };

@@ -184,6 +184,11 @@ struct op_writer {
     w.varint(op.first_row);
     w.text(op.piece);
   }
+  void operator()(const commit_graph_op& op) {
+    w.fixed(op.read_stamp);
+    w.fixed(op.stamp);
+    w.text(op.response);
+  }
   void operator()(const spread_op& op) { w.text(op.step); }
   void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
@@ -341,6 +346,9 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 35: return trim_changes_op{r.varint(), r.varint()};
     case 36: return get_filter_write(r);
     case 37: return get_change_vectors(r);
+    case 38:
+      if (version < entry_version_with_graph) r.fail();
+      return commit_graph_op{r.fixed<std::uint64_t>(), r.fixed<std::uint64_t>(), std::string(r.text())};
     default: r.fail(); return delete_collection_op{};
   }
 }
@@ -380,7 +388,7 @@ struct entry_body {
 result<entry_body> body_of(std::string_view bytes) {
   byte_reader head(bytes);
   const auto version = head.fixed<std::uint8_t>();
-  if (version < entry_version_oldest || version > entry_version_with_models) return corrupt("unknown version");
+  if (version < entry_version_oldest || version > entry_version_with_graph) return corrupt("unknown version");
   const auto flags = head.fixed<std::uint8_t>();
   const auto size = head.fixed<std::uint32_t>();
   const auto crc = head.fixed<std::uint32_t>();
@@ -425,6 +433,16 @@ quota_limits decode_limits_alone(byte_reader& r) {
   return l;
 }
 
+void encode_graph_limits(byte_writer& w, const graph_limits& l) {
+  for (const auto* limit : {&l.nodes, &l.relationships, &l.bytes}) put_optional(w, *limit, [&](std::uint64_t v) { w.varint(v); });
+}
+
+graph_limits decode_graph_limits(byte_reader& r) {
+  graph_limits l;
+  for (auto* limit : {&l.nodes, &l.relationships, &l.bytes}) *limit = get_optional<std::uint64_t>(r, [&] { return r.varint(); });
+  return l;
+}
+
 std::string encode_entry(const log_entry& entry) {
   auto version = entry_version_plain;
   for (const auto& part : entry.parts)
@@ -437,6 +455,7 @@ std::string encode_entry(const log_entry& entry) {
   w.fixed(entry.fingerprint);
   w.fixed(entry.time_ms);
   encode_limits(w, entry.limits);
+  if (version >= entry_version_with_graph) encode_graph_limits(w, entry.limits.graph);
   w.varint(entry.parts.size());
   for (const auto& part : entry.parts) {
     w.varint(part.shard.value);
@@ -476,6 +495,7 @@ result<log_entry> decode_entry(std::string_view bytes) {
     entry.parts.front().ops = get_ops(r, body->version);
   } else {
     entry.limits = body->version == 2 ? decode_limits_alone(r) : decode_limits(r);
+    if (body->version >= entry_version_with_graph) entry.limits.graph = decode_graph_limits(r);
     // Version 2 did not tell HiveHub's word from the configuration's.
     if (body->version == 2 && entry.limits != quota_limits{}) entry.limits.said_ms = entry.time_ms;
     const auto n = get_count(r);

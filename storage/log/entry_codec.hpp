@@ -25,5 +25,7 @@ void encode_limits(byte_writer& out, const quota_limits& limits);
 quota_limits decode_limits(byte_reader& in);
 /// Of a time when nothing was said about whose word they are and how long it holds.
 quota_limits decode_limits_alone(byte_reader& in);
+void encode_graph_limits(byte_writer& out, const graph_limits& limits);
+graph_limits decode_graph_limits(byte_reader& in);
 
 }  // namespace waggle

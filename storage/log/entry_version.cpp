@@ -20,6 +20,11 @@ bool needs_entry_version_5(const operation& op) {
 }
 
 std::uint8_t oldest_version_for(const operation& op) {
+  const auto* create = std::get_if<create_collection_op>(&op);
+  const auto* place = std::get_if<take_place_op>(&op);
+  if (std::holds_alternative<commit_graph_op>(op) || (create && create->config.is_graph()) ||
+      (place && place->name == graph_collection_name))
+    return entry_version_with_graph;
   const auto* reads = std::get_if<count_reads_op>(&op);
   if (reads &&
       std::any_of(reads->lines.begin(), reads->lines.end(), [](const auto& line) { return line.models.any(); }))

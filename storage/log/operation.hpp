@@ -10,23 +10,12 @@
 
 #include "base/ids.hpp"
 #include "storage/log/collection_config.hpp"
+#include "storage/log/quota_limits.hpp"
 #include "storage/log/snapshot_operations.hpp"
 #include "storage/model_usage.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {
-
-/// What a tenant may have; absent = unlimited. An entry carries it, so that every replica decides alike.
-struct quota_limits {
-  std::optional<std::uint64_t> collections;
-  std::optional<std::uint64_t> points;
-  std::optional<std::uint64_t> bytes;
-  std::optional<std::uint64_t> requests_per_month;  ///< refused at the door, not in apply
-  std::int64_t said_ms = 0;     ///< when HiveHub said so; 0: it never did
-  std::int64_t expires_ms = 0;  ///< how long its word holds; 0: it did not say
-  bool no_growth = false;       ///< its word is too old to grow on
-  bool operator==(const quota_limits&) const = default;
-};
 
 struct create_collection_op {
   collection_config config;
@@ -202,6 +191,13 @@ struct change_vectors_op {
   bool default_optional = false;  ///< true stays
 };
 
+/// Stands before the changes of a graph's transaction. NOT_READY unless the graph still has the stamp that was read.
+struct commit_graph_op {
+  std::uint64_t read_stamp = 0;
+  std::uint64_t stamp = 0;  ///< from now on
+  std::string response;     ///< becomes the outcome's message, for a repetition of the request
+};
+
 using operation = std::variant<create_collection_op, update_collection_op, delete_collection_op, rename_collection_op,
                                upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op,
                                copy_points_op, create_snapshot_op, restore_snapshot_op, put_record_op, erase_record_op,
@@ -209,7 +205,7 @@ using operation = std::variant<create_collection_op, update_collection_op, delet
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
-                               filter_write_op, change_vectors_op>;
+                               filter_write_op, change_vectors_op, commit_graph_op>;
 
 template <class... Kinds>
 bool holds_one_of(const operation& op) {

@@ -34,14 +34,19 @@ json::object to_json(const counters& sums) {
   return out;
 }
 
+constexpr std::array<std::pair<std::string_view, const char*>, 3> graph_limit_names{
+    {{"max_nodes", "node_count"}, {"max_relationships", "relationship_count"}, {"max_graph_storage_mb", "graph_storage_mb"}}};
+
 json::object limits_shape(const user& who, const counters& used) {
   json::object limits;
   for (const auto& item : who.limits) put_limit(limits, item.first, who.limits, item.first);
+  for (const auto& [as, name] : graph_limit_names) put_limit(limits, as, who.limits, name);
   return {{"limits", std::move(limits)}, {"used", to_json(used)}};
 }
 
 json::object max_shape(const user& who, const counters& used) {
   json::object out;
+  for (const auto& [as, name] : graph_limit_names) put_limit(out, as, who.limits, name);
   put_limit(out, "max_vectors", who.limits, "vector_count");
   put_limit(out, "max_collections", who.limits, "collection_count");
   out["vectors_used"] = value_of(used, "vector_count");
@@ -105,7 +110,8 @@ access_key read_key(const json::object& from, unix_ms now) {
 }
 
 void read_limits(limit_map& limits, const json::object& from) {
-  const auto known = default_limits();
+  auto known = default_limits();
+  for (const auto& [as, name] : graph_limit_names) known[name] = std::nullopt;
   for (const auto& member : from) {
     const std::string name(member.key());
     if (!known.contains(name)) throw refusal(400, "there is no limit " + name);

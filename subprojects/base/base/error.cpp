@@ -82,6 +82,15 @@ constexpr std::array table{
     error_info{ec::backup_restore_error, 500, "BACKUP_RESTORE_ERROR", "The backup could not be restored"},
     error_info{ec::backup_delete_error, 500, "BACKUP_DELETE_ERROR", "The backup could not be deleted"},
     error_info{ec::backup_upload_error, 500, "BACKUP_UPLOAD_ERROR", "The backup could not be uploaded"},
+    error_info{ec::cypher_syntax_error, 400, "CYPHER_SYNTAX_ERROR", "The statement is not valid Cypher"},
+    error_info{ec::cypher_semantic_error, 400, "CYPHER_SEMANTIC_ERROR", "The statement uses a variable, function or type wrongly"},
+    error_info{ec::cypher_runtime_error, 400, "CYPHER_RUNTIME_ERROR", "The statement failed on a value"},
+    error_info{ec::query_limit_exceeded, 400, "QUERY_LIMIT_EXCEEDED", "The statement exceeds a limit of memory, size or nesting"},
+    error_info{ec::constraint_violation, 409, "CONSTRAINT_VIOLATION", "The change violates a constraint of the graph"},
+    error_info{ec::entity_not_found, 404, "ENTITY_NOT_FOUND", "The graph has no such node or relationship"},
+    error_info{ec::index_not_found, 404, "INDEX_NOT_FOUND", "The graph has no such index"},
+    error_info{ec::transaction_not_found, 404, "TRANSACTION_NOT_FOUND", "The transaction has ended or expired, or the tenant's leader has changed"},
+    error_info{ec::transaction_conflict, 409, "TRANSACTION_CONFLICT", "A concurrent transaction changed the graph, and this one wrote nothing; run it again"},
 };
 static_assert(table.size() == static_cast<std::size_t>(ec::count_));
 constexpr bool in_order() {

@@ -93,6 +93,15 @@ enum class ec : int {
   backup_restore_error,
   backup_delete_error,
   backup_upload_error,
+  cypher_syntax_error,
+  cypher_semantic_error,
+  cypher_runtime_error,
+  query_limit_exceeded,
+  constraint_violation,
+  entity_not_found,
+  index_not_found,
+  transaction_not_found,
+  transaction_conflict,
   count_
 };
 

@@ -367,6 +367,9 @@ settings config::settings() const {
   s.quotas.points = limit("quotas.defaults.vector_count", 100'000);
   s.quotas.bytes = limit("quotas.defaults.storage_bytes", std::uint64_t{1} << 30);
   s.quotas.requests_per_month = limit("quotas.defaults.requests_per_month", std::nullopt);
+  s.quotas.nodes = limit("quotas.defaults.node_count", std::nullopt);
+  s.quotas.relationships = limit("quotas.defaults.relationship_count", std::nullopt);
+  s.quotas.graph_bytes = limit("quotas.defaults.graph_storage_bytes", std::nullopt);
   s.quotas.retry_after_seconds = whole("quotas.retry_after_seconds");
   s.backup.enabled = flag("backup.enabled");
   s.backup.directory = text("backup.backup_dir");
@@ -409,6 +412,8 @@ settings config::settings() const {
   s.mcp.rates = {static_cast<std::uint64_t>(number("mcp.rate_limits.requests_per_minute")),
                  static_cast<std::uint64_t>(number("mcp.rate_limits.requests_per_hour")), 0};
   s.mcp.allowed_origins = list("mcp.allowed_origins");
+  s.graph = {size("graph.query_memory_mb") << 20, whole("graph.transaction_idle_seconds")};
+  s.bolt = {text("bolt.listen"), text("bolt.advertise"), text("bolt.agent")};
   s.qdrant = {flag("qdrant.enabled"), text("qdrant.listen"), text("qdrant.compat_version")};
   return s;
 }

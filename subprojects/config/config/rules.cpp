@@ -25,6 +25,7 @@ class rule_checker {
     check_exposure();
     check_liveness();
     check_qdrant();
+    check_bolt();
     check_peers();
     check_trust();
     check_cluster_mode();
@@ -96,7 +97,18 @@ class rule_checker {
     check_qdrant_listener("qdrant.grpc_listen");
   }
 
+  void check_bolt() {
+    check_listener("bolt.listen");
+    if (const auto& address = c_.text("bolt.advertise"); !address.empty() && !listen_host(address))
+      refuse("bolt.advertise", "'" + address + "' must be host:port or [address]:port");
+  }
+
   void check_qdrant_listener(const char* key) {
+    check_listener(key);
+    if (!c_.text(key).empty() && !c_.flag("qdrant.enabled")) refuse(key, "needs qdrant.enabled: true");
+  }
+
+  void check_listener(const char* key) {
     const auto& listen = c_.text(key);
     if (listen.empty()) return;
     const auto host = listen_host(listen);
@@ -104,7 +116,6 @@ class rule_checker {
       refuse(key, "'" + listen + "' must be address:port or [address]:port");
     else if (!loopback(*host) && !c_.flag("auth.enabled") && !cluster_mode_)
       refuse(key, "'" + *host + "' is not a loopback address; listening on it needs authentication");
-    if (!c_.flag("qdrant.enabled")) refuse(key, "needs qdrant.enabled: true");
   }
 
   void check_peers() {

@@ -10,6 +10,7 @@
 #include "auth/client_address.hpp"
 #include "auth/ip_rules.hpp"
 #include "auth/rate_windows.hpp"
+#include "config/protocol_settings.hpp"
 
 namespace waggle {
 
@@ -162,25 +163,6 @@ struct security_settings {
   forwarding_policy forwarding;
 };
 
-struct mcp_settings {
-  bool enabled = false;
-  bool require_session = false;
-  std::int64_t session_idle_seconds = 0;
-  std::size_t sessions_per_tenant_max = 0;
-  std::int64_t call_seconds_max = 0;
-  std::size_t calls_per_tenant_max = 0;  ///< at a time; like the next, in cluster mode
-  rate_limits rates;                     ///< of tool calls
-  std::vector<std::string> allowed_origins;
-};
-
-struct graphql_settings {
-  bool enabled = true;
-  bool graphiql = false;       ///< the page
-  bool introspection = true;
-  std::size_t depth_max = 0;
-  std::size_t complexity_max = 0;
-};
-
 /// Of tenants for whom nobody says anything else; none = unlimited.
 struct quota_settings {
   std::optional<std::uint64_t> collections;
@@ -188,6 +170,7 @@ struct quota_settings {
   std::optional<std::uint64_t> bytes;
   std::optional<std::uint64_t> requests_per_month;
   int retry_after_seconds = 0;
+  std::optional<std::uint64_t> nodes, relationships, graph_bytes;
 };
 
 /// Users' backups (contract backup.md).
@@ -212,13 +195,6 @@ struct audit_settings {
   std::string signing_key_file;  ///< Ed25519 private key; "" = checkpoints are not signed
 };
 
-/// The routes that Qdrant's clients use.
-struct qdrant_settings {
-  bool enabled = true;
-  std::string listen;          ///< "address:port" of a listener with them at the root; "" = off
-  std::string compat_version;  ///< of the API that clients are told
-};
-
 struct settings {
   std::string data_dir;
   server_settings server;
@@ -241,6 +217,8 @@ struct settings {
   mcp_settings mcp;
   graphql_settings graphql;
   qdrant_settings qdrant;
+  graph_settings graph;
+  bolt_settings bolt;
 };
 
 /// Who lets whom in: all nodes of a cluster must have it alike, because each decides for all.

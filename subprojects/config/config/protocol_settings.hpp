@@ -1,0 +1,47 @@
+#pragma once
+// The settings of the protocols beside REST, and of the graph. Values; copy freely.
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "auth/rate_windows.hpp"
+
+namespace waggle {
+
+struct mcp_settings {
+  bool enabled = false;
+  bool require_session = false;
+  std::int64_t session_idle_seconds = 0;
+  std::size_t sessions_per_tenant_max = 0;
+  std::int64_t call_seconds_max = 0;
+  std::size_t calls_per_tenant_max = 0;  ///< at a time; like the next, in cluster mode
+  rate_limits rates;                     ///< of tool calls
+  std::vector<std::string> allowed_origins;
+};
+
+struct graphql_settings {
+  bool enabled = true;
+  bool graphiql = false;       ///< the page
+  bool introspection = true;
+  std::size_t depth_max = 0;
+  std::size_t complexity_max = 0;
+};
+
+/// The routes that Qdrant's clients use.
+struct qdrant_settings {
+  bool enabled = true;
+  std::string listen;          ///< "address:port" of a listener with them at the root; "" = off
+  std::string compat_version;  ///< of the API that clients are told
+};
+
+struct graph_settings {
+  std::size_t query_bytes_max = 0;  ///< of one statement with its result, and of one transaction's changes
+  int transaction_idle_seconds = 0;
+};
+
+/// `listen`: "address:port", or "" for none. The others replace the address that a driver used, and Waggle/<version>.
+struct bolt_settings {
+  std::string listen, advertise, agent;
+};
+
+}  // namespace waggle

@@ -12,10 +12,13 @@ graph_query_lib = static_library('waggle_graph_query',
     'graph_query/temporal/components.cpp', 'graph_query/temporal/duration.cpp', 'graph_query/temporal/iso8601.cpp',
     'graph_query/temporal/timeline.cpp', 'graph_query/temporal/zone_rules.cpp']),
   custom_target(command: unity, output: 'store.unity.cpp', input: [
-    'graph_query/store/entities.cpp', 'graph_query/store/graph.cpp', 'graph_query/store/memory_graph.cpp',
-    'graph_query/store/writer.cpp', 'graph_query/procedures/catalog.cpp',
-    'graph_query/procedures/metadata_procedure.cpp', 'graph_query/procedures/schema_procedures.cpp',
-    'graph_query/procedures/server_procedures.cpp', 'graph_query/procedures/write_procedures.cpp']),
+    'graph_query/store/adjacency.cpp', 'graph_query/store/entities.cpp', 'graph_query/store/graph.cpp',
+    'graph_query/store/memory_graph.cpp', 'graph_query/store/property_list.cpp', 'graph_query/store/range_index.cpp',
+    'graph_query/store/text_index.cpp', 'graph_query/store/writer.cpp']),
+  custom_target(command: unity, output: 'procedures.unity.cpp', input: [
+    'graph_query/procedures/catalog.cpp', 'graph_query/procedures/metadata_procedure.cpp',
+    'graph_query/procedures/schema_procedures.cpp', 'graph_query/procedures/server_procedures.cpp',
+    'graph_query/procedures/write_procedures.cpp']),
   custom_target(command: unity, output: 'functions.unity.cpp', input: [
     'graph_query/functions/conversion_functions.cpp', 'graph_query/functions/functions.cpp',
     'graph_query/functions/graph_functions.cpp', 'graph_query/functions/list_functions.cpp',

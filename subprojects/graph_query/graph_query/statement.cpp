@@ -61,6 +61,8 @@ const std::vector<std::string>& statement::columns() const { return compiled_->c
 
 access_needs statement::access() const { return compiled_->tree.explain ? access_needs() : compiled_->facts.access; }
 
+access_needs statement::explained_access() const { return compiled_->facts.access; }
+
 void statement::check_parameters(const value& parameters) const {
   if (compiled_->tree.explain) return;
   for (const auto& p : compiled_->facts.parameters)

@@ -53,7 +53,10 @@ class statement {
 
   /// Empty if it returns nothing.
   const std::vector<std::string>& columns() const;
+  /// EXPLAIN needs nothing.
   access_needs access() const;
+  /// What it would need without EXPLAIN. Clients explain a statement to learn whether it writes.
+  access_needs explained_access() const;
   /// Fails if one is missing. `parameters` is a map.
   void check_parameters(const value& parameters) const;
 

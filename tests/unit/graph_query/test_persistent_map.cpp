@@ -1,7 +1,6 @@
 // The copy-on-write tree against std::map, with pages so small that it becomes deep.
 #include <doctest/doctest.h>
 
-#include <cstdint>
 #include <map>
 #include <random>
 #include <utility>
@@ -49,12 +48,11 @@ TEST_CASE("a persistent map behaves as std::map, and its copies keep their entri
       const int turn = step / key_count;
       const int ascending = step % key_count;
       const int key = turn % 5 < 2 ? ascending : turn % 5 == 2 ? key_count - 1 - ascending : below(key_count);
-      const editor current{copies.size()};
       if (turn % 2 == 0) {
-        map.put(current, key, step);
+        map.put(key, step);
         model[key] = step;
       } else {
-        map.erase(current, key);
+        map.erase(key);
         model.erase(key);
       }
       require_same(map, model, below(key_count));

@@ -52,8 +52,9 @@ struct procedure {
   std::function<bool(const procedure_call&)> call;
   /// How many of the last inputs may be left out.
   std::size_t optional = 0;
-  /// It must not delete: that needs another permission.
   bool writes = false;
+  /// It writes, and deletes entities, which needs another permission.
+  bool deletes = false;
   bool searches_vectors = false;
   /// It writes, and creates an index.
   bool changes_schema = false;

@@ -159,6 +159,7 @@ class clause_binder {
     if (!call.callee) fail_at(at, errors::unknown_procedure, "Unknown procedure {}", call.name);
     bind_procedure_arguments(a_, names_, call, at, is_alone_);
     if (call.callee->writes) begin_write();
+    if (call.callee->deletes) a_.access.deletes = true;
     if (call.callee->searches_vectors) a_.access.vector_search = true;
     if (call.callee->changes_schema) a_.access.schema = true;
     const auto& outputs = call.callee->outputs;

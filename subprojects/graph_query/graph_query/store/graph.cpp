@@ -8,12 +8,6 @@
 
 namespace waggle::graph_query {
 
-const value* find(const property_list& properties, token key) {
-  const auto at =
-      std::partition_point(properties.begin(), properties.end(), [&](const auto& p) { return p.key < key; });
-  return at != properties.end() && at->key == key ? &at->content : nullptr;
-}
-
 bool has_indexed_label(const index_definition& index, const entity_view& entity) {
   if (index.label == no_token) return entity.properties != nullptr;
   return std::ranges::any_of(entity.labels, [&](token label) {
@@ -24,6 +18,7 @@ bool has_indexed_label(const index_definition& index, const entity_view& entity)
 value index_key(const index_definition& index, const entity_view& entity) {
   if (index.kind != index_kind::range || !has_indexed_label(index, entity)) return {};
   value_list parts;
+  if (index.properties.size() > 1) parts.reserve(index.properties.size());
   for (const auto key : index.properties) {
     const auto* part = find(*entity.properties, key);
     if (!part) return {};
@@ -57,6 +52,12 @@ entity_view graph::view(entity_kind kind, entity_id id) const {
   }
   const auto* record = relationship(id);
   return record ? entity_view{{&record->type, 1}, &record->properties} : entity_view{};
+}
+
+bool graph::scan_indexed(const index_definition& index, id_visitor visit) const {
+  const bool has_one_label =
+      index.entities == entity_kind::node && index.label != no_token && index.more_labels.empty();
+  return has_one_label ? scan_label(index.label, visit) : scan(index.entities, visit);
 }
 
 const index_definition* graph::find_index(std::string_view name) const {

@@ -1,29 +1,22 @@
 #pragma once
 // The graph that a statement reads and changes: one tenant's, as one transaction sees it. It knows records, adjacency
 // and indexes, but no rules of the language. One thread at a time.
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "graph_query/function_ref.hpp"
+#include "graph_query/store/property_list.hpp"
 #include "graph_query/values/value.hpp"
 
 namespace waggle::graph_query {
 
 class text_analyzers;
 class text_index;
-
-struct property {
-  token key;
-  value content;
-};
-/// Sorted by key, without nulls.
-using property_list = std::vector<property>;
-
-/// Null if the key is absent.
-const value* find(const property_list& properties, token key);
 
 struct node_record {
   std::vector<token> labels;
@@ -118,14 +111,14 @@ class graph {
   /// The node's relationships of these distinct types, or of all if there are none. A loop is visited once.
   virtual bool expand(entity_id node, direction way, std::span<const token> types,
                       function_ref<bool(const edge&)> visit) const = 0;
-  /// How many relationships `expand` would visit.
-  virtual std::int64_t degree(entity_id node, direction way, std::span<const token> types) const = 0;
 
   virtual std::vector<const index_definition*> indexes() const = 0;
   const index_definition* find_index(std::string_view name) const;
   /// The entities whose keys lie between two inclusive bounds in the order of ORDER BY. One bound may be null, which
   /// stands for the first or last value of the other's type.
   virtual bool scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const = 0;
+  /// The entities that the index could cover by their labels, and maybe others.
+  bool scan_indexed(const index_definition& index, id_visitor visit) const;
   /// Of a full-text index.
   virtual const text_index& postings(std::string_view name) const = 0;
   /// Null if the graph can have no full-text index.
@@ -135,6 +128,8 @@ class graph {
   virtual std::int64_t count(entity_kind kind, token label) const = 0;
   /// Of a range index.
   virtual index_statistics statistics(std::string_view index) const = 0;
+  /// An estimate of the memory of all indexes.
+  virtual std::size_t index_bytes() const = 0;
 
   virtual token intern(std::string_view name) = 0;
   /// Greater than every id of that kind that was ever put.
@@ -146,6 +141,8 @@ class graph {
   virtual void erase(entity_kind kind, entity_id id) = 0;
   virtual void add_index(index_definition definition) = 0;
   virtual void drop_index(std::string_view name) = 0;
+  /// Returns what takes the graph back to its present state, also from an exception. Tokens and ids stay given out.
+  virtual std::function<void()> savepoint() = 0;
 };
 
 }  // namespace waggle::graph_query

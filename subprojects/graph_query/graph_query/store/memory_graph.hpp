@@ -3,6 +3,7 @@
 // dropped otherwise. Any threads may read and fork a graph that nobody changes.
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -25,8 +26,8 @@ class memory_graph final : public graph {
   std::shared_ptr<const memory_graph> checkpoint();
   /// Makes `next_id` at least `next`.
   void reserve_ids(entity_kind kind, entity_id next);
-  /// An estimate of the heap that the graph would take alone, with property values and indexes. It takes time in the
-  /// number of indexes only.
+  /// An estimate of the heap that the graph would take alone, with property values and indexes. It takes
+  /// constant time.
   std::size_t memory_bytes() const;
 
   token find_token(std::string_view name) const override;
@@ -41,7 +42,6 @@ class memory_graph final : public graph {
   bool scan_label(token label, id_visitor visit) const override;
   bool expand(entity_id node, direction way, std::span<const token> types,
               function_ref<bool(const edge&)> visit) const override;
-  std::int64_t degree(entity_id node, direction way, std::span<const token> types) const override;
 
   std::vector<const index_definition*> indexes() const override;
   bool scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const override;
@@ -51,6 +51,7 @@ class memory_graph final : public graph {
   std::int64_t count(entity_kind kind) const override;
   std::int64_t count(entity_kind kind, token label) const override;
   index_statistics statistics(std::string_view index) const override;
+  std::size_t index_bytes() const override;
 
   token intern(std::string_view name) override;
   entity_id next_id(entity_kind kind) const override;
@@ -59,6 +60,7 @@ class memory_graph final : public graph {
   void erase(entity_kind kind, entity_id id) override;
   void add_index(index_definition definition) override;
   void drop_index(std::string_view name) override;
+  std::function<void()> savepoint() override;
 
  private:
   struct contents;

@@ -145,6 +145,14 @@ token graph_writer::intern(std::string_view name) {
   return graph_.intern(name);
 }
 
+template <class Record>
+void graph_writer::put(entity_id id, Record record) {
+  // One text that many entities share has postings for each of them.
+  const auto before = graph_.index_bytes();
+  graph_.put(id, std::move(record));
+  if (const auto after = graph_.index_bytes(); after > before) memory_.add(after - before);
+}
+
 entity_id graph_writer::new_id(entity_kind kind) {
   memory_.add(entity_bytes);
   auto& ids = touched_.at(static_cast<std::size_t>(kind));
@@ -175,12 +183,12 @@ bool graph_writer::visit_touched(entity_kind kind, function_ref<void(entity_id)>
 
 void graph_writer::assign(property_list& list, token key, const value& content) {
   budget::spend_on_bytes(list.size() * sizeof(property));
-  const auto at = std::partition_point(list.begin(), list.end(), [&](const property& p) { return p.key < key; });
+  auto* at = std::partition_point(list.begin(), list.end(), [&](const property& p) { return p.key < key; });
   const bool present = at != list.end() && at->key == key;
   if (content.is_null() && !present) return;
   ++counters_.properties_set;
   if (content.is_null()) {
-    list.erase(at);
+    list.erase(at, at + 1);
     return;
   }
   if (!content.is_in(types::scalar)) check_storable(graph_.token_name(key), content);
@@ -215,7 +223,7 @@ value graph_writer::insert_node(const std::vector<token>& labels, property_list 
   counters_.labels_added += append_new(record.labels, labels);
   memory_.add(record.labels.size() * sizeof(property));
   const auto id = new_id(entity_kind::node);
-  graph_.put(id, std::move(record));
+  put(id, std::move(record));
   ++counters_.nodes_created;
   return value::node(id);
 }
@@ -227,7 +235,7 @@ value graph_writer::insert_relationship(token type, const value& start, const va
     existing(graph_, *node);
   }
   const auto id = new_id(entity_kind::relationship);
-  graph_.put(id, relationship_record{type, start.id(), end.id(), std::move(properties)});
+  put(id, relationship_record{type, start.id(), end.id(), std::move(properties)});
   ++counters_.relationships_created;
   return value::relationship(id, type);
 }
@@ -237,9 +245,12 @@ void graph_writer::set_properties(const value& entity, const value_map& properti
   touch(kind_of(entity), entity.id());
   const auto update = [&](auto record) {
     const auto is_absent = [&](const property& p) { return !find(properties, graph_.token_name(p.key)); };
-    if (replace) counters_.properties_set += static_cast<std::int64_t>(std::erase_if(record.properties, is_absent));
-    apply(record.properties, properties);
-    graph_.put(entity.id(), std::move(record));
+    auto& list = record.properties;
+    const auto* kept_end = replace ? std::remove_if(list.begin(), list.end(), is_absent) : list.end();
+    counters_.properties_set += list.end() - kept_end;
+    list.erase(kept_end, list.end());
+    apply(list, properties);
+    put(entity.id(), std::move(record));
   };
   if (entity.is(value_type::node)) {
     update(*graph_.node(entity.id()));
@@ -256,7 +267,7 @@ void graph_writer::add_labels(const value& node, const std::vector<token>& label
   counters_.labels_added += added;
   memory_.add(static_cast<std::size_t>(added) * sizeof(property));
   touch(entity_kind::node, node.id());
-  graph_.put(node.id(), std::move(record));
+  put(node.id(), std::move(record));
 }
 
 void graph_writer::remove_labels(const value& node, const std::vector<token>& labels) {
@@ -268,7 +279,7 @@ void graph_writer::remove_labels(const value& node, const std::vector<token>& la
   if (removed == 0) return;
   counters_.labels_removed += static_cast<std::int64_t>(removed);
   touch(entity_kind::node, node.id());
-  graph_.put(node.id(), std::move(record));
+  put(node.id(), std::move(record));
 }
 
 void graph_writer::erase(const value& entity, bool detach) {
@@ -311,7 +322,7 @@ void graph_writer::create_index(index_definition index, bool unless_exists) {
   if (!index.unique) return;
   const auto counts = graph_.statistics(index.name);
   if (counts.entries == counts.distinct_keys) return;
-  graph_.scan(index.entities, [&](entity_id id) {
+  graph_.scan_indexed(index, [&](entity_id id) {
     check_unique(index, id);
     return true;
   });
@@ -337,6 +348,16 @@ void graph_writer::check_unique(const index_definition& index, entity_id id) con
        literal_text(key));
 }
 
+std::function<void()> graph_writer::savepoint() {
+  return [this, restore_graph = graph_.savepoint(), counters = counters_] {
+    restore_graph();
+    counters_ = counters;
+    for (auto& ids : touched_) ids.take_sorted();
+    indexes_changed_ = false;
+    memory_.clear();
+  };
+}
+
 graph_changes graph_writer::finish() {
   graph_changes changes{touched_[0].take_sorted(), touched_[1].take_sorted(), std::exchange(indexes_changed_, false)};
   if (changes.empty()) return changes;
@@ -345,6 +366,7 @@ graph_changes graph_writer::finish() {
       fail(errors::connected_node, "Node {} still has relationships; delete them too, or use DETACH DELETE", id);
   for (const auto* index : graph_.indexes()) {
     if (!index->unique) continue;
+    if (const auto counts = graph_.statistics(index->name); counts.entries == counts.distinct_keys) continue;
     for (const auto id : index->entities == entity_kind::node ? changes.nodes : changes.relationships) {
       budget::spend();
       check_unique(*index, id);

@@ -3,7 +3,7 @@
 // touched. One thread.
 #include <array>
 #include <cstdint>
-#include <optional>
+#include <functional>
 #include <string>
 #include <unordered_set>
 #include <vector>
@@ -61,6 +61,8 @@ class graph_writer {
 
   /// Ends a transaction: checks that no deleted node has relationships and that no constraint is violated.
   graph_changes finish();
+  /// At the start of a transaction. Returns what takes the graph and the counters back to it.
+  std::function<void()> savepoint();
   const update_counters& counters() const { return counters_; }
   /// Visits what this writer has changed. Returns false, without a visit, if `finish` has reported some of that.
   bool visit_touched(entity_kind kind, function_ref<void(entity_id)> visit) const;
@@ -76,6 +78,8 @@ class graph_writer {
     std::vector<entity_id> take_sorted();
   };
 
+  template <class Record>
+  void put(entity_id id, Record record);
   entity_id new_id(entity_kind kind);
   void touch(entity_kind kind, entity_id id);
   void apply(property_list& list, const value_map& properties);

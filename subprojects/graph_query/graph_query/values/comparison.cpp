@@ -158,7 +158,7 @@ int rank_of(value_type t) {
   return 14;
 }
 
-std::weak_ordering order(const value& a, const value& b) {
+std::weak_ordering order_any(const value& a, const value& b) {
   if (a.is_in(types::number) && b.is_in(types::number)) return order_numbers(a, b);
   if (a.type() != b.type()) return rank_of(a.type()) <=> rank_of(b.type());
   switch (a.type()) {

@@ -16,7 +16,10 @@ std::optional<bool> equals(const value& a, const value& b);
 std::optional<std::partial_ordering> compare(const value& a, const value& b);
 
 /// The total order of ORDER BY and of indexes. What is equivalent in it is one value for DISTINCT and for grouping.
-std::weak_ordering order(const value& a, const value& b);
+std::weak_ordering order_any(const value& a, const value& b);
+inline std::weak_ordering order(const value& a, const value& b) {
+  return a.is(value_type::integer) && b.is(value_type::integer) ? a.as_integer() <=> b.as_integer() : order_any(a, b);
+}
 
 /// The place of a type in that order. Integers and floats share one.
 int rank_of(value_type t);

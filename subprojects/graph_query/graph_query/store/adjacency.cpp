@@ -1,0 +1,64 @@
+#include "graph_query/store/adjacency.hpp"
+
+#include "graph_query/budget.hpp"
+
+namespace waggle::graph_query {
+
+adjacency::packed_edge adjacency::packed_edge::of(const edge& e) {
+  return {e.type, static_cast<std::uint16_t>(e.relationship >> 32), static_cast<std::uint16_t>(e.neighbour >> 32),
+          static_cast<std::uint32_t>(e.relationship), static_cast<std::uint32_t>(e.neighbour)};
+}
+
+edge adjacency::packed_edge::unpacked() const {
+  return {entity_id{relationship_high} << 32 | relationship_low, type, entity_id{neighbour_high} << 32 | neighbour_low};
+}
+
+bool adjacency::packed_edge::operator<(const packed_edge& other) const {
+  return type != other.type ? type < other.type : unpacked().relationship < other.unpacked().relationship;
+}
+
+void adjacency::add(entity_id node, const edge& e) {
+  by_node_.update(static_cast<std::uint64_t>(node), [&](edge_set& edges) {
+    if (edges.empty()) ++nodes_;
+    edges.put(packed_edge::of(e), {});
+  });
+  ++edges_;
+}
+
+void adjacency::remove(entity_id node, const edge& e) {
+  by_node_.update(static_cast<std::uint64_t>(node), [&](edge_set& edges) {
+    edges.erase(packed_edge::of(e));
+    if (edges.empty()) --nodes_;
+  });
+  --edges_;
+}
+
+bool adjacency::visit(entity_id node, std::span<const token> types, bool skip_loops,
+                      function_ref<bool(const edge&)> visitor) const {
+  budget::spend(1 + types.size());
+  const auto* edges = by_node_.find(static_cast<std::uint64_t>(node));
+  if (!edges) return true;
+  const auto visit_one = [&](const packed_edge& stored, no_value) {
+    budget::spend();
+    const auto e = stored.unpacked();
+    return (skip_loops && e.neighbour == node) || visitor(e);
+  };
+  if (types.empty()) return edges->scan(visit_one);
+  bool wanted = true;
+  for (const auto type : types) {
+    edges->scan([&](const packed_edge& stored) { return stored.type < type; },
+                [&](const packed_edge& stored, no_value) {
+                  if (stored.type != type) return false;
+                  wanted = visit_one(stored, {});
+                  return wanted;
+                });
+    if (!wanted) return false;
+  }
+  return true;
+}
+
+std::size_t adjacency::heap_bytes() const {
+  return by_node_.heap_bytes() + edges_ * (sizeof(packed_edge) + sizeof(packed_edge) / 8) + nodes_ * 16;
+}
+
+}  // namespace waggle::graph_query

@@ -14,4 +14,4 @@ subdir('mcp')
 subdir('graphql_front')
 subdir('console')
 
-routes_dep = declare_dependency(dependencies: [rest_dep, admin_dep, qdrant_dep, vectorizer_dep, grpc_dep, packstream_dep, mcp_dep, graphql_front_dep, console_dep])
+routes_dep = declare_dependency(dependencies: [rest_dep, admin_dep, qdrant_dep, vectorizer_dep, grpc_dep, bolt_dep, mcp_dep, graphql_front_dep, console_dep])

@@ -80,4 +80,10 @@ std::string_view wire_reader::skip() {
   return start.substr(0, start.size() - rest_.size());
 }
 
+bool wire_reader::skip_some(std::size_t items) {
+  do next();
+  while (announced_ > 0 && --items > 0);
+  return announced_ == 0;
+}
+
 }  // namespace waggle::bolt

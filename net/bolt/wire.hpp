@@ -107,6 +107,8 @@ class wire_reader {
   std::string_view string(std::string_view what);
   /// Passes over a whole value of any depth, and returns its bytes.
   std::string_view skip();
+  /// Passes over at most so many items of a value that is in no container. True at the value's end.
+  bool skip_some(std::size_t items);
 
   std::string_view rest() const { return rest_; }
 

@@ -89,7 +89,8 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     const auto* group = group_of(request, groups_);
     if (!clients || !group || !(group->status->leads || request.header(peer_wire::replica_header))) co_return plain(421);
     request.from_peer = true;
-    if (request.header(protocol_header) == grpc_protocol) request.protocol = grpc_protocol;
+    for (const auto protocol : {grpc_protocol, bolt_protocol})
+      if (request.header(protocol_header) == protocol) request.protocol = protocol;
     if (!request.header(peer_wire::streams_header)) request.stream = nullptr;
     co_return co_await clients->handle(request);
   }

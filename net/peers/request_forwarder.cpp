@@ -219,7 +219,8 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
           if (travels(h.name)) headers.push_back({std::string(h.name), std::string(h.value)});
         headers.push_back({"X-Correlation-ID", request.correlation_id});
         headers.push_back({std::string(peer_wire::client_header), request.client_address});
-        if (request.protocol == grpc_protocol) headers.push_back({std::string(protocol_header), std::string(grpc_protocol)});
+        if (request.protocol == grpc_protocol || request.protocol == bolt_protocol)
+          headers.push_back({std::string(protocol_header), std::string(request.protocol)});
         if (request.stream) headers.push_back({std::string(peer_wire::streams_header), "1"});
       }
       auto addressed = headers;

@@ -13,6 +13,7 @@
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/bootstrap_protocol.hpp"
 #include "net/admin/services.hpp"
+#include "net/bolt/connection.hpp"
 #include "net/console/routes.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/grpc/connection.hpp"
@@ -429,6 +430,13 @@ result<void> node::listen() {
     front_->grpc_server = std::make_unique<http_server>(std::move(options), contexts(), *front_->pipeline);
     if (auto listening = front_->grpc_server->start(); !listening) return listening;
     log_event(log_level::info, "grpc", "Qdrant's gRPC services have a listener", {{"port", front_->grpc_server->port()}});
+  }
+  if (const auto& [address, advertise, agent] = config_.bolt; !address.empty()) {
+    auto options = http_options_at(address, config_);
+    options.protocol = bolt::protocol_for(agent.empty() ? std::string("Waggle/") + waggle_version : agent, advertise);
+    front_->bolt_server = std::make_unique<http_server>(std::move(options), contexts(), *front_->pipeline);
+    if (auto listening = front_->bolt_server->start(); !listening) return listening;
+    log_event(log_level::info, "bolt", "Bolt has a listener", {{"port", front_->bolt_server->port()}});
   }
   if (card_) {
     cluster_->sharding->start();

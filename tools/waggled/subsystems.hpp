@@ -124,11 +124,12 @@ struct front_subsystem {
   std::unique_ptr<rest::mount> qdrant;  ///< null without qdrant.listen, as is the next
   std::unique_ptr<http_server> qdrant_server;
   std::unique_ptr<http_server> grpc_server;   ///< null without qdrant.grpc_listen
+  std::unique_ptr<http_server> bolt_server;   ///< null without bolt.listen
   std::unique_ptr<liveness_server> liveness;  ///< null without server.liveness.listen
 
   /// The client listeners that are configured.
   std::vector<http_server*> listeners() const {
-    std::vector<http_server*> all{server.get(), qdrant_server.get(), grpc_server.get()};
+    std::vector<http_server*> all{server.get(), qdrant_server.get(), grpc_server.get(), bolt_server.get()};
     std::erase(all, nullptr);
     return all;
   }

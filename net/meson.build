@@ -12,6 +12,7 @@ subdir('vectorizer')
 subdir('grpc')
 subdir('mcp')
 subdir('graphql_front')
+subdir('graph')
 subdir('console')
 
-routes_dep = declare_dependency(dependencies: [rest_dep, admin_dep, qdrant_dep, vectorizer_dep, grpc_dep, bolt_dep, mcp_dep, graphql_front_dep, console_dep])
+routes_dep = declare_dependency(dependencies: [rest_dep, admin_dep, qdrant_dep, vectorizer_dep, grpc_dep, bolt_dep, mcp_dep, graphql_front_dep, graph_front_dep, console_dep])

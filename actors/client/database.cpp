@@ -35,7 +35,7 @@ result<write_outcome> settled(call_context& scope, result<write_outcome> done, b
 }
 
 bool is_bulk(const write_command& command) {
-  if (command.on_proposed) return false;  // others wait for it
+  if (command.on_proposed) return false;  // the next writer waits for it
   constexpr std::size_t points_min = 64;
   std::size_t points = 0;
   for (const auto& op : command.ops) {
@@ -285,6 +285,9 @@ database::reply<write_outcome> database::submit(call_context& scope, std::string
   if (std::ranges::any_of(command->ops, holds_one_of<create_snapshot_op, restore_snapshot_op>) && all_speak(snapshot_tasks_since))
     return submit_snapshot(scope, std::move(name), std::move(command));
   if (std::ranges::any_of(command->ops, holds_one_of<filter_write_op, copy_points_op>)) return submit_when_free(scope, std::move(name), std::move(command));
+  if (spread_ && name == graph_collection_name && command->limits.bytes)
+    if (const auto account = node_.accounts.find(scope.who().tenant()); account && account->annexes != 0)
+      return submit_past_leases(scope, std::move(name), std::move(command));
   return send_write(scope, std::move(name), std::move(command));
 }
 
@@ -298,7 +301,8 @@ database::reply<write_outcome> database::send_write(call_context& scope, std::st
 database::reply<write_outcome> database::submit_past_leases(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   while (true) {
     auto copy = std::make_shared<write_command>(*command);  // it is taken apart on its way
-    auto done = co_await submit(scope, name, std::move(copy));
+    auto sending = name == graph_collection_name ? send_write(scope, name, std::move(copy)) : submit(scope, name, std::move(copy));
+    auto done = co_await std::move(sending);
     if (!done || !done->quota || !done->quota->leased) co_return done;
     const auto recalled = co_await spread_->recall(scope.who().tenant(), scope.deadline_us());
     if (!recalled) co_return recalled.error();

@@ -421,9 +421,10 @@ void replica::applied(result<applied_batch>& batch) {
     // Also when the core has failed meanwhile: the store has it, and nobody applies it again.
     node_.take_records(batch->records);
     if (!batch->catalog.empty()) node_.take_catalog(batch->catalog);
+    // Before reads may begin: a graph in memory is checked against its tenant's account.
+    for (const auto& change : batch->accounts) node_.accounts.put(change.owner, change.account);
     show_applied(status_, *machine_);
     for (std::size_t i = 0; i < billed_counters.size(); ++i) status_.used[i] += batch->counted.*billed_counters[i].value;
-    for (const auto& change : batch->accounts) node_.accounts.put(change.owner, change.account);
     if (core_) core_->set_applied(machine_->applied().value);
     if (core_ && !batch->records.empty()) {
       note_moves();

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "actors/data/collection_reader.hpp"
+#include "actors/graph/tenant_graph.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/system_memory.hpp"
 
@@ -55,6 +56,8 @@ void memory_reclaimer::step(bool full) {
   const bool pressure = demand.load > 0 || demand.request > 0 || budget_.used() > budget_.high_water();
   const auto now_ms = node_.time.steady_us() / 1000;
   if (full || pressure) note_use(now_ms);
+  if (full)
+    for (const auto& graph : node_.graphs->list()) graph->expire(pressure);
   if (pressure) reclaim(demand, now_ms);
 }
 
@@ -118,10 +121,24 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
     loaded.push_back(one);
   }
 
+  // A graph's copy in memory is a candidate under no collection's id.
+  const auto graphs = node_.graphs->list();
+  for (const auto& graph : graphs) {
+    const auto held = graph->memory();
+    if (held.bytes > 0)
+      loaded.push_back({.owner = graph->owner(), .id = {}, .bytes = held.bytes, .pinned = graph->writers.is_held(),
+                        .idle_ms = held.idle_ms, .loaded_for_ms = held.loaded_for_ms});
+  }
+
   const auto plan = plan_reclaim(budget_, demand, std::move(loaded));
   for (const auto& one : plan.seal)
     caf::anon_send(directory_, reclaim_memory{one.owner, one.id, reclaim_memory::action::seal});
   for (const auto& one : plan.unload) {
+    if (one.id == collection_id{}) {
+      for (const auto& graph : graphs)
+        if (graph->owner() == one.owner && graph->unload()) ++budget_.unloads;
+      continue;
+    }
     for (const auto& cell : collections[std::make_pair(one.owner, one.id)]) cell->memory.unload_asked_ms = now_ms;
     caf::anon_send(directory_, reclaim_memory{one.owner, one.id, reclaim_memory::action::unload});
   }

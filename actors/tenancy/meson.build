@@ -1,4 +1,4 @@
-tenancy_deps = [jobs_dep, metering_dep]
+tenancy_deps = [graph_dep, jobs_dep, metering_dep]
 tenancy_lib = static_library('waggle_tenancy',
   custom_target(kwargs: async_unit, output: 'tenancy.unity.cpp', input: [
     'memory_reclaimer.cpp', 'tenant_directory.cpp', 'tenant_state.cpp']),

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "actors/data/collection_state.hpp"
+#include "actors/graph/tenant_graph.hpp"
 #include "actors/protocol/collection_deletion.hpp"
 #include "actors/protocol/collection_files.hpp"
 #include "actors/runtime/ask_actor.hpp"
@@ -63,7 +64,8 @@ failure no_collection(const std::string& name) {
 
 class tenant_state final : public tenant_actor::base,
                            public tenanted,
-                           public answers_now<std::shared_ptr<const collection_reader>, open_collection> {
+                           public answers_now<std::shared_ptr<const collection_reader>, open_collection>,
+                           public answers_now<std::shared_ptr<tenant_graph>, open_graph> {
  public:
   tenant_state(caf::actor_config& cfg, node_services& node, replication_group_actor group, const tenant_id& owner,
                tenant_watch watch)
@@ -104,6 +106,12 @@ class tenant_state final : public tenant_actor::base,
         [this](const hold_collection& m) {
           return when_loaded<bool>([this, m](auto p) { pass_on<bool>(m.name, hold_points{m.who, m.ms}, p); });
         },
+        [this](const open_graph& m) {
+          return when_loaded<std::shared_ptr<tenant_graph>>([this, m](auto p) {
+            if (!graph_) node_.graphs->add(graph_ = std::make_shared<tenant_graph>(node_, m.who));
+            p.deliver(result<std::shared_ptr<tenant_graph>>(graph_));
+          });
+        },
         [this](const catalog_changed& m) -> result<bool> { return changed(*m.change); },
         [this](const hibernate&) { return sleep(); },
         [this](const close_door&) -> result<bool> { return closed_ = true; },
@@ -117,6 +125,8 @@ class tenant_state final : public tenant_actor::base,
     for (auto& [name, e] : by_name_)
       if (e.actor) caf::anon_send_exit(*e.actor, caf::exit_reason::user_shutdown);
     by_name_.clear();
+    // Freeing it takes too long for a worker.
+    if (graph_) static_cast<void>(node_.rt.submit_blocking([unused = std::move(graph_)] {}));
     anon_send(group_, detach_tenant{owner_, address()});
   }
 
@@ -203,7 +213,7 @@ class tenant_state final : public tenant_actor::base,
 
   /// It makes no promise: one for the idle timer would answer this actor itself, which ends at a message that it does not know.
   void sleep_if_at_rest(std::function<void(bool)> report) {
-    if (!loaded_ || asking_ > 0) return report(false);
+    if (!loaded_ || asking_ > 0 || (graph_ && !graph_->transactions.empty())) return report(false);
     std::vector<collection_actor> awake;
     for (const auto& [name, e] : by_name_)
       if (e.actor) awake.push_back(*e.actor);
@@ -355,6 +365,12 @@ class tenant_state final : public tenant_actor::base,
     return e.reader;
   }
 
+  std::optional<result<std::shared_ptr<tenant_graph>>> answer_now(const open_graph&) override {
+    ++uses_;
+    if (!graph_ || closed_ || node_.kv.quarantined(owner_)) return std::nullopt;
+    return graph_;
+  }
+
   template <class Reply, class Request, class Promise>
   void pass_on(const std::string& name, Request request, Promise promise) {
     const auto it = find(name);
@@ -402,6 +418,7 @@ class tenant_state final : public tenant_actor::base,
   std::unordered_map<std::uint64_t, std::string> ids_;
   std::map<std::string, std::uint64_t> aliases_;  ///< to ids
   std::set<std::uint64_t> dropped_early_;
+  std::shared_ptr<tenant_graph> graph_;  ///< null until somebody asks for it
   std::vector<std::function<void(const failure*)>> waiting_;  ///< null: go on
 };
 

@@ -138,6 +138,25 @@ answer cluster_tenants(tenant_admin_context& c) {
   co_return json_response(std::move(out));
 }
 
+answer own_cluster_stats(tenant_admin_context& c) {
+  if (!c.config.cluster.enabled) co_return failure(ec::cluster_mode_disabled);
+  const auto tenant = c.scope.who().tenant();
+  const auto account = co_await c.db.account(c.scope);
+  if (!account) co_return account.error();
+  const auto limits = co_await c.limits.find(tenant);
+  const auto use = co_await c.ledgers.use_of(tenant);
+  if (!use) co_return use.error();
+  const auto rate = [](std::uint64_t limit) { return limit > 0 ? std::optional(limit) : std::nullopt; };
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("tenant_id", to_string(tenant)).member("storage_bytes_used", account->now.bytes);
+  write_quota_limit(w, "storage_bytes_limit", limits.quota.bytes);
+  write_quota_limit(w.member("requests_this_minute", use->minute.used), "requests_per_minute_limit", rate(limits.rates.per_minute));
+  write_quota_limit(w.member("requests_this_hour", use->hour.used), "requests_per_hour_limit", rate(limits.rates.per_hour));
+  w.end_object();
+  co_return json_response(std::move(out));
+}
+
 answer cluster_usage(tenant_admin_context& c) {
   const auto tenant = tenant_asked_for(c, c.http().parameter("tenant_id"));
   if (!tenant) co_return tenant.error();

@@ -44,6 +44,7 @@ answer usage_quota(usage_context& c);
 // cluster.cpp
 answer cluster_health(tenant_admin_context& c);
 answer cluster_tenants(tenant_admin_context& c);
+answer own_cluster_stats(tenant_admin_context& c);
 answer cluster_usage(tenant_admin_context& c);
 answer tenant_stats(tenant_admin_context& c);
 

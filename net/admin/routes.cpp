@@ -45,6 +45,7 @@ constinit const route_group<usage_context> usage_routes = {
 constinit const route_group<tenant_admin_context> tenant_admin_routes = {
     {"POST", "/hub/events", needs::node_operator, "hub.events", hub_events_route, "Receive events from HiveHub",
      R"({"events":[{"id":"1","type":"quota.changed","tenant_id":"11111111-1111-4111-8111-111111111111"}]})"},
+    {"GET", "/cluster/stats/self", needs::read, "get_stats", own_cluster_stats, "Show the caller's storage and request rates with their limits", ""},
     {"POST", "/hub/tenant/cleanup", needs::node_operator, "tenant.cleanup", tenant_cleanup, "Erase a tenant and its data",
      R"({"tenant_id":"11111111-1111-4111-8111-111111111111","confirm":true})"},
     {"GET", "/hub/tenant/{id}/stats", needs::read, "tenant.stats", tenant_stats, "Show a tenant's state, collections and size", ""},

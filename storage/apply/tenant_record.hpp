@@ -34,7 +34,7 @@ struct usage_counters {
 /// Those that every tenant is told and HiveHub bills by, under the contract's names.
 struct billed_counter {
   std::string_view name;
-  std::uint64_t usage_counters::*value;
+  std::uint64_t usage_counters::* value;
 };
 inline constexpr std::array<billed_counter, 8> billed_counters = {{
     {"vectors_inserted", &usage_counters::vectors_inserted},
@@ -73,7 +73,9 @@ struct holding {
   std::uint64_t bytes = 0;  ///< logical
   holding operator+(const holding& more) const { return {points + more.points, bytes + more.bytes}; }
   /// By how much it has more of each.
-  holding beyond(const holding& other) const { return {points - std::min(points, other.points), bytes - std::min(bytes, other.bytes)}; }
+  holding beyond(const holding& other) const {
+    return {points - std::min(points, other.points), bytes - std::min(bytes, other.bytes)};
+  }
   bool operator==(const holding&) const = default;
 };
 
@@ -86,11 +88,11 @@ struct tenant_record {
   quota_limits limits;  ///< HiveHub's last word that a write came with
   usage_mark reported;
   std::optional<usage_mark> reporting;  ///< a report that ends here is on its way
-  bool expires = false;  ///< some point of it has, or had, an end
+  bool expires = false;                 ///< some point of it has, or had, an end
   std::uint64_t backup_bytes = 0;       ///< of `now.bytes`: files of its backups
-  std::uint64_t annexes = 0;            ///< a bit for each group in which it has, or had, a shard of a spread collection
-  holding leased;                       ///< to these shards, and not used yet
-  std::uint64_t graph_stamp = 0;        ///< names the state of its graph; 0: nothing was written
+  std::uint64_t annexes = 0;      ///< a bit for each group in which it has, or had, a shard of a spread collection
+  holding leased;                 ///< to these shards, and not used yet
+  std::uint64_t graph_stamp = 0;  ///< names the state of its graph; 0: nothing was written
 };
 std::string encode_tenant(const tenant_record& record);
 /// A record of version 1 knows `last_collection` and `now.collections` only: `complete` is false.

@@ -15,6 +15,7 @@
 #include "net/admin/services.hpp"
 #include "net/bolt/connection.hpp"
 #include "net/console/routes.hpp"
+#include "net/graph/routes.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/grpc/connection.hpp"
 #include "net/identity/hub_authenticator.hpp"
@@ -394,6 +395,7 @@ rest::route_table node::routes() {
   vectorizer::add_routes(table, {state_, metrics_, front_->tenants->slow});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
   rest::add_graphql_routes(table);
+  graph_front::add_routes(table, state_.version);
   console::add_routes(table);
   return table;
 }

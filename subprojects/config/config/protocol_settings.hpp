@@ -21,7 +21,7 @@ struct mcp_settings {
 
 struct graphql_settings {
   bool enabled = true;
-  bool graphiql = false;       ///< the page
+  bool graphiql = false;  ///< the page
   bool introspection = true;
   std::size_t depth_max = 0;
   std::size_t complexity_max = 0;

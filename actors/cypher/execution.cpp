@@ -1,0 +1,58 @@
+#include "actors/cypher/execution.hpp"
+
+#include <chrono>
+
+namespace waggle::ops {
+namespace {
+
+graph_plan_ptr compile(const graph_session& session, const statement_request& request, const graph_query::graph& g,
+                       const std::shared_ptr<const graph_schema>& schema) {
+  auto plan = std::make_shared<const graph_plan>(request.text, g, schema, *request.procedures, session.limits());
+  if (schema) session.graph().plans.put(request.text, plan);
+  return plan;
+}
+
+}  // namespace
+
+std::int64_t now_ns() { return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count(); }
+
+result<void> check_access(const graph_query::access_needs& access, bool read_only, const class_check& may) {
+  if (read_only && changes_graph(access))
+    return failure(ec::forbidden, "The statement writes, but the request is read-only", R"({"reason":"read_only"})");
+  if (access.writes)
+    if (auto allowed = may('W'); !allowed) return allowed;
+  return access.deletes ? may('D') : result<void>();
+}
+
+reply<graph_plan_ptr> prepare(graph_session& session, const statement_request& request, const graph_query::graph& g,
+                              std::shared_ptr<const graph_schema> schema) {
+  if (auto known = session.graph().plans.find(request.text)) co_return known;
+  const auto work = [&]() -> result<graph_plan_ptr> { return compile(session, request, g, schema); };
+  co_return co_await session.compute(request.text, query_phase::compile, work);
+}
+
+result<graph_edit> execution::run(graph_query::graph& g, const std::shared_ptr<const graph_schema>& schema) {
+  return session.guarded(request.text, query_phase::runtime, [&]() -> result<graph_edit> {
+    const auto began = std::chrono::steady_clock::now();
+    if (!plan->suits(g, schema.get())) plan = compile(session, request, g, schema);
+    const auto& statement = plan->compiled;
+    statement_summary summary{statement.columns(), statement.access(), {}, 0, 0, transaction_id};
+    std::string rows;
+    const auto take_row = [&](std::span<const graph_query::value> row) {
+      const auto before = rows.size();
+      request.format.append_row(rows, g, row);
+      // The rows are copied once into the response. The run's budget ends with the run.
+      graph_query::budget::charge(2 * (rows.size() - before));
+      ++summary.row_count;
+      return true;
+    };
+    auto done = statement.run(g, request.parameters,
+                              {session.limits(), transaction_time, statement_time, commit_batch, nearest}, take_row);
+    summary.counters = done.counters;
+    summary.execution_ms = std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - began).count();
+    if (hashes_rows) rows_hash = std::hash<std::string>{}(rows);
+    return graph_edit{std::move(done.changes), request.format.response(summary, rows)};
+  });
+}
+
+}  // namespace waggle::ops

@@ -1,0 +1,87 @@
+#pragma once
+// One request's use of its tenant's graph: it reads a committed version, or writes on top of the newest one (ADR 0081).
+// Lives in the request's coroutine; that coroutine, and the jobs that it awaits.
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "actors/cypher/query_failure.hpp"
+#include "actors/graph/tenant_graph.hpp"
+#include "actors/operations/context.hpp"
+#include "storage/graph/commit.hpp"
+
+namespace waggle::ops {
+
+struct graph_edit {
+  graph_query::graph_changes changes;
+  std::string response;
+};
+
+/// The writer lock, and the version to build on.
+struct write_turn {
+  writer_lock::permit lock;
+  tenant_graph::newest base;
+};
+
+class graph_session {
+ public:
+  /// The functions run as jobs of the tenant, within its budgets. They may throw `query_error`, and may run again.
+  using reader = std::function<result<std::string>(const graph_version_ptr&)>;
+  using editor = std::function<result<graph_edit>(graph_query::memory_graph&, const graph_version& base)>;
+
+  static reply<graph_session> open(context& c);
+
+  context& call() const { return *call_; }
+  tenant_graph& graph() const { return *graph_; }
+  graph_query::budget_limits limits() const { return {.memory_bytes = call_->config.graph.query_bytes_max}; }
+  commit_options commit_settings() const;
+
+  /// Loads the graph if need be.
+  reply<graph_version_ptr> committed();
+  reply<std::string> read(const reader& read);
+  /// One transaction; returns its response. With `settled`, it builds on no version that is only proposed.
+  reply<std::string> write(const editor& edit, bool settled = false);
+  /// Completes the filling and emptying of vector indexes, as far as the request's time and the quotas allow.
+  boost::asio::awaitable<void> finish_rewrite();
+  reply<void> erase_graph();
+
+  /// Runs `work`, which returns a `result`, with the thread's budget set. `text` is the statement, if there is one.
+  template <class Work>
+  auto guarded(std::string_view text, query_phase phase, const Work& work) const -> std::invoke_result_t<const Work&> {
+    try {
+      const graph_query::budget allowance(limits());
+      return work();
+    } catch (const graph_query::query_error& error) {
+      return failure_of(error, text, phase);
+    }
+  }
+  /// The same as a job.
+  template <class Work>
+  auto compute(std::string_view text, query_phase phase, const Work& work) const {
+    return call_->db.compute(call_->scope, [this, text, phase, &work] { return guarded(text, phase, work); });
+  }
+
+  reply<write_turn> begin_write(bool settled);
+  /// The response, which is that of the first time if the request is a repetition. TRANSACTION_CONFLICT if the commit
+  /// is stale. Releases `lock` once the next writer may build on it; `step` is as in `command_of`.
+  reply<std::string> commit(graph_commit what, writer_lock::permit lock, std::string response,
+                            std::string_view step = {});
+  /// The response of an earlier request with the same idempotency key, if that has committed.
+  reply<std::optional<std::string>> earlier_response();
+  /// The same, and no earlier request with that key can commit afterwards.
+  reply<bool> has_committed_for_good();
+
+ private:
+  graph_session(context& c, std::shared_ptr<tenant_graph> graph) : call_(&c), graph_(std::move(graph)) {}
+
+  reply<std::string> write_once(const editor& edit, bool settled);
+  /// TRANSACTION_CONFLICT if the version is abandoned.
+  reply<void> wait_until_committed(const tenant_graph::newest& head);
+  reply<void> create_collection();
+
+  context* call_;
+  std::shared_ptr<tenant_graph> graph_;
+};
+
+}  // namespace waggle::ops

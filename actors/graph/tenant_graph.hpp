@@ -1,0 +1,71 @@
+#pragma once
+// What a loaded tenant keeps in memory of its property graph (ADR 0081). Owned by the tenant's actor, and shared with
+// the requests that use it. Any thread.
+#include <atomic>
+#include <memory>
+#include <mutex>
+#include <optional>
+
+#include "actors/graph/plan_cache.hpp"
+#include "actors/graph/transaction_table.hpp"
+#include "actors/graph/version_chain.hpp"
+#include "actors/graph/writer_lock.hpp"
+#include "actors/protocol/services.hpp"
+#include "base/tenant_context.hpp"
+
+namespace waggle {
+
+class tenant_graph {
+ public:
+  tenant_graph(node_services& node, const tenant_context& who) : node_(node), who_(who) {}
+
+  /// The version that the store has. Null if it is not in memory, or the tenant's account is not.
+  graph_version_ptr committed();
+  struct newest {
+    graph_version_ptr version;
+    version_chain::fate_ptr fate;  ///< null: it is committed
+  };
+  /// The same with what has been proposed.
+  newest head();
+  version_chain::fate fate_of(const newest& head);
+  /// Blocking, and without a deadline: a graph that takes longer than a request is there for the next one.
+  result<graph_version_ptr> load(const graph_size& size);
+
+  /// 429 if the node has no memory for it.
+  result<void> propose(const graph_version& base, graph_version_ptr version);
+  void settle(const graph_version& version, bool in_doubt);
+  /// What the log remembers of the request with this idempotency key. Blocking.
+  result<std::optional<remembered_outcome>> remembered(std::string_view request_key) const;
+
+  struct memory_state {
+    std::uint64_t bytes = 0;
+    std::int64_t idle_ms = 0, loaded_for_ms = 0;
+  };
+  memory_state memory();
+  /// Ends expired transactions, and frees an idle graph. Under `pressure`, transactions cannot keep old versions.
+  void expire(bool pressure);
+  /// Does nothing while somebody writes. False if nothing was freed.
+  bool unload();
+  const tenant_id& owner() const { return who_.tenant(); }
+
+  writer_lock writers, loaders;
+  plan_cache plans;
+  transaction_table transactions;
+  /// Notified when a proposed version is committed or abandoned.
+  async_event settled;
+
+ private:
+  /// Runs `use` under the lock, after the chain has seen the store's stamp. `use` is told whether it has.
+  template <class Use>
+  auto observed(Use use);
+
+  node_services& node_;
+  const tenant_context who_;
+  std::mutex lock_;
+  version_chain chain_;
+  memory_charge charge_{*node_.memory, memory_use::indexes};
+  std::int64_t loaded_us_ = 0;
+  std::atomic<std::int64_t> used_us_ = 0;
+};
+
+}  // namespace waggle

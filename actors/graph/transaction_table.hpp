@@ -1,0 +1,63 @@
+#pragma once
+// One tenant's open explicit transactions. A request takes one out, and puts it back if it goes on. Any thread.
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "actors/graph/writer_lock.hpp"
+#include "graph_query/store/writer.hpp"
+#include "storage/graph/version.hpp"
+
+namespace waggle {
+
+struct open_transaction {
+  std::string id;
+  std::string key_id;  ///< of whoever began it; no other key finds it
+  bool read_only = false;
+  std::int64_t began_ns = 0;  ///< since 1970
+  /// On the steady clock.
+  std::int64_t ends_us = INT64_MAX, used_us = 0, idle_us_max = 0;
+
+  graph_version_ptr base;
+  /// With its own changes.
+  std::shared_ptr<const graph_query::memory_graph> data;
+  /// Unsorted, and an id may be repeated.
+  graph_query::graph_changes changes;
+  /// Held from its first writing statement on.
+  writer_lock::permit lock;
+  graph_query::access_needs access;
+
+  /// Each says whether a statement that ran before the first write has the same result on another version.
+  std::vector<std::function<bool(const graph_version&)>> reads;
+  std::size_t read_bytes = 0;
+  bool reads_are_complete = true;
+
+  /// For a repetition of its last request.
+  std::string last_request_key, last_response;
+};
+using transaction_ptr = std::unique_ptr<open_transaction>;
+
+class transaction_table {
+ public:
+  /// Enters the id as taken out. CONCURRENCY_LIMIT if there are too many.
+  result<void> open(const std::string& id);
+  /// TRANSACTION_NOT_FOUND; CONFLICT while another request has it.
+  result<transaction_ptr> take(const std::string& id, const std::string& key_id, std::int64_t now_us);
+  void put_back(transaction_ptr transaction);
+  /// Of one that is taken out, and was not put back.
+  void close(const std::string& id);
+
+  /// Rolls back those that no request has, and for which `is_due` holds.
+  void expire(const std::function<bool(const open_transaction&)>& is_due);
+  bool empty() const;
+
+ private:
+  mutable std::mutex lock_;
+  std::map<std::string, transaction_ptr> by_id_;  ///< null while taken out
+};
+
+}  // namespace waggle

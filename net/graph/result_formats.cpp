@@ -1,0 +1,82 @@
+#include "net/graph/result_formats.hpp"
+
+#include <array>
+
+#include "net/bolt/packstream.hpp"
+#include "net/bolt/wire.hpp"
+#include "net/graph/json_values.hpp"
+
+namespace waggle::graph_front {
+namespace {
+
+using counters = graph_query::update_counters;
+
+constexpr std::array<std::pair<std::string_view, std::int64_t counters::*>, 11> counter_names{{
+    {"nodes_created", &counters::nodes_created},
+    {"nodes_deleted", &counters::nodes_deleted},
+    {"relationships_created", &counters::relationships_created},
+    {"relationships_deleted", &counters::relationships_deleted},
+    {"properties_set", &counters::properties_set},
+    {"labels_added", &counters::labels_added},
+    {"labels_removed", &counters::labels_removed},
+    {"indexes_added", &counters::indexes_added},
+    {"indexes_removed", &counters::indexes_removed},
+    {"constraints_added", &counters::constraints_added},
+    {"constraints_removed", &counters::constraints_removed},
+}};
+
+std::string_view statement_type(const ops::statement_summary& summary) {
+  if (summary.access.schema) return "s";
+  if (!ops::changes_graph(summary.access)) return "r";
+  return summary.columns.empty() ? "w" : "rw";
+}
+
+void append_json_row(std::string& rows, const graph_query::graph& g, std::span<const graph_query::value> row) {
+  if (!rows.empty()) rows += ',';
+  const auto before = rows.size();
+  json_writer w(rows);
+  w.begin_array();
+  for (const auto& v : row) {
+    write_value(w, g, v);
+    graph_query::budget::require(rows.size() - before);
+  }
+  w.end_array();
+}
+
+std::string json_body(const ops::statement_summary& summary, std::string_view rows) {
+  std::string out;
+  out.reserve(rows.size() + 512);
+  json_writer w(out);
+  w.begin_object().member("columns", summary.columns).key("rows").begin_array().raw(rows).end_array();
+  w.member("row_count", summary.row_count).member("execution_time_ms", summary.execution_ms);
+  w.member("type", statement_type(summary)).key("stats").begin_object();
+  for (const auto& [name, counter] : counter_names) w.member(name, summary.counters.*counter);
+  w.end_object();
+  if (!summary.transaction_id.empty()) w.member("transaction_id", summary.transaction_id);
+  w.end_object();
+  return out;
+}
+
+std::string packstream_body(const ops::statement_summary& summary, std::string_view rows) {
+  std::string out;
+  out.reserve(rows.size() + 256);
+  bolt::wire_writer w(out);
+  w.map(summary.transaction_id.empty() ? 5 : 6).string("columns").list(summary.columns.size());
+  for (const auto& column : summary.columns) w.string(column);
+  w.string("row_count").integer(static_cast<std::int64_t>(summary.row_count));
+  w.string("execution_time_ms").floating(summary.execution_ms).string("type").string(statement_type(summary));
+  const bool counts = ops::changes_graph(summary.access);
+  w.string("stats").map(counts ? counter_names.size() : 0);
+  if (counts)
+    for (const auto& [name, counter] : counter_names) w.string(name).integer(summary.counters.*counter);
+  if (!summary.transaction_id.empty()) w.string("transaction_id").string(summary.transaction_id);
+  out += rows;
+  return out;
+}
+
+}  // namespace
+
+constinit const ops::result_format json_results{append_json_row, json_body};
+constinit const ops::result_format packstream_results{bolt::pack_list, packstream_body};
+
+}  // namespace waggle::graph_front

@@ -1,0 +1,93 @@
+#include "net/graph/routes.hpp"
+
+#include "net/graph/handlers.hpp"
+
+namespace waggle::graph_front {
+namespace {
+
+using rest::needs;
+
+// clang-format off
+constinit const rest::route_group<graph_context> graph_routes = {
+    // A statement's class is that of its plan.
+    {"POST", "/cypher", needs::read, "execute_cypher", execute_cypher, "Run a Cypher statement as one transaction",
+     R"json({"query":"MATCH (p:Person {name: $name}) RETURN p","params":{"name":"Ada"}})json"},
+    {"POST", "/cypher/transactions", needs::read, "execute_cypher", begin_transaction, "Begin a transaction with its first statement",
+     R"json({"query":"MATCH (p:Person) RETURN count(p)"})json"},
+    {"POST", "/cypher/transactions/{id}", needs::read, "execute_cypher", continue_transaction, "Run a statement in a transaction",
+     R"json({"query":"MATCH (p:Person) RETURN p.name"})json"},
+    {"POST", "/cypher/transactions/{id}/commit", needs::read, "execute_cypher", commit_transaction, "Commit a transaction", ""},
+    {"DELETE", "/cypher/transactions/{id}", needs::read, "execute_cypher", roll_back_transaction, "Roll a transaction back", ""},
+    {"POST", "/knn_traverse", needs::read, "knn_search", knn_traverse, "Find the nodes nearest to a vector, and their neighbours",
+     R"({"label":"Person","vector":[0.1,0.2,0.3,0.4],"k":3,"expand":["KNOWS"]})"},
+    {"POST", "/data/nodes", needs::write, "create_node", create_node, "Create a node",
+     R"({"labels":["Person"],"properties":{"name":"Ada"}})"},
+    {"GET", "/data/nodes", needs::read, "get_node", get_node, "Get a node", R"({"id":0})"},
+    {"GET", "/data/nodes/by-external-id", needs::read, "get_node", get_node_by_external_id, "Get a node by its external id",
+     R"({"external_id":"ada"})"},
+    {"PUT", "/data/nodes", needs::write, "update_node", update_node, "Replace a node's properties",
+     R"({"node_id":0,"properties":{"name":"Ada Lovelace"}})"},
+    {"DELETE", "/data/nodes", needs::erase, "delete_node", delete_node, "Delete a node", R"({"node_id":0,"detach":true})"},
+    {"POST", "/data/relationships", needs::write, "create_relationship", create_relationship, "Create a relationship",
+     R"({"source_id":0,"target_id":0,"rel_type":"KNOWS"})"},
+    {"DELETE", "/data/relationships", needs::erase, "delete_relationship", delete_relationship, "Delete a relationship", R"({"rel_id":0})"},
+    {"POST", "/ingest", needs::write, "ingest", ingest, "Create many nodes and relationships in one transaction",
+     R"({"nodes":[{"id":"ada","labels":["Person"]}],"relationships":[{"src":"ada","dst":"ada","type":"KNOWS"}],"conflict_policy":"match"})"},
+    {"GET", "/schema/labels", needs::read, "get_schema", list_labels, "List the graph's labels", ""},
+    {"GET", "/schema/rel_types", needs::read, "get_schema", list_relationship_types, "List the graph's relationship types", ""},
+    {"GET", "/property_keys", needs::read, "get_schema", list_property_keys, "List the graph's property keys", ""},
+    {"GET", "/schema/indexes", needs::read, "get_schema", list_indexes, "List the graph's indexes and constraints", ""},
+    {"GET", "/schema/indexes/{name}", needs::read, "get_schema", get_index, "Describe an index or constraint of the graph", ""},
+    {"POST", "/schema/indexes", needs::write, "create_graph_index", create_index, "Create an index or constraint of the graph",
+     R"({"label":"Person","properties":["name"]})"},
+    {"DELETE", "/schema/indexes/{name}", needs::erase, "drop_graph_index", drop_index, "Drop an index or constraint of the graph", ""},
+    {"GET", "/graph/stats", needs::read, "get_stats", graph_stats, "Show the graph's size and limits", ""},
+    {"DELETE", "/graph", needs::erase, "delete_graph", delete_graph, "Delete all nodes, relationships and indexes", ""},
+};
+// clang-format on
+
+}  // namespace
+
+void add_routes(rest::route_table& table, const std::string& version) {
+  static const gq::procedure_catalog procedures(version);  // cached plans refer to it
+  table.add(graph_routes, {procedures});
+}
+
+answer read_graph(graph_context& c, json_reader read) {
+  auto session = co_await ops::graph_session::open(c);
+  if (!session) co_return session.error();
+  const ops::graph_session::reader reader = [&read](const graph_version_ptr& version) -> result<std::string> {
+    std::string out;
+    json_writer w(out);
+    if (const auto done = read(*version->data, w.begin_object()); !done) return done.error();
+    w.end_object();
+    return out;
+  };
+  auto response = co_await session->read(reader);
+  if (!response) co_return response.error();
+  co_return rest::json_response(std::move(*response));
+}
+
+answer edit_graph(graph_context& c, json_editor edit, bool changes_indexes) {
+  const auto body = co_await rest::read_body(c, c.http().method == "DELETE");
+  if (!body) co_return body.error();
+  auto session = co_await ops::graph_session::open(c);
+  if (!session) co_return session.error();
+  const ops::graph_session::editor editor = [&](gq::graph& g, const graph_version&) -> result<ops::graph_edit> {
+    rest::decoder fields(body->root());
+    gq::graph_writer writer(g);
+    std::string out;
+    json_writer w(out);
+    const auto done = edit(fields, g, writer, w.begin_object());
+    if (fields.failed()) return fields.fault();
+    if (!done) return done.error();
+    w.end_object();
+    return ops::graph_edit{writer.finish(), std::move(out)};
+  };
+  auto response = co_await session->write(editor);
+  if (!response) co_return response.error();
+  if (changes_indexes) co_await session->finish_rewrite();
+  co_return rest::json_response(std::move(*response));
+}
+
+}  // namespace waggle::graph_front

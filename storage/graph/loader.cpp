@@ -1,0 +1,101 @@
+#include "storage/graph/loader.hpp"
+
+#include <algorithm>
+
+#include "base/work_limit.hpp"
+#include "graph_query/budget.hpp"
+#include "graph_query/error.hpp"
+#include "storage/apply/account.hpp"
+#include "storage/apply/graph_header.hpp"
+#include "storage/graph/analyzers.hpp"
+
+namespace waggle {
+namespace {
+
+namespace gq = graph_query;
+
+failure malformed_graph(std::string_view id) {
+  failure why(ec::internal_error, "The stored graph cannot be read: its record '" + std::string(id) +
+                                      "' is malformed. Restore a backup, or delete the graph");
+  why.log_text = why.message;
+  return why;
+}
+
+/// Takes the points in the order of their ids: the header, nodes, relationships, the schema.
+class graph_assembler {
+ public:
+  /// False if the point is malformed.
+  bool take(std::string_view id, std::string_view bytes) {
+    const auto record = decode_point(id, bytes);
+    if (!record) return false;
+    if (id == graph_header_id) return take_header(record->data.payload);
+    const auto payload = parser_.parse(record->data.payload);
+    if (!header_ || !payload || !payload->is_object()) return false;
+    try {
+      if (id == graph_schema_id) return (schema_ = load_graph_schema(*data_, *payload)).has_value();
+      const auto key = parse_entity_point_id(id);
+      return key && key->id < data_->next_id(key->kind) && put_entity(*data_, *key, *payload);
+    } catch (const gq::query_error&) {
+      return false;
+    }
+  }
+
+  result<graph_version_ptr> finish(std::uint64_t stamp) {
+    if (header_ && !schema_) return malformed_graph(graph_schema_id);
+    if (header_ && (std::cmp_not_equal(header_->nodes, data_->count(gq::entity_kind::node)) ||
+                    std::cmp_not_equal(header_->relationships, data_->count(gq::entity_kind::relationship))))
+      return malformed_graph(graph_header_id);
+    auto schema = std::make_shared<const graph_schema>(schema_.value_or(graph_schema()));
+    return std::make_shared<const graph_version>(
+        graph_version{stamp, std::move(data_), std::move(schema), header_.has_value()});
+  }
+
+ private:
+  bool take_header(std::string_view payload) {
+    const auto header = decode_graph_header(payload);
+    if (!header) return false;
+    header_ = *header;
+    data_->reserve_ids(gq::entity_kind::node, static_cast<gq::entity_id>(header->next_node));
+    data_->reserve_ids(gq::entity_kind::relationship, static_cast<gq::entity_id>(header->next_relationship));
+    return true;
+  }
+
+  json_parser parser_;
+  std::shared_ptr<gq::memory_graph> data_ = std::make_shared<gq::memory_graph>(&graph_analyzers());
+  std::optional<graph_header> header_;
+  std::optional<graph_schema> schema_;
+};
+
+}  // namespace
+
+graph_version_ptr empty_graph_version() { return graph_assembler().finish(0).value(); }
+
+result<graph_version_ptr> load_graph(const kv_store& kv, const tenant_context& who) {
+  const auto snapshot = kv.snapshot(who.tenant());
+  if (!snapshot) return failure(ec::tenant_unavailable);
+  const write_overlay store(kv, snapshot.get());
+  const tenant_keyspace keys(who);
+  const auto account = load_account(store, who.tenant());
+  if (!account) return account.error();
+  if (!*account || (*account)->graph_stamp == 0) return empty_graph_version();
+  const auto id = store.get(kv_family::meta, keys.name_record(graph_collection_name));
+  if (!id) return id.error();
+  if (!*id) return failure::internal("a tenant has a graph's stamp, but not its collection");
+
+  // It limits nothing, but has the graph's loops poll the work limit.
+  const gq::budget polling({.memory_bytes = SIZE_MAX});
+  graph_assembler assembler;
+  std::optional<std::string> malformed;
+  const auto [begin, end] = keys.range(collection_id(tenant_keyspace::read_be64(**id)), shard_id{}, 'P');
+  const auto visit = [&](std::string_view key, std::string_view bytes) {
+    gq::budget::spend();
+    if (!assembler.take(tenant_keyspace::rest(key), bytes)) malformed = tenant_keyspace::rest(key);
+    return !malformed;
+  };
+  if (const auto scanned = kv.scan(kv_family::points, begin, end, visit, snapshot.get()); !scanned)
+    return scanned.error();
+  if (malformed) return malformed_graph(*malformed);
+  return assembler.finish((*account)->graph_stamp);
+}
+
+}  // namespace waggle

@@ -2,6 +2,7 @@
 // gets one line of output. Values in results are strings in the notation of literals.
 #include <algorithm>
 #include <atomic>
+#include <cctype>
 #include <chrono>
 #include <iostream>
 #include <memory>
@@ -14,6 +15,7 @@
 #include "graph_query/store/entities.hpp"
 #include "graph_query/store/memory_graph.hpp"
 #include "graph_query/values/comparison.hpp"
+#include "graph_query/values/unicode.hpp"
 
 namespace waggle::graph_query {
 namespace {
@@ -59,6 +61,42 @@ procedure table_procedure(const json_value& request) {
           fields_from(from_json(request["outputs"])), lookup};
 }
 
+/// Simple enough for a test to predict their terms.
+class test_analyzers final : public text_analyzers {
+ public:
+  std::vector<std::string> names() const override { return {"words", "english", "whitespace"}; }
+  std::string default_name() const override { return "words"; }
+
+  /// `words` splits at ASCII punctuation and writes in lower case. `english` also drops "the" and a final "s".
+  void terms(std::string_view analyzer, std::string_view text, role,
+             function_ref<void(std::string_view)> visit) const override {
+    const bool is_plain = analyzer == "whitespace";
+    std::string term;
+    for (const char c : (is_plain ? std::string(text) : to_lower(text)) + " ") {
+      if (c != ' ' && (is_plain || !std::ispunct(static_cast<unsigned char>(c))) && c != '\n') {
+        term += c;
+        continue;
+      }
+      if (analyzer == "english" && term.ends_with('s')) term.pop_back();
+      if (!term.empty() && (analyzer != "english" || term != "the")) visit(term);
+      term.clear();
+    }
+  }
+};
+
+const test_analyzers analyzers;
+
+/// Proposes the ids of the request, whatever the query.
+candidate_source fixed_candidates(const json_value& ids) {
+  if (ids.missing()) return {};
+  return [given = from_json(ids)](const index_definition&, std::span<const float>, std::size_t k,
+                                  std::vector<entity_id>& candidates) {
+    for (const auto& id : given.as_list())
+      if (candidates.size() < k) candidates.push_back(id.as_integer());
+    return true;
+  };
+}
+
 class session {
  public:
   void run(const json_value& request, json_writer& out) {
@@ -84,7 +122,7 @@ class session {
     }
   }
 
-  procedure_catalog procedures;
+  procedure_catalog procedures{"1.2.3"};
 
  private:
   static std::uint64_t number(const json_value& request, std::string_view name, std::uint64_t absent) {
@@ -95,7 +133,7 @@ class session {
   void execute(const statement& compiled, graph& working, const value& parameters, const json_value& request,
                json_writer& out) {
     const auto now = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
-    run_options options{{}, now, now, {}};
+    run_options options{{}, now, now, {}, fixed_candidates(request["candidates"])};
     options.limits = {number(request, "memory_bytes", options.limits.memory_bytes),
                       number(request, "steps", options.limits.steps)};
     if (request["in_transaction"].missing())
@@ -151,7 +189,7 @@ class session {
     committed_ = std::move(next);
   }
 
-  std::shared_ptr<const memory_graph> committed_ = std::make_shared<memory_graph>();
+  std::shared_ptr<const memory_graph> committed_ = std::make_shared<memory_graph>(&analyzers);
 };
 
 }  // namespace

@@ -201,13 +201,34 @@ def test_batches_before_a_failure_stay(graph):
     assert graph.value("MATCH (n) RETURN collect(n.x)") == [1, 2, 3, 4]
 
 
+@pytest.mark.parametrize("bad", [0, 1], ids=["division", "constraint"])
+@pytest.mark.parametrize(("mode", "kept"), [("CONTINUE", [1, 2, 5]), ("BREAK", [1, 2])])
+def test_a_batch_that_fails_can_be_rolled_back_alone(graph, bad, mode, kept):
+    graph.run("CREATE CONSTRAINT FOR (n:N) REQUIRE n.x IS UNIQUE")
+    graph.run("CREATE (:Sum {total: 0})")
+    result = graph.run(
+        f"MATCH (s:Sum) UNWIND [1, 2, 3, {bad}, 5] AS x "
+        "CALL (s, x) { SET s.total = s.total + x CREATE (s)-[:T]->(n:N {x: x, y: 1 / x}) RETURN n.x AS made } "
+        f"IN TRANSACTIONS OF 2 ROWS ON ERROR {mode} RETURN x, made"
+    )
+    assert result.rows == [[1, 1], [2, 2], [3, None], [bad, None], [5, 5 if 5 in kept else None]]
+    assert result.counters["nodes_created"] == len(kept)
+    assert graph.rows("MATCH (s:Sum)-->(n) RETURN s.total, collect(n.x)") == [[sum(kept), kept]]
+    assert graph.value("MATCH (n:N) WHERE n.x >= 0 RETURN count(n)") == len(kept)
+
+
+def test_a_limit_ends_all_batches(graph):
+    query = "UNWIND [1, 2] AS x CALL { CREATE ({l: range(1, 100000)}) } IN TRANSACTIONS ON ERROR CONTINUE"
+    assert graph.error(query, memory_bytes=100_000).type == "LimitExceeded"
+
+
 def test_indexes_and_constraints_are_listed_and_dropped(graph):
     assert graph.run("CREATE INDEX FOR (n:A) ON (n.x, n.y)").counters == {"indexes_added": 1}
     assert graph.run("CREATE RANGE INDEX other IF NOT EXISTS FOR (n:A) ON (n.x, n.y)").counters == {}
     graph.rows("CREATE CONSTRAINT $name FOR ()-[r:T]-() REQUIRE r.id IS UNIQUE", name="one id")
     assert graph.rows("SHOW INDEXES") == [
-        ["index_A_x_y", "RANGE", "NODE", ["A"], ["x", "y"], None, "ONLINE"],
-        ["one id", "RANGE", "RELATIONSHIP", ["T"], ["id"], "one id", "ONLINE"],
+        ["index_A_x_y", "RANGE", "NODE", ["A"], ["x", "y"], None, "ONLINE", 100.0, {"indexConfig": {}}],
+        ["one id", "RANGE", "RELATIONSHIP", ["T"], ["id"], "one id", "ONLINE", 100.0, {"indexConfig": {}}],
     ]
     assert graph.rows("SHOW CONSTRAINTS YIELD name, type RETURN type, name") == [["RELATIONSHIP_UNIQUENESS", "one id"]]
     assert graph.error("CREATE INDEX `one id` FOR (n:B) ON (n.x)").name == "AlreadyExists"

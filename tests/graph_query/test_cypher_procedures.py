@@ -1,4 +1,4 @@
-"""The procedures that LangChain calls."""
+"""The procedures that LangChain, GraphRAG and other clients call."""
 
 import pytest
 
@@ -52,6 +52,36 @@ def test_the_graph_is_described(graph):
         ["T", "w", 1, "FLOAT", [], "relationship"],
     ]
     assert graph.rows("CALL apoc.schema.nodes()") == [["i", "A", ["x"], "RANGE", 2, 0.5]]
+    assert graph.rows(
+        "CALL apoc.meta.graph({sample: 1}) YIELD nodes, relationships "
+        "RETURN nodes, [r IN relationships | [apoc.any.property(r, 'type'), r.count]]"
+    ) == [[[{"name": "A", "count": 2}, {"name": "B", "count": 1}, {"name": "C", "count": 1}], [["T", 2]]]]
+    assert graph.value("CALL apoc.schema.properties.distinct('A', 'x')") == [1]
+    assert graph.value("MATCH ()-[r]->(:B) RETURN apoc.any.property(r, 'w')") == 0.5
+
+
+def test_the_server_is_described(graph):
+    assert graph.value("CALL db.ping()") is True
+    assert graph.rows("CALL dbms.components() YIELD name, versions") == [
+        ["Neo4j Kernel", ["5.26.0"]],
+        ["Waggle", ["1.2.3"]],
+    ]
+
+
+@pytest.mark.parametrize(
+    ("config", "x", "weights"),
+    [("{properties: 'discard', mergeRels: true}", 1, [1]), ("{mergeRels: true}", 2, [2]), ("{}", 2, [1, 2])],
+)
+def test_nodes_are_merged_into_the_first(graph, config, x, weights):
+    graph.run(
+        "CREATE (a:A {x: 1})-[:T {w: 1}]->(c:C), (b:B {x: 2, y: 3})-[:T {w: 2}]->(c), (c)-[:T]->(b), (a)-[:S]->(b)"
+    )
+    result = graph.run(f"MATCH (a:A), (b:B) CALL apoc.refactor.mergeNodes([a, b, a, b], {config}) YIELD node RETURN 1")
+    assert result.deletes
+    assert result.counters["nodes_deleted"] == 1
+    assert graph.rows(
+        "MATCH (n:A:B)-[:S]->(n)-[r:T]->(:C)-[:T]->(n) WITH * ORDER BY r.w RETURN properties(n), collect(r.w)"
+    ) == [[{"x": x, "y": 3}, weights]]
 
 
 @pytest.mark.parametrize(
@@ -64,6 +94,9 @@ def test_the_graph_is_described(graph):
         ("CALL apoc.merge.relationship(null, 'T', {}, {}, null)", "null"),
         ("CREATE (n) WITH n CALL db.create.setNodeVectorProperty(n, 'v', [1, 'a'])", "element 1"),
         ("CALL apoc.meta.data({includeLabels: ['A']})", "includeLabels"),
+        ("CALL apoc.meta.graph({includeLabels: ['A']})", "includeLabels"),
+        ("CALL apoc.refactor.mergeNodes([1])", "NODE"),
+        ("CREATE (n) WITH n CALL apoc.refactor.mergeNodes([n], {properties: 'combine'})", "discard"),
         ("RETURN EXISTS { CALL apoc.merge.node(['A'], {x: 1}) }", "cannot change"),
         ("CALL apoc.load.json('file:///x')", "Unknown procedure"),
     ],

@@ -22,5 +22,8 @@ inline constexpr std::size_t indexes = 256;
 /// Labels, and properties, of one index.
 inline constexpr std::size_t index_members = 256;
 inline constexpr std::size_t vector_dimensions = 65536;
+/// Words, phrases and groups of one full-text query.
+inline constexpr std::size_t text_query_clauses = 1024;
+inline constexpr std::size_t text_query_nesting = 20;
 
 }  // namespace waggle::graph_query::limits

@@ -23,6 +23,11 @@ void row_buffer::append(const context& c) {
   ++size_;
 }
 
+void row_buffer::truncate(std::size_t rows) {
+  cells_.resize(rows * slots_.size());
+  size_ = rows;
+}
+
 void row_buffer::load(std::size_t row, context& c) const {
   budget::spend(1 + slots_.size());
   for (std::size_t i = 0; i < slots_.size(); ++i) c.row[slots_[i]] = cells_[row * slots_.size() + i];

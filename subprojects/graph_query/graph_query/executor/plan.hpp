@@ -51,6 +51,7 @@ class row_buffer {
 
   std::size_t size() const { return size_; }
   void append(const context& c);
+  void truncate(std::size_t rows);
   void load(std::size_t row, context& c) const;
   /// Loads each row in turn.
   bool replay(context& c, consumer emit) const;

@@ -1,10 +1,13 @@
 #include "graph_query/executor/updates.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "graph_query/executor/evaluator.hpp"
 #include "graph_query/executor/traversal.hpp"
 #include "graph_query/store/entities.hpp"
+#include "graph_query/store/index_options.hpp"
 
 namespace waggle::graph_query {
 namespace {
@@ -79,15 +82,65 @@ void apply_items(const std::vector<set_item>& items, context& c) {
   for (const auto& item : items) apply_item(item, c);
 }
 
-/// 0 unless the clause commits in batches.
-std::uint64_t rows_per_batch(const clause& owner, context& c) {
-  const auto* call = std::get_if<subquery_clause>(&owner.body);
-  if (!call || !call->batch_rows) return 0;
-  if (!c.commit_batch) fail(errors::cannot_commit, "IN TRANSACTIONS cannot run inside an explicit transaction");
-  const auto rows = evaluate_row_count(*call->batch_rows, c);
-  if (rows == 0) fail_at(call->batch_rows->at, errors::out_of_range, "A batch needs at least one row");
-  return rows;
-}
+/// Runs a writing step on rows that were collected before.
+class write_pass {
+ public:
+  write_pass(const row_step& step, const row_buffer& input, row_buffer& output, context& c)
+      : step_(step), input_(input), output_(output), c_(c) {}
+
+  void run_rows(std::size_t first, std::size_t end) {
+    for (auto row = first; row < end; ++row) {
+      input_.load(row, c_);
+      step_(c_, [&] {
+        output_.append(c_);
+        return true;
+      });
+    }
+  }
+
+  void run_batches(const subquery_clause& call, const std::vector<slot>& introduced) {
+    // LangChain looks for these words, and then repeats the statement outside a transaction.
+    if (!c_.commit_batch)
+      fail(errors::cannot_commit,
+           "IN TRANSACTIONS commits its batches, but tried to execute in an explicit transaction");
+    const auto batch_rows = evaluate_row_count(*call.batch_rows, c_);
+    if (batch_rows == 0) fail_at(call.batch_rows->at, errors::out_of_range, "A batch needs at least one row");
+    for (std::size_t first = 0, end = 0; first < input_.size(); first = end) {
+      end = first + std::min<std::size_t>(batch_rows, input_.size() - first);
+      if (const auto changes = try_batch(first, end, call.on_error)) {
+        c_.commit_batch(*changes);
+        continue;
+      }
+      if (call.on_error == after_failure::skip_the_rest) end = input_.size();
+      for (auto row = first; row < end; ++row) {
+        input_.load(row, c_);
+        for (const auto s : introduced) c_.row[s] = {};
+        output_.append(c_);
+      }
+    }
+  }
+
+ private:
+  /// Empty if it failed and was rolled back. A limit always ends the statement.
+  std::optional<graph_changes> try_batch(std::size_t first, std::size_t end, after_failure on_error) {
+    const auto roll_back = on_error == after_failure::fail ? nullptr : c_.writer.savepoint();
+    const auto rows_before = output_.size();
+    try {
+      run_rows(first, end);
+      return c_.writer.finish();
+    } catch (const query_error& error) {
+      if (!roll_back || error.code.type == errors::out_of_memory.type) throw;
+    }
+    roll_back();
+    output_.truncate(rows_before);
+    return std::nullopt;
+  }
+
+  const row_step& step_;
+  const row_buffer& input_;
+  row_buffer& output_;
+  context& c_;
+};
 
 }  // namespace
 
@@ -104,14 +157,11 @@ stream_step barrier(const clause& owner, row_step step, bool is_last) {
         return true;
       });
       try {
-        const auto batch = rows_per_batch(owner, c);
-        for (std::size_t row = 0; row < before.size(); ++row) {
-          before.load(row, c);
-          step(c, [&] {
-            after.append(c);
-            return true;
-          });
-          if (batch != 0 && ((row + 1) % batch == 0 || row + 1 == before.size())) c.commit_batch(c.writer.finish());
+        write_pass pass(step, before, after, c);
+        if (const auto* call = std::get_if<subquery_clause>(&owner.body); call && call->batch_rows) {
+          pass.run_batches(*call, owner.introduced);
+        } else {
+          pass.run_rows(0, before.size());
         }
       } catch (query_error& error) {
         if (error.at == no_offset) error.at = owner.at;
@@ -193,9 +243,13 @@ row_step change_schema(const schema_clause& clause) {
       c.writer.drop_index(name.as_string(), clause.constraint, clause.conditional);
       return emit();
     }
-    index_definition index{
-        name.as_string(), clause.entities, c.writer.intern(clause.label.text), {}, clause.constraint};
+    index_definition index{name.as_string(), clause.entities, c.writer.intern(clause.labels[0].text)};
+    index.unique = clause.constraint;
+    index.kind = clause.kind;
+    for (const auto& label : std::span(clause.labels).subspan(1))
+      index.more_labels.push_back(c.writer.intern(label.text));
     for (const auto& key : clause.properties) index.properties.push_back(c.writer.intern(key.text));
+    apply_options(index, clause.options ? evaluate_as(types::map, "OPTIONS", *clause.options, c) : value());
     c.writer.create_index(std::move(index), clause.conditional);
     return emit();
   };

@@ -18,6 +18,14 @@ value keys_of(const invocation& in) {
   return value::list(std::move(names));
 }
 
+value named_property(const invocation& in) {
+  const auto& key = in[1].as_string();
+  const auto* found = in[0].is(value_type::map)
+                          ? find(in[0].as_map(), key)
+                          : find(*existing(in.env.data, in[0]).properties, in.env.data.find_token(key));
+  return found ? *found : value();
+}
+
 template <entity_id relationship_record::* End>
 value endpoint_of(const invocation& in) {
   existing(in.env.data, in[0]);
@@ -47,6 +55,7 @@ std::span<const function> graph_functions() {
        [](call in) { return value::string(in.env.data.token_name(in[0].relationship_type())); }},
       {"properties", {entity | map}, map, [](call in) { return properties_of(in.env.data, in[0]); }},
       {"keys", {entity | map}, list, keys_of},
+      {"apoc.any.property", {entity | map, string}, any, named_property},
       {"startNode", {relationship}, node, endpoint_of<&relationship_record::start>},
       {"endNode", {relationship}, node, endpoint_of<&relationship_record::end>},
       {"nodes", {path}, list, every_second_element<0>},

@@ -9,6 +9,8 @@ namespace waggle::graph_query {
 void add_schema_procedures(procedure_catalog& catalog);
 void add_metadata_procedure(procedure_catalog& catalog);
 void add_write_procedures(procedure_catalog& catalog);
+void add_merge_nodes_procedure(procedure_catalog& catalog);
+void add_search_procedures(procedure_catalog& catalog);
 void add_server_procedures(procedure_catalog& catalog, std::string version);
 
 }  // namespace waggle::graph_query

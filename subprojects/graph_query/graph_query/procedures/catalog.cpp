@@ -23,6 +23,8 @@ procedure_catalog::procedure_catalog(std::string version) {
   add_schema_procedures(*this);
   add_metadata_procedure(*this);
   add_write_procedures(*this);
+  add_merge_nodes_procedure(*this);
+  add_search_procedures(*this);
 }
 
 void procedure_catalog::add(procedure p) {

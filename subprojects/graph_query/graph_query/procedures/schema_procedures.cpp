@@ -1,8 +1,13 @@
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "graph_query/budget.hpp"
+#include "graph_query/error.hpp"
 #include "graph_query/procedures/built_in.hpp"
+#include "graph_query/store/index_options.hpp"
+#include "graph_query/values/comparison.hpp"
+#include "graph_query/values/unicode.hpp"
 
 namespace waggle::graph_query {
 namespace {
@@ -41,12 +46,14 @@ value name_list(const graph& g, std::span<const token> tokens) {
 }
 
 /// The columns that indexes and constraints share, followed by the name of the one that goes with it.
-value_list schema_row(const graph& g, const index_definition& index, const char* type) {
+value_list schema_row(const graph& g, const index_definition& index, std::string_view type) {
   const auto name = value::string(index.name);
+  auto labels = index.more_labels;
+  labels.insert(labels.begin(), index.label);
   return {name,
-          value::string(type),
+          value::string(std::string(type)),
           value::string(index.entities == entity_kind::node ? "NODE" : "RELATIONSHIP"),
-          name_list(g, {&index.label, 1}),
+          name_list(g, labels),
           name_list(g, index.properties),
           index.unique ? name : value()};
 }
@@ -69,9 +76,11 @@ bool for_each_index(const graph& g, function_ref<bool(const index_definition&)> 
 
 bool list_indexes(const procedure_call& in) {
   return for_each_index(in.data, [&](const index_definition& index) {
-    auto row = schema_row(in.data, index, "RANGE");
+    const auto& wanted = in.arguments[0];
+    if (!wanted.is_null() && !equal_ignoring_case(wanted.as_string(), name_of(index.kind))) return true;
+    auto row = schema_row(in.data, index, name_of(index.kind));
     // An index is complete when the statement that creates it ends.
-    row.push_back(value::string("ONLINE"));
+    row.insert(row.end(), {value::string("ONLINE"), value::floating(100), options_of(index)});
     return in.yield(row);
   });
 }
@@ -94,6 +103,38 @@ bool list_node_index_statistics(const procedure_call& in) {
   });
 }
 
+value counts_by_name(const graph& g, entity_kind kind, const char* name_key) {
+  value_list counts;
+  for (token t = 0; t < g.token_count(); ++t) {
+    budget::spend();
+    if (const auto count = g.count(kind, t); count > 0)
+      counts.push_back(value::map({{"count", value::integer(count)}, {name_key, value::string(g.token_name(t))}}));
+  }
+  return value::list(std::move(counts));
+}
+
+bool count_labels_and_types(const procedure_call& in) {
+  // Both options only trade completeness for time, and the counts are exact.
+  for (const auto& option : in.map_or_empty(0))
+    if (option.first != "sample" && option.first != "maxRels")
+      fail(errors::invalid_argument, "apoc.meta.graph has no option `{}` here", option.first);
+  return in.yield(std::array{counts_by_name(in.data, entity_kind::node, "name"),
+                             counts_by_name(in.data, entity_kind::relationship, "type")});
+}
+
+bool list_distinct_values(const procedure_call& in) {
+  const auto key = in.data.find_token(in.required(1).as_string());
+  const auto comes_before = [](const value& a, const value& b) { return std::is_lt(order(a, b)); };
+  std::set<value, decltype(comes_before)> distinct;
+  reservation memory;
+  in.data.scan_label(in.data.find_token(in.required(0).as_string()), [&](entity_id id) {
+    const auto* stored = find(in.data.node(id)->properties, key);
+    if (stored && distinct.insert(*stored).second) memory.add(4 * sizeof(value));
+    return true;
+  });
+  return in.yield(std::array{value::list({distinct.begin(), distinct.end()})});
+}
+
 }  // namespace
 
 void add_schema_procedures(procedure_catalog& catalog) {
@@ -101,7 +142,13 @@ void add_schema_procedures(procedure_catalog& catalog) {
   catalog.add({"db.labels", {}, {{"label", string}}, list_labels<entity_kind::node>});
   catalog.add({"db.relationshipTypes", {}, {{"relationshipType", string}}, list_labels<entity_kind::relationship>});
   catalog.add({"db.propertyKeys", {}, {{"propertyKey", string}}, list_property_keys});
-  catalog.add({"db.indexes", {}, schema_columns({{"owningConstraint", string}, {"state", string}}), list_indexes});
+  catalog.add(
+      {"db.indexes",
+       {{"type", string}},
+       schema_columns(
+           {{"owningConstraint", string}, {"state", string}, {"populationPercent", floating}, {"options", map}}),
+       list_indexes,
+       1});
   catalog.add({"db.constraints", {}, schema_columns({{"ownedIndex", string}}), list_constraints});
   catalog.add({"apoc.schema.nodes",
                {},
@@ -112,6 +159,12 @@ void add_schema_procedures(procedure_catalog& catalog) {
                 {"size", integer},
                 {"valuesSelectivity", floating}},
                list_node_index_statistics});
+  catalog.add({"apoc.schema.properties.distinct",
+               {{"label", string}, {"key", string}},
+               {{"value", list}},
+               list_distinct_values});
+  catalog.add(
+      {"apoc.meta.graph", {{"config", map}}, {{"nodes", list}, {"relationships", list}}, count_labels_and_types, 1});
 }
 
 }  // namespace waggle::graph_query

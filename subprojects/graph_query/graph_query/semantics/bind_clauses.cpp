@@ -212,6 +212,7 @@ class clause_binder {
     (command.drop ? a_.access.deletes : a_.access.writes) = true;
     a_.access.schema = true;
     if (command.name) bind_expression(a_, names_, *command.name);
+    if (command.options) bind_typed(a_, names_, *command.options, types::map, "OPTIONS");
   }
 
   analysis& a_;

@@ -150,6 +150,9 @@ struct call_clause {
   const procedure* callee = nullptr;
 };
 
+/// What follows a batch of IN TRANSACTIONS that failed and was rolled back.
+enum class after_failure : std::uint8_t { fail, next_batch, skip_the_rest };
+
 struct subquery_clause {
   bool optional = false;
   /// `CALL (a, b) {}` lists what it imports, and `CALL (*) {}` imports all. Otherwise a leading WITH imports.
@@ -158,6 +161,7 @@ struct subquery_clause {
   std::shared_ptr<query> body;
   /// Not null for IN TRANSACTIONS.
   expression_ptr batch_rows;
+  after_failure on_error = after_failure::fail;
 };
 
 /// Creates or drops an index or a uniqueness constraint.
@@ -169,8 +173,10 @@ struct schema_clause {
   /// A string or a parameter; null if the name is left to the database.
   expression_ptr name;
   entity_kind entities = entity_kind::node;
-  symbol label;
-  std::vector<symbol> properties;
+  index_kind kind = index_kind::range;
+  std::vector<symbol> labels, properties;
+  /// It may be null.
+  expression_ptr options;
 };
 
 struct clause {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "graph_query/limits.hpp"
+#include "graph_query/store/index_options.hpp"
 #include "graph_query/syntax/parser.hpp"
 
 namespace waggle::graph_query {
@@ -138,10 +139,13 @@ call_clause parse_procedure_call(cursor& in) {
 }
 
 call_clause parse_show(cursor& in) {
-  in.accept("ALL");
+  const auto at = in.here();
+  const auto kind = in.accept("ALL") ? std::nullopt : parse_index_kind(in);
   const bool indexes = in.accept("INDEXES") || in.accept("INDEX");
-  if (!indexes && !in.accept("CONSTRAINTS") && !in.accept("CONSTRAINT")) in.unexpected("INDEXES or CONSTRAINTS");
+  if (!indexes && (kind || (!in.accept("CONSTRAINTS") && !in.accept("CONSTRAINT"))))
+    in.unexpected(kind ? "INDEXES" : "INDEXES or CONSTRAINTS");
   call_clause call{indexes ? "db.indexes" : "db.constraints", true, {}, true};
+  if (kind) call.arguments.push_back(make_literal(value::string(std::string(name_of(*kind))), at));
   if (in.accept("YIELD")) parse_yield(in, call);
   call.where = parse_after(in, "WHERE");
   return call;
@@ -165,7 +169,13 @@ subquery_clause parse_subquery_call(cursor& in, bool optional) {
   in.expect("TRANSACTIONS");
   call.batch_rows = parse_after(in, "OF");
   if (call.batch_rows && !in.accept("ROW")) in.expect("ROWS");
-  if (in.accept("ON ERROR") && !in.accept("FAIL")) in.unexpected("FAIL, because a batch that fails ends the statement");
+  if (in.accept("ON ERROR CONTINUE")) {
+    call.on_error = after_failure::next_batch;
+  } else if (in.accept("ON ERROR BREAK")) {
+    call.on_error = after_failure::skip_the_rest;
+  } else if (in.accept("ON ERROR") && !in.accept("FAIL")) {
+    in.unexpected("CONTINUE, BREAK or FAIL");
+  }
   if (!call.batch_rows) call.batch_rows = make_literal(value::integer(default_batch_rows), at);
   return call;
 }
@@ -252,8 +262,9 @@ syntax_tree parse_statement(std::string_view text) {
             limits::statement_bytes);
   cursor in(text);
   syntax_tree tree;
-  in.accept("CYPHER 5");
   tree.explain = in.accept("EXPLAIN");
+  if (in.accept("CYPHER") && !in.accept("5")) in.unexpected("5, the only version of the language here");
+  tree.explain = tree.explain || in.accept("EXPLAIN");
   if (sees_schema_command(in)) {
     const auto at = in.here();
     tree.root.parts.emplace_back().clauses.push_back({at, parse_schema_command(in)});

@@ -1,7 +1,13 @@
+#include "graph_query/store/index_options.hpp"
 #include "graph_query/syntax/parser.hpp"
 
 namespace waggle::graph_query {
 namespace {
+
+[[noreturn]] void refuse_labels(offset at) {
+  fail_at(at, errors::unexpected_syntax,
+          "Expected one label or type, as in (n:Person) or ()-[r:KNOWS]-(); a full-text index may have (n:A|B)");
+}
 
 /// `(n:Label)` or `()-[r:TYPE]-()`. Returns the variable.
 std::string parse_indexed_entities(cursor& in, schema_clause& command) {
@@ -13,16 +19,20 @@ std::string parse_indexed_entities(cursor& in, schema_clause& command) {
                !(on_relationships && path.relationships[0].variable_length);
   for (const auto& node : path.nodes)
     plain = plain && (&node == &element || (!node.labels && !node.properties && !node.where));
-  if (!plain || element.properties || element.where || !element.labels ||
-      element.labels->kind != expression_kind::label)
-    fail_at(at, errors::unexpected_syntax, "Expected one label or type, as in (n:Person) or ()-[r:KNOWS]-()");
+  if (!plain || element.properties || element.where || !element.labels) refuse_labels(at);
+  const bool are_several = command.kind == index_kind::fulltext && element.labels->kind == expression_kind::logical_or;
+  for (const auto& label : are_several ? std::span(element.labels->operands) : std::span(&element.labels, 1)) {
+    if (label->kind != expression_kind::label) refuse_labels(at);
+    command.labels.push_back(label->name);
+  }
   command.entities = on_relationships ? entity_kind::relationship : entity_kind::node;
-  command.label = element.labels->name;
   return element.id.name;
 }
 
 void parse_indexed_properties(cursor& in, const std::string& variable, schema_clause& command) {
-  const bool listed = in.accept("(");
+  const bool is_fulltext = command.kind == index_kind::fulltext;
+  if (is_fulltext) in.expect("EACH [");
+  const bool listed = is_fulltext || in.accept("(");
   do {
     const auto owner = in.take_variable();
     if (owner.name != variable)
@@ -30,7 +40,7 @@ void parse_indexed_properties(cursor& in, const std::string& variable, schema_cl
     in.expect(".");
     command.properties.push_back(in.take_symbol("a property key"));
   } while (listed && in.accept(","));
-  if (listed) in.expect(")");
+  if (listed) in.expect(is_fulltext ? "]" : ")");
 }
 
 expression_ptr parse_schema_name(cursor& in) {
@@ -39,6 +49,12 @@ expression_ptr parse_schema_name(cursor& in) {
 }
 
 }  // namespace
+
+std::optional<index_kind> parse_index_kind(cursor& in) {
+  for (const auto kind : {index_kind::range, index_kind::vector, index_kind::fulltext})
+    if (in.accept(name_of(kind))) return kind;
+  return std::nullopt;
+}
 
 bool sees_schema_command(const cursor& in) {
   return in.sees("DROP") ||
@@ -49,9 +65,14 @@ schema_clause parse_schema_command(cursor& in) {
   schema_clause command;
   command.drop = in.sees("DROP");
   in.take();
-  command.constraint = in.accept("CONSTRAINT");
-  if (!command.constraint && !in.accept("INDEX") && (command.drop || !in.accept("RANGE INDEX")))
-    in.unexpected(command.drop ? "INDEX or CONSTRAINT" : "a pattern, INDEX, RANGE INDEX or CONSTRAINT");
+  const auto kind = command.drop ? std::nullopt : parse_index_kind(in);
+  command.kind = kind.value_or(index_kind::range);
+  command.constraint = !kind && in.accept("CONSTRAINT");
+  if (kind) {
+    in.expect("INDEX");
+  } else if (!command.constraint && !in.accept("INDEX")) {
+    in.unexpected(command.drop ? "INDEX or CONSTRAINT" : "a pattern, [RANGE | VECTOR | FULLTEXT] INDEX or CONSTRAINT");
+  }
   if (command.drop) {
     command.name = parse_schema_name(in);
     command.conditional = in.accept("IF EXISTS");
@@ -67,6 +88,7 @@ schema_clause parse_schema_command(cursor& in) {
   in.expect(command.constraint ? "REQUIRE" : "ON");
   parse_indexed_properties(in, variable, command);
   if (command.constraint) in.expect("IS UNIQUE");
+  if (in.accept("OPTIONS")) command.options = parse_expression(in);
   return command;
 }
 

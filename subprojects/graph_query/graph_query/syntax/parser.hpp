@@ -1,5 +1,6 @@
 #pragma once
 // The recursive-descent parser. Each function reads one construct at the cursor, or throws a `query_error`. Any thread.
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -16,6 +17,7 @@ query parse_query(cursor& in);
 match_clause parse_match_body(cursor& in);
 
 // parse_schema.cpp
+std::optional<index_kind> parse_index_kind(cursor& in);
 bool sees_schema_command(const cursor& in);
 schema_clause parse_schema_command(cursor& in);
 

@@ -1,0 +1,33 @@
+#pragma once
+// A full-text query in the syntax of Lucene's classic parser, before its words are analyzed. Pure; any thread.
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace waggle::graph_query {
+
+struct text_query {
+  enum class shape : std::uint8_t { group, words, phrase, wildcard, fuzzy };
+  enum class presence : std::uint8_t { optional, required, excluded };
+
+  shape kind = shape::group;
+  /// Within its group.
+  presence demand = presence::optional;
+  /// Without one, all fields are searched.
+  std::optional<std::string> field;
+  /// Without escapes. Only a wildcard has several pieces, and one of `wildcards`, `*` or `?`, between each two.
+  std::vector<std::string> pieces;
+  std::string wildcards;
+  /// Of a fuzzy word.
+  unsigned edits = 0;
+  double boost = 1;
+  /// Of a group.
+  std::vector<text_query> clauses;
+};
+
+/// Fails for ranges, regular expressions and proximity.
+text_query parse_text_query(std::string_view text);
+
+}  // namespace waggle::graph_query

@@ -19,6 +19,7 @@ std::string sample_of(const key_spec& key, const scratch& dir) {
   if (path == "hub.signing.max_skew_seconds") return "299";  // more would need a longer nonce lifetime
   if (path == "server.liveness.listen" || path == "cluster.listen" || path == "qdrant.listen" || path == "qdrant.grpc_listen")
     return "127.0.0.1:15099";
+  if (path == "bolt.listen" || path == "bolt.advertise") return "127.0.0.1:15098";
   if (path == "qdrant.compat_version") return "1.17.0";
   if (path == "hub.api_url") return "https://other.example";
   if (path == "mcp.allowed_origins" || path == "server.cors.allowed_origins")

@@ -36,7 +36,7 @@ result<graph_edit> execution::run(graph_query::graph& g, const std::shared_ptr<c
     const auto began = std::chrono::steady_clock::now();
     if (!plan->suits(g, schema.get())) plan = compile(session, request, g, schema);
     const auto& statement = plan->compiled;
-    statement_summary summary{statement.columns(), statement.access(), {}, 0, 0, transaction_id};
+    statement_summary summary{statement.columns(), statement.explained_access(), {}, 0, 0, transaction_id};
     std::string rows;
     const auto take_row = [&](std::span<const graph_query::value> row) {
       const auto before = rows.size();

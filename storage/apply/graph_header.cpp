@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint64_t graph_format_version = 1;
 /// Leaves room for new ids, whatever an uploaded backup says.
-constexpr std::uint64_t header_number_max = std::uint64_t{1} << 62;
+constexpr std::uint64_t header_number_max = std::uint64_t{1} << 47;
 
 constexpr std::array<std::pair<std::string_view, std::uint64_t graph_header::*>, 4> header_members{{
     {"nodes", &graph_header::nodes},

@@ -14,6 +14,7 @@ class language_analyzers final : public graph_query::text_analyzers {
     for (const auto& language : text_languages())
       if (language != "none") by_name_[language].language = language;
     by_name_[std::string(plain_name)].language = "none";
+    by_name_["standard"].language = "none";
     by_name_["standard-folding"] = {.accent_folding = true, .language = "none"};
   }
 

@@ -23,7 +23,7 @@ std::string golden_bytes(const std::string& name, const std::string& bytes) {
 
 gq::value evaluated(const std::string& expression) {
   const auto commit = commit_of(empty_graph_version(), "CREATE ({p: " + expression + "})");
-  return commit.version->data->node(0)->properties.at(0).content;
+  return commit.version->data->node(0)->properties[0].content;
 }
 
 /// Equal in type and in every bit.

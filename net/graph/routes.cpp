@@ -22,7 +22,7 @@ constinit const rest::route_group<graph_context> graph_routes = {
      R"({"label":"Person","vector":[0.1,0.2,0.3,0.4],"k":3,"expand":["KNOWS"]})"},
     {"POST", "/data/nodes", needs::write, "create_node", create_node, "Create a node",
      R"({"labels":["Person"],"properties":{"name":"Ada"}})"},
-    {"GET", "/data/nodes", needs::read, "get_node", get_node, "Get a node", R"({"id":0})"},
+    {"GET", "/data/nodes", needs::read, "get_node", get_node, "Get a node", R"({"id":"0"})"},
     {"GET", "/data/nodes/by-external-id", needs::read, "get_node", get_node_by_external_id, "Get a node by its external id",
      R"({"external_id":"ada"})"},
     {"PUT", "/data/nodes", needs::write, "update_node", update_node, "Replace a node's properties",

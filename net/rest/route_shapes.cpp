@@ -47,9 +47,9 @@ route_shape derive_shape(const route& to) {
   const auto& schema = schema_of(to);
   auto body = schema.request;
   if (body.ends_with('?')) body.remove_suffix(1);
-  const auto parameters = shape_of_type("{" + of_every_route + std::string(schema.parameters) + "}", to.permission);
-  return {parameters.value_or(request_shape()), shape_of_type(body.empty() ? "{}" : body, to.permission),
-          !body.empty()};
+  const char permission = to.function == "execute_cypher" ? 'W' : to.permission;  // a statement may write
+  const auto parameters = shape_of_type("{" + of_every_route + std::string(schema.parameters) + "}", permission);
+  return {parameters.value_or(request_shape()), shape_of_type(body.empty() ? "{}" : body, permission), !body.empty()};
 }
 
 /// HiveHub's events are exempt: a member that it adds must never keep a revocation from arriving.

@@ -410,39 +410,6 @@ result<entry_body> body_of(std::string_view bytes) {
 }
 }  // namespace
 
-void encode_limits(byte_writer& w, const quota_limits& l) {
-  for (const auto* limit : {&l.collections, &l.points, &l.bytes, &l.requests_per_month})
-    put_optional(w, *limit, [&](std::uint64_t v) { w.varint(v); });
-  w.varint(static_cast<std::uint64_t>(l.said_ms));
-  w.varint(static_cast<std::uint64_t>(l.expires_ms));
-  w.fixed(static_cast<std::uint8_t>(l.no_growth));
-}
-
-quota_limits decode_limits(byte_reader& r) {
-  auto l = decode_limits_alone(r);
-  l.said_ms = static_cast<std::int64_t>(r.varint());
-  l.expires_ms = static_cast<std::int64_t>(r.varint());
-  l.no_growth = r.fixed<std::uint8_t>() != 0;
-  return l;
-}
-
-quota_limits decode_limits_alone(byte_reader& r) {
-  quota_limits l;
-  for (auto* limit : {&l.collections, &l.points, &l.bytes, &l.requests_per_month})
-    *limit = get_optional<std::uint64_t>(r, [&] { return r.varint(); });
-  return l;
-}
-
-void encode_graph_limits(byte_writer& w, const graph_limits& l) {
-  for (const auto* limit : {&l.nodes, &l.relationships, &l.bytes}) put_optional(w, *limit, [&](std::uint64_t v) { w.varint(v); });
-}
-
-graph_limits decode_graph_limits(byte_reader& r) {
-  graph_limits l;
-  for (auto* limit : {&l.nodes, &l.relationships, &l.bytes}) *limit = get_optional<std::uint64_t>(r, [&] { return r.varint(); });
-  return l;
-}
-
 std::string encode_entry(const log_entry& entry) {
   auto version = entry_version_plain;
   for (const auto& part : entry.parts)

@@ -13,7 +13,7 @@ METHODS = {"get", "post", "put", "patch", "delete"}
 ACME, ACME_KEY = "11111111-1111-4111-8111-111111111111", "hh_test_00000000000000000000000000000001"  # of the mock hub's example.yml
 # What only a node gives out stands in the examples as this.
 KEY, PLAN, SNAPSHOT = "hrdQ7IN3w3UW", "44444444-4444-4444-8444-444444444444", "55555555-5555-4555-8555-555555555555"
-BACKUP = "66666666-6666-4666-8666-666666666666"
+BACKUP, TRANSACTION = "66666666-6666-4666-8666-666666666666", "77777777-7777-4777-8777-777777777777"
 
 
 class Example:
@@ -99,6 +99,28 @@ class Alone:
         return client, real, headers
 
 
+class Graph:
+    """A node with a small graph."""
+
+    def __init__(self, make_node, _):
+        self.client = make_node().start().client()
+
+    @staticmethod
+    def has(example):
+        return example.path.startswith(("/cypher", "/data/", "/schema/")) or example.path in (
+            "/graph", "/graph/stats", "/ingest", "/knn_traverse", "/property_keys")
+
+    def ready(self, example):
+        client, real = self.client, {}
+        client.ok("DELETE", "/graph")
+        ada = {"id": "ada", "labels": ["Person"], "properties": {"name": "Ada", "face": [0.1, 0.2, 0.3, 0.4]}}
+        client.ok("POST", "/ingest", {"nodes": [ada], "relationships": [{"src": "ada", "dst": "ada", "type": "KNOWS"}]})
+        client.ok("POST", "/schema/indexes", {"name": "faces", "label": "Person", "properties": ["face"], "type": "vector", "dimensions": 4})
+        if "{id}" in example.path:
+            real[TRANSACTION] = client.ok("POST", "/cypher/transactions", {"query": "RETURN 1"})["transaction_id"]
+        return client, real, {}
+
+
 class Accounts:
     """A node with local keys and users."""
 
@@ -168,7 +190,7 @@ class Tenants:
 
     @staticmethod
     def has(example):
-        of_hub = example.path.startswith(("/hub/", "/cluster/keys", "/cluster/usage")) or example.is_("GET", "/cluster/tenants")
+        of_hub = example.path.startswith(("/hub/", "/cluster/keys", "/cluster/usage", "/cluster/stats/self")) or example.is_("GET", "/cluster/tenants")
         return (of_hub or example.function == "tenant.set_owner") and not OwnTenants.has(example)
 
     def ready(self, example):
@@ -190,7 +212,7 @@ class Tenants:
             real[BACKUP] = self.acme.ok("POST", "/hub/backups", {"name": "one"})["backup"]["id"]
         if example.function == "tenant.migrate":
             real["22222222-2222-4222-8222-222222222222"] = self.hub.user("target")  # one that has nothing in the way
-        own = example.function.startswith(("usage.", "keys.", "backup."))
+        own = example.function.startswith(("usage.", "keys.", "backup.", "get_stats"))
         if example.function == "tenant.set_owner":
             real["docs"] = f"user_{ACME}:docs"
         return self.acme if own else operator, real, {}
@@ -253,4 +275,4 @@ class Nodes:
         assert begun.status == 202, begun
 
 
-REALMS = [Alone, Accounts, OwnTenants, Encrypted, Tenants, Nodes]
+REALMS = [Alone, Graph, Accounts, OwnTenants, Encrypted, Tenants, Nodes]

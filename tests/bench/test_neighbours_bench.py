@@ -16,6 +16,7 @@ from node import REPOSITORY, build_dir
 
 # These need local accounts, an MCP session, a running job, an incremental backup or point-in-time recovery.
 NEEDS_MORE = r" /auth/|(GET|DELETE) /mcp|/hub/jobs/|/consolidate|/restore-points|/backups/schedule| /replication/"
+HOSTILE = [f"cypher {name}" for name in ("cartesian product", "collected product", "unbounded paths", "large write")]
 CLIENTS = runpy.run_path(str(REPOSITORY / "tools/bench/support/flood_clients.py"))
 GOOD = b'{"success":true,"failed":0,"errors":[],"isError":false}'
 ERRORS = [
@@ -57,7 +58,8 @@ def names_in_the_source():
 def test_no_route_is_missing(tmp_path):
     rows = rows_of(tmp_path, BENCH_ROWS="20", BENCH_SECONDS="0", BENCH_ROUTES="")
     del rows["none"]
-    assert set(rows) == set(names_in_the_source())
+    assert set(rows) == {*names_in_the_source(), *HOSTILE}
+    assert [rows[name]["status"] in (400, 504) for name in HOSTILE] == [True, True, True, False]
     assert [row for name, row in rows.items() if not row["served"] and not re.search(NEEDS_MORE, name)] == []
 
 
@@ -87,7 +89,7 @@ def test_wrk_finds_the_same_errors(tmp_path):
 @pytest.mark.full
 def test_floods_of_each_protocol_are_measured(tmp_path):
     names = ["POST /batch_search", "PUT /qdrant/collections/{name}/points", "mcp embed_text", "graphql vectors"]
-    names += ["grpc /qdrant.Points/Query"]
+    names += ["grpc /qdrant.Points/Query", "POST /cypher/transactions/{id}", *HOSTILE]
     names += ["DELETE /collections/{name}/snapshots/{id}"]  # each round needs a new one
     selected = "|".join(re.escape(name) + "$" for name in names)
     rows = rows_of(tmp_path, BENCH_ROWS="50", BENCH_SECONDS="1", BENCH_ROUTES=selected)

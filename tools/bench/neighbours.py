@@ -1,5 +1,5 @@
 """A quiet tenant's searches and writes beside another tenant's flood, for each route, MCP tool, GraphQL field and
-gRPC method.
+gRPC method, and for hostile Cypher statements.
 
 BENCH_ROUTES is a regular expression that selects floods. BENCH_ROWS is the size of the flooded collection and of
 the largest request. BENCH_BASE names another build directory to measure in the same run. BENCH_SECONDS (default 2)
@@ -23,9 +23,10 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from unittest.mock import patch
 
-from support import floods, grpc_calls, harness
+from support import floods, graph_floods, grpc_calls, harness
 from support.flood_clients import Outcome, is_served, start_threads, start_wrk
 from support.floods import Flood, Request
+from support.graph_floods import TRANSACTIONS, Call
 from support.report import Report
 
 import tenants
@@ -35,6 +36,7 @@ SECONDS = float(os.environ.get("BENCH_SECONDS", "2"))
 ROWS = min(10_000, int(os.environ.get("BENCH_ROWS", "10000")))
 QUIET_ROWS, QUERIES, SEARCHES_PER_SECOND, WRITES_PER_SECOND = min(ROWS, 2000), 20, 200, 60
 CONNECTIONS_MAX, LIGHT_SECONDS = 48, 0.005
+RUNAWAY_CONNECTIONS, RUNAWAY_MS = 16, max(100, int(500 * SECONDS))  # of statements that only their deadline ends
 NOISY, QUIET = "acme", "birch"
 GRPC = "GRPC"  # the method of a request whose body is a message, with one character for each byte
 # The ids that stand in the examples for what only a node can give out.
@@ -170,6 +172,27 @@ def grpc_floods(others: list[Flood]) -> Iterator[Flood]:
             yield Flood(f"grpc {path}", route.function, route.writes, partial(request, path))
 
 
+class GraphFlood(Flood):
+    def setup(self, size: int) -> list[Request]:
+        return [Request(*call) for call in graph_floods.SETUPS.get(self.function, lambda _: [])(size)]
+
+
+def with_graph(found: list[Flood]) -> Iterator[Flood]:
+    """Adapts those of the property graph, and adds the hostile statements if the node has Cypher."""
+
+    def requests(calls: Callable[[int], Call]) -> Callable[[int], Request]:
+        return lambda size: Request(*calls(size))
+
+    for one in found:
+        if one.function not in graph_floods.FUNCTIONS:
+            yield one
+            continue
+        yield GraphFlood(one.name, one.function, one.writes, requests(graph_floods.REQUESTS.get(one.name, one.request)))
+        if one.name == "POST /cypher":
+            for name, calls in graph_floods.hostile(RUNAWAY_MS).items():
+                yield GraphFlood(name, one.function, name not in graph_floods.RUNAWAYS, requests(calls))
+
+
 class Trial(NamedTuple):
     size: int
     status: int
@@ -182,7 +205,7 @@ class NoisyTenant(Tenant):
         super().__init__(node, NOISY)
         self.grpc = grpc_calls.Client(grpc_port, tenants.key(NOISY)) if grpc_port else None
         self.directory = Path(directory)
-        self.changed = True
+        self.changed, self.has_graph = True, False
 
     def send(self, request: Request) -> tuple[int, bytes]:
         if self.grpc and request.method == GRPC:
@@ -190,12 +213,18 @@ class NoisyTenant(Tenant):
         return super().send(request)
 
     def all_floods(self) -> list[Flood]:
-        found = list(floods.discover(self.ask))
+        found = list(with_graph(list(floods.discover(self.ask))))
         return [*found, *grpc_floods(found)] if self.grpc else found
 
     def restore_data(self, flood: Flood) -> None:
-        if self.changed:
-            self.reset(ROWS, indexed=not flood.writes)
+        if not isinstance(flood, GraphFlood):
+            if self.changed:
+                self.reset(ROWS, indexed=not flood.writes)
+        elif self.changed or not self.has_graph:
+            self.reset(1)
+            for call in graph_floods.new_graph(ROWS):
+                self.ask(Request(*call))
+            self.has_graph = True
         self.changed = flood.writes
 
     def snapshot_form(self) -> str:
@@ -207,7 +236,7 @@ class NoisyTenant(Tenant):
         return f'{BOUNDARY}\r\nContent-Disposition: form-data; name="snapshot"\r\n\r\n{file}\r\n{BOUNDARY}--\r\n'
 
     def resolve(self, request: Request) -> Request:
-        """Creates the snapshot or backup that the example names, and fills in its id."""
+        """Creates the snapshot, backup or transaction that the example names, and fills in its id."""
         method, target, body = request
         if target.endswith("/snapshots/upload"):
             return Request(method, target, self.snapshot_form())
@@ -218,9 +247,22 @@ class NoisyTenant(Tenant):
             real[BACKUP] = self.ask(Request("POST", "/hub/backups", '{"name":"flood"}'))["backup"]["id"]
             if "/jobs/" in target and (jobs := self.ask(Request("GET", "/hub/jobs"))["jobs"]):
                 real[BACKUP] = jobs[0]["id"]
+        if target.startswith(TRANSACTIONS + "/"):
+            first = "CREATE (:Note)" if target.endswith("/commit") else "RETURN 1"
+            real["{id}"] = self.ask(Request(*graph_floods.post(TRANSACTIONS, query=first)))["transaction_id"]
         for example, given in real.items():
             target, body = target.replace(example, given), body.replace(example, given)
         return Request(method, target, body)
+
+    def attempt(self, flood: Flood, request: Request) -> tuple[int, bool]:
+        """The status, and whether it was served. It leaves no transaction open, since their number is limited."""
+        status, body = self.send(request)
+        if request.target.startswith(TRANSACTIONS) and request.body and status == 200:
+            begun = "/" + json.loads(body)["transaction_id"] if request.target == TRANSACTIONS else ""
+            self.send(Request("DELETE", request.target + begun))
+        return status, is_served(status, body) or (
+            flood.name in graph_floods.RUNAWAYS and graph_floods.is_stopped(body)
+        )
 
     def heaviest(self, flood: Flood) -> Trial:
         """Shrinks the request until the node serves it in time."""
@@ -228,28 +270,33 @@ class NoisyTenant(Tenant):
         size = ROWS
         while True:
             example = flood.request(size)
-            requests = [*flood.setup(size), self.resolve(example)]
+            setup, resolved = flood.setup(size), self.resolve(example)
             began = time.perf_counter()
-            status, body = [self.send(request) for request in requests][-1]
-            seconds = time.perf_counter() - began
-            trial = Trial(size, status, is_served(status, body), seconds)
-            excess = seconds / SECONDS if SECONDS else 0.0
+            for request in setup:
+                self.send(request)
+            trial = Trial(size, *self.attempt(flood, resolved), time.perf_counter() - began)
+            excess = trial.seconds / SECONDS if SECONDS else 0.0
             if (trial.served and excess <= 1) or example == flood.request(1):
                 return trial
             size = max(1, size // max(2, math.ceil(excess)))
 
-    def send_round(self, setup: list[Request], example: Request) -> bool:
+    def send_round(self, flood: Flood, setup: list[Request], example: Request) -> bool:
         for request in setup:
             self.send(request)
-        return is_served(*self.send(self.resolve(example)))
+        return self.attempt(flood, self.resolve(example))[1]
 
     def start(self, flood: Flood, trial: Trial, seconds: float) -> tuple[int, Callable[[], Outcome]]:
         """The number of connections, and a function that waits for the flood's end."""
         self.restore_data(flood)
         setup, example = flood.setup(trial.size), flood.request(trial.size)
+        one_round = partial(self.send_round, flood, setup, example)
         if setup or flood.function in ("delete_snapshot", "upload_snapshot", "backup.delete"):
             # Concurrent rounds would undo each other's setup.
-            return 1, start_threads(partial(self.send_round, setup, example), 1, seconds)
+            return 1, start_threads(one_round, 1, seconds)
+        if flood.name in graph_floods.RUNAWAYS:
+            return RUNAWAY_CONNECTIONS, start_threads(one_round, RUNAWAY_CONNECTIONS, seconds)
+        if example.target.startswith(TRANSACTIONS):
+            return 2, start_threads(one_round, 2, seconds)
         request = self.resolve(example)
         if trial.seconds > LIGHT_SECONDS or request.method == GRPC:  # wrk has no HTTP/2
             threads = max(2, min(CONNECTIONS_MAX, int(SECONDS / 2 / trial.seconds)))
@@ -295,8 +342,11 @@ def tenants_on(build: str) -> Iterator[tuple[NoisyTenant, QuietTenant]]:
     )
     with hub as (url, _), harness.data_directory() as root:
         settings = [f"{key}={value}" for key, value in {**SETTINGS, "hub.api_url": url}.items()]
-        grpc_port = harness.free_port() if build == harness.BUILD else None  # another build may have no gRPC
-        settings += [f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"] if grpc_port else []
+        grpc_port = None
+        if build == harness.BUILD:  # another build may have no gRPC and no graph
+            grpc_port = harness.free_port()
+            settings += [f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"]
+            settings += [f"{key}={value}" for key, value in graph_floods.QUOTAS.items()]
         with patch.object(harness, "BUILD", build):
             node = harness.Node(
                 f"{root}/data", *settings, environment=tenants.HUB, headers=tenants.key(QUIET), port=harness.free_port()
@@ -314,8 +364,8 @@ def main() -> None:
         with tenants_on(build) as (noisy, quiet):
             alone = quiet.measure(partial(time.sleep, 5 * SECONDS))[0]
             report.row(build=name, **columns(alone), flood="none")
-            # Reads come first, so that they share one indexed collection.
-            for flood in sorted(noisy.all_floods(), key=lambda one: one.writes):
+            # Reads come first, so that they share one indexed collection. A graph would add to every backup.
+            for flood in sorted(noisy.all_floods(), key=lambda one: (isinstance(one, GraphFlood), one.writes)):
                 if not re.search(os.environ.get("BENCH_ROUTES", ""), flood.name):
                     continue
                 trial = noisy.heaviest(flood)

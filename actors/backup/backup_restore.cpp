@@ -7,8 +7,10 @@
 #include "actors/jobs/job_output.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "base/work_limit.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/backup/archive_writer.hpp"
+#include "storage/graph/loader.hpp"
 
 namespace waggle {
 namespace {
@@ -25,6 +27,18 @@ struct target {
 
 std::string shown(const std::string& name, const failure& why) {
   return name + ": " + (info(why.code).name == "INTERNAL_ERROR" ? std::string(info(ec::backup_restore_error).text) : why.message);
+}
+
+/// Before it replaces the one that works.
+result<void> check_graph(const node_services& node, const backup_work& mine, const collection_record& staged, const archived_collection& saved) {
+  memory_charge loading(*node.memory, memory_use::loads);
+  if (!loading.try_resize(bytes_to_load(saved.points, saved.bytes))) return node.memory->refuse("checking the graph");
+  try {
+    const work_limit until_stopped(work_limit::time_point::max(), mine.stop);
+    return check_restored_graph(node.kv, mine.who, staged.id);
+  } catch (const work_stopped&) {
+    return failure(ec::shutting_down);
+  }
 }
 
 /// The plan: names, what is there already, and whether there is room.
@@ -271,7 +285,8 @@ backup_reply<collection_record> backup_restorer::build(tenant_id user, archive_r
       const auto there = native ? merkle_root_of(points, watch) : hash_content(points, watch);
       if (!there) return there.error();
       const bool same = there->first == saved.points && (there->second == (native ? saved.merkle_root : saved.sha256) || (!native && saved.sha256.empty()));
-      return same ? result<void>() : failure(ec::invalid_backup, "The restored points differ from those in the backup: it contains a duplicate id");
+      if (!same) return failure(ec::invalid_backup, "The restored points differ from those in the backup: it contains a duplicate id");
+      return saved.config.is_graph() ? check_graph(with_.node, mine, *aside, saved) : result<void>();
     };
     constexpr std::uint64_t small = 0;  // it waits for no other file
     done = co_await with_.threads.run(user, small, std::move(compare), mine.stop);

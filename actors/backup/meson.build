@@ -1,4 +1,4 @@
-backups_deps = [backup_files_dep, control_dep, jobs_dep, metering_dep]
+backups_deps = [graph_store_dep, backup_files_dep, control_dep, jobs_dep, metering_dep]
 backups_lib = static_library('waggle_backups',
   custom_target(kwargs: async_unit, output: 'schedules.unity.cpp', input: [
     'backup_catalog.cpp', 'backup_jobs.cpp', 'backup_past.cpp', 'backup_replicas.cpp', 'backup_retention.cpp',

@@ -3,6 +3,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "actors/runtime/spare_memory.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -54,10 +55,17 @@ reply<graph_session> graph_session::open(context& c) {
   co_return graph_session(c, std::move(*graph));
 }
 
+graph_query::budget_limits graph_session::limits() const {
+  return {.memory_bytes = std::min<std::size_t>(call_->config.graph.query_bytes_max, graph_->node_memory_bytes() / 4)};
+}
+
 commit_options graph_session::commit_settings() const {
+  // An entry is applied at once, and the other tenants of its replication group wait meanwhile.
+  constexpr std::size_t shared_entities_max = 100'000;
   const auto& defaults = call_->config.collections;
   return {call_->config.limits.payload_bytes_max,
-          {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search}};
+          {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search},
+          call_->config.cluster.enabled ? shared_entities_max : SIZE_MAX};
 }
 
 reply<graph_version_ptr> graph_session::committed() {
@@ -128,6 +136,7 @@ reply<std::string> graph_session::commit(graph_commit what, writer_lock::permit 
   command->ops = std::move(what.ops);
   command->limits = call_->scope.limits();
   command->large = what.bytes > pipelined_bytes_max;
+  if (command->large) pause_keeping_pages();
   if (lock && !command->large) command->on_proposed = [lock] { lock->release(); };
   if (!command->request_key.empty() && response.size() <= kept_response_bytes_max)
     std::get<commit_graph_op>(command->ops.front()).response = response;

@@ -34,7 +34,7 @@ class graph_session {
 
   context& call() const { return *call_; }
   tenant_graph& graph() const { return *graph_; }
-  graph_query::budget_limits limits() const { return {.memory_bytes = call_->config.graph.query_bytes_max}; }
+  graph_query::budget_limits limits() const;
   commit_options commit_settings() const;
 
   /// Loads the graph if need be.

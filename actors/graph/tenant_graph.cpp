@@ -49,9 +49,8 @@ version_chain::fate tenant_graph::fate_of(const newest& head) {
 }
 
 result<graph_version_ptr> tenant_graph::load(const graph_size& size) {
-  constexpr std::uint64_t entity_bytes = 100;
   memory_charge loading(*node_.memory, memory_use::loads);
-  if (!loading.try_resize(size.bytes + entity_bytes * (size.nodes + size.relationships)))
+  if (!loading.try_resize(bytes_to_load(size.nodes + size.relationships, size.bytes)))
     return node_.memory->refuse("loading the graph");
   result<graph_version_ptr> loaded = failure(ec::shutting_down);
   try {

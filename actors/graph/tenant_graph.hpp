@@ -46,6 +46,7 @@ class tenant_graph {
   void expire(bool pressure);
   /// Does nothing while somebody writes. False if nothing was freed.
   bool unload();
+  std::uint64_t node_memory_bytes() const { return node_.memory->limit(); }
   const tenant_id& owner() const { return who_.tenant(); }
 
   writer_lock writers, loaders;

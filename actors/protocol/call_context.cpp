@@ -30,7 +30,7 @@ std::string call_context::bare_name(std::string_view name) const {
 result<void> call_context::may_use(const std::string& bare_name) const {
   if (!access_.scopes) return {};
   for (const auto& scope : *access_.scopes)
-    if (scope.collection == bare_name)
+    if (scope.collection == bare_name && bare_name != graph_collection_name)
       return check_rights(scope.may, access_.permission_class, access_.function,
                           access_.read_write_manages_collections);
   return failure(ec::collection_not_found, "Collection '" + bare_name + "' not found");

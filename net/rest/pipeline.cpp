@@ -400,7 +400,9 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
     tenants_.slow.note(tenant, system_clock().steady_us() - began_us, seen.collection, seen.k);
   if (answer && answer->status == 400) outcome.code = ec::bad_request;  // in the protocol's own words
   if (ops::is_log_in(to.function) && answer) outcome.who = context.who;
-  if (!answer && info(answer.error().code).http_status >= 500 && answer.error().code != ec::not_implemented)
+  // A statement that takes too long is its author's matter.
+  const bool too_slow = !answer && answer.error().code == ec::deadline_exceeded && uses_graph(to);
+  if (!answer && info(answer.error().code).http_status >= 500 && answer.error().code != ec::not_implemented && !too_slow)
     log_event(log_level::error, "http", "request failed",
               {{"endpoint", to.path}, {"code", info(answer.error().code).name}, {"why", answer.error().log_text},
                {"correlation_id", context.http().correlation_id}, {"traceparent", trace_parent(context.http())}});

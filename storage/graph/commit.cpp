@@ -169,6 +169,10 @@ class commit_builder {
 
 graph_commit make_commit(const graph_version_ptr& base, std::shared_ptr<const gq::memory_graph> after,
                          const gq::graph_changes& changes, const commit_options& options) {
+  if (changes.nodes.size() + changes.relationships.size() > options.entities_max)
+    gq::fail(gq::errors::too_large,
+             "A transaction changes at most {} nodes and relationships; use CALL {{ }} IN TRANSACTIONS",
+             options.entities_max);
   commit_builder builder(base, std::move(after), options);
   const bool rewrites = changes.indexes && builder.follow_indexes();
   for (const auto id : changes.nodes) builder.add({gq::entity_kind::node, id});

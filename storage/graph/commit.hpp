@@ -23,6 +23,8 @@ struct commit_options {
   std::size_t payload_bytes_max = 0;
   /// Of new vector indexes.
   hnsw_params hnsw;
+  /// Nodes and relationships that one transaction may change.
+  std::size_t entities_max = SIZE_MAX;
 };
 
 /// If the transaction creates or drops a vector index, the commit includes the first step of its rewrite.

@@ -15,9 +15,8 @@ namespace {
 namespace gq = graph_query;
 
 failure malformed_graph(std::string_view id) {
-  failure why(ec::internal_error, "The stored graph cannot be read: its record '" + std::string(id) +
-                                      "' is malformed. Restore a backup, or delete the graph");
-  why.log_text = why.message;
+  auto why = failure::internal("The graph's record '" + std::string(id) + "' is malformed");
+  why.message = "The stored graph cannot be read. " + why.log_text + "; restore a backup, or delete the graph";
   return why;
 }
 
@@ -66,6 +65,23 @@ class graph_assembler {
   std::optional<graph_schema> schema_;
 };
 
+result<graph_version_ptr> read_graph_points(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys,
+                                            collection_id collection, std::uint64_t stamp) {
+  // It limits nothing, but has the graph's loops poll the work limit.
+  const gq::budget polling({.memory_bytes = SIZE_MAX});
+  graph_assembler assembler;
+  std::optional<std::string> malformed;
+  const auto [begin, end] = keys.range(collection, shard_id{}, 'P');
+  const auto visit = [&](std::string_view key, std::string_view bytes) {
+    gq::budget::spend();
+    if (!assembler.take(tenant_keyspace::rest(key), bytes)) malformed = tenant_keyspace::rest(key);
+    return !malformed;
+  };
+  if (const auto scanned = kv.scan(kv_family::points, begin, end, visit, at); !scanned) return scanned.error();
+  if (malformed) return malformed_graph(*malformed);
+  return assembler.finish(stamp);
+}
+
 }  // namespace
 
 graph_version_ptr empty_graph_version() { return graph_assembler().finish(0).value(); }
@@ -82,20 +98,24 @@ result<graph_version_ptr> load_graph(const kv_store& kv, const tenant_context& w
   if (!id) return id.error();
   if (!*id) return failure::internal("a tenant has a graph's stamp, but not its collection");
 
-  // It limits nothing, but has the graph's loops poll the work limit.
-  const gq::budget polling({.memory_bytes = SIZE_MAX});
-  graph_assembler assembler;
-  std::optional<std::string> malformed;
-  const auto [begin, end] = keys.range(collection_id(tenant_keyspace::read_be64(**id)), shard_id{}, 'P');
-  const auto visit = [&](std::string_view key, std::string_view bytes) {
-    gq::budget::spend();
-    if (!assembler.take(tenant_keyspace::rest(key), bytes)) malformed = tenant_keyspace::rest(key);
-    return !malformed;
-  };
-  if (const auto scanned = kv.scan(kv_family::points, begin, end, visit, snapshot.get()); !scanned)
-    return scanned.error();
-  if (malformed) return malformed_graph(*malformed);
-  return assembler.finish((*account)->graph_stamp);
+  const collection_id collection(tenant_keyspace::read_be64(**id));
+  return read_graph_points(kv, snapshot.get(), keys, collection, (*account)->graph_stamp);
+}
+
+result<void> check_restored_graph(const kv_store& kv, const tenant_context& who, collection_id staged) {
+  const auto loaded = read_graph_points(kv, nullptr, tenant_keyspace(who), staged, 0);
+  if (!loaded && loaded.error().code != ec::internal_error) return loaded.error();
+  if (!loaded) return failure(ec::invalid_backup, loaded.error().log_text);
+  const auto& g = *(*loaded)->data;
+  for (const auto* index : g.indexes())
+    if (index->unique && g.statistics(index->name).entries != g.statistics(index->name).distinct_keys)
+      return failure(ec::invalid_backup, "The graph violates its constraint '" + index->name + "'");
+  return {};
+}
+
+std::uint64_t bytes_to_load(std::uint64_t entities, std::uint64_t stored_bytes) {
+  constexpr std::uint64_t entity_bytes = 100;
+  return stored_bytes + entity_bytes * entities;
 }
 
 }  // namespace waggle

@@ -140,13 +140,16 @@ class FileRun:
         """Contract README §7: one body for all errors."""
         expected = {"code": case.code or "<re:[A-Z_]+>", "error": "<text>", "message": "<text>", "error_type": "<text>",
                     "status_code": answer.status, "request_id": id, "details": "<object>"}
+        of_statement = case.code in ("CYPHER_SYNTAX_ERROR", "CYPHER_SEMANTIC_ERROR", "CYPHER_RUNTIME_ERROR", "QUERY_LIMIT_EXCEEDED", "CONSTRAINT_VIOLATION")
+        if of_statement:  # contract graph.md §2
+            expected["error"] = {"code": case.code, "message": "<text>"}
         try:
             body = answer.json()
         except ValueError:
             return [f"the error is not JSON: {answer!r}"]
         wrong = compare(expected, body, {})
         kind = body.get("code", "") if case.path.startswith("/hub/") else body.get("code", "").lower()
-        error = "error_type" if case.path.startswith("/auth/") else "message"
+        error = "details" if of_statement else "error_type" if case.path.startswith("/auth/") else "message"
         if not wrong and (body["error_type"] != kind or body["error"] != body[error]):
             wrong.append(f"error_type is not the lower-case code (under /hub the code), or error is not {error}")
         if answer.status == 429 and not answer.headers["Retry-After"]:

@@ -181,6 +181,12 @@ TEST_CASE("graph: points that are no graph are refused, or reported by the loade
     REQUIRE(restore(w, with(fault.first, fault.second)).code == ec::ok);
     CHECK(w.load().error().message.starts_with("The stored graph cannot be read"));
   }
+  const auto check = [&w](std::vector<point> points) {
+    const auto id = restore(w, std::move(points)).collection.value().id;
+    return check_restored_graph(w.machine.kv(), context_mint::tenant(w.who), id);
+  };
+  CHECK(check(good).has_value());
+  CHECK(check(with(faults.back().first, faults.back().second)).error().code == ec::invalid_backup);
 }
 
 TEST_CASE("graph: a vector index is filled and emptied in steps, also across a reload") {

@@ -28,3 +28,18 @@ def test_an_export_comes_back_equal(world, form, file):
     first, second = ({line["id"]: line for line in lines_of(one)} for one in (original, again))
     assert {7, "8", "long#1"} <= set(first)
     assert first == second
+
+
+def test_the_graph_of_an_export_is_left_out(world):
+    acme = world.client("acme")
+    acme.ok("POST", "/insert", {"collection": "docs", "id": "a", "text": "Bees dance."})
+    acme.ok("POST", "/cypher", {"query": "CREATE (:Bee)"})
+    folder = Path(by_route(world, "jsonl"))
+    words = ("--collection", "copy", "--create")
+    done = wagglectl(world, world.keys["birch"], "import", folder / "#graph.jsonl", *words)
+    assert done.returncode == 2
+    assert "holds the tenant's graph" in done.stderr
+    done = wagglectl(world, world.keys["birch"], "import", folder, *words)
+    assert done.returncode == 0, done.stderr
+    assert "graph is left out" in done.stderr
+    assert done.stdout.startswith("1 records into 'copy'")

@@ -71,7 +71,7 @@ DIRECTIONS = {
     "net/graph": [*API, "graph_query", "storage/graph", "actors/cypher", "net/bolt", "net/rest"],
     "net/console": ["base", "net/http", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
-    "tools/wagglectl": ["base", "config", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
+    "tools/wagglectl": ["base", "config", "graph_query", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests
     "tools/waggled": [*SUBPROJECTS, "cluster/control", "storage/*", "actors/*", "net/*", "tools/wagglectl"],
 }
@@ -104,6 +104,7 @@ DOORS = {
     r"CLI/": ["tools/wagglectl/", "tools/waggled/main.cpp", "tools/mock-hub/main.cpp"],
     r"zlib\.h": ["storage/compression/", "tools/wagglectl/import/decompression.cpp"],
     r"zstd\.h": ["tools/wagglectl/import/decompression.cpp"],
+    r"histedit\.h": ["tools/wagglectl/graph/line_editor.cpp"],
     r"zip\.h": ["tools/wagglectl/import/npz_file.cpp"],
     r"hdf5\.h": ["tools/wagglectl/import/hdf5_file.cpp"],
 }

@@ -14,6 +14,7 @@
 #include "tools/wagglectl/dry_run.hpp"
 #include "tools/wagglectl/duration_option.hpp"
 #include "tools/wagglectl/founding.hpp"
+#include "tools/wagglectl/graph/graph_commands.hpp"
 #include "tools/wagglectl/help.hpp"
 #include "tools/wagglectl/import_arguments.hpp"
 #include "tools/wagglectl/migrate.hpp"
@@ -86,6 +87,7 @@ struct command_line {
   std::vector<CLI::App*> migrate_acts;
   std::optional<cluster_commands> cluster;
   std::optional<move_commands> moves;
+  std::optional<graph_commands> graph;
   std::optional<backup_commands> backups;
   std::optional<founding_commands> founding;
   std::uint32_t watch_seconds = 0;
@@ -111,6 +113,7 @@ struct command_line {
     compact = app.add_subcommand("compact", "Compact the node's store, to free the disk space of deleted and overwritten data");
     import_command = add_import_command(app, import);
     add_search();
+    graph.emplace(app);
     doctor_command = app.add_subcommand("doctor", "Check the node and this machine, and suggest fixes");
     doctor_command->add_option("--data-dir", doctor.data_dir, "Check the disk that holds this directory")->type_name("FILE");
     doctor_command->add_option("--fsync-samples", doctor.fsync_samples, "Number of writes used to measure fsync latency (default 200)")
@@ -146,7 +149,7 @@ struct command_line {
         ->type_name("FILE")
         ->needs("--user");
     app.add_option("--ca-cert", global.ca_cert, "PEM file with the CA certificate to trust for HTTPS")->type_name("FILE");
-    app.add_option("--output", output, "Output format (default table)")->check(CLI::IsMember({"table", "json"}));
+    app.add_option("--output", output, "Output format (default table); csv is for cypher")->check(CLI::IsMember({"table", "json", "csv"}));
     app.add_option("--timeout", global.timeout_seconds, "Time to wait for a response: seconds, or a duration such as 5m (default 30)")
         ->transform(as_seconds())->check(CLI::Range(1, 3600));
     app.add_flag("--yes", global.yes, "Skip confirmation prompts");
@@ -353,7 +356,7 @@ outcome<std::string> read_credential(const std::string& option, const std::strin
 /// Endpoint and credential; the flag wins over the environment.
 outcome<command_context> make_context(command_line& line, console& io, const environment& env) {
   auto& global = line.global;
-  global.output = line.output == "json" ? output_form::json : output_form::table;
+  global.output = line.output == "json" ? output_form::json : line.output == "csv" ? output_form::csv : output_form::table;
   if (line.app.get_option("--endpoint")->empty())
     if (auto value = env("WAGGLE_ENDPOINT"); value && !value->empty()) global.endpoint = *value;
   auto where = parse_endpoint(global.endpoint);
@@ -384,6 +387,7 @@ outcome<command_context> make_context(command_line& line, console& io, const env
 }
 
 outcome<exit_code> dispatch(command_line& line, console& io, const environment& env, retry_policy policy) {
+  if (line.output == "csv" && !line.graph->writes_csv()) return command_failure(exit_code::usage, "Only 'cypher' supports --output csv");
   if (line.global.dry_run)
     if (auto safe = check_dry_run(line.app); !safe) return safe.error();
   if (line.completion->parsed()) {
@@ -395,6 +399,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   auto context = make_context(line, io, env);
   if (!context) return context.error();
   if (line.cluster->parsed()) return line.cluster->run(*context);
+  if (line.graph->parsed()) return line.graph->run(*context, policy);
   if (line.moves->parsed()) return line.moves->run(*context);
   if (line.backups->parsed()) return line.backups->run(*context);
   if (line.founding->parsed()) return line.founding->run(*context);

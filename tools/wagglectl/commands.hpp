@@ -59,6 +59,8 @@ outcome<exit_code> run_tenant_show(command_context& context, const std::string& 
 outcome<exit_code> run_tenant_act(command_context& context, const std::string& tenant, const std::string& what);
 outcome<exit_code> run_tenant_quota(command_context& context, const tenant_quota_options& options);
 outcome<exit_code> run_tenant_cleanup(command_context& context, const std::string& tenant, bool delete_backups);
+/// The argument itself, the file after '@', or standard input for "-".
+outcome<std::string> argument_text(console& io, const std::string& argument);
 /// The token of a local user, to show instead of a key.
 outcome<std::string> log_in(const endpoint& where, const client_options& client, const std::string& user,
                             const std::string& password);

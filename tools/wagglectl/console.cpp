@@ -1,29 +1,47 @@
 #include "tools/wagglectl/console.hpp"
 
 #include <algorithm>
+#include <clocale>
+#include <cwchar>
 #include <iostream>
 
 namespace waggle::ctl {
 namespace {
 bool continuation(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
-std::size_t width(std::string_view text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) { return !continuation(c); }));
-}
 void print_row(std::ostream& out, const std::vector<std::string>& cells, const std::vector<std::size_t>& widths) {
   for (std::size_t i = 0; i < cells.size(); ++i) {
     out << cells[i];
-    if (i + 1 < cells.size()) out << std::string(widths[i] - width(cells[i]) + 2, ' ');
+    if (i + 1 < cells.size()) out << std::string(widths[i] - display_width(cells[i]) + 2, ' ');
   }
   out << '\n';
 }
 }  // namespace
 
+std::size_t display_width(std::string_view text) {
+  if (std::all_of(text.begin(), text.end(), [](unsigned char c) { return c < 0x80; })) return text.size();
+  // The output is UTF-8 whatever the user's locale is. glibc has this one built in.
+  static const locale_t utf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  const locale_t before = ::uselocale(utf8);
+  std::size_t cells = 0;
+  while (!text.empty()) {
+    wchar_t c = 0;
+    std::mbstate_t state{};
+    const std::size_t bytes = std::mbrtowc(&c, text.data(), text.size(), &state);
+    const bool valid = bytes > 0 && bytes <= text.size();
+    const int width = valid ? ::wcwidth(c) : -1;
+    cells += width < 0 ? 1 : static_cast<std::size_t>(width);
+    text.remove_prefix(valid ? bytes : 1);
+  }
+  ::uselocale(before);
+  return cells;
+}
+
 void print_table(std::ostream& out, const std::vector<std::string>& header,
                  const std::vector<std::vector<std::string>>& rows) {
   std::vector<std::size_t> widths(header.size());
   for (std::size_t i = 0; i < header.size(); ++i) {
-    widths[i] = width(header[i]);
-    for (const auto& row : rows) widths[i] = std::max(widths[i], width(row[i]));
+    widths[i] = display_width(header[i]);
+    for (const auto& row : rows) widths[i] = std::max(widths[i], display_width(row[i]));
   }
   print_row(out, header, widths);
   for (const auto& row : rows) print_row(out, row, widths);
@@ -31,8 +49,8 @@ void print_table(std::ostream& out, const std::vector<std::string>& header,
 
 void print_pairs(std::ostream& out, const std::vector<std::pair<std::string, std::string>>& pairs) {
   std::size_t widest = 0;
-  for (const auto& [name, value] : pairs) widest = std::max(widest, width(name));
-  for (const auto& [name, value] : pairs) out << name << std::string(widest - width(name) + 2, ' ') << value << '\n';
+  for (const auto& [name, value] : pairs) widest = std::max(widest, display_width(name));
+  for (const auto& [name, value] : pairs) out << name << std::string(widest - display_width(name) + 2, ' ') << value << '\n';
 }
 
 void print_failure(std::ostream& err, const command_failure& failure) {

@@ -15,8 +15,11 @@ struct console {
   std::ostream& err;
   bool in_is_terminal = false;
   bool err_is_terminal = false;
+  bool out_is_terminal = false;
 };
 
+/// The cells of a terminal that UTF-8 text takes: two for a wide character, none for a combining one.
+std::size_t display_width(std::string_view text);
 /// Columns are as wide as their widest cell; the last one is not padded.
 void print_table(std::ostream& out, const std::vector<std::string>& header,
                  const std::vector<std::vector<std::string>>& rows);

@@ -51,6 +51,21 @@ void add_field_options(CLI::App& command, import_options& options) {
 }
 
 void add_table_options(CLI::App& command, reader_options& reader) {
+  add_dialect_options(command, reader);
+  command
+      .add_option_function<std::vector<std::string>>(
+          "--column-type",
+          [&reader](const std::vector<std::string>& all) {
+            for (const auto& given : all) add_column_type(reader, given);
+          },
+          "Comma-separated NAME=TYPE, with text, integer, number, boolean or json (default: detected)")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+}
+
+}  // namespace
+
+void add_dialect_options(CLI::App& command, reader_options& reader) {
   command.add_option_function<std::string>(
       "--delimiter", [&reader](const std::string& given) { reader.delimiter = parse_delimiter(given); },
       "Separator of delimited text: a character, tab or space (default: detected)");
@@ -66,18 +81,7 @@ void add_table_options(CLI::App& command, reader_options& reader) {
                   "Comma-separated column names for text without a header; v* stands for v0, v1 and so on")
       ->delimiter(',')
       ->allow_extra_args(false);
-  command
-      .add_option_function<std::vector<std::string>>(
-          "--column-type",
-          [&reader](const std::vector<std::string>& all) {
-            for (const auto& given : all) add_column_type(reader, given);
-          },
-          "Comma-separated NAME=TYPE, with text, integer, number, boolean or json (default: detected)")
-      ->delimiter(',')
-      ->allow_extra_args(false);
 }
-
-}  // namespace
 
 CLI::App* add_import_command(CLI::App& app, import_options& options) {
   auto* c = app.add_subcommand("import", "Load files, folders or standard input into a collection");

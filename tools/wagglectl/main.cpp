@@ -6,7 +6,8 @@
 #include "tools/wagglectl/cli.hpp"
 
 int main(int argc, char** argv) {
-  waggle::ctl::console io{std::cin, std::cout, std::cerr, ::isatty(STDIN_FILENO) != 0, ::isatty(STDERR_FILENO) != 0};
+  waggle::ctl::console io{std::cin, std::cout, std::cerr, ::isatty(STDIN_FILENO) != 0, ::isatty(STDERR_FILENO) != 0,
+                          ::isatty(STDOUT_FILENO) != 0};
   const auto env = [](const char* name) -> std::optional<std::string> {
     const char* value = std::getenv(name);
     return value ? std::optional<std::string>(value) : std::nullopt;

@@ -20,12 +20,25 @@ import_files_lib = static_library('wagglectl_import_files',
     'import/source_stream.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: import_file_deps)
 import_files_dep = declare_dependency(link_with: import_files_lib, dependencies: import_readers_dep)
+# The graph commands. Only they need Cypher's temporal types and a line editor.
+graph_commands_lib = static_library('wagglectl_graph',
+  custom_target(kwargs: core_unit, output: 'cypher.unity.cpp', input: [
+    'graph/cypher_command.cpp', 'graph/cypher_session.cpp', 'graph/line_editor.cpp', 'graph/result_text.cpp',
+    'graph/script_splitter.cpp']),
+  custom_target(kwargs: core_unit, output: 'graph_sources.unity.cpp', input: [
+    'graph/graph_header.cpp', 'graph/graph_source.cpp', 'graph/json_source.cpp', 'graph/property_types.cpp',
+    'graph/source_arguments.cpp', 'graph/table_source.cpp']),
+  custom_target(kwargs: core_unit, output: 'graph_import.unity.cpp', input: [
+    'graph/graph_batch.cpp', 'graph/graph_check.cpp', 'graph/graph_client.cpp', 'graph/graph_import.cpp',
+    'graph/graph_stats.cpp', 'graph/graph_writer.cpp']),
+  override_options: cold_code, include_directories: root_inc,
+  dependencies: [import_files_dep, graph_query_dep, cpp.find_library('edit', has_headers: 'histedit.h')])
 # The command-line client is a library plus a small main, so that tests run whole commands in-process.
 wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [
     'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
     'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'import_arguments.cpp', 'moves.cpp', 'node_names.cpp',
-    'tenancy.cpp', 'tenant_copies.cpp']),
+    'tenancy.cpp', 'tenant_copies.cpp', 'graph/graph_commands.cpp']),
   custom_target(kwargs: core_unit, output: 'shared_with_node.unity.cpp', input: ['completion.cpp', 'unlock.cpp']),
   custom_target(kwargs: async_unit, output: 'http_client.unity.cpp', input: ['http_client.cpp']),
   custom_target(kwargs: core_unit, output: 'import.unity.cpp', input: [
@@ -37,7 +50,7 @@ wagglectl_lib = static_library('wagglectl',
     'console.cpp', 'disk_probe.cpp', 'doctor.cpp', 'doctor_judge.cpp', 'endpoint.cpp', 'hub_keys.cpp',
     'ip_lists.cpp', 'keys.cpp', 'mcp.cpp', 'migrate.cpp', 'node_settings.cpp', 'search.cpp', 'status.cpp',
     'compact.cpp', 'tenants.cpp', 'usage.cpp']),
-  override_options: cold_code, cpp_args: version_arg,
+  override_options: cold_code, cpp_args: version_arg, link_with: graph_commands_lib,
   include_directories: root_inc,
   dependencies: [import_files_dep, apply_dep, audit_chain_dep, base_dep, boost_dep, hub_cores_dep, config_dep, net_http_dep, openssl_dep, peer_files_dep, cli11_dep, threads_dep])
 wagglectl_dep = declare_dependency(link_with: wagglectl_lib, include_directories: root_inc,

@@ -11,7 +11,7 @@
 
 namespace waggle::ctl {
 
-enum class output_form { table, json };
+enum class output_form { table, json, csv };
 
 struct global_options {
   std::string endpoint = "http://127.0.0.1:15002";

@@ -19,7 +19,8 @@ command_failure usage(std::string text, std::string remedy = {}) {
   return {exit_code::usage, std::move(text), std::move(remedy)};
 }
 
-/// The argument itself, the file after '@', or standard input for "-".
+}  // namespace
+
 outcome<std::string> argument_text(console& io, const std::string& argument) {
   std::string out(argument_bytes_max + 1, '\0');
   if (argument == "-") {
@@ -37,6 +38,7 @@ outcome<std::string> argument_text(console& io, const std::string& argument) {
   return out;
 }
 
+namespace {
 struct composed {
   std::string target;
   std::string body;

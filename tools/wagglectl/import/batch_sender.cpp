@@ -63,15 +63,20 @@ outcome<batch_result> batch_sender::send(const import_batch& batch) {
   request.body = batch.body;
   request.headers.emplace_back("X-Waggle-Request-Id", batch.request_id);
   request.repeatable = true;
-  for (std::uint32_t attempt = 0;; ++attempt) {
+  std::uint32_t retries = 0;
+  const auto response = deliver(request, retries);
+  if (!response) return response.error();
+  if (response->status < 200 || response->status > 299) return failure_of(*response);
+  auto answer = read_answer(batch, *response);
+  if (answer) answer->retries = retries;
+  return answer;
+}
+
+outcome<http_response> batch_sender::deliver(const http_request& request, std::uint32_t& retries) {
+  for (retries = 0;; ++retries) {
     auto response = client_.send(request);
-    if (response && response->status >= 200 && response->status <= 299) {
-      auto answer = read_answer(batch, *response);
-      if (answer) answer->retries = attempt;
-      return answer;
-    }
-    const bool again = attempt < policy_.retries_max && worth_another_try(response);
-    if (!again || !pause_(pause_before(attempt, response))) return response ? failure_of(*response) : response.error();
+    const bool again = retries < policy_.retries_max && worth_another_try(response);
+    if (!again || !pause_(pause_before(retries, response))) return response;
   }
 }
 

@@ -150,11 +150,11 @@ result<std::vector<std::string>> expand_columns(const std::vector<std::string>& 
                                            "; if the separator is another, give --delimiter");
 }
 
-result<void> check_names(const std::vector<std::string>& names) {
+result<void> check_names(const std::vector<std::string>& names, bool may_repeat) {
   std::set<std::string_view> seen;
   for (const auto& name : names) {
     if (!is_utf8(name)) return failure(ec::parse_error, "The header is not UTF-8; name its encoding with --encoding");
-    if (!name.empty() && !seen.insert(name).second)
+    if (!name.empty() && !may_repeat && !seen.insert(name).second)
       return failure(ec::parse_error, "Two columns have the name " + in_quotes(name) +
                                           "; rename one, or replace the header with --skip-rows 1 and --columns");
   }
@@ -170,6 +170,18 @@ std::size_t header_index(const trial& t) {
 }
 
 }  // namespace
+
+bool csv_dialect::fits_header(const csv_rows& row) const {
+  for (std::size_t i = names.size(); i < row.size(); ++i)
+    if (!trimmed(row.text(i)).empty()) return false;
+  return row.size() >= named_width;
+}
+
+bool csv_dialect::repeats_header(const csv_rows& row) const {
+  for (std::size_t i = 0; i < named_width; ++i)
+    if (trimmed(without_bom(row.text(i))) != names[i]) return false;
+  return named_width > 1;
+}
 
 result<csv_dialect> detect_dialect(std::string_view sample, const reader_options& options) {
   std::size_t start = sample.size() - without_bom(sample).size();
@@ -204,14 +216,17 @@ result<csv_dialect> detect_dialect(std::string_view sample, const reader_options
     if (header.has_data && header.roles == 0)
       return failure(ec::validation_error, "The header is missing: line " + std::to_string(header.line) +
                                                " holds data; name its " + std::to_string(header.width) +
-                                               " columns with --columns, such as id,text,vector or id,v*");
+                                               " columns with --columns" +
+                                               (options.is_role_name ? "" : ", such as id,text,vector or id,v*"));
     dialect.names = cells_of(sample.substr(header.begin, header.end - header.begin), t.syntax);
     dialect.data_offset = header.end;
     dialect.data_lines = header.end_lines;
     if (index > 0 || !t.first_error.empty()) dialect.title_lines = header.line - 1;
     first_data_row = index + 1;
   }
-  if (auto usable = check_names(dialect.names); !usable) return usable.error();
+  if (auto usable = check_names(dialect.names, options.repeated_names); !usable) return usable.error();
+  for (std::size_t i = 0; i < dialect.names.size(); ++i)
+    if (!dialect.names[i].empty()) dialect.named_width = i + 1;
   dialect.all_quoted = std::all_of(t.rows.begin() + static_cast<std::ptrdiff_t>(first_data_row), t.rows.end(),
                                    [](const trial_row& row) { return row.all_quoted; });
   return dialect;

@@ -17,6 +17,12 @@ struct csv_dialect {
   std::uint64_t data_lines = 0;    ///< before that offset
   std::uint64_t title_lines = 0;   ///< above the header
   bool all_quoted = false;         ///< so quotes say nothing about a cell's type
+  std::size_t named_width = 0;     ///< up to the last column that has a name
+
+  /// The row has a cell for each column, except for unnamed ones at the end, and no further value.
+  bool fits_header(const csv_rows& row) const;
+  /// For a row that fits the header.
+  bool repeats_header(const csv_rows& row) const;
 };
 
 /// The sample must end with a whole line. A failure names the option that settles it.

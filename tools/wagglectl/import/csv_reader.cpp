@@ -38,27 +38,13 @@ void csv_reader::name_columns() {
   const std::set<std::string_view> taken(dialect_.names.begin(), dialect_.names.end());
   for (std::size_t i = 0; i < dialect_.names.size(); ++i) {
     std::string name = dialect_.names[i];
-    if (!name.empty()) {
-      named_width_ = i + 1;
-    } else {
+    if (name.empty()) {
       // The suffix keeps these from looking like the components of a vector.
       name = i == 0 ? "index" : "column_" + std::to_string(i + 1) + "_unnamed";
       while (taken.contains(name)) name += '_';
     }
     columns_.push_back({std::move(name)});
   }
-}
-
-bool csv_reader::fits_header(const csv_rows& row) const {
-  for (std::size_t i = columns_.size(); i < row.size(); ++i)
-    if (!trimmed(row.text(i)).empty()) return false;
-  return row.size() >= named_width_;
-}
-
-bool csv_reader::repeats_header(const csv_rows& row) const {
-  for (std::size_t i = 0; i < named_width_; ++i)
-    if (trimmed(without_bom(row.text(i))) != dialect_.names[i]) return false;
-  return named_width_ > 1;
 }
 
 field_survey csv_reader::survey(std::string_view data) {
@@ -72,7 +58,7 @@ field_survey csv_reader::survey(std::string_view data) {
   for (std::size_t records = 0; records < sample_records_max;) {
     const auto status = row.next();
     if (status == csv_rows::status::end) break;
-    if (status != csv_rows::status::row || row.blank() || !fits_header(row) || repeats_header(row)) continue;
+    if (status != csv_rows::status::row || row.blank() || !dialect_.fits_header(row) || dialect_.repeats_header(row)) continue;
     ++records;
     for (std::size_t i = 0; i < std::min(row.size(), columns_.size()); ++i) profiles[i]->see_cell(row.text(i));
   }
@@ -124,7 +110,7 @@ std::vector<column_evidence> csv_reader::gather_evidence(byte_source& source, st
     const auto status = row.next();
     // The reader reports damage when it gets there.
     if (status == csv_rows::status::end || status == csv_rows::status::failed) break;
-    if (status == csv_rows::status::bad || row.blank() || !fits_header(row) || repeats_header(row)) continue;
+    if (status == csv_rows::status::bad || row.blank() || !dialect_.fits_header(row) || dialect_.repeats_header(row)) continue;
     if (records == 0 && row.text(0) == "1") first_number = 1;
     numbers_rows_ = numbers_rows_ && row.text(0) == std::to_string(first_number + records);
     ++records;
@@ -258,11 +244,11 @@ read_event csv_reader::read(import_record& out) {
     position_ = row.line();
     if (status == csv_rows::status::failed) return fail(row.reason());
     if (status == csv_rows::status::bad) return reject(row.reason());
-    if (row.blank() || (row.size() == 1 && named_width_ > 1 && row.text(0) == "```")) continue;
-    if (!fits_header(row))
+    if (row.blank() || (row.size() == 1 && dialect_.named_width > 1 && row.text(0) == "```")) continue;
+    if (!dialect_.fits_header(row))
       return reject("it has " + std::to_string(row.size()) + " cells, the header has " +
                     std::to_string(columns_.size()));
-    if (!repeats_header(row)) break;
+    if (!dialect_.repeats_header(row)) break;
     warn("the line repeats the header and is left out");
   }
   const std::size_t width = std::min(row.size(), columns_.size());

@@ -35,9 +35,6 @@ class csv_reader final : public record_reader {
   std::vector<column_evidence> gather_evidence(byte_source& source, std::uint64_t start);
   result<void> assign_types(const std::vector<column_evidence>& evidence);
   void describe_dialect(bool decimal_commas);
-  /// The row has a cell for each column, except for unnamed ones at the end, and no further value.
-  bool fits_header(const csv_rows& row) const;
-  bool repeats_header(const csv_rows& row) const;
 
   read_event read(import_record& out) override;
   // These give false, with reason_ set, when the record is to be rejected.
@@ -50,7 +47,6 @@ class csv_reader final : public record_reader {
   std::optional<csv_rows> rows_;
   std::vector<column> columns_;
   std::vector<std::size_t> components_;  ///< columns, in the vector's order
-  std::size_t named_width_ = 0;          ///< up to the last column that has a name
   bool numbers_rows_ = false;            ///< the first column has no name and counts the rows, as pandas and R write it
   lenient_json_parser parser_;
 };

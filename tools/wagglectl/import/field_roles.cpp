@@ -328,6 +328,7 @@ bool names_a_vector(std::string_view name) {
 
 bool names_a_role(std::string_view name, const reader_options& options) {
   if (name.empty()) return false;
+  if (options.is_role_name) return options.is_role_name(name);
   const std::string lower = lower_ascii(name);
   return name == options.id_field || name == options.text_field || name == options.vector_field ||
          is_other_text_name(lower) ||

@@ -122,14 +122,15 @@ result<import_state> load_state(const std::string& path) {
   return state;
 }
 
-result<void> save_state(const std::string& path, const import_state& state) {
+result<void> save_state(const std::string& path, const import_state& state) { return save_state_text(path, state.to_json()); }
+
+result<void> save_state_text(const std::string& path, std::string_view text) {
   namespace fs = std::filesystem;
   std::error_code error;
   fs::create_directories(fs::path(path).parent_path(), error);
   const std::string next = path + ".new";
   const int descriptor = ::open(next.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   if (descriptor < 0) return io("write", next);
-  const std::string text = state.to_json();
   const bool written = ::write(descriptor, text.data(), text.size()) == static_cast<ssize_t>(text.size());
   // Without this a power cut could leave an empty file under the final name.
   const bool kept = written && ::fdatasync(descriptor) == 0;

@@ -45,6 +45,7 @@ std::string state_path(const std::string& source, const std::string& endpoint, c
 result<import_state> load_state(const std::string& path);
 /// Replaces the file atomically.
 result<void> save_state(const std::string& path, const import_state& state);
+result<void> save_state_text(const std::string& path, std::string_view text);
 
 /// Batches are acknowledged in any order; this finds how far the source is done without a gap. Pure.
 class ack_tracker {

@@ -45,6 +45,9 @@ struct reader_options {
   std::optional<std::uint64_t> skip_rows;
   std::vector<std::string> columns;  ///< the source has no header row then
   std::map<std::string, column_type> column_types;
+  bool repeated_names = false;  ///< columns may share a name
+  /// Whether a name marks its row as the header, where the records are not points.
+  std::function<bool(std::string_view)> is_role_name;
   /// Gives the source's text once more from its start. Empty if the source can be read only once.
   std::function<result<std::unique_ptr<byte_source>>()> reopen;
 

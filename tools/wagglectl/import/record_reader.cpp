@@ -32,9 +32,9 @@ void record_reader::warn(const std::string& what) {
   if (warning.count++ == 0) warning.first_position = position_;
 }
 
-result<std::string_view> record_reader::peek_sample(bool& whole) {
+result<std::string_view> sample_of(buffered_input& in, bool& whole) {
   for (std::size_t bytes = sample_bytes;; bytes *= 2) {
-    auto head = in_.peek(bytes);
+    auto head = in.peek(bytes);
     if (!head) return head;
     whole = head->size() < bytes;
     // Two lines are a header and a record.

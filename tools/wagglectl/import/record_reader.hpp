@@ -60,6 +60,9 @@ struct record_warning {
   std::uint64_t first_position = 0;
 };
 
+/// The start of a text source, not consumed. `whole` says that nothing follows it.
+result<std::string_view> sample_of(buffered_input& in, bool& whole);
+
 enum class read_event { record, reject, end, failed };
 
 class record_reader {
@@ -104,8 +107,7 @@ class record_reader {
   }
   /// Counts `what` for the current record.
   void warn(const std::string& what);
-  /// The start of a text source, not consumed. `whole` says that nothing follows it.
-  result<std::string_view> peek_sample(bool& whole);
+  result<std::string_view> peek_sample(bool& whole) { return sample_of(in_, whole); }
   bool has_vector_source() const { return vectors_ != nullptr; }
 
   buffered_input& in_;

@@ -104,6 +104,10 @@ result<std::optional<source_format>> folder_format(const fs::path& folder, const
                  folder.string() + " has files of several formats; choose with --format " + names);
 }
 
+/// An export lists the tenant's graph as a collection, whose points are not meant for another collection.
+bool is_graph(const exported_collection& collection) { return collection.name == ":graph"; }
+constexpr std::string_view graph_remedy = "restore a graph from a backup";
+
 class source_lister {
  public:
   explicit source_lister(const import_options& options) : options_(options) {}
@@ -132,7 +136,7 @@ class source_lister {
     return argument.find_first_of("*?[") != std::string::npos && !path_exists(argument);
   }
 
-  source_list one_file(const fs::path& path) {
+  result<source_list> one_file(const fs::path& path) {
     std::error_code ignored;
     list_.resumable = path != "-" && fs::is_regular_file(path, ignored);
     if (!list_.resumable) {
@@ -149,14 +153,19 @@ class source_lister {
     return std::move(list_);
   }
 
-  source_list exported_files(const fs::path& folder, const exported_collection& collection) {
+  result<source_list> exported_files(const fs::path& folder, const exported_collection& collection) {
+    if (is_graph(collection))
+      return failure(ec::validation_error, in_quotes(collection.files[0]) + " holds the tenant's graph, not a collection; " +
+                                               std::string(graph_remedy));
     list_.files.push_back(file_at(folder / collection.files[0], folder, "jsonl"));
     if (collection.files.size() > 1) list_.vectors_path = (folder / collection.files[1]).string();
     list_.exported = collection;
     return std::move(list_);
   }
 
-  result<source_list> from_export(const fs::path& folder, const std::vector<exported_collection>& collections) {
+  result<source_list> from_export(const fs::path& folder, std::vector<exported_collection> collections) {
+    if (collections.size() > 1 && std::erase_if(collections, is_graph) > 0)
+      list_.notes.push_back("the export's graph is left out; " + std::string(graph_remedy));
     std::vector<std::string> files;
     for (const auto& one : collections) {
       if (collections.size() == 1 || one.name == options_.collection) return exported_files(folder, one);

@@ -1,4 +1,4 @@
-"""Runs the openCypher Technology Compatibility Kit and prints a table of the cases that pass, by folder.
+"""Runs the openCypher Technology Compatibility Kit through a node, and prints the cases that pass, by folder.
 
 Results, side effects, and the type, name and phase of errors are compared. FOLDER holds `features` and `graphs`.
 """
@@ -13,6 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from cypher_driver import PROGRAM, CypherError, Graph
 from cypher_literals import canonical, parse
+from cypher_over_http import UnsupportedError, graph_of_a_new_node
 from node import built
 from python_clients import installed
 
@@ -28,19 +29,16 @@ def require_equal(what, actual, expected):
 
 def contents(graph):
     """What the TCK counts as side effects, read by queries and not taken from the engine's counters."""
-    nodes = graph.rows("MATCH (n) RETURN id(n), properties(n), labels(n)")
-    relationships = graph.rows("MATCH ()-[r]->() RETURN id(r), properties(r)")
-    return {
-        "nodes": {row[0] for row in nodes},
-        "relationships": {row[0] for row in relationships},
-        "labels": {label for row in nodes for label in row[2]},
-        "properties": {
-            (kind, row[0], key, canonical(value))
-            for kind, rows in enumerate((nodes, relationships))
-            for row in rows
-            for key, value in row[1].items()
-        },
-    }
+    rows = graph.rows(
+        "MATCH (n) RETURN 'nodes' AS kind, id(n) AS id, properties(n) AS properties, labels(n) AS labels UNION ALL "
+        "MATCH ()-[r]->() RETURN 'relationships' AS kind, id(r) AS id, properties(r) AS properties, [] AS labels"
+    )
+    found = {"nodes": set(), "relationships": set(), "labels": set(), "properties": set()}
+    for kind, id, properties, labels in rows:
+        found[kind].add(id)
+        found["labels"].update(labels)
+        found["properties"].update((kind, id, key, canonical(value)) for key, value in properties.items())
+    return found
 
 
 class Scenario:
@@ -129,7 +127,7 @@ def cases_of(file):
 
 
 def run_all(graph, folder, only=""):
-    """The table in Markdown, and a line for each case that fails."""
+    """The numbers of passed and of all cases by folder, and a name and an error for each case that fails."""
     if not (folder / "features").is_dir():
         raise FileNotFoundError(f"{folder} is not the TCK's folder: it has no `features`")
     total, passed, failures = collections.Counter(), collections.Counter(), []
@@ -142,21 +140,24 @@ def run_all(graph, folder, only=""):
                 for step in case["steps"]:
                     scenario.run_step(step)
                 passed[group] += 1
-            except (MismatchError, CypherError) as error:
-                failures.append(f"{file.stem} {case['name']}: {error}")
-    lines = [f"| `{group}` | {passed[group]:,} | {total[group]:,} |" for group in sorted(total)]
-    lines.append(f"| All | {passed.total():,} | {total.total():,} |")
-    return "\n".join(["| Folder | Passed | Cases |", "|---|---:|---:|", *lines]), failures
+            except (MismatchError, CypherError, UnsupportedError) as error:
+                failures.append((f"{file.stem} {case['name']}", error))
+    counts = {group: (passed[group], total[group]) for group in sorted(total)}
+    return counts | {"All": (passed.total(), total.total())}, failures
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", metavar="FOLDER", type=pathlib.Path)
     parser.add_argument("--only", default="", help="a part of the names of the feature files to run")
+    parser.add_argument("--library", action="store_true", help="use the library's test program, and no node")
     arguments = parser.parse_args()
-    with Graph(built(PROGRAM)) as graph:
-        table, failures = run_all(graph, arguments.folder, arguments.only)
-    print(*failures, table, sep="\n")
+    with Graph(built(PROGRAM)) if arguments.library else graph_of_a_new_node() as graph:
+        counts, failures = run_all(graph, arguments.folder, arguments.only)
+    for name, error in failures:
+        print(f"{name}: {error}")
+    for group, (passed, total) in counts.items():
+        print(f"{group:<36}{passed:>6,} of {total:,}")
     sys.exit(1 if failures else 0)
 
 

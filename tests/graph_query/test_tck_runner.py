@@ -1,4 +1,4 @@
-"""The TCK's runner notices each kind of difference."""
+"""The TCK's runner notices each kind of difference, in the library and through a node."""
 
 import pytest
 
@@ -33,16 +33,21 @@ Feature: Runner
 FIRST_ROW = "      | 1 | [<(:A {x: 1})-[:T]->()>, 'a'] |\n"
 
 
+@pytest.fixture(params=["graph", "node_graph"])
+def back_end(request):
+    return request.getfixturevalue(request.param)
+
+
 def run_feature(graph, folder, text):
     (folder / "features/own").mkdir(parents=True)
     (folder / "features/own/runner.feature").write_text(text)
     return run_all(graph, folder)
 
 
-def test_right_expectations_pass(graph, tmp_path):
-    table, failures = run_feature(graph, tmp_path, FEATURE)
+def test_right_expectations_pass(back_end, tmp_path):
+    counts, failures = run_feature(back_end, tmp_path, FEATURE)
     assert not failures
-    assert table.endswith("| `own` | 2 | 2 |\n| All | 2 | 2 |")
+    assert counts == {"own": (2, 2), "All": (2, 2)}
 
 
 @pytest.mark.parametrize(
@@ -66,7 +71,7 @@ def test_right_expectations_pass(graph, tmp_path):
         ("UndefinedVariable", "UnexpectedSyntax"),
     ],
 )
-def test_a_wrong_expectation_fails(graph, tmp_path, right, wrong):
-    table, failures = run_feature(graph, tmp_path, FEATURE.replace(right, wrong, 1))
+def test_a_wrong_expectation_fails(back_end, tmp_path, right, wrong):
+    counts, failures = run_feature(back_end, tmp_path, FEATURE.replace(right, wrong, 1))
     assert len(failures) == 1
-    assert table.endswith("| All | 1 | 2 |")
+    assert counts["All"] == (1, 2)

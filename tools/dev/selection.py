@@ -24,7 +24,7 @@ BLACK_BOX = [
 _TARGETS = {
     "bench": [*PROGRAMS, "tools/bench/search_core/bench-search-core"],
     "faults": [*BLACK_BOX, *NODES],
-    "graph_query": ["tests/graph_query/cypher-driver"],
+    "graph_query": [PROGRAMS[0], "tests/graph_query/cypher-driver"],
     "mcp": [*PROGRAMS, "tests/mcp/fixture_node/fixture_node"],
     "qdrant_grpc": [*PROGRAMS, "tests/qdrant_grpc/grpc-translate"],
     "package": ["installables"],

@@ -45,6 +45,7 @@ BLACK_BOX_TESTS = (
     "tests/backups",
     "tests/cluster",
     "tests/faults",
+    "tests/graph",
     "tests/hub",
     "tests/recovery/test_reclaim.py",
     "tests/released",

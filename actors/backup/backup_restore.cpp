@@ -31,11 +31,11 @@ std::string shown(const std::string& name, const failure& why) {
 
 /// Before it replaces the one that works.
 result<void> check_graph(const node_services& node, const backup_work& mine, const collection_record& staged, const archived_collection& saved) {
-  memory_charge loading(*node.memory, memory_use::loads);
-  if (!loading.try_resize(bytes_to_load(saved.points, saved.bytes))) return node.memory->refuse("checking the graph");
+  const auto fits = charge_load(*node.memory, saved.points, saved.bytes);
+  if (!fits) return fits.error();
   try {
     const work_limit until_stopped(work_limit::time_point::max(), mine.stop);
-    return check_restored_graph(node.kv, mine.who, staged.id);
+    return check_restored_graph(node.kv, mine.who, staged.id, *fits);
   } catch (const work_stopped&) {
     return failure(ec::shutting_down);
   }

@@ -91,6 +91,10 @@ batch_channel::message run_batches(execution& statement, graph_version_ptr base,
   }
 }
 
+std::string batch_step(std::size_t number) { return "batch " + std::to_string(number); }
+
+failure interrupted_before() { return failure(ec::conflict, "A request with this id ended before its last batch"); }
+
 /// Its code must not promise that nothing was written.
 failure after_batches(failure why, std::size_t committed) {
   if (committed == 0) return why;
@@ -109,6 +113,14 @@ reply<std::string> run_in_batches(graph_session& session, execution& statement) 
   auto earlier = co_await session.earlier_response();
   if (!earlier) co_return earlier.error();
   if (*earlier) co_return std::move(**earlier);
+  std::size_t committed = 0;
+  for (;; ++committed) {
+    const auto step = batch_step(committed);
+    earlier = co_await session.earlier_response(step);
+    if (!earlier) co_return earlier.error();
+    if (!*earlier) break;
+  }
+  if (committed > 0) co_return after_batches(interrupted_before(), committed);
 
   const auto channel = std::make_shared<batch_channel>();
   auto job = [&statement, base = turn->base.version, channel] {
@@ -118,17 +130,17 @@ reply<std::string> run_in_batches(graph_session& session, execution& statement) 
     co_return queued.error();
 
   std::optional<failure> refusal;
-  std::size_t committed = 0;
   auto next = co_await channel->receive();
   while (!next.response) {
     // The stamp is new each time, so a repeated request gets another one back.
     const auto receipt = std::to_string(next.commit.version->stamp);
-    const auto step = "batch " + std::to_string(committed);
+    const auto step = batch_step(committed);
     const auto done = co_await session.commit(std::move(next.commit), nullptr, receipt, step);
     if (!done) {
       refusal = done.error();
     } else if (*done != receipt) {
-      refusal = failure(ec::conflict, "A request with this id has committed some batches, but not all");
+      refusal = interrupted_before();
+      ++committed;
     } else {
       ++committed;
     }

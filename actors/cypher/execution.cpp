@@ -31,7 +31,7 @@ reply<graph_plan_ptr> prepare(graph_session& session, const statement_request& r
   co_return co_await session.compute(request.text, query_phase::compile, work);
 }
 
-result<graph_edit> execution::run(graph_query::graph& g, const std::shared_ptr<const graph_schema>& schema) {
+result<graph_edit> execution::run(graph_query::memory_graph& g, const std::shared_ptr<const graph_schema>& schema) {
   return session.guarded(request.text, query_phase::runtime, [&]() -> result<graph_edit> {
     const auto began = std::chrono::steady_clock::now();
     if (!plan->suits(g, schema.get())) plan = compile(session, request, g, schema);
@@ -46,8 +46,10 @@ result<graph_edit> execution::run(graph_query::graph& g, const std::shared_ptr<c
       ++summary.row_count;
       return true;
     };
+    const growth_limit growth(session, g);
     auto done = statement.run(g, request.parameters,
-                              {session.limits(), transaction_time, statement_time, commit_batch, nearest}, take_row);
+                              {growth.limits, transaction_time, statement_time, commit_batch, nearest}, take_row);
+    growth.check();
     summary.counters = done.counters;
     summary.execution_ms = std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - began).count();
     if (hashes_rows) rows_hash = std::hash<std::string>{}(rows);

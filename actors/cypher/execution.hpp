@@ -53,7 +53,7 @@ struct execution {
   graph_query::batch_committer commit_batch = nullptr;
 
   /// Plans again if the plan does not suit the graph. May throw `work_stopped`.
-  result<graph_edit> run(graph_query::graph& g, const std::shared_ptr<const graph_schema>& schema);
+  result<graph_edit> run(graph_query::memory_graph& g, const std::shared_ptr<const graph_schema>& schema);
 
   /// Of the last run.
   std::size_t rows_hash = 0;

@@ -4,6 +4,7 @@
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/spare_memory.hpp"
+#include "storage/apply/graph_header.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -48,6 +49,16 @@ class proposal {
 };
 
 }  // namespace
+
+growth_limit::growth_limit(const graph_session& session, const graph_query::memory_graph& g)
+    : check([&g, bytes_max = std::max<std::size_t>(g.memory_bytes(), session.graph().node_memory_bytes() / 2)] {
+        if (g.memory_bytes() > bytes_max)
+          graph_query::fail(graph_query::errors::out_of_memory,
+                            "The graph would take more than half of the node's memory budget");
+      }),
+      limits(session.limits()) {
+  limits.watch = &check;
+}
 
 reply<graph_session> graph_session::open(context& c) {
   auto graph = co_await c.db.graph(c.scope);
@@ -156,16 +167,17 @@ reply<std::string> graph_session::commit(graph_commit what, writer_lock::permit 
   if (code == ec::collection_not_found) co_return failure(ec::transaction_conflict);
   if (!outcome) co_return outcome.error();
   note_graph_quotas(call_->scope, what, *outcome);
-  if (code == ec::not_ready || (outcome->quota && outcome->quota->leased)) co_return failure(ec::transaction_conflict);
+  if ((code == ec::not_ready && outcome->message == stale_graph_commit) || (outcome->quota && outcome->quota->leased))
+    co_return failure(ec::transaction_conflict);
   if (code != ec::ok) co_return refusal_of(*outcome);
   if (outcome->repeated) co_return repeated_response(std::move(*outcome));
   co_return response;
 }
 
-reply<std::optional<std::string>> graph_session::earlier_response() {
-  const auto key = call_->scope.request_key();
-  if (key.empty()) co_return std::optional<std::string>();
-  auto look = [this, key] { return graph_->remembered(key); };
+reply<std::optional<std::string>> graph_session::earlier_response(std::string_view step) {
+  if (call_->scope.request_key().empty()) co_return std::optional<std::string>();
+  const auto key = command_of(*call_, step)->request_key;
+  auto look = [this, &key] { return graph_->remembered(key); };
   auto found = co_await run_blocking(call_->db.rt(), std::move(look));
   if (!found) co_return found.error();
   if (!*found || (*found)->outcome.code != ec::ok) co_return std::optional<std::string>();
@@ -195,8 +207,11 @@ reply<std::string> graph_session::write_once(const editor& edit, bool settled) {
   const auto& base = turn->base.version;
   const auto work = [&]() -> result<prepared> {
     std::shared_ptr after = graph_query::memory_graph::fork(base->data);
+    const growth_limit growth(*this, *after);
+    const graph_query::budget allowance(growth.limits);
     auto edited = edit(*after, *base);
     if (!edited) return edited.error();
+    growth.check();
     if (edited->changes.empty()) return prepared{std::nullopt, std::move(edited->response)};
     return prepared{make_commit(base, std::move(after), edited->changes, commit_settings()),
                     std::move(edited->response)};
@@ -209,18 +224,23 @@ reply<std::string> graph_session::write_once(const editor& edit, bool settled) {
   turn->lock.reset();
   if (!done && done.error().code == ec::deadline_exceeded) co_return done.error();
   if (const auto durable = co_await wait_until_committed(turn->base); !durable) co_return durable.error();
+  if (!done) co_return done.error();
   auto earlier = co_await earlier_response();
   if (!earlier) co_return earlier.error();
-  if (*earlier) co_return std::move(**earlier);
-  if (!done) co_return done.error();
-  co_return std::move(done->response);
+  co_return std::move(*earlier).value_or(std::move(done->response));
 }
 
 reply<std::string> graph_session::write(const editor& edit, bool settled) {
   constexpr int attempts_max = 8;
   for (int attempt = 1;; ++attempt) {
     auto response = co_await write_once(edit, settled || attempt > 1);
-    if (response || response.error().code != ec::transaction_conflict || attempt == attempts_max) co_return response;
+    if (response || info(response.error().code).http_status >= 500) co_return response;
+    if (response.error().code == ec::transaction_conflict && attempt < attempts_max) continue;
+    // A refusal says that nothing was written, but it may be due to what this request wrote the first time.
+    auto earlier = co_await earlier_response();
+    if (!earlier) co_return earlier.error();
+    if (*earlier) co_return std::move(**earlier);
+    co_return response;
   }
 }
 

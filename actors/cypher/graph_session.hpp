@@ -68,7 +68,7 @@ class graph_session {
   reply<std::string> commit(graph_commit what, writer_lock::permit lock, std::string response,
                             std::string_view step = {});
   /// The response of an earlier request with the same idempotency key, if that has committed.
-  reply<std::optional<std::string>> earlier_response();
+  reply<std::optional<std::string>> earlier_response(std::string_view step = {});
   /// The same, and no earlier request with that key can commit afterwards.
   reply<bool> has_committed_for_good();
 
@@ -82,6 +82,18 @@ class graph_session {
 
   context* call_;
   std::shared_ptr<tenant_graph> graph_;
+};
+
+/// The limits of work that changes a graph: it cannot grow beyond half of the node's memory budget, indexes included.
+class growth_limit {
+ public:
+  growth_limit(const graph_session& session, const graph_query::memory_graph& g);
+  growth_limit(const growth_limit&) = delete;
+  growth_limit& operator=(const growth_limit&) = delete;
+
+  /// Throws `query_error`. A budget with `limits` calls it as the work goes on.
+  const std::function<void()> check;
+  graph_query::budget_limits limits;
 };
 
 }  // namespace waggle::ops

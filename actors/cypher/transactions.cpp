@@ -149,7 +149,8 @@ reply<std::string> begin_transaction(graph_session& session, const statement_req
   tx->key_id = key_id_of(session);
   tx->read_only = first.read_only;
   tx->began_ns = now_ns();
-  if (timeout_ms) tx->ends_us = system_clock().steady_us() + 1000 * *timeout_ms;
+  tx->began_us = system_clock().steady_us();
+  if (timeout_ms) tx->ends_us = tx->began_us + 1000 * *timeout_ms;
   tx->idle_us_max = std::int64_t{1'000'000} * session.call().config.graph.transaction_idle_seconds;
   tx->base = std::move(*version);
   tx->data = tx->base->data;

@@ -49,13 +49,12 @@ version_chain::fate tenant_graph::fate_of(const newest& head) {
 }
 
 result<graph_version_ptr> tenant_graph::load(const graph_size& size) {
-  memory_charge loading(*node_.memory, memory_use::loads);
-  if (!loading.try_resize(bytes_to_load(size.nodes + size.relationships, size.bytes)))
-    return node_.memory->refuse("loading the graph");
+  const auto fits = charge_load(*node_.memory, size.nodes + size.relationships, size.bytes);
+  if (!fits) return fits.error();
   result<graph_version_ptr> loaded = failure(ec::shutting_down);
   try {
     const work_limit until_stopped(work_limit::time_point::max(), node_.rt.stop_flag());
-    loaded = load_graph(node_.kv, who_);
+    loaded = load_graph(node_.kv, who_, *fits);
   } catch (const work_stopped&) {
     return loaded;
   }
@@ -71,9 +70,6 @@ result<graph_version_ptr> tenant_graph::load(const graph_size& size) {
 result<void> tenant_graph::propose(const graph_version& base, graph_version_ptr version) {
   const auto bytes = memory_of(version);
   const bool grows = bytes > base.data->memory_bytes();
-  // Unlike a collection, a graph cannot be served from files.
-  if (grows && bytes > node_.memory->limit() / 2)
-    return failure(ec::query_limit_exceeded, "The graph would take more than half of the node's memory budget");
   return observed([&](bool, auto&) -> result<void> {
     if (grows && !charge_.try_resize(bytes)) return node_.memory->refuse("a larger graph");
     chain_.propose(base.stamp, std::move(version));
@@ -106,7 +102,7 @@ tenant_graph::memory_state tenant_graph::memory() {
 }
 
 void tenant_graph::expire(bool pressure) {
-  constexpr std::int64_t blocking_idle_us_max = 5'000'000, old_version_idle_us_max = 1'000'000;
+  constexpr std::int64_t blocking_idle_us_max = 5'000'000, old_version_us_max = 1'000'000;
   // This also frees a version that another leader or a restore has replaced.
   const auto current = observed([this](bool, auto&) { return chain_.committed().get(); });
   const auto now_us = node_.time.steady_us();
@@ -115,7 +111,7 @@ void tenant_graph::expire(bool pressure) {
     const auto idle_us = now_us - one.used_us;
     return now_us >= one.ends_us || idle_us > one.idle_us_max ||
            (one.lock && contended && idle_us > blocking_idle_us_max) ||
-           (pressure && one.base.get() != current && idle_us > old_version_idle_us_max);
+           (pressure && one.base.get() != current && now_us - one.began_us > old_version_us_max);
   });
   const auto idle_ms_max = std::int64_t{1000} * node_.idle_hibernate_seconds;
   if (current && idle_ms_max > 0 && memory().idle_ms > idle_ms_max && transactions.empty()) unload();

@@ -20,7 +20,7 @@ struct open_transaction {
   bool read_only = false;
   std::int64_t began_ns = 0;  ///< since 1970
   /// On the steady clock.
-  std::int64_t ends_us = INT64_MAX, used_us = 0, idle_us_max = 0;
+  std::int64_t began_us = 0, ends_us = INT64_MAX, used_us = 0, idle_us_max = 0;
 
   graph_version_ptr base;
   /// With its own changes.

@@ -334,6 +334,9 @@ class tenant_state final : public tenant_actor::base,
     ask_counted<write_outcome>(
         group_, propose{owner_, std::make_shared<std::string>(encode_entry(e)), false},
         [promise, name = m.name](write_outcome& outcome) mutable {
+          // These say nothing about the request.
+          if (outcome.code == ec::not_ready || outcome.code == ec::tenant_unavailable)
+            return static_cast<void>(promise.deliver(result<write_outcome>(failure(outcome.code, outcome.message))));
           promise.deliver(outcome.code == ec::ok ? result<write_outcome>(std::move(outcome))
                                                  : result<write_outcome>(no_collection(name)));
         },

@@ -3,6 +3,7 @@
 
 #include "base/time_slice.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/apply/graph_header.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/apply/vector_rules.hpp"
 
@@ -57,6 +58,9 @@ result<void> state_machine::runner::run_parts() {
     auto found = machine_.find_collection(tx_, entry_.owner, entry_.collection);
     if (!found) return found.error();
     collection_ = std::move(*found);
+    // A restore has replaced the graph. Unlike the other refusal, this one is not remembered, so the request can try again.
+    if (!collection_ && !entry_.parts.empty() && std::ranges::any_of(entry_.parts.front().ops, holds_one_of<commit_graph_op>))
+      return refuse(ec::not_ready, std::string(stale_graph_commit));
     if (!collection_) return refuse(ec::collection_not_found);
   }
   for (const auto& part : entry_.parts) {

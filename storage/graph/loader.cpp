@@ -31,6 +31,7 @@ class graph_assembler {
     const auto payload = parser_.parse(record->data.payload);
     if (!header_ || !payload || !payload->is_object()) return false;
     try {
+      gq::budget::spend_on_bytes(bytes.size());
       if (id == graph_schema_id) return (schema_ = load_graph_schema(*data_, *payload)).has_value();
       const auto key = parse_entity_point_id(id);
       return key && key->id < data_->next_id(key->kind) && put_entity(*data_, *key, *payload);
@@ -38,6 +39,8 @@ class graph_assembler {
       return false;
     }
   }
+
+  std::size_t memory_bytes() const { return data_->memory_bytes(); }
 
   result<graph_version_ptr> finish(std::uint64_t stamp) {
     if (header_ && !schema_) return malformed_graph(graph_schema_id);
@@ -66,18 +69,24 @@ class graph_assembler {
 };
 
 result<graph_version_ptr> read_graph_points(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys,
-                                            collection_id collection, std::uint64_t stamp) {
-  // It limits nothing, but has the graph's loops poll the work limit.
-  const gq::budget polling({.memory_bytes = SIZE_MAX});
+                                            collection_id collection, std::uint64_t stamp, const memory_check& fits) {
   graph_assembler assembler;
+  std::optional<failure> no_room;
+  const std::function<void()> watch = [&] {
+    if (const auto room = fits ? fits(assembler.memory_bytes()) : result<void>(); !room) {
+      no_room = room.error();
+      gq::fail(gq::errors::out_of_memory, "{}", no_room->message);
+    }
+  };
+  const gq::budget polling({.memory_bytes = SIZE_MAX, .watch = &watch});
   std::optional<std::string> malformed;
   const auto [begin, end] = keys.range(collection, shard_id{}, 'P');
   const auto visit = [&](std::string_view key, std::string_view bytes) {
-    gq::budget::spend();
     if (!assembler.take(tenant_keyspace::rest(key), bytes)) malformed = tenant_keyspace::rest(key);
     return !malformed;
   };
   if (const auto scanned = kv.scan(kv_family::points, begin, end, visit, at); !scanned) return scanned.error();
+  if (no_room) return *no_room;
   if (malformed) return malformed_graph(*malformed);
   return assembler.finish(stamp);
 }
@@ -86,7 +95,7 @@ result<graph_version_ptr> read_graph_points(const kv_store& kv, const kv_snapsho
 
 graph_version_ptr empty_graph_version() { return graph_assembler().finish(0).value(); }
 
-result<graph_version_ptr> load_graph(const kv_store& kv, const tenant_context& who) {
+result<graph_version_ptr> load_graph(const kv_store& kv, const tenant_context& who, const memory_check& fits) {
   const auto snapshot = kv.snapshot(who.tenant());
   if (!snapshot) return failure(ec::tenant_unavailable);
   const write_overlay store(kv, snapshot.get());
@@ -99,11 +108,12 @@ result<graph_version_ptr> load_graph(const kv_store& kv, const tenant_context& w
   if (!*id) return failure::internal("a tenant has a graph's stamp, but not its collection");
 
   const collection_id collection(tenant_keyspace::read_be64(**id));
-  return read_graph_points(kv, snapshot.get(), keys, collection, (*account)->graph_stamp);
+  return read_graph_points(kv, snapshot.get(), keys, collection, (*account)->graph_stamp, fits);
 }
 
-result<void> check_restored_graph(const kv_store& kv, const tenant_context& who, collection_id staged) {
-  const auto loaded = read_graph_points(kv, nullptr, tenant_keyspace(who), staged, 0);
+result<void> check_restored_graph(const kv_store& kv, const tenant_context& who, collection_id staged,
+                                  const memory_check& fits) {
+  const auto loaded = read_graph_points(kv, nullptr, tenant_keyspace(who), staged, 0, fits);
   if (!loaded && loaded.error().code != ec::internal_error) return loaded.error();
   if (!loaded) return failure(ec::invalid_backup, loaded.error().log_text);
   const auto& g = *(*loaded)->data;
@@ -113,9 +123,17 @@ result<void> check_restored_graph(const kv_store& kv, const tenant_context& who,
   return {};
 }
 
-std::uint64_t bytes_to_load(std::uint64_t entities, std::uint64_t stored_bytes) {
+result<memory_check> charge_load(memory_budget& budget, std::uint64_t entities, std::uint64_t stored_bytes) {
   constexpr std::uint64_t entity_bytes = 100;
-  return stored_bytes + entity_bytes * entities;
+  const auto charge = std::make_shared<memory_charge>(budget, memory_use::loads);
+  if (!charge->try_resize(stored_bytes + entity_bytes * entities)) return budget.refuse("loading the graph");
+  // Writes stop at half of the budget. The rest is slack for a node with a smaller one.
+  return memory_check([&budget, charge](std::size_t bytes) -> result<void> {
+    if (bytes > budget.high_water())
+      return failure(ec::query_limit_exceeded, "The graph needs more than three quarters of the node's memory budget");
+    if (bytes > charge->bytes() && !charge->try_resize(bytes)) return budget.refuse("loading the graph");
+    return {};
+  });
 }
 
 }  // namespace waggle

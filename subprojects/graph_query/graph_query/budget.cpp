@@ -17,6 +17,7 @@ void budget::poll() {
   if (steps_ > limits_.steps) fail(errors::out_of_steps, "The statement needs more than {} steps", limits_.steps);
   next_poll_ = steps_ + steps_between_polls;
   work_limit::check();
+  if (limits_.watch) (*limits_.watch)();
 }
 
 void budget::require(std::size_t bytes) {

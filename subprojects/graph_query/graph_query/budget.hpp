@@ -3,6 +3,7 @@
 // `work_limit`, which the budget polls. Per thread; without a budget nothing is counted.
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 
 namespace waggle::graph_query {
 
@@ -10,6 +11,8 @@ struct budget_limits {
   std::size_t memory_bytes = std::size_t{256} << 20;
   /// A step is about one row, one list element or 64 bytes of text. Unlike a deadline, this limit is repeatable.
   std::uint64_t steps = UINT64_MAX;
+  /// Called every so many steps, for limits of the caller's own. It may throw, and outlives the budget.
+  const std::function<void()>* watch = nullptr;
 };
 
 class budget {

@@ -151,6 +151,7 @@ TEST_CASE("graph: a restored one has a new stamp, and is held to the quotas") {
   REQUIRE(restored.code == ec::ok);
   CHECK(contents_of(*w.load().value()) == contents_of(*saved.version));
   check_account_is_exact(w);
+  CHECK(w.run("MATCH (n) SET n.stale = true").message == stale_graph_commit);
   w.id = restored.collection.value().id;
   CHECK(w.run("MATCH (n) SET n.stale = true").code == ec::not_ready);
 }
@@ -187,6 +188,22 @@ TEST_CASE("graph: points that are no graph are refused, or reported by the loade
   };
   CHECK(check(good).has_value());
   CHECK(check(with(faults.back().first, faults.back().second)).error().code == ec::invalid_backup);
+}
+
+TEST_CASE("graph: a load ends when its indexes outgrow the node's memory") {
+  graph_world w;
+  REQUIRE(w.run("UNWIND range(1, 20) AS i CREATE (:D {t: reduce(s = '', n IN range(1, 500) | s + ' w' + i + 'x' + n)})")
+              .code == ec::ok);
+  memory_budget budget(4 << 20);
+  const auto load = [&] {
+    const auto size = w.usage().graph;
+    return load_graph(w.machine.kv(), context_mint::tenant(w.who), charge_load(budget, size.nodes, size.bytes).value());
+  };
+  CHECK(load().has_value());
+  for (int i = 0; w.version->data->memory_bytes() <= budget.limit(); ++i)
+    REQUIRE(w.run("CREATE FULLTEXT INDEX FOR (d:D) ON EACH [d.t, d.p" + std::to_string(i) + "]").code == ec::ok);
+  CHECK(load().error().code == ec::query_limit_exceeded);
+  CHECK(budget.used(memory_use::loads) == 0);
 }
 
 TEST_CASE("graph: a vector index is filled and emptied in steps, also across a reload") {

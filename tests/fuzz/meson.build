@@ -1,6 +1,7 @@
 # libFuzzer programs (README.md): built with -Dfuzzers=true, by clang only.
 fuzz_targets = {
   'fuzz_backup': [native_backups_dep],
+  'fuzz_bolt': [bolt_session_dep],
   'fuzz_cypher': [graph_query_dep],
   'fuzz_filter': [payload_dep, text_dep],
   'fuzz_graphql': [graphql_requests_dep],

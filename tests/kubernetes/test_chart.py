@@ -150,11 +150,11 @@ def test_only_a_change_of_the_configuration_changes_the_pod(render):
 
 
 def test_without_clients_the_network_policy_admits_only_the_nodes(render):
-    objects = render({"networkPolicy": {"clients": []}, "qdrant": {"grpc": True}})
+    objects = render({"networkPolicy": {"clients": []}, "qdrant": {"grpc": True}, "bolt": {"enabled": True}})
     nodes = [{"podSelector": {"matchLabels": pod_of(objects)["metadata"]["labels"]}}]
     rules = objects["NetworkPolicy/waggle"]["spec"]["ingress"]
     admitted = {port["port"]: rule["from"] for rule in rules for port in rule["ports"]}
-    assert admitted == {15002: nodes, 15003: nodes, 6334: nodes}
+    assert admitted == {15002: nodes, 15003: nodes, 6334: nodes, 7687: nodes}
 
 
 def test_the_service_monitor_selects_each_pod_once_with_the_scrape_token(render):

@@ -38,6 +38,10 @@ qdrant:
   # Qdrant's gRPC API on port 6334.
   grpc: false
 
+bolt:
+  # Bolt, for Neo4j's drivers, on port 7687.
+  enabled: false
+
 backup:
   # A ReadWriteMany claim for tenant backups and cluster backups. If empty, they are on the data volumes.
   existingClaim: ""

@@ -40,6 +40,10 @@ qdrant:
   grpc_listen: 0.0.0.0:6334
   {{- end }}
 {{- end }}
+{{- if .Values.bolt.enabled }}
+bolt:
+  listen: 0.0.0.0:7687
+{{- end }}
 {{- if or .Values.backup.existingClaim .Values.backup.s3.endpoint }}
 backup:
   {{- if .Values.backup.existingClaim }}

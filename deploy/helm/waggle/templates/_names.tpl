@@ -36,5 +36,6 @@ Every template writes a value through toJson. Unlike toYaml with nindent, its ou
 {{- $ports := dict "api" 15002 -}}
 {{- if .Values.qdrant.rest }}{{ $_ := set $ports "qdrant" 6333 }}{{ end -}}
 {{- if .Values.qdrant.grpc }}{{ $_ := set $ports "qdrant-grpc" 6334 }}{{ end -}}
+{{- if .Values.bolt.enabled }}{{ $_ := set $ports "bolt" 7687 }}{{ end -}}
 {{- toJson $ports -}}
 {{- end }}

@@ -32,19 +32,19 @@ inline std::string pack_next(std::string_view& text) {
   const bool quoted = text.front() == '\'';
   const auto word = text.substr(0, quoted ? text.find('\'', 1) + 1 : text.find_first_of(",:]}<>"));
   text.remove_prefix(word.size());
-  const char* end = word.data() + word.size();
+  const char *first = word.begin(), *end = word.end();
   std::int64_t number = 0;
   if (quoted) {
     w.string(word.substr(1, word.size() - 2));
   } else if (text.starts_with('<')) {
-    std::from_chars(word.data(), end, number, 16);
+    std::from_chars(first, end, number, 16);
     const auto fields = items_until('>', count);
     w.structure(static_cast<std::uint8_t>(number), static_cast<std::uint8_t>(count)).raw(fields);
   } else if (word == "null") {
     w.null();
   } else if (word == "true" || word == "false") {
     w.boolean(word == "true");
-  } else if (std::from_chars(word.data(), end, number).ptr == end) {
+  } else if (std::from_chars(first, end, number).ptr == end) {
     w.integer(number);
   } else {
     w.string(word);

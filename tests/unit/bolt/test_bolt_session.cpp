@@ -14,7 +14,7 @@
 
 using namespace waggle::bolt;
 using namespace waggle::bolt::notation;
-using namespace std::string_literals;
+using std::string_literals::operator""s;
 
 namespace {
 

@@ -36,10 +36,11 @@ graph_query_lib = static_library('waggle_graph_query',
   custom_target(command: unity, output: 'planner.unity.cpp', input: [
     'graph_query/planner/access_paths.cpp', 'graph_query/planner/estimates.cpp',
     'graph_query/planner/partial_match.cpp', 'graph_query/planner/plan_builder.cpp',
-    'graph_query/planner/plan_clauses.cpp', 'graph_query/planner/plan_match.cpp', 'graph_query/statement.cpp']),
+    'graph_query/planner/plan_clauses.cpp', 'graph_query/planner/plan_counts.cpp', 'graph_query/planner/plan_match.cpp',
+    'graph_query/statement.cpp']),
   custom_target(command: unity, output: 'executor.unity.cpp', input: [
-    'graph_query/executor/aggregation.cpp', 'graph_query/executor/evaluator.cpp', 'graph_query/executor/plan.cpp',
-    'graph_query/executor/reachability.cpp',
+    'graph_query/executor/aggregation.cpp', 'graph_query/executor/evaluator.cpp',
+    'graph_query/executor/hash_tables.cpp', 'graph_query/executor/plan.cpp', 'graph_query/executor/reachability.cpp',
     'graph_query/executor/rows.cpp', 'graph_query/executor/scans.cpp', 'graph_query/executor/shortest_paths.cpp',
     'graph_query/executor/traversal.cpp', 'graph_query/executor/updates.cpp']),
   cpp_args: '-Wno-missing-field-initializers', dependencies: deps)

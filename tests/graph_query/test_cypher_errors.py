@@ -25,7 +25,7 @@ import pytest
         ("CREATE ▶USER eve", "UnexpectedSyntax", "USER"),
         ("CREATE CONSTRAINT FOR (n:A) REQUIRE n.x IS ▶NOT NULL", "UnexpectedSyntax", "UNIQUE"),
         ("CREATE INDEX FOR ▶(n:A:B) ON (n.x)", "UnexpectedSyntax", "one label"),
-        ("MATCH (a) RETURN ▶shortestPath((a)-[*]-(a))", "UnexpectedSyntax", "MATCH"),
+        ("MATCH (a) RETURN ▶shortestPath((a))", "InvalidRelationshipPattern", "one new relationship"),
         ("MATCH ()-[:▶A:B]->() RETURN 1", "UnexpectedSyntax", ":A|B"),
         ("CREATE (:▶A|B)", "UnexpectedSyntax", "Only labels"),
         ("MATCH (n)\r\nRETURN ▶m", "UndefinedVariable", "`m`"),

@@ -193,6 +193,29 @@ def test_permissions_follow_what_a_statement_can_do(graph, query, writes, delete
     assert (result.writes, result.deletes) == (writes, deletes)
 
 
+def test_items_that_set_properties_of_one_variable_read_it_first(graph):
+    graph.run("CREATE (:N {a: 1, b: 2})")
+    assert graph.rows("MATCH (n) SET n.a = n.b, n.b = n.a RETURN n.a, n.b") == [[2, 1]]
+    assert graph.rows("MATCH (n) SET n.a = 5 SET n.b = n.a, n:M, n.c = n.b RETURN n.b, n.c") == [[5, 5]]
+
+
+def test_the_last_of_equal_keys_is_created(graph):
+    result = graph.run("CREATE (n {a: 1, b: 2, a: null, b: 3}) RETURN properties(n)")
+    assert (result.rows, result.counters["properties_set"]) == ([[{"b": 3}]], 1)
+
+
+def test_merge_refuses_nan(graph):
+    assert "NaN" in graph.error("MERGE (:N {x: 0.0 / 0.0})").message
+
+
+def test_shortest_paths_are_expressions_too(graph):
+    graph.run("CREATE (a:A)-[:T]->()-[:T]->(b:B), (a)-[:T]->()-[:T]->(b)")
+    assert graph.rows(
+        "MATCH (a:A), (b:B) RETURN length(shortestPath((a)-[*]->(b))), shortestPath((b)-[*]->(a)), "
+        "size(allShortestPaths((a)-[*]-(b)))"
+    ) == [[2, None, 2]]
+
+
 def test_batches_before_a_failure_stay(graph):
     query = "UNWIND [1, 2, 3, 4, 5, 0, 7] AS x CALL (x) { CREATE ({x: x, y: 1 / x}) } IN TRANSACTIONS OF 2 ROWS"
     assert graph.error(query, in_transaction=True).name == "CannotCommitInTransaction"
@@ -231,6 +254,7 @@ def test_indexes_and_constraints_are_listed_and_dropped(graph):
         ["one id", "RANGE", "RELATIONSHIP", ["T"], ["id"], "one id", "ONLINE", 100.0, {"indexConfig": {}}],
     ]
     assert graph.rows("SHOW CONSTRAINTS YIELD name, type RETURN type, name") == [["RELATIONSHIP_UNIQUENESS", "one id"]]
+    assert graph.rows("SHOW INDEXES YIELD type, name AS n ORDER BY n DESC LIMIT 1") == [["RANGE", "one id"]]
     assert graph.error("CREATE INDEX `one id` FOR (n:B) ON (n.x)").name == "AlreadyExists"
     assert graph.error("CREATE CONSTRAINT IF NOT EXISTS FOR (n:A) REQUIRE (n.x, n.y) IS UNIQUE").name == "AlreadyExists"
     assert "DROP CONSTRAINT" in graph.error("DROP INDEX `one id`").message

@@ -44,7 +44,45 @@ def test_a_match_starts_where_it_is_cheapest(social, pattern, operator, details,
     assert details in first[1]
     result = social.run(query)
     assert result.rows == [[count]]
-    assert result.steps < social.run("MATCH (p:Person) RETURN count(*)").steps
+    # A scan takes a step to find each person, and one to count it.
+    assert result.steps < 2 * 500
+
+
+@pytest.mark.parametrize(
+    ("query", "operator", "rows"),
+    [
+        ("MATCH (n) RETURN count(*)", "NodeCount", [[520]]),
+        ("MATCH (n:Person) WITH count(n) + count(*) AS c WHERE c > 1 RETURN c", "NodeCount", [[1000]]),
+        ("MATCH (n:Absent) RETURN count(n)", "NodeCount", [[0]]),
+        ("MATCH ()<-[r]-(b) RETURN count(b)", "RelationshipCount", [[2000]]),
+        ("MATCH ()-[r:IN|IN|ABSENT]->() RETURN count(r)", "RelationshipCount", [[500]]),
+        ("MATCH (n:Person:City) RETURN count(*)", "NodeByLabelScan", [[0]]),
+        ("MATCH (n) RETURN count(n.name)", "AllNodesScan", [[500]]),
+        ("MATCH (n:City) RETURN n.name, count(*)", "NodeByLabelScan", [[None, 20]]),
+        ("OPTIONAL MATCH (n:Absent) RETURN count(*)", "Optional", [[1]]),
+        ("MATCH ()-[:IN]-() RETURN count(*)", "AllNodesScan", [[1000]]),
+        ("MATCH (a)-->(a) RETURN count(*)", "AllNodesScan", [[0]]),
+        ("MATCH ()-[:IN]->(c) RETURN count(DISTINCT c)", "AllNodesScan", [[20]]),
+        ("MATCH (:Person)-[r:KNOWS]->() RETURN max(r.since), count(*)", "RelationshipScan", [[499, 1500]]),
+        ("MATCH (:City)<-[r]-() RETURN count(r)", "NodeByLabelScan", [[500]]),
+    ],
+)
+def test_counts_answer_what_they_can(social, query, operator, rows):
+    assert social.operators(query)[0] == operator
+    assert social.rows(query) == rows
+
+
+def test_counts_include_the_writes_of_the_statement(social):
+    query = "CREATE (c:City) WITH c CALL (c) { MATCH (n:City) RETURN count(n) AS n } "
+    assert social.rows(query + "CALL (c) { MATCH (c:City) RETURN count(c) AS one } RETURN n, one") == [[21, 1]]
+
+
+def test_a_seek_finds_only_what_is_equal(graph):
+    graph.run("CREATE INDEX FOR (n:N) ON (n.x)")
+    graph.run("UNWIND [0.0 / 0.0, [0.0 / 0.0], 1, [1]] AS x CREATE (:N {x: x})")
+    query = "UNWIND [0.0 / 0.0, [0.0 / 0.0], [null], 1.0, [1.0]] AS x MATCH (n:N {x: x}) RETURN n.x"
+    assert graph.operators(query) == ["Unwind", "NodeIndexSeek", "Project"]
+    assert graph.rows(query) == [[1], [[1]]]
 
 
 def test_a_filter_comes_as_soon_as_its_variables_are_bound(social):

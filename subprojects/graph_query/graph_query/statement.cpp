@@ -85,7 +85,8 @@ run_result statement::run(graph& g, const value& parameters, const run_options& 
             options.nearest,
             value_list(facts.slot_count),
             {},
-            std::vector<token>(facts.symbol_count, no_token)};
+            std::vector<token>(facts.symbol_count, no_token),
+            std::vector<entity_parts>(facts.slot_count)};
   for (const auto& p : facts.parameters) c.parameters.push_back(*find(parameters.as_map(), p.name));
   const auto& returned = compiled_->tree.root.columns;
   value_list row(returned.size());

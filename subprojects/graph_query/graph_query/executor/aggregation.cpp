@@ -1,17 +1,30 @@
 #include <algorithm>
 #include <cmath>
-#include <deque>
 #include <memory>
-#include <unordered_map>
-#include <unordered_set>
+#include <vector>
 
 #include "graph_query/executor/evaluator.hpp"
+#include "graph_query/executor/hash_tables.hpp"
 #include "graph_query/executor/rows.hpp"
 #include "graph_query/values/arithmetic.hpp"
 #include "graph_query/values/comparison.hpp"
 
 namespace waggle::graph_query {
 namespace {
+
+/// What an aggregate with DISTINCT has seen.
+class distinct_values {
+ public:
+  explicit distinct_values(const graph& g) : nodes_(g.next_id(entity_kind::node)) {}
+
+  bool insert(const value& v) {
+    return v.is(value_type::node) ? nodes_.insert(v.id()) : others_.insert({&v, 1}).is_new;
+  }
+
+ private:
+  id_set nodes_;
+  row_table others_{1};
+};
 
 /// One aggregate of one group.
 class accumulator {
@@ -21,16 +34,20 @@ class accumulator {
       ++count_;
       return;
     }
-    auto v = evaluate_as(accepted_types(e.aggregate), e.name.text, e.operand(0), c);
+    value computed;
+    const auto& v = evaluate_in_place(e.operand(0), c, computed);
     if (v.is_null()) return;
+    if (!v.is_in(accepted_types(e.aggregate))) refuse_type(accepted_types(e.aggregate), e.name.text, e.operand(0), v);
     if (e.distinct) {
-      if (!seen_) seen_ = std::make_unique<value_set>();
-      if (!seen_->insert(v).second) return;
-      memory.add(4 * sizeof(value));
+      if (!seen_) {
+        memory.add(sizeof(distinct_values));
+        seen_ = std::make_unique<distinct_values>(c.data);
+      }
+      if (!seen_->insert(v)) return;
     }
     ++count_;
     if (e.operands.size() == 2 && count_ == 1) best_ = percentile_argument(e.operand(1), c);
-    include(e.aggregate, std::move(v), memory);
+    if (e.aggregate != aggregate_kind::count) include(e.aggregate, v, memory);
   }
 
   value result(aggregate_kind kind) {
@@ -52,8 +69,6 @@ class accumulator {
   }
 
  private:
-  using value_set = std::unordered_set<value, by_equivalence, by_equivalence>;
-
   static type_set accepted_types(aggregate_kind kind) {
     if (kind == aggregate_kind::sum || kind == aggregate_kind::avg) return types::number | types::duration;
     return kind >= aggregate_kind::stdev ? types::number : types::any;
@@ -66,22 +81,20 @@ class accumulator {
     return fraction;
   }
 
-  void include(aggregate_kind kind, value v, reservation& memory) {
+  void include(aggregate_kind kind, const value& v, reservation& memory) {
     switch (kind) {
-      case aggregate_kind::count: return;
       case aggregate_kind::avg:
         if (v.is_in(types::number) && !best_.is(value_type::duration)) {
           // Integers whose sum overflows still have an average.
           total_ += v.is(value_type::integer) ? static_cast<long double>(v.as_integer()) : v.as_number();
-          best_ = std::move(v);
+          best_ = v;
           return;
         }
         [[fallthrough]];
-      case aggregate_kind::sum: best_ = count_ == 1 ? std::move(v) : add(best_, v); return;
+      case aggregate_kind::sum: best_ = count_ == 1 ? v : add(best_, v); return;
       case aggregate_kind::min:
       case aggregate_kind::max:
-        if (count_ == 1 || std::is_lt(kind == aggregate_kind::min ? order(v, best_) : order(best_, v)))
-          best_ = std::move(v);
+        if (count_ == 1 || std::is_lt(kind == aggregate_kind::min ? order(v, best_) : order(best_, v))) best_ = v;
         return;
       case aggregate_kind::stdev:
       case aggregate_kind::stdev_population: {
@@ -91,7 +104,7 @@ class accumulator {
         squares_ += distance * (v.as_number() - total_);
         return;
       }
-      default: memory.add(sizeof(value)); items_.push_back(std::move(v));
+      default: memory.add(sizeof(value)); items_.push_back(v);
     }
   }
 
@@ -119,29 +132,28 @@ class accumulator {
   /// The sum, the extreme, or the percentile that is asked for.
   value best_;
   value_list items_;
-  std::unique_ptr<value_set> seen_;
+  std::unique_ptr<distinct_values> seen_;
 };
 
 class grouping {
  public:
   grouping(const projection_clause& clause, const std::vector<const projection_item*>& keys)
-      : aggregates_(clause.aggregates), keys_(keys), key_(keys.size()) {
+      : aggregates_(clause.aggregates), keys_(keys), key_(keys.size()), groups_(keys.size()) {
     // Without keys there is one group, also of no rows.
-    if (keys.empty()) current_group();
+    if (keys.empty()) group_of({});
   }
 
   void take_row(context& c) {
-    for (std::size_t i = 0; i < keys_.size(); ++i) key_[i] = evaluate(*keys_[i]->source, c);
-    const auto first = keys_.empty() ? 0 : current_group() * aggregates_.size();
+    const auto first = keys_.empty() ? 0 : group_of(key_of_row(c)) * aggregates_.size();
     budget::spend(aggregates_.size());
     for (std::size_t i = 0; i < aggregates_.size(); ++i) accumulators_[first + i].take(*aggregates_[i], c, memory_);
   }
 
   bool emit_groups(context& c, consumer emit) {
     auto next = accumulators_.begin();
-    for (const auto* key : in_order_) {
+    for (std::size_t group = 0; group < groups_.size(); ++group) {
       budget::spend(1 + keys_.size() + aggregates_.size());
-      for (std::size_t i = 0; i < keys_.size(); ++i) c.row[keys_[i]->column.variable] = (*key)[i];
+      for (std::size_t i = 0; i < keys_.size(); ++i) c.row[keys_[i]->column.variable] = groups_[group][i];
       for (const auto* e : aggregates_) c.row[e->variable] = (next++)->result(e->aggregate);
       if (!emit()) return false;
     }
@@ -149,23 +161,29 @@ class grouping {
   }
 
  private:
-  std::size_t current_group() {
-    constexpr std::size_t entry_bytes = 96;
-    const auto [entry, is_new] = numbers_.try_emplace(key_, in_order_.size());
-    if (is_new) {
-      memory_.add(entry_bytes + key_.size() * sizeof(value) + aggregates_.size() * sizeof(accumulator));
-      in_order_.push_back(&entry->first);
-      accumulators_.resize(accumulators_.size() + aggregates_.size());
+  std::span<const value> key_of_row(context& c) {
+    if (keys_.size() == 1) return {&evaluate_in_place(*keys_[0]->source, c, key_[0]), 1};
+    for (std::size_t i = 0; i < keys_.size(); ++i) key_[i] = evaluate(*keys_[i]->source, c);
+    return key_;
+  }
+
+  std::size_t group_of(std::span<const value> key) {
+    const auto [number, is_new] = groups_.insert(key);
+    if (!is_new) return number;
+    if (accumulators_.size() == accumulators_.capacity()) {
+      const auto capacity = (number + number / 2 + 1) * aggregates_.size();
+      memory_.add((capacity - accumulators_.size()) * sizeof(accumulator));
+      accumulators_.reserve(capacity);
     }
-    return entry->second;
+    accumulators_.resize(accumulators_.size() + aggregates_.size());
+    return number;
   }
 
   const std::vector<const expression*>& aggregates_;
   const std::vector<const projection_item*>& keys_;
   value_list key_;
-  std::unordered_map<value_list, std::size_t, by_equivalence, by_equivalence> numbers_;
-  std::vector<const value_list*> in_order_;
-  std::deque<accumulator> accumulators_;
+  row_table groups_;
+  std::vector<accumulator> accumulators_;
   reservation memory_;
 };
 

@@ -1,7 +1,7 @@
 #pragma once
 // The state of one run of a statement. One thread.
-#include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,6 +24,8 @@ struct context {
   value_list parameters;
   /// By a symbol's index; `no_token` until it is found.
   std::vector<token> tokens;
+  /// By slot: what operators have read of the entities in it.
+  std::vector<entity_parts> parts_read;
   std::vector<std::unique_ptr<regex>> regex_cache;
 
   /// `no_token` if the graph does not know the name yet.
@@ -32,6 +34,25 @@ struct context {
     if (known == no_token) known = data.find_token(name.text);
     return known;
   }
+};
+
+/// The tokens of a pattern's types. A single one needs no allocation.
+class type_tokens {
+ public:
+  type_tokens(const std::vector<symbol>& types, context& c) : count_(types.size()) {
+    if (count_ == 1) {
+      only_ = c.token_of(types[0]);
+    } else {
+      for (const auto& type : types) several_.push_back(c.token_of(type));
+    }
+  }
+
+  std::span<const token> tokens() const { return {count_ == 1 ? &only_ : several_.data(), count_}; }
+
+ private:
+  std::size_t count_;
+  token only_ = no_token;
+  std::vector<token> several_;
 };
 
 }  // namespace waggle::graph_query

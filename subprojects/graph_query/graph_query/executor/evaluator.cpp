@@ -40,6 +40,18 @@ value property_of(const value& subject, const symbol& key, context& c) {
   return member_of(subject, key.text, subject.is_in(types::entity) ? c.token_of(key) : no_token, c);
 }
 
+const value& property_in_place(const expression& e, context& c, value& result) {
+  static const value null;
+  const auto& subject = e.operand(0);
+  if (subject.kind != expression_kind::variable) return result = property_of(evaluate(subject, c), e.name, c);
+  const auto& owner = c.row[subject.variable];
+  if (!owner.is_in(types::entity)) return result = property_of(owner, e.name, c);
+  c.parts_read[subject.variable] |= parts::properties;
+  const auto* node = owner.is(value_type::node) ? c.data.node(owner.id()) : nullptr;
+  const auto* found = find(node ? node->properties : *existing(c.data, owner).properties, c.token_of(e.name));
+  return found ? *found : null;
+}
+
 value element_at(const value& subject, const value& index, context& c) {
   if (subject.is_null() || index.is_null()) return {};
   if (subject.is_in(types::map | types::entity)) {
@@ -123,6 +135,12 @@ truth fold_terms(bool decisive, std::size_t count, const Term& term) {
 }
 
 truth comparison_chain(const expression& e, context& c) {
+  if (e.comparators.size() == 1) {
+    value first;
+    value second;
+    const auto& left = evaluate_in_place(e.operand(0), c, first);
+    return compared(e.comparators[0], left, evaluate_in_place(e.operand(1), c, second));
+  }
   auto right = evaluate(e.operand(0), c);
   return fold_terms(false, e.comparators.size(), [&](std::size_t i) {
     const auto left = std::exchange(right, evaluate(e.operand(i + 1), c));
@@ -261,8 +279,12 @@ bool passes_label_test(const expression& test, std::span<const token> labels, co
 }
 
 value label_test(const expression& e, context& c) {
-  const auto subject = evaluate_as(types::entity, "A label test", e.operand(0), c);
+  value computed;
+  const auto& subject = evaluate_in_place(e.operand(0), c, computed);
+  if (subject.is(value_type::node) && e.operand(1).kind == expression_kind::label)
+    return value::boolean(c.data.has_label(subject.id(), c.token_of(e.operand(1).name)));
   if (subject.is_null()) return {};
+  if (!subject.is_in(types::entity)) refuse_type(types::entity, "A label test", e.operand(0), subject);
   const auto type = subject.relationship_type();
   const auto labels =
       subject.is(value_type::node) ? c.data.view(entity_kind::node, subject.id()).labels : std::span(&type, 1);
@@ -294,9 +316,9 @@ value binary(value (*operation)(const value&, const value&), const expression& e
 value compute(const expression& e, context& c) {
   using kind = expression_kind;
   switch (e.kind) {
-    case kind::property: return property_of(evaluate(e.operand(0), c), e.name, c);
     case kind::subscript: {
-      const auto subject = evaluate(e.operand(0), c);
+      value computed;
+      const auto& subject = evaluate_in_place(e.operand(0), c, computed);
       return element_at(subject, evaluate(e.operand(1), c), c);
     }
     case kind::slice: return slice_of(e, c);
@@ -338,23 +360,33 @@ value compute(const expression& e, context& c) {
 
 }  // namespace
 
-value evaluate(const expression& e, context& c) {
+const value& evaluate_in_place(const expression& e, context& c, value& result) {
   budget::spend();
   if (e.kind == expression_kind::variable || e.kind == expression_kind::aggregate) return c.row[e.variable];
   if (e.kind == expression_kind::literal) return e.constant;
   if (e.kind == expression_kind::parameter) return c.parameters[e.variable];
   try {
-    return compute(e, c);
+    if (e.kind == expression_kind::property) return property_in_place(e, c, result);
+    return result = compute(e, c);
   } catch (query_error& error) {
     if (error.at == no_offset) error.at = e.at;
     throw;
   }
 }
 
+value evaluate(const expression& e, context& c) {
+  value result;
+  if (const auto& found = evaluate_in_place(e, c, result); &found != &result) result = found;
+  return result;
+}
+
+void refuse_type(type_set expected, std::string_view user, const expression& e, const value& given) {
+  fail_at(e.at, errors::wrong_type, "{} takes {}, but got {}", user, names_of(expected), name_of(given.type()));
+}
+
 value evaluate_as(type_set expected, std::string_view user, const expression& e, context& c) {
   auto v = evaluate(e, c);
-  if (!v.is_null() && !v.is_in(expected))
-    fail_at(e.at, errors::wrong_type, "{} takes {}, but got {}", user, names_of(expected), name_of(v.type()));
+  if (!v.is_null() && !v.is_in(expected)) refuse_type(expected, user, e, v);
   return v;
 }
 

@@ -1,63 +1,102 @@
-#include <unordered_map>
 #include <utility>
+#include <vector>
 
+#include "graph_query/executor/hash_tables.hpp"
 #include "graph_query/executor/traversal.hpp"
 
 namespace waggle::graph_query {
 namespace {
 
-struct discovery {
-  std::size_t depth;
-  /// The relationship by which its shortest path leaves the start.
-  entity_id branch;
-};
+/// Visits, breadth first and once each, the nodes at which a trail from the start can end.
+class reachable_nodes {
+ public:
+  reachable_nodes(const traversal& t, context& c, graph::id_visitor visit)
+      : pattern_(*t.pattern),
+        edges_(t, c),
+        visit_(visit),
+        start_(c.row[t.from].id()),
+        seen_(c.data.next_id(entity_kind::node)),
+        start_is_visited_(pattern_.min_length == 0) {}
 
-/// Visits, breadth first and once each, the nodes at which a trail from `start` can end.
-bool for_each_reachable(const traversal& t, entity_id start, context& c, graph::id_visitor visit) {
-  constexpr std::size_t bytes_per_node = 64;
-  constexpr entity_id no_branch = -1;
-  const auto& pattern = *t.pattern;
-  const allowed_edges edges(t, c);
-  std::unordered_map<entity_id, discovery> seen{{start, {0, no_branch}}};
-  std::vector<entity_id> queue{start};
-  reservation memory;
-  bool start_is_visited = pattern.min_length == 0;
-  if (start_is_visited && !visit(start)) return false;
-  for (std::size_t next = 0; next < queue.size(); ++next) {
-    const auto here = seen.at(queue[next]);
-    if (here.depth == pattern.max_length) break;
-    const bool wanted = edges.visit(queue[next], false, [&](const edge& e) {
-      const auto [there, is_new] =
-          seen.try_emplace(e.neighbour, discovery{here.depth + 1, next == 0 ? e.relationship : here.branch});
-      if (is_new) {
-        memory.add(bytes_per_node);
-        queue.push_back(e.neighbour);
-        return visit(e.neighbour);
+  bool search() {
+    if (start_is_visited_ && !visit_(start_)) return false;
+    seen_.insert(start_);
+    enqueue(start_, {0, no_branch});
+    for (std::size_t first = 0, end = 0; first < queue_.size(); first = end) {
+      end = queue_.size();
+      for (auto next = first; next < end; ++next) {
+        edges_.look_ahead(std::span(queue_).subspan(first, end - first), next - first, false);
+        const auto here = discoveries_[next];
+        if (!edges_.visit(queue_[next], false, [&](const edge& e) { return follow(here, e); })) return false;
       }
-      // A trail returns to the start by another relationship than it left by, or, if it may go backwards, down another
-      // branch of the search.
-      const bool joins_branches = pattern.way == direction::both && there->second.branch != here.branch;
-      const bool closes_cycle = e.relationship != here.branch && (e.neighbour == start || joins_branches);
-      if (start_is_visited || !closes_cycle || here.depth + there->second.depth >= pattern.max_length) return true;
-      start_is_visited = true;
-      return visit(start);
-    });
-    if (!wanted) return false;
+    }
+    return true;
   }
-  return true;
-}
+
+ private:
+  static constexpr entity_id no_branch = -1;
+
+  struct discovery {
+    std::size_t depth;
+    /// The relationship by which its shortest path leaves the start.
+    entity_id branch;
+  };
+
+  bool seeks_undirected_cycle() const { return !start_is_visited_ && pattern_.way == direction::both; }
+
+  void enqueue(entity_id node, const discovery& found) {
+    if (found.depth == pattern_.max_length) return;
+    queue_.push_back(node);
+    discoveries_.push_back(found);
+    memory_.grow_to(queue_.capacity() * (sizeof(entity_id) + sizeof(discovery)));
+    if (seeks_undirected_cycle()) places_.insert(node);
+  }
+
+  bool follow(const discovery& here, const edge& e) {
+    if (seen_.insert(e.neighbour)) {
+      enqueue(e.neighbour, {here.depth + 1, here.depth == 0 ? e.relationship : here.branch});
+      return visit_(e.neighbour);
+    }
+    if (start_is_visited_ || !closes_cycle(here, e)) return true;
+    start_is_visited_ = true;
+    return visit_(start_);
+  }
+
+  /// A trail returns to the start by another relationship than it left by, or, if it may go backwards, down another
+  /// branch of the search.
+  bool closes_cycle(const discovery& here, const edge& e) const {
+    if (e.relationship == here.branch) return false;
+    if (e.neighbour == start_) return true;
+    const auto place = places_.find(e.neighbour);
+    return place != id_table::absent && discoveries_[place].branch != here.branch &&
+           here.depth + discoveries_[place].depth < pattern_.max_length;
+  }
+
+  const relationship_pattern& pattern_;
+  const allowed_edges edges_;
+  graph::id_visitor visit_;
+  entity_id start_;
+  id_set seen_;
+  /// The nodes from which a trail can go on.
+  std::vector<entity_id> queue_;
+  std::vector<discovery> discoveries_;
+  /// In the queue, for as long as an undirected cycle is sought.
+  id_table places_;
+  bool start_is_visited_;
+  reservation memory_;
+};
 
 }  // namespace
 
 row_step expand_reachable(traversal t) {
   return [t = std::move(t)](context& c, consumer emit) {
-    const auto start = c.row[t.from].id();
-    if (t.to_is_bound)
-      return for_each_reachable(t, start, c, [&](entity_id node) { return node != c.row[t.to].id(); }) || emit();
-    return for_each_reachable(t, start, c, [&](entity_id node) {
+    const auto is_elsewhere = [&](entity_id node) { return node != c.row[t.to].id(); };
+    if (t.to_is_bound) return reachable_nodes(t, c, is_elsewhere).search() || emit();
+    const auto arrive_at = [&](entity_id node) {
       c.row[t.to] = value::node(node);
       return emit();
-    });
+    };
+    return reachable_nodes(t, c, arrive_at).search();
   };
 }
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <unordered_map>
-#include <unordered_set>
 
 #include "graph_query/executor/evaluator.hpp"
+#include "graph_query/executor/hash_tables.hpp"
 #include "graph_query/functions/list_functions.hpp"
 #include "graph_query/procedures/catalog.hpp"
 #include "graph_query/values/comparison.hpp"
@@ -96,14 +96,11 @@ row_step call_procedure(const call_clause& clause) {
 
 stream_step distinct_rows(std::vector<slot> key) {
   return [key = std::move(key)](context& c, row_source input, consumer emit) {
-    std::unordered_set<value_list, by_equivalence, by_equivalence> seen;
-    reservation memory;
+    row_table seen(key.size());
     value_list values(key.size());
     return input([&] {
       for (std::size_t i = 0; i < key.size(); ++i) values[i] = c.row[key[i]];
-      if (!seen.insert(values).second) return true;
-      memory.add(bytes_of_row(key.size()));
-      return emit();
+      return !seen.insert(values).is_new || emit();
     });
   };
 }

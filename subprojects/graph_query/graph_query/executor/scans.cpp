@@ -1,10 +1,12 @@
 #include "graph_query/executor/scans.hpp"
 
+#include <algorithm>
 #include <optional>
-#include <unordered_set>
 #include <utility>
 
 #include "graph_query/executor/evaluator.hpp"
+#include "graph_query/executor/hash_tables.hpp"
+#include "graph_query/executor/read_ahead.hpp"
 #include "graph_query/store/entities.hpp"
 #include "graph_query/values/comparison.hpp"
 
@@ -18,17 +20,32 @@ auto binding(scan_target target, context& c, consumer emit) {
   };
 }
 
+/// Binds and emits each entity that `scan` visits.
+bool emit_scanned(scan_target target, context& c, consumer emit, function_ref<bool(graph::id_visitor)> scan) {
+  read_ahead waiting(target.kind, target.variable, c);
+  const auto emit_waiting = [&] {
+    while (!waiting.empty())
+      if (!binding(target, c, emit)(waiting.take())) return false;
+    return true;
+  };
+  return scan([&](entity_id id) { return !waiting.add(id) || emit_waiting(); }) && emit_waiting();
+}
+
+bool emit_range(scan_target target, const std::string& index, const value& low, const value& high, context& c,
+                consumer emit) {
+  return emit_scanned(target, c, emit,
+                      [&](graph::id_visitor visit) { return c.data.scan_index(index, low, high, visit); });
+}
+
 /// Visits the value, or with `many` its distinct elements. Null equals nothing, and is skipped.
 bool for_each_sought(const expression& sought, bool many, context& c, function_ref<bool(const value&)> visit) {
   const auto given = evaluate_as(many ? types::list : types::any, "IN", sought, c);
   if (given.is_null()) return true;
   if (!many) return visit(given);
-  reservation memory;
-  memory.add(given.as_list().size() * 3 * sizeof(value));
-  std::unordered_set<value, by_equivalence, by_equivalence> seen;
+  row_table seen(1);
   for (const auto& item : given.as_list()) {
     budget::spend();
-    if (!item.is_null() && seen.insert(item).second && !visit(item)) return false;
+    if (!item.is_null() && seen.insert({&item, 1}).is_new && !visit(item)) return false;
   }
   return true;
 }
@@ -45,13 +62,38 @@ std::optional<entity_id> id_in(const value& v, entity_kind kind, bool element_id
 
 row_step scan_nodes(slot variable) {
   return [variable](context& c, consumer emit) {
-    return c.data.scan(entity_kind::node, binding({entity_kind::node, variable}, c, emit));
+    return emit_scanned({entity_kind::node, variable}, c, emit,
+                        [&](graph::id_visitor visit) { return c.data.scan(entity_kind::node, visit); });
   };
 }
 
 row_step scan_label(slot variable, const symbol& label) {
   return [variable, &label](context& c, consumer emit) {
-    return c.data.scan_label(c.token_of(label), binding({entity_kind::node, variable}, c, emit));
+    return emit_scanned({entity_kind::node, variable}, c, emit,
+                        [&](graph::id_visitor visit) { return c.data.scan_label(c.token_of(label), visit); });
+  };
+}
+
+row_step scan_relationships(slot variable, const std::vector<symbol>& types) {
+  return [variable, &types](context& c, consumer emit) {
+    const type_tokens wanted(types, c);
+    const auto tokens = wanted.tokens();
+    return c.data.scan_relationships([&](entity_id id, const relationship_record& record) {
+      budget::spend(tokens.size() / 16);
+      if (!tokens.empty() && std::ranges::find(tokens, record.type) == tokens.end()) return true;
+      c.row[variable] = value::relationship(id, record.type);
+      return emit();
+    });
+  };
+}
+
+row_step count_entities(entity_kind kind, std::vector<symbol> labels, std::vector<slot> results) {
+  return [kind, labels = std::move(labels), results = std::move(results)](context& c, consumer emit) {
+    budget::spend(labels.size() + results.size());
+    auto count = labels.empty() ? c.data.count(kind) : 0;
+    for (const auto& label : labels) count += c.data.count(kind, c.token_of(label));
+    for (const auto s : results) c.row[s] = value::integer(count);
+    return emit();
   };
 }
 
@@ -66,7 +108,10 @@ row_step seek_ids(scan_target target, const expression& ids, bool many, bool ele
 
 row_step seek_index(scan_target target, std::string index, std::vector<const expression*> keys, bool many) {
   return [target, index = std::move(index), keys = std::move(keys), many](context& c, consumer emit) {
-    const auto seek = [&](const value& key) { return c.data.scan_index(index, key, key, binding(target, c, emit)); };
+    const auto seek = [&](const value& key) {
+      // The index would find NaN, which equals nothing.
+      return equals(key, key) != true || emit_range(target, index, key, key, c, emit);
+    };
     if (keys.size() == 1) return for_each_sought(*keys[0], many, c, seek);
     value_list parts;
     parts.reserve(keys.size());
@@ -80,7 +125,7 @@ row_step seek_range(scan_target target, std::string index, const expression* low
     const auto from = low ? evaluate(*low, c) : value();
     const auto to = high ? evaluate(*high, c) : value();
     if ((low && from.is_null()) || (high && to.is_null())) return true;
-    return c.data.scan_index(index, from, to, binding(target, c, emit));
+    return emit_range(target, index, from, to, c, emit);
   };
 }
 
@@ -89,7 +134,7 @@ row_step seek_prefix(scan_target target, std::string index, const expression& pr
     const auto from = evaluate(prefix, c);
     if (!from.is(value_type::string)) return true;
     // No UTF-8 text has the byte 0xff.
-    return c.data.scan_index(index, from, value::string(from.as_string() + '\xff'), binding(target, c, emit));
+    return emit_range(target, index, from, value::string(from.as_string() + '\xff'), c, emit);
   };
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// Operators that find nodes or relationships without starting from one. A seek may find more than its condition allows,
-// so the condition is tested afterwards as well. The syntax tree outlives them.
+// Operators that find nodes or relationships without starting from one. Except for `seek_index`, a seek may find more
+// than its condition allows, so the condition is tested afterwards as well. The syntax tree outlives them.
 #include <string>
 #include <vector>
 
@@ -15,6 +15,10 @@ struct scan_target {
 
 row_step scan_nodes(slot variable);
 row_step scan_label(slot variable, const symbol& label);
+/// Of these types, or of all if there are none.
+row_step scan_relationships(slot variable, const std::vector<symbol>& types);
+/// Puts the number of entities, or the sum of those of the labels, into each result.
+row_step count_entities(entity_kind kind, std::vector<symbol> labels, std::vector<slot> results);
 
 /// With `many`, the expression is a list of what is sought.
 row_step seek_ids(scan_target target, const expression& ids, bool many, bool element_ids);

@@ -1,11 +1,14 @@
 #include "graph_query/executor/traversal.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <unordered_set>
 #include <utility>
 
 #include "graph_query/executor/evaluator.hpp"
+#include "graph_query/executor/hash_tables.hpp"
+#include "graph_query/executor/read_ahead.hpp"
 #include "graph_query/store/entities.hpp"
 
 namespace waggle::graph_query {
@@ -27,6 +30,11 @@ bool is_matched(entity_id relationship, const std::vector<slot>& variables, cons
 direction opposite(direction way) {
   if (way == direction::both) return way;
   return way == direction::outgoing ? direction::incoming : direction::outgoing;
+}
+
+entity_parts parts_for(direction way) {
+  if (way == direction::both) return parts::outgoing | parts::incoming;
+  return way == direction::outgoing ? parts::outgoing : parts::incoming;
 }
 
 /// Binds the node, or tests it against the one that is bound.
@@ -72,7 +80,7 @@ std::optional<entity_id> walk(entity_id node, std::span<const value> relationshi
 
 bool fit_pattern(std::span<const value> relationships, const traversal& t, context& c) {
   const auto& pattern = *t.pattern;
-  std::unordered_set<entity_id> seen;
+  id_table seen;
   for (const auto& r : relationships) {
     budget::spend(1 + pattern.types.size());
     if (r.is_null()) return false;
@@ -81,16 +89,25 @@ bool fit_pattern(std::span<const value> relationships, const traversal& t, conte
     const auto is_its_type = [&](const symbol& type) { return c.token_of(type) == r.relationship_type(); };
     if (!pattern.types.empty() && std::ranges::none_of(pattern.types, is_its_type)) return false;
     if (!c.data.relationship(r.id()) || is_matched(r.id(), t.distinct_from, c)) return false;
-    if (relationships.size() > 1 && !seen.insert(r.id()).second) return false;
+    if (relationships.size() > 1 && !seen.insert(r.id()).is_new) return false;
   }
   return relationships.size() >= pattern.min_length && relationships.size() <= pattern.max_length;
 }
 
 }  // namespace
 
-allowed_edges::allowed_edges(const traversal& t, context& c) : t_(t), c_(c) {
-  types_.reserve(t.pattern->types.size());
-  for (const auto& type : t.pattern->types) types_.push_back(c.token_of(type));
+allowed_edges::allowed_edges(const traversal& t, context& c) : t_(t), c_(c), types_(t.pattern->types, c) {
+  c.parts_read[t.from] |= parts_for(way_of(false));
+}
+
+direction allowed_edges::way_of(bool backward) const {
+  return backward == t_.reversed ? t_.pattern->way : opposite(t_.pattern->way);
+}
+
+void allowed_edges::look_ahead(std::span<const entity_id> queue, std::size_t next, bool backward) const {
+  const auto count = std::min(read_ahead_length, queue.size() - next);
+  if (next % read_ahead_length == 0 && count > 1)
+    c_.data.prefetch(entity_kind::node, queue.subspan(next, count), parts_for(way_of(backward)));
 }
 
 bool allowed_edges::passes(const value& element, bool is_node) const {
@@ -106,8 +123,9 @@ bool allowed_edges::passes(const value& element, bool is_node) const {
 bool allowed_edges::allows_node(entity_id node) const { return passes(value::node(node), true); }
 
 bool allowed_edges::visit(entity_id node, bool backward, function_ref<bool(const edge&)> visitor) const {
-  const auto way = backward == t_.reversed ? t_.pattern->way : opposite(t_.pattern->way);
-  return c_.data.expand(node, way, types_, [&](const edge& e) {
+  const auto way = way_of(backward);
+  if (t_.distinct_from.empty() && t_.filters.empty()) return c_.data.expand(node, way, types_.tokens(), visitor);
+  return c_.data.expand(node, way, types_.tokens(), [&](const edge& e) {
     if (is_matched(e.relationship, t_.distinct_from, c_)) return true;
     if (!t_.filters.empty() &&
         !(passes(value::relationship(e.relationship, e.type), false) && allows_node(e.neighbour)))
@@ -171,11 +189,26 @@ value path_value(const path_pattern& path, const context& c) {
 
 row_step expand_once(traversal t) {
   return [t = std::move(t)](context& c, consumer emit) {
-    return allowed_edges(t, c).visit(c.row[t.from].id(), false, [&](const edge& e) {
-      if (!arrive(t.to, t.to_is_bound, e.neighbour, c)) return true;
-      c.row[t.pattern->id.variable] = value::relationship(e.relationship, e.type);
-      return emit();
-    });
+    read_ahead nodes(entity_kind::node, t.to, c);
+    read_ahead relationships(entity_kind::relationship, t.pattern->id.variable, c);
+    std::array<token, read_ahead_length> types{};
+    std::size_t waiting = 0;
+    const auto emit_waiting = [&] {
+      for (const auto type : std::span(types).first(std::exchange(waiting, 0))) {
+        c.row[t.to] = value::node(nodes.take());
+        c.row[t.pattern->id.variable] = value::relationship(relationships.take(), type);
+        if (!emit()) return false;
+      }
+      return true;
+    };
+    const auto take_edge = [&](const edge& e) {
+      if (t.to_is_bound && c.row[t.to].id() != e.neighbour) return true;
+      types.at(waiting++) = e.type;
+      relationships.add(e.relationship);
+      // Between two given nodes the first relationship often decides, and the next may be far.
+      return !(nodes.add(e.neighbour) || t.to_is_bound) || emit_waiting();
+    };
+    return allowed_edges(t, c).visit(c.row[t.from].id(), false, take_edge) && emit_waiting();
   };
 }
 
@@ -207,6 +240,8 @@ row_step follow_relationships(traversal t) {
     if (relationships.empty())
       return t.to_is_bound ? start_at(c.row[t.to].id()) : c.data.scan(entity_kind::node, start_at);
     const auto& first = *c.data.relationship(relationships[0].id());
+    if (t.pattern->way != direction::both)
+      return start_at(t.pattern->way == direction::outgoing ? first.start : first.end);
     return start_at(first.start) && (first.end == first.start || start_at(first.end));
   };
 }

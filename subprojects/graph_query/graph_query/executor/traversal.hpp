@@ -39,14 +39,17 @@ class allowed_edges {
 
   /// `backward` goes from `to` towards `from`.
   bool visit(entity_id node, bool backward, function_ref<bool(const edge&)> visitor) const;
+  /// Call it before visiting `queue[next]`, to prefetch the relationships of those that follow now and then.
+  void look_ahead(std::span<const entity_id> queue, std::size_t next, bool backward) const;
   bool allows_node(entity_id node) const;
 
  private:
+  direction way_of(bool backward) const;
   bool passes(const value& element, bool is_node) const;
 
   const traversal& t_;
   context& c_;
-  std::vector<token> types_;
+  type_tokens types_;
 };
 
 /// Visits every trail of `min_length` to `max_length` relationships from the row's `from` node, depth first.

@@ -1,6 +1,7 @@
 #include "graph_query/executor/updates.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <utility>
 
@@ -15,6 +16,7 @@ namespace {
 std::vector<token> intern_labels(const expression_ptr& labels, context& c) {
   std::vector<token> tokens;
   if (!labels) return tokens;
+  if (labels->kind == expression_kind::label) return {c.writer.intern(labels->name.text)};
   for (const auto& name : label_names(*labels, c)) tokens.push_back(c.writer.intern(name));
   return tokens;
 }
@@ -26,29 +28,41 @@ value evaluate_map(const expression& e, context& c) {
   return properties_of(c.data, given);
 }
 
-value new_properties(const node_pattern& element, bool merging, context& c) {
-  auto properties = element.properties ? evaluate_map(*element.properties, c) : value::map({});
-  for (const auto& [key, content] : properties.as_map())
-    if (merging && content.is_null())
-      fail_at(element.properties->at, errors::merge_of_null, "MERGE cannot match or create `{}` as null", key);
+property_list new_properties(const node_pattern& element, bool merging, context& c) {
+  property_list properties;
+  if (!element.properties) return properties;
+  const auto& source = *element.properties;
+  const auto add = [&](const std::string& key, const value& content) {
+    if (merging && (content.is_null() || (content.is(value_type::floating) && std::isnan(content.as_number()))))
+      fail_at(source.at, errors::merge_of_null, "MERGE cannot match or create `{}` as null or NaN", key);
+    if (!content.is_null()) c.writer.assign(properties, c.writer.intern(key), content);
+  };
+  if (source.kind == expression_kind::map && !source.repeats_key) {
+    properties.reserve(source.keys.size());
+    for (std::size_t i = 0; i < source.keys.size(); ++i) add(source.keys[i], evaluate(source.operand(i), c));
+    return properties;
+  }
+  const auto given = evaluate_map(source, c);
+  properties.reserve(given.as_map().size());
+  for (const auto& [key, content] : given.as_map()) add(key, content);
   return properties;
 }
 
 void create_path(const path_pattern& path, bool merging, context& c) {
   for (const auto& node : path.nodes) {
     if (node.id.was_bound) continue;
-    const auto properties = new_properties(node, merging, c);
-    c.row[node.id.variable] = c.writer.create_node(intern_labels(node.labels, c), properties.as_map());
+    const auto labels = intern_labels(node.labels, c);
+    c.row[node.id.variable] = c.writer.insert_node(labels, new_properties(node, merging, c));
   }
   for (std::size_t i = 0; i < path.relationships.size(); ++i) {
     const auto& r = path.relationships[i];
     const auto type = intern_labels(r.labels, c);
     if (type.size() != 1) fail_at(r.labels->at, errors::no_single_type, "A new relationship needs exactly one type");
-    const auto properties = new_properties(r, merging, c);
+    auto properties = new_properties(r, merging, c);
     auto start = path.nodes[i].id.variable;
     auto end = path.nodes[i + 1].id.variable;
     if (r.way == direction::incoming) std::swap(start, end);
-    c.row[r.id.variable] = c.writer.create_relationship(type[0], c.row[start], c.row[end], properties.as_map());
+    c.row[r.id.variable] = c.writer.insert_relationship(type[0], c.row[start], c.row[end], std::move(properties));
   }
   if (path.id.variable != no_slot) c.row[path.id.variable] = path_value(path, c);
 }
@@ -61,12 +75,19 @@ std::string key_name(const expression& key, context& c) {
   return name.as_string();
 }
 
-void apply_item(const set_item& item, context& c) {
+/// Of several items, all set a property of one variable. They read the entity as it was before them, as in Neo4j.
+void apply_together(std::span<const set_item> items, context& c) {
+  const auto& item = items[0];
   const bool sets_labels = item.kind == set_kind::add_labels || item.kind == set_kind::remove_labels;
   const auto entity = evaluate_as(sets_labels ? types::node : types::entity, "SET or REMOVE", *item.entity, c);
   if (entity.is_null()) return;
   if (item.kind == set_kind::property) {
-    c.writer.set_properties(entity, {{key_name(*item.key, c), evaluate(*item.source, c)}}, false);
+    value_map properties;
+    for (const auto& each : items) {
+      auto key = key_name(*each.key, c);
+      properties.emplace_back(std::move(key), evaluate(*each.source, c));
+    }
+    c.writer.set_properties(entity, properties, false);
   } else if (item.kind == set_kind::add_labels) {
     c.writer.add_labels(entity, intern_labels(item.source, c));
   } else if (item.kind == set_kind::remove_labels) {
@@ -79,7 +100,16 @@ void apply_item(const set_item& item, context& c) {
 }
 
 void apply_items(const std::vector<set_item>& items, context& c) {
-  for (const auto& item : items) apply_item(item, c);
+  const auto names_property = [](const set_item& item) {
+    return item.kind == set_kind::property && item.key->kind == expression_kind::property &&
+           item.entity->kind == expression_kind::variable;
+  };
+  const auto are_apart = [&](const set_item& a, const set_item& b) {
+    return !names_property(a) || !names_property(b) || a.entity->variable != b.entity->variable;
+  };
+  for (std::size_t first = 0, end = 1; first < items.size(); ++end)
+    if (end == items.size() || are_apart(items[first], items[end]))
+      apply_together(std::span(items).first(end).subspan(std::exchange(first, end)), c);
 }
 
 /// Runs a writing step on rows that were collected before.

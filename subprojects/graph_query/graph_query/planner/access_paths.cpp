@@ -66,6 +66,7 @@ class access_search {
 
   std::optional<access_path> cheapest() {
     if (on_nodes()) offer_scans();
+    if (element_.may_be_scanned) offer_relationship_scan();
     for (const auto& r : restrictions_) {
       if (!r.subject->callee || (r.kind != bound_kind::equal && r.kind != bound_kind::among)) continue;
       auto step = seek_ids(element_.target, *r.bound, r.kind == bound_kind::among, is_call_of(*r.subject, "elementId"));
@@ -105,6 +106,19 @@ class access_search {
     }
   }
 
+  void offer_relationship_scan() {
+    const auto* id = element_.id;
+    const auto rows = estimated_relationships(g_, *element_.types);
+    const auto passed_over = std::max(estimated_relationships(g_, {}) - rows, 0.0);
+    offer({"RelationshipScan",
+           [id] { return display_name(*id); },
+           scan_relationships(id->variable, *element_.types),
+           rows,
+           passed_over / 4,
+           {},
+           {}});
+  }
+
   const restriction* restriction_on(token key, bound_kind kind) const {
     budget::spend(restrictions_.size());
     const auto& name = g_.token_name(key);
@@ -120,7 +134,8 @@ class access_search {
     std::vector<const expression*> tests;
     for (const auto* r : used) {
       if (!r) continue;
-      path.counted.push_back(r->source);
+      const bool is_exact = r->kind == bound_kind::equal || r->kind == bound_kind::among;
+      (is_exact ? path.guaranteed : path.counted).push_back(r->source);
       tests.push_back(r->source->test);
     }
     if (label) path.guaranteed.push_back(label);

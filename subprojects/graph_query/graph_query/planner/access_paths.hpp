@@ -36,12 +36,13 @@ struct sought_element {
   const identifier* id;
   /// For a relationship.
   const std::vector<symbol>* types;
+  bool may_be_scanned = false;
 };
 
 /// The label in `n:Label`, if the test is just that on this variable.
 const symbol* tested_label(const expression& test, slot variable);
 
-/// The cheapest one. `predicates` are those that read the element. A node always has one; a relationship needs a seek.
+/// The cheapest one. `predicates` are those that read the element. A node always has one; a relationship may not.
 std::optional<access_path> cheapest_access_path(const graph& g, const sought_element& element,
                                                 const std::vector<const predicate*>& predicates,
                                                 function_ref<bool(const expression&)> can_evaluate);

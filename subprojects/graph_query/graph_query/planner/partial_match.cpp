@@ -96,13 +96,22 @@ bool partial_match::are_bound(const std::vector<slot>& variables) const {
   return std::ranges::all_of(variables, [&](slot s) { return is_bound(s); });
 }
 
+/// A scan reads records in the order in which they lie, which pays if their properties are read. Estimates take a rare
+/// label to have all relationships, so they cannot tell that it is the better start.
+bool partial_match::is_worth_a_scan(const pattern_graph::link& link) const {
+  const auto is_common = [&](const identifier& node) {
+    return 2 * nodes_like(node) > estimated_nodes(plan_.statistics());
+  };
+  return !link.pattern->id.name.empty() && is_common(*link.left) && is_common(*link.right);
+}
+
 std::vector<sought_element> partial_match::unbound() const {
   std::vector<sought_element> elements;
   for (const auto* node : pattern_->nodes)
     if (!is_bound(node->variable)) elements.push_back({{entity_kind::node, node->variable}, node, nullptr});
   for (const auto& link : pattern_->links)
     if (const auto& r = *link.pattern; !r.variable_length && !is_bound(r.id.variable))
-      elements.push_back({{entity_kind::relationship, r.id.variable}, &r.id, &r.types});
+      elements.push_back({{entity_kind::relationship, r.id.variable}, &r.id, &r.types, is_worth_a_scan(link)});
   return elements;
 }
 
@@ -213,7 +222,9 @@ void partial_match::expand(const pattern_graph::link& link, bool reversed) {
   } else if (auto how = expansion_for(t, pattern_->counts_rows); t.to_is_bound) {
     plan_.add({how.name_into, details, reached / nodes_like(far_node), reached}, std::move(how.step));
   } else {
-    plan_.add({how.name, details, reached, 1}, std::move(how.step));
+    // The record of a relationship with a name is likely to be read, and lies elsewhere.
+    const auto record_work = r.id.name.empty() || r.variable_length ? 0 : 2 * reached;
+    plan_.add({how.name, details, reached, 1 + record_work}, std::move(how.step));
     for (const auto* p : pattern_->predicates_on(t.to))
       if (tested_label(*p->test, t.to)) progress_of(*p) = progress::counted;
   }

@@ -67,6 +67,7 @@ class partial_match {
   }
   bool are_bound(const std::vector<slot>& variables) const;
   double nodes_like(const identifier& node) const;
+  bool is_worth_a_scan(const pattern_graph::link& link) const;
   double fan_out(const pattern_graph::link& link, bool reversed) const;
   std::vector<slot> rivals_of(const relationship_pattern& r) const;
   std::vector<step_filter> step_filters(const pattern_graph::link& link);

@@ -43,7 +43,9 @@ class clause_planner {
               unwind(u));
   }
 
-  void operator()(const projection_clause& p) {
+  void operator()(const projection_clause& p) { add_projection(p, false); }
+
+  void add_projection(const projection_clause& p, bool is_aggregated) {
     std::vector<const projection_item*> keys;
     std::vector<const projection_item*> aggregating;
     std::vector<slot> columns;
@@ -51,7 +53,7 @@ class clause_planner {
       (item.aggregates ? aggregating : keys).push_back(&item);
       columns.push_back(item.column.variable);
     }
-    if (!aggregating.empty()) {
+    if (!aggregating.empty() && !is_aggregated) {
       const auto groups = keys.empty() ? 1 : std::sqrt(plan_.rows());
       plan_.add({"Aggregate", [&] { return column_names(keys); }, groups / plan_.rows()}, aggregate_rows(p));
     }
@@ -159,7 +161,12 @@ duplicates duplicates_for(const clause& reader) {
 }
 
 void plan_single_query(const single_query& part, plan_builder& plan, duplicates results) {
-  for (std::size_t i = 0; i < part.clauses.size(); ++i) {
+  const bool is_counted = part.clauses.size() > 1 && plan_count(part.clauses[0], part.clauses[1], plan);
+  if (is_counted) {
+    const auto& reader = part.clauses[1];
+    clause_planner(reader, false, results, plan).add_projection(std::get<projection_clause>(reader.body), true);
+  }
+  for (std::size_t i = is_counted ? 2 : 0; i < part.clauses.size(); ++i) {
     const auto& c = part.clauses[i];
     const bool is_last = i + 1 == part.clauses.size();
     std::visit(clause_planner(c, is_last, is_last ? results : duplicates_for(part.clauses[i + 1]), plan), c.body);

@@ -12,4 +12,7 @@ void plan_query(const query& q, plan_builder& plan, duplicates rows = duplicates
 
 void plan_match(const match_clause& match, const std::vector<slot>& introduced, plan_builder& plan, duplicates rows);
 
+/// Answers a MATCH and the aggregates of the next clause from the graph's counts, if they tell. Into an empty plan.
+bool plan_count(const clause& first, const clause& second, plan_builder& plan);
+
 }  // namespace waggle::graph_query

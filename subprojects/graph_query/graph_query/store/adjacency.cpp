@@ -57,6 +57,12 @@ bool adjacency::visit(entity_id node, std::span<const token> types, bool skip_lo
   return true;
 }
 
+void adjacency::prefetch(std::span<const entity_id> nodes) const {
+  for (const auto node : nodes) by_node_.prefetch(static_cast<std::uint64_t>(node));
+  for (const auto node : nodes)
+    if (const auto* edges = by_node_.find(static_cast<std::uint64_t>(node))) edges->prefetch_root();
+}
+
 std::size_t adjacency::heap_bytes() const {
   return by_node_.heap_bytes() + edges_ * (sizeof(packed_edge) + sizeof(packed_edge) / 8) + nodes_ * 16;
 }

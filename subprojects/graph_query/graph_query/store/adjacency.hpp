@@ -22,6 +22,7 @@ class adjacency {
   /// The edges of these types, or of all if there are none.
   bool visit(entity_id node, std::span<const token> types, bool skip_loops,
              function_ref<bool(const edge&)> visitor) const;
+  void prefetch(std::span<const entity_id> nodes) const;
   std::size_t heap_bytes() const;
 
  private:

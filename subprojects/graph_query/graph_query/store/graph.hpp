@@ -41,6 +41,14 @@ struct entity_view {
 
 enum class direction : std::uint8_t { outgoing, incoming, both };
 
+/// A set of what can be read of an entity.
+using entity_parts = std::uint8_t;
+namespace parts {
+inline constexpr entity_parts properties = 1;
+inline constexpr entity_parts outgoing = 2;
+inline constexpr entity_parts incoming = 4;
+}  // namespace parts
+
 /// A relationship, seen from one of its nodes.
 struct edge {
   entity_id relationship;
@@ -111,6 +119,8 @@ class graph {
   /// The node's relationships of these distinct types, or of all if there are none. A loop is visited once.
   virtual bool expand(entity_id node, direction way, std::span<const token> types,
                       function_ref<bool(const edge&)> visit) const = 0;
+  /// A hint that these will be read soon.
+  virtual void prefetch(entity_kind kind, std::span<const entity_id> ids, entity_parts wanted) const = 0;
 
   virtual std::vector<const index_definition*> indexes() const = 0;
   const index_definition* find_index(std::string_view name) const;

@@ -7,6 +7,7 @@
 #include "graph_query/budget.hpp"
 #include "graph_query/error.hpp"
 #include "graph_query/store/adjacency.hpp"
+#include "graph_query/store/id_bitmap.hpp"
 #include "graph_query/store/persistent_array.hpp"
 #include "graph_query/store/persistent_map.hpp"
 #include "graph_query/store/range_index.hpp"
@@ -17,8 +18,6 @@ namespace {
 
 struct node_slot {
   node_record record;
-  /// A copy, so that the usual label test reads no further memory.
-  token first_label = no_token;
   bool exists = false;
 
   bool empty() const { return !exists; }
@@ -44,7 +43,7 @@ std::size_t bytes_beyond_record(entity_kind kind, const entity_view& entity) {
   if (!entity.properties) return 0;
   auto bytes = entity.properties->heap_bytes();
   for (const auto& p : *entity.properties) bytes += p.content.weight() - sizeof(value);
-  if (kind == entity_kind::node && !entity.labels.empty()) bytes += 8 + entity.labels.size() * (sizeof(token) + 9);
+  if (kind == entity_kind::node && !entity.labels.empty()) bytes += 8 + entity.labels.size_bytes();
   return bytes;
 }
 
@@ -52,6 +51,25 @@ std::uint64_t place_for(entity_id id) {
   if (id < 0 || id >= adjacency::id_limit)
     fail(errors::too_large, "Ids are from 0 to {}, but one is {}", adjacency::id_limit - 1, id);
   return static_cast<std::uint64_t>(id);
+}
+
+/// In three passes, because each needs what the one before has fetched.
+template <class Slots>
+void prefetch_properties(const Slots& slots, std::span<const entity_id> ids) {
+  constexpr std::size_t properties_max = 8;
+  std::array<std::span<const property>, 16> lists;
+  const auto count = std::min(ids.size(), lists.size());
+  for (const auto id : ids.first(count)) slots.prefetch(static_cast<std::uint64_t>(id));
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto* slot = slots.find(static_cast<std::uint64_t>(ids[i]));
+    if (!slot) continue;
+    const auto& properties = slot->record.properties;
+    lists.at(i) = {properties.begin(), std::min(properties.size(), properties_max)};
+    for (const auto& p : lists.at(i)) prefetch_line(&p.content);
+  }
+  for (const auto list : lists)
+    for (const auto& p : list)
+      if (p.content.is(value_type::string)) prefetch_line(&p.content.as_string());
 }
 
 std::size_t number_of(entity_kind kind) { return static_cast<std::size_t>(kind); }
@@ -76,7 +94,7 @@ struct memory_graph::contents {
   persistent_array<node_slot, 512> nodes;
   persistent_array<relationship_slot, 1024> relationships;
   adjacency outgoing, incoming;
-  persistent_map<token, persistent_map<entity_id, no_value>> nodes_by_label;
+  persistent_map<token, id_bitmap> nodes_by_label;
   persistent_map<token, std::int64_t> type_counts;
   std::array<std::int64_t, 2> counts{};
   std::vector<stored_index> indexes;
@@ -92,7 +110,11 @@ const stored_index& memory_graph::contents::index_named(std::string_view name) c
 
 void memory_graph::contents::count_label(entity_kind kind, entity_id id, token label, int change) {
   if (kind == entity_kind::relationship) return type_counts.update(label, [&](std::int64_t& n) { n += change; });
-  nodes_by_label.update(label, [&](auto& ids) { change > 0 ? ids.put(id, {}) : ids.erase(id); });
+  nodes_by_label.update(label, [&](id_bitmap& ids) {
+    record_bytes -= ids.heap_bytes();
+    ids.set(id, change > 0);
+    record_bytes += ids.heap_bytes();
+  });
 }
 
 void memory_graph::contents::reindex(stored_index& index, entity_id id, const entity_view& before,
@@ -191,12 +213,8 @@ const relationship_record* memory_graph::relationship(entity_id id) const {
 }
 
 bool memory_graph::has_label(entity_id node, token label) const {
-  const auto* found = contents_->nodes.find(static_cast<std::uint64_t>(node));
-  if (!found || label == no_token) return false;
-  if (found->first_label == label) return true;
-  const auto& labels = found->record.labels;
-  budget::spend(labels.size() / 16);
-  return labels.size() > 1 && std::ranges::find(labels, label) != labels.end();
+  const auto* ids = contents_->nodes_by_label.find(label);
+  return ids && ids->contains(node);
 }
 
 bool memory_graph::scan(entity_kind kind, id_visitor visit) const {
@@ -216,7 +234,7 @@ bool memory_graph::scan_relationships(function_ref<bool(entity_id, const relatio
 
 bool memory_graph::scan_label(token label, id_visitor visit) const {
   const auto* ids = contents_->nodes_by_label.find(label);
-  return !ids || ids->scan([&](entity_id id, no_value) {
+  return !ids || ids->scan([&](entity_id id) {
     budget::spend();
     return visit(id);
   });
@@ -226,6 +244,13 @@ bool memory_graph::expand(entity_id node, direction way, std::span<const token> 
                           function_ref<bool(const edge&)> visit) const {
   return (way == direction::incoming || contents_->outgoing.visit(node, types, false, visit)) &&
          (way == direction::outgoing || contents_->incoming.visit(node, types, way == direction::both, visit));
+}
+
+void memory_graph::prefetch(entity_kind kind, std::span<const entity_id> ids, entity_parts wanted) const {
+  if (kind == entity_kind::relationship) return prefetch_properties(contents_->relationships, ids);
+  if ((wanted & parts::properties) != 0) prefetch_properties(contents_->nodes, ids);
+  if ((wanted & parts::outgoing) != 0) contents_->outgoing.prefetch(ids);
+  if ((wanted & parts::incoming) != 0) contents_->incoming.prefetch(ids);
 }
 
 std::vector<const index_definition*> memory_graph::indexes() const {
@@ -248,7 +273,7 @@ std::int64_t memory_graph::count(entity_kind kind) const { return contents_->cou
 std::int64_t memory_graph::count(entity_kind kind, token label) const {
   if (kind == entity_kind::node) {
     const auto* ids = contents_->nodes_by_label.find(label);
-    return ids ? static_cast<std::int64_t>(ids->size()) : 0;
+    return ids ? ids->size() : 0;
   }
   const auto* found = contents_->type_counts.find(label);
   return found ? *found : 0;
@@ -264,8 +289,7 @@ void memory_graph::put(entity_id id, node_record record) {
   const auto place = place_for(id);
   record.properties.shrink_to_fit();
   contents_->derive(entity_kind::node, id, view(entity_kind::node, id), {record.labels, &record.properties});
-  const auto first_label = record.labels.empty() ? no_token : record.labels[0];
-  contents_->nodes.update(place, [&](node_slot& slot) { slot = {std::move(record), first_label, true}; });
+  contents_->nodes.update(place, [&](node_slot& slot) { slot = {std::move(record), true}; });
 }
 
 void memory_graph::put(entity_id id, relationship_record record) {

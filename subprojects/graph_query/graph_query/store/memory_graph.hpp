@@ -42,6 +42,7 @@ class memory_graph final : public graph {
   bool scan_label(token label, id_visitor visit) const override;
   bool expand(entity_id node, direction way, std::span<const token> types,
               function_ref<bool(const edge&)> visit) const override;
+  void prefetch(entity_kind kind, std::span<const entity_id> ids, entity_parts wanted) const override;
 
   std::vector<const index_definition*> indexes() const override;
   bool scan_index(std::string_view name, const value& low, const value& high, id_visitor visit) const override;

@@ -15,17 +15,14 @@ template <class T, std::size_t LeafBytes, unsigned BranchBits = 5>
 class persistent_array {
  public:
   const T* find(std::uint64_t number) const {
-    const auto leaf = number / leaf_size;
-    if (leaf >> root_bits_ != 0) return nullptr;
-    const page* p = &root_;
-    for (auto bits = root_bits_; bits != 0;) {
-      if (p->branches.empty()) return nullptr;
-      bits -= BranchBits;
-      p = &p->branches[(leaf >> bits) % branch_count];
-    }
-    if (p->items.empty()) return nullptr;
-    const auto& item = p->items[number % leaf_size];
-    return item.empty() ? nullptr : &item;
+    const auto* item = place_of(number);
+    return item && !item->empty() ? item : nullptr;
+  }
+  void prefetch(std::uint64_t number) const {
+    const auto* item = place_of(number);
+    if (!item) return;
+    prefetch_line(item);
+    prefetch_line(static_cast<const char*>(static_cast<const void*>(item + 1)) - 1);
   }
 
   /// Visits numbers and items in order, until `visit` returns false. Then so does the scan.
@@ -59,6 +56,19 @@ class persistent_array {
     shared_array<page> branches;
     bool empty() const { return items.empty() && branches.empty(); }
   };
+
+  /// It reads no leaf.
+  const T* place_of(std::uint64_t number) const {
+    const auto leaf = number / leaf_size;
+    if (leaf >> root_bits_ != 0) return nullptr;
+    const page* p = &root_;
+    for (auto bits = root_bits_; bits != 0;) {
+      if (p->branches.empty()) return nullptr;
+      bits -= BranchBits;
+      p = &p->branches[(leaf >> bits) % branch_count];
+    }
+    return p->items.empty() ? nullptr : &p->items[number % leaf_size];
+  }
 
   shared_array<page> new_branches() {
     heap_bytes_ += branch_count * sizeof(page);

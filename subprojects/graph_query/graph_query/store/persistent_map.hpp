@@ -19,6 +19,10 @@ class persistent_map {
  public:
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
+  void prefetch_root() const {
+    root_.entries.prefetch();
+    root_.branches.prefetch();
+  }
 
   template <class Probe>
   const Value* find(const Probe& key) const {

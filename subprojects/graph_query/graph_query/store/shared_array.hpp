@@ -12,6 +12,12 @@
 
 namespace waggle::graph_query {
 
+inline void prefetch_line(const void* address) {
+  __builtin_prefetch(address);
+  // Otherwise GCC takes a function that only prefetches for one without effect, and removes it.
+  asm volatile("");
+}
+
 template <class T>
 class shared_array {
  public:
@@ -41,6 +47,13 @@ class shared_array {
   std::size_t size() const { return block_ ? block_->size : 0; }
   std::span<const T> items() const { return block_ ? std::span<const T>(data(), block_->size) : std::span<const T>(); }
   const T& operator[](std::size_t i) const { return data()[i]; }
+  /// Its beginning, without waiting for its size.
+  void prefetch() const {
+    if (!block_) return;
+    constexpr std::size_t line = 64;
+    const auto* bytes = static_cast<const char*>(static_cast<const void*>(block_));
+    for (std::size_t i = 0; i < 4; ++i) prefetch_line(bytes + i * line);
+  }
 
   T& edit(std::size_t i) {
     if (is_shared()) reallocate(size());

@@ -117,6 +117,8 @@ struct expression {
   expression_kind kind = expression_kind::literal;
   /// DISTINCT in a call.
   bool distinct = false;
+  /// A map has a key twice.
+  bool repeats_key = false;
   std::uint16_t height = 1;
   offset at = 0;
   std::vector<expression_ptr> operands;

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "graph_query/syntax/parser.hpp"
@@ -40,6 +41,7 @@ expression_ptr parse_entries(cursor& in, const expression_ptr& subject) {
     }
   }
   auto e = make_expression(subject ? expression_kind::map_projection : expression_kind::map, at, std::move(operands));
+  e->repeats_key = std::set<std::string_view>(keys.begin(), keys.end()).size() < keys.size();
   e->keys = std::move(keys);
   return e;
 }
@@ -83,6 +85,22 @@ expression_ptr parse_pattern_comprehension(cursor& in) {
     in.expect("]");
     return q;
   });
+}
+
+/// `shortestPath(...)` is `[p = shortestPath(...) | p][0]`, and `allShortestPaths` the whole list.
+expression_ptr parse_shortest_paths(cursor& in) {
+  const bool wants_one = in.sees("shortestPath");
+  auto paths = parse_subquery(in, expression_kind::collect, [&](offset at) {
+    auto path = parse_path(in);
+    path.id.name = fmt::format(" path at {}", at);
+    projection_clause result{.is_return = true};
+    result.items.push_back({make_variable(path.id), {"item", at}, true});
+    auto q = query_of(at, {false, {std::move(path)}});
+    q.parts[0].clauses.push_back({at, std::move(result)});
+    return q;
+  });
+  if (!wants_one) return paths;
+  return make_expression(expression_kind::subscript, paths->at, {paths, make_literal(value::integer(0), paths->at)});
 }
 
 expression_ptr parse_braced_subquery(cursor& in, expression_kind kind) {
@@ -204,9 +222,7 @@ expression_ptr parse_named(cursor& in) {
   if (in.sees("CASE") && !in.sees(".", 1) && !in.sees(",", 1) && !in.sees(")", 1)) return parse_case(in);
   if (in.accept("reduce (")) return parse_reduce(in);
   if (in.sees("(", 1)) {
-    if (in.sees("shortestPath") || in.sees("allShortestPaths"))
-      fail_at(at, errors::unexpected_syntax,
-              "Shortest paths belong in MATCH, as in MATCH p = shortestPath((a)-[*]-(b))");
+    if (in.sees("shortestPath") || in.sees("allShortestPaths")) return parse_shortest_paths(in);
     if (const auto k =
             kind_named(in, {{"all", kind::all}, {"any", kind::any}, {"none", kind::none}, {"single", kind::single}}))
       return parse_quantifier(in, *k);

@@ -212,8 +212,19 @@ std::optional<clause> parse_clause(cursor& in) {
   return found(parse_match(in, true));
 }
 
+/// The YIELD of SHOW takes ORDER BY, SKIP and LIMIT, and needs no RETURN after them.
+void complete_show(single_query& part) {
+  const auto* slice = part.clauses.size() == 2 ? std::get_if<projection_clause>(&part.clauses[1].body) : nullptr;
+  if (!slice || slice->is_return || !slice->items.empty()) return;
+  const auto& show = std::get<call_clause>(part.clauses[0].body);
+  projection_clause result{.is_return = true, .star = show.yields_all};
+  for (const auto& item : show.yields) result.items.push_back({make_variable(item.column), item.column, true});
+  part.clauses.push_back({part.clauses[1].at, std::move(result)});
+}
+
 single_query parse_single_query(cursor& in) {
   single_query part;
+  const bool is_show = in.sees("SHOW");
   // Scripts have thousands of CREATE clauses in a row. Those that cannot read the graph are one clause.
   bool can_extend = false;
   for (;;) {
@@ -229,6 +240,7 @@ single_query parse_single_query(cursor& in) {
     can_extend = create != nullptr;
   }
   if (part.clauses.empty()) in.unexpected("a clause such as MATCH, CREATE or RETURN");
+  if (is_show) complete_show(part);
   return part;
 }
 

@@ -88,13 +88,6 @@ std::optional<bool> all_equal(const Items& a, const Items& b, Equals items_equal
   return unknown ? std::nullopt : std::optional(true);
 }
 
-std::uint64_t mix(std::uint64_t state, std::uint64_t word) {
-  static const std::uint64_t seed = std::random_device()();
-  state = (state + seed) * 0x9e3779b97f4a7c15 ^ word;
-  state = (state ^ state >> 32) * 0xd6e8feb86659fd93;
-  return state ^ state >> 32;
-}
-
 std::uint64_t hash_text(const std::string& text) {
   budget::spend_on_bytes(text.size());
   return std::hash<std::string>()(text);
@@ -175,32 +168,34 @@ std::weak_ordering order_any(const value& a, const value& b) {
   }
 }
 
+const std::uint64_t hash_seed = std::random_device()();
+
 std::size_t hash_of(const value& v) {
   const auto rank = static_cast<std::uint64_t>(rank_of(v.type()));
   switch (v.type()) {
     case value_type::null: return rank;
-    case value_type::boolean: return mix(rank, v.as_boolean() ? 1 : 0);
-    case value_type::integer: return mix(rank, v.as_integer());
-    case value_type::floating: return mix(rank, hash_float(v.as_number()));
+    case value_type::boolean: return mix_hash(rank, v.as_boolean() ? 1 : 0);
+    case value_type::integer: return mix_hash(rank, v.as_integer());
+    case value_type::floating: return mix_hash(rank, hash_float(v.as_number()));
     case value_type::node:
-    case value_type::relationship: return mix(rank, v.id());
-    case value_type::string: return mix(rank, hash_text(v.as_string()));
+    case value_type::relationship: return mix_hash(rank, v.id());
+    case value_type::string: return mix_hash(rank, hash_text(v.as_string()));
     case value_type::list:
-    case value_type::path: return mix(rank, by_equivalence()(v.as_list()));
+    case value_type::path: return mix_hash(rank, hash_of(v.as_list()));
     case value_type::map: {
       auto state = rank;
-      for (const auto& [key, item] : v.as_map()) state = mix(mix(state, hash_text(key)), hash_of(item));
+      for (const auto& [key, item] : v.as_map()) state = mix_hash(mix_hash(state, hash_text(key)), hash_of(item));
       return state;
     }
-    case value_type::duration: return mix(rank, static_cast<std::uint64_t>(average_nanos(v.as_duration())));
-    default: return mix(rank, static_cast<std::uint64_t>(v.as_temporal().instant()));
+    case value_type::duration: return mix_hash(rank, static_cast<std::uint64_t>(average_nanos(v.as_duration())));
+    default: return mix_hash(rank, static_cast<std::uint64_t>(v.as_temporal().instant()));
   }
 }
 
-std::size_t by_equivalence::operator()(const value_list& row) const {
+std::size_t hash_of(std::span<const value> row) {
   budget::spend(row.size());
   std::uint64_t state = 0;
-  for (const auto& item : row) state = mix(state, hash_of(item));
+  for (const auto& item : row) state = mix_hash(state, hash_of(item));
   return state;
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 
 #include "graph_query/values/value.hpp"
 
@@ -26,12 +27,21 @@ int rank_of(value_type t);
 
 /// Equal for equivalent values. It differs between processes, so that users cannot prepare collisions.
 std::size_t hash_of(const value& v);
+std::size_t hash_of(std::span<const value> row);
+
+extern const std::uint64_t hash_seed;
+inline std::uint64_t mix_hash(std::uint64_t state, std::uint64_t word) {
+  state = (state + hash_seed) * 0x9e3779b97f4a7c15 ^ word;
+  state = (state ^ state >> 32) * 0xd6e8feb86659fd93;
+  state = (state ^ state >> 32) * 0xd6e8feb86659fd93;
+  return state ^ state >> 32;
+}
 
 /// The hash and the equality of unordered containers whose keys are values, or rows of them.
 struct by_equivalence {
   std::size_t operator()(const value& v) const { return hash_of(v); }
   bool operator()(const value& a, const value& b) const { return std::is_eq(order(a, b)); }
-  std::size_t operator()(const value_list& row) const;
+  std::size_t operator()(const value_list& row) const { return hash_of(row); }
   bool operator()(const value_list& a, const value_list& b) const;
 };
 

@@ -108,6 +108,11 @@ def test_a_dry_run_is_refused(graph, client):
     assert_empty(graph)
 
 
+def test_a_dry_run_is_refused_in_packstream(graph):
+    assert graph.send("CREATE ()", dry_run=True).status == 400
+    assert_empty(graph)
+
+
 def test_nodes_and_relationships(graph, client):
     properties = {"n": 1, "w": 1.0, "tags": ["a"], "none": []}
     a = client.ok("POST", "/data/nodes", {"labels": ["Bee", "Scout"], "properties": properties, "external_id": "a"})[

@@ -25,6 +25,7 @@ RUNAWAYS = {
     "cypher collected product": f"{PRODUCT}RETURN size(collect([a, b, c, d, e, f, g, h]))",
     "cypher unbounded paths": "MATCH path = (:Clique)-[:KNOWS*1..]->(:Clique) RETURN max(length(path))",
 }
+# At the full size, it has nine tenths of the changes that a tenant's transaction may have.
 LARGE_WRITE = "UNWIND range(1, $count) AS n CREATE (:Item {n: n})-[:NEXT {n: n}]->(:Item {text: toString(n)})"
 
 
@@ -114,5 +115,5 @@ def hostile(timeout_ms: int) -> dict[str, Callable[[int], Call]]:
 
     return {
         **{name: runaway(query) for name, query in RUNAWAYS.items()},
-        "cypher large write": lambda size: post("/cypher", query=LARGE_WRITE, params={"count": 5 * size}),
+        "cypher large write": lambda size: post("/cypher", query=LARGE_WRITE, params={"count": 3 * size}),
     }

@@ -38,6 +38,7 @@ def test_graph(tmp_path):
     ratios = {row["workload"]: row["ratio"] for row in report["rows"] if row["table"] == "Rates"}
     assert set(ratios) == {*WORKLOADS, "bulk load"}
     assert f"mean: {statistics.geometric_mean(ratios.values()):.2f} x" in report["notes"][0]
+    assert 0 < next(row["Neo4j_compiling"] for row in report["rows"] if row["table"] == "Shares of time") <= 1
     engines = [row for row in report["rows"] if "engine" in row]
     assert [row["engine"] for row in engines] == ["Waggle", "Neo4j", "Ladybug"]
     assert all(row["answers"] > 0 and row["unlike_Neo4j's"] == 0 and row["resident_MiB"] > 0 for row in engines)

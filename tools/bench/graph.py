@@ -17,7 +17,7 @@ from collections import Counter, deque
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from support import cypher_engines, graph_floods, harness, neo4j_server, social_graph
 from support.cypher_engines import Cost, Engine
@@ -55,6 +55,14 @@ class MarkdownReport(Report):
         lines += [line([shown(value) for value in row.values()]) for row in rows]
         print("", f"### {title}", "", *lines, "", sep="\n", flush=True)
         self.rows += [{"table": title, **row} for row in rows]
+
+
+class Measured(NamedTuple):
+    """The rounds of each engine."""
+
+    ours: list[Cost]
+    neo4j: list[Cost]
+    ladybug: list[Cost]
 
 
 def batches(rows: Rows) -> list[Parameters]:
@@ -171,7 +179,7 @@ def warm_up(contest: Contest, jvm: Neo4jServer, counts: dict[Workload, int], sec
     return counts
 
 
-def rates(name: str, ours: list[Cost], neo4j: list[Cost], ladybug: Cost) -> Row:
+def rates(name: str, ours: list[Cost], neo4j: list[Cost], ladybug: list[Cost]) -> Row:
     ratios = [a.rate / b.rate for a, b in zip(ours, neo4j, strict=True)]
     return {
         "workload": name,
@@ -181,26 +189,50 @@ def rates(name: str, ours: list[Cost], neo4j: list[Cost], ladybug: Cost) -> Row:
         "in_rounds": f"{min(ratios):.2f} to {max(ratios):.2f}",
         "Waggle_CPU_µs": total(ours).cpu_us,
         "Neo4j_CPU_µs": total(neo4j).cpu_us,
-        "Ladybug_per_s": ladybug.rate,
+        "Ladybug_per_s": total(ladybug).rate,
     }
 
 
-def measure(contest: Contest, jvm: Neo4jServer, ladybug: Engine, workload: Workload, count: int) -> tuple[Row, Row]:
-    """The rates, and what shows whether they are fair."""
-    contest.round(workload, workload.connections, ladybug)
-    before = jvm.thread_seconds(COMPILER_THREADS), jvm.thread_seconds(COLLECTOR_THREADS)
-    rounds = [contest.round(workload, count, ladybug) for _ in range(ROUNDS)]
-    ours, neo4j, embedded = ([one[engine] for one in rounds] for engine in (*contest.servers, ladybug))
-    return rates(workload.name, ours, neo4j, total(embedded)), {
-        "workload": workload.name,
-        "operations": total(ours).operations,
-        "Waggle_busy": total(ours).cpu_seconds / total(ours).seconds,
-        "Waggle's_client_busy": total(ours).client_seconds / total(ours).seconds,
-        "Neo4j_busy": total(neo4j).cpu_seconds / total(neo4j).seconds,
-        "Neo4j's_client_busy": total(neo4j).client_seconds / total(neo4j).seconds,
-        "Neo4j_compiling": (jvm.thread_seconds(COMPILER_THREADS) - before[0]) / total(neo4j).cpu_seconds,
-        "Neo4j_collecting": (jvm.thread_seconds(COLLECTOR_THREADS) - before[1]) / total(neo4j).cpu_seconds,
+def shares(name: str, ours: Cost, neo4j: Cost) -> Row:
+    """What shows whether the rates are fair."""
+    return {
+        "workload": name,
+        "operations": ours.operations,
+        "Waggle_busy": ours.cpu_seconds / ours.seconds,
+        "Waggle's_client_busy": ours.client_seconds / ours.seconds,
+        "Neo4j_busy": neo4j.cpu_seconds / neo4j.seconds,
+        "Neo4j's_client_busy": neo4j.client_seconds / neo4j.seconds,
+        "Neo4j_compiling": neo4j.compiler_seconds / neo4j.cpu_seconds,
+        "Neo4j_collecting": neo4j.collector_seconds / neo4j.cpu_seconds,
     }
+
+
+def measure(contest: Contest, jvm: Neo4jServer, ladybug: Engine) -> Iterator[tuple[str, Measured]]:
+    """Writes come last, so that all reads see the generated graph."""
+    for group in (social_graph.READS, social_graph.WRITES):
+        counts = warm_up(contest, jvm, {one: one.connections for one in group}, len(group) * WARM_UP_SECONDS)
+        for workload in group:
+            # Again, because the JVM discards compiled code when another statement takes a new branch in it.
+            count = warm_up(contest, jvm, {workload: counts[workload]}, harness.SECONDS)[workload]
+            contest.round(workload, workload.connections, ladybug)
+            rounds = [contest.round(workload, count, ladybug) for _ in range(ROUNDS)]
+            yield workload.name, Measured(*([one[engine] for one in rounds] for engine in (*contest.servers, ladybug)))
+    contest.verify_writes()
+
+
+def report_rates(report: MarkdownReport, measured: dict[str, Measured]) -> None:
+    rows = [rates(name, *costs) for name, costs in measured.items()]
+    spent = [shares(name, total(costs.ours), total(costs.neo4j)) for name, costs in measured.items()]
+    report.table("Rates", rows)
+    mean = statistics.geometric_mean(row["ratio"] for row in rows)
+    by_cpu = statistics.geometric_mean(row["Neo4j_CPU_µs"] / row["Waggle_CPU_µs"] for row in rows)
+    to_ladybug = statistics.geometric_mean(row["Waggle_per_s"] / row["Ladybug_per_s"] for row in rows)
+    report.note(f"Geometric mean: {mean:.2f} x Neo4j's rate (target 2), and {by_cpu:.2f} x by CPU time.")
+    if cold := [row["workload"] for row in spent if row["Neo4j_compiling"] > 2 * WARM_COMPILER_SHARE]:
+        report.note(f"**Too favourable to Waggle**, since the JVM was still compiling in: {'; '.join(cold)}.")
+    report.note(f"Slower than Neo4j: {'; '.join(row['workload'] for row in rows if row['ratio'] < 1) or 'none'}.")
+    report.note(f"Against Ladybug in process: {to_ladybug:.2f} x.")
+    report.table("Shares of time", spent)
 
 
 def copy_into(ladybug: Engine, people: Path, relationships: Path) -> tuple[float, float]:
@@ -225,6 +257,7 @@ def compare_engines(report: MarkdownReport, graph: SocialGraph, root: Path) -> i
         cypher_engines.ladybug(root / "ladybug") as ladybug,
     ):
         jvm.wait_until_started()
+        neo4j.jvm_seconds = lambda: (jvm.thread_seconds(COMPILER_THREADS), jvm.thread_seconds(COLLECTOR_THREADS))
         ours = protocols["Bolt"]
         contest = Contest(graph, ours, neo4j)
         load_seconds, load = contest.load(ROUNDS)
@@ -232,26 +265,9 @@ def compare_engines(report: MarkdownReport, graph: SocialGraph, root: Path) -> i
         copied = copy_into(ladybug, *files)
         contest.verify(ladybug, "KNOWS", graph.relationships)
         load_seconds[ladybug] = sum(copied)
-
-        measured = []
-        for group in (social_graph.READS, social_graph.WRITES):
-            counts = warm_up(contest, jvm, {one: one.connections for one in group}, len(group) * WARM_UP_SECONDS)
-            for workload in group:
-                # Again, because the JVM discards compiled code when another statement takes a new branch in it.
-                count = warm_up(contest, jvm, {workload: counts[workload]}, harness.SECONDS)[workload]
-                measured.append(measure(contest, jvm, ladybug, workload, count))
-        contest.verify_writes()
-
-        rows = [row for row, _ in measured]
-        rows.append(rates("bulk load", load[ours], load[neo4j], Cost(len(graph.relationships), copied[1])))
-        report.table("Rates", rows)
-        mean = statistics.geometric_mean(row["ratio"] for row in rows)
-        by_cpu = statistics.geometric_mean(row["Neo4j_CPU_µs"] / row["Waggle_CPU_µs"] for row in rows)
-        to_ladybug = statistics.geometric_mean(row["Waggle_per_s"] / row["Ladybug_per_s"] for row in rows)
-        report.note(f"Geometric mean: {mean:.2f} x Neo4j's rate (target 2), and {by_cpu:.2f} x by CPU time.")
-        report.note(f"Against Ladybug in process: {to_ladybug:.2f} x.")
-        losses = [row["workload"] for row in rows if row["ratio"] < 1]
-        report.note(f"Slower than Neo4j: {'; '.join(losses) or 'none'}.")
+        measured = dict(measure(contest, jvm, ladybug))
+        measured["bulk load"] = Measured(load[ours], load[neo4j], [Cost(len(graph.relationships), copied[1])])
+        report_rates(report, measured)
         engines = [
             {
                 "engine": engine.name,
@@ -271,9 +287,6 @@ def compare_engines(report: MarkdownReport, graph: SocialGraph, root: Path) -> i
             f"{PAGE_CACHE_MIB} MiB for a store of {jvm.stop():.0f} MiB. "
             f"Its offline importer takes {offline_seconds:.1f} s, without indexes."
         )
-        report.table("Shares of time", [shares for _, shares in measured])
-        if cold := [row["workload"] for _, row in measured if row["Neo4j_compiling"] > 2 * WARM_COMPILER_SHARE]:
-            report.note(f"The JVM was still compiling; raise BENCH_WARM_UP_SECONDS: {'; '.join(cold)}.")
         return contest.differing[ours.name]
 
 

@@ -9,7 +9,7 @@ import re
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import astuple, dataclass
 from functools import cache
 from pathlib import Path
@@ -25,6 +25,8 @@ class Cost:
     seconds: float = 0.0
     cpu_seconds: float = 0.0
     client_seconds: float = 0.0
+    compiler_seconds: float = 0.0  # a JVM's part of cpu_seconds, as is the next
+    collector_seconds: float = 0.0
 
     def __add__(self, other: "Cost") -> "Cost":
         return Cost(*(a + b for a, b in zip(astuple(self), astuple(other), strict=True)))
@@ -43,6 +45,7 @@ class Engine:
 
     def __init__(self, name: str, worker: "subprocess.Popen[str]", pid: int) -> None:
         self.name, self.worker, self.pid = name, worker, pid
+        self.jvm_seconds: Callable[[], tuple[float, float]] = lambda: (0.0, 0.0)
 
     def cpu_seconds(self) -> float:
         """Of all threads, by the clock that clock_getcpuclockid(3) names."""
@@ -64,14 +67,15 @@ class Engine:
         """The cost, with the background work that follows, and each run's rows. Only Ladybug heeds `seconds`."""
         assert self.worker.stdin and self.worker.stdout
         job = {"statement": statement, "parameters": parameters, "connections": connections, "seconds": seconds}
-        before = self.cpu_seconds()
+        before = self.cpu_seconds(), *self.jvm_seconds()
         print(json.dumps(job), file=self.worker.stdin, flush=True)
         if not (line := self.worker.stdout.readline()):
             sys.exit(f"{self.name} failed: {statement}")
         self.settle()
-        cpu_seconds, outcome = self.cpu_seconds() - before, json.loads(line)
+        cpu, *jvm = (now - then for now, then in zip((self.cpu_seconds(), *self.jvm_seconds()), before, strict=True))
+        outcome = json.loads(line)
         answers = outcome["answers"]
-        return Cost(len(answers), outcome["seconds"], cpu_seconds, outcome.get("client_seconds", 0.0)), answers
+        return Cost(len(answers), outcome["seconds"], cpu, outcome.get("client_seconds", 0.0), *jvm), answers
 
     def ask(self, statement: str) -> Any:
         return self.run(statement, [{}])[1][0]

@@ -70,6 +70,7 @@ std::string_view choose_status(int http_status, std::string_view code, const jso
   for (const auto found : {look_up(cypher_statuses, text_of(details["name"])),
                            look_up(cypher_statuses, text_of(details["type"])), look_up(waggle_statuses, code)})
     if (!found.empty()) return found;
+  if (text_of(details["field"]) == "query") return look_up(cypher_statuses, "SyntaxError");
   switch (http_status) {
     case 401: return status::unauthorized;
     case 403:
@@ -113,6 +114,8 @@ refusal refusal_of(int http_status, std::string_view json) {
   const auto details = body["details"];
   const auto code = body["code"].is_string() ? body["code"].as_string() : "INTERNAL_ERROR";
   refusal made{choose_status(http_status, code, details), std::string(code), std::string(text_of(body["message"]))};
+  if (text_of(details["field"]) == "body")
+    made.message = "The statement or a parameter is not valid: " + std::string(text_of(details["reason"]));
   if (made.message.empty()) made.message = "The request failed with status " + std::to_string(http_status);
   // LangChain looks for the last words, and then repeats the statement outside a transaction.
   if (text_of(details["name"]) == needs_auto_commit) made.message += ". Run it in an implicit transaction";

@@ -267,6 +267,14 @@ TEST_CASE("after a failure, messages are ignored until RESET") {
   CHECK(c.calls.size() == 2);  // the node has rolled back already
 }
 
+TEST_CASE("errors about a route's body speak of the statement") {
+  conversation c;
+  c.logged_on().responses = {error(400, "VALIDATION_ERROR", R"({"field":"query","reason":"is required"})"),
+                             error(400, "VALIDATION_ERROR", R"({"field":"body","reason":"why"})")};
+  CHECK(c.say({run, reset, run}) == lines{"ClientError.Statement.SyntaxError", ok, "ClientError.Request.Invalid"});
+  CHECK(c.failure.find("message:The statement or a parameter is not valid: why,") != std::string::npos);
+}
+
 TEST_CASE("options that cannot be honoured are refused without a request") {
   const std::vector<std::pair<std::string_view, std::string>> cases{
       {"10<q,{},{imp_user:other}>", "Security.Forbidden"},

@@ -17,7 +17,7 @@ constinit const rest::route_group<graph_context> graph_routes = {
     {"POST", "/cypher/transactions/{id}", needs::read, "execute_cypher", continue_transaction, "Run a statement in a transaction",
      R"json({"query":"MATCH (p:Person) RETURN p.name"})json"},
     {"POST", "/cypher/transactions/{id}/commit", needs::read, "execute_cypher", commit_transaction, "Commit a transaction", ""},
-    {"DELETE", "/cypher/transactions/{id}", needs::read, "execute_cypher", roll_back_transaction, "Roll a transaction back", ""},
+    {"DELETE", "/cypher/transactions/{id}", needs::read, "execute_cypher", roll_back_transaction, "Roll back a transaction", ""},
     {"POST", "/knn_traverse", needs::read, "knn_search", knn_traverse, "Find the nodes nearest to a vector, and their neighbours",
      R"({"label":"Person","vector":[0.1,0.2,0.3,0.4],"k":3,"expand":["KNOWS"]})"},
     {"POST", "/data/nodes", needs::write, "create_node", create_node, "Create a node",

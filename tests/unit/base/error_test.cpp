@@ -47,7 +47,10 @@ TEST_CASE("error: codes keep their numbers, which answers on disk hold: new ones
       ec::user_exists, ec::missing_api_key, ec::invalid_api_key, ec::hub_disabled, ec::audit_unavailable,
       ec::node_not_found, ec::job_not_found, ec::backup_not_found, ec::backup_disabled, ec::backup_corrupt,
       ec::invalid_backup, ec::invalid_request, ec::backup_list_error, ec::backup_create_error, ec::backup_download_error,
-      ec::backup_restore_error, ec::backup_delete_error, ec::backup_upload_error};
+      ec::backup_restore_error, ec::backup_delete_error, ec::backup_upload_error,
+      ec::cypher_syntax_error, ec::cypher_semantic_error, ec::cypher_runtime_error, ec::query_limit_exceeded,
+      ec::constraint_violation, ec::entity_not_found, ec::index_not_found, ec::transaction_not_found,
+      ec::transaction_conflict};
   static_assert(std::size(order) == static_cast<std::size_t>(ec::count_), "append the new code, change no other line");
   for (std::size_t i = 0; i < std::size(order); ++i) {
     CAPTURE(info(order[i]).name);

@@ -1,5 +1,7 @@
+import contextlib
 import pathlib
 import sys
+import time
 
 import pytest
 
@@ -7,6 +9,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from node_fixtures import make_node, node, pytest_runtest_makereport  # noqa: F401
 from scenario_program import ScenarioProgram
+from scripted_http import ScriptedServer
 from sdk_packages import install_csharp, install_go, install_python, install_rust, install_typescript
 from table_session import TableSession
 
@@ -58,3 +61,20 @@ def sdk(request):
     fixture, *arguments = request.param
     with ScenarioProgram(request.getfixturevalue(fixture), arguments) as program:
         yield program
+
+
+@pytest.fixture
+def serve():
+    """serve(*answers) starts a server that gives these in turn, and then repeats the last."""
+    with contextlib.ExitStack() as servers:
+
+        def start(*answers):
+            def answer(request):
+                request.arrived = time.time()
+                chosen = answers[min(len(server.requests), len(answers)) - 1]
+                return chosen(request) if callable(chosen) else chosen
+
+            server = servers.enter_context(ScriptedServer(answer))
+            return server
+
+        yield start

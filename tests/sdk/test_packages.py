@@ -24,12 +24,13 @@ def test_python_types(python_sdk):
     program = """
         from typing import assert_type
 
-        from waggle_client import AsyncClient, Client, SearchResult, TableResult
+        from waggle_client import AsyncClient, Client, CypherResult, SearchResult, TableResult
 
         async def use(client: Client, other: AsyncClient) -> None:
             assert_type(client.search("c", [1.0], limit=1), SearchResult)
             assert_type(await other.search_text("c", "bees"), SearchResult)
             assert_type(await other.upsert_table("c", "rows.parquet", id_column=False), TableResult)
+            assert_type(await other.cypher("RETURN $a", {"a": 1}, read_only=True), CypherResult)
             client.upsert_table("c", [1.0])  # type: ignore[arg-type]
             client.search("c", [1.0], limt=1)  # type: ignore[call-arg]
             await other.get("c", 1.5)  # type: ignore[arg-type]
@@ -78,6 +79,23 @@ def test_typescript_refuses_rounded_ids_and_can_be_aborted(typescript_sdk, node)
     assert json.loads(output) == [[None, str(2**53 + 1)], [1e18, 0.5], '"12345678901234567890', "enough"]
 
 
+def test_typescript_tells_cyphers_floats_from_integers(typescript_sdk, node):
+    program = """
+        import { Client, Float } from "waggle-client";
+
+        const client = new Client(process.env.WAGGLE_URL);
+        const query = "RETURN ([] + $n)[0] / 2";
+        const half = (n) => client.cypher(query, { n }).then(({ rows }) => rows[0][0], (error) => error.name);
+        const loop = [];
+        loop.push(loop);
+        for (const n of [1, 1n, new Float(1), new Float32Array([1]), new Uint8Array([1]), new Set([0.5]), 2e19,
+                         2n ** 62n + 2n, 2 ** 53, NaN, loop]) console.log(await half(n));
+    """
+    url = f"http://127.0.0.1:{node.port}"
+    output = typescript_sdk.run("node", "--input-type=module", "-e", program, WAGGLE_URL=url)
+    assert output.split() == ["0", "0", "0.5", "0.5", "0", "0.25", str(10**19), f"{2**61 + 1}n", *["TypeError"] * 3]
+
+
 def test_typescript_passes_eslint():
     # The cache lies in the built copy, which is replaced when any source changes.
     eslint = ["node", "node_modules/eslint/bin/eslint.js", "--cache", "--max-warnings=0"]
@@ -90,8 +108,8 @@ def test_typescript_has_no_dependency_and_names_no_registry(typescript_sdk):
     assert '"resolved"' not in (SOURCES / "typescript" / "package-lock.json").read_text()
 
 
-def output_of(project, source, node):
-    return project.run(*project.compile("particular", source), WAGGLE_URL=f"http://127.0.0.1:{node.port}")
+def output_of(project, source, node, name="particular"):
+    return project.run(*project.compile(name, source), WAGGLE_URL=f"http://127.0.0.1:{node.port}")
 
 
 @pytest.mark.full
@@ -157,3 +175,55 @@ def test_csharp_refuses_half_a_surrogate_pair_and_hides_the_key(csharp_sdk, node
         Console.Write($"{new ClientOptions { ApiKey = "secret" }}".Contains("secret"));
     """
     assert output_of(csharp_sdk, program, node) == "0 7 False"
+
+
+@pytest.mark.full
+def test_go_tells_cyphers_floats_from_integers(go_sdk, node):
+    program = r"""
+        package main
+
+        import ("context"; "errors"; "fmt"; "math"; "os"; "waggle.example/waggle")
+
+        func main() {
+            client, _ := waggle.New([]string{os.Getenv("WAGGLE_URL")})
+            loop := []any{nil}
+            loop[0] = loop
+            for _, n := range []any{uint8(1), waggle.Dense{1}, waggle.Ptr(2.0), math.NaN(), struct{}{}, loop, "\xff"} {
+                params, options := waggle.Params{"n": n}, waggle.CypherOptions{}
+                result, err := client.Cypher(context.Background(), "RETURN ([] + $n)[0] / 2", params, options)
+                if errors.Is(err, waggle.ErrArgument) {
+                    fmt.Print("refused ")
+                } else {
+                    fmt.Printf("%[1]T(%[1]v) ", result.Rows[0][0])
+                }
+            }
+        }
+    """
+    expected = ["int64(0)", "float64(0.5)", "float64(1)", *["refused"] * 4]
+    assert output_of(go_sdk, program, node, "numbers").split() == expected
+
+
+@pytest.mark.full
+def test_csharp_tells_cyphers_floats_from_integers(csharp_sdk, node):
+    program = r"""
+        using System.Text.Json.Nodes;
+        using Waggle;
+
+        using var client = new WaggleClient([Environment.GetEnvironmentVariable("WAGGLE_URL")!]);
+        object[] values = [1, 1m, new[] { 1f }, new JsonArray(1.0), JsonNode.Parse("[1]")!, JsonNode.Parse("1.0")!,
+                           double.NaN, "\ud800"];
+        foreach (var value in values)
+        {
+            try
+            {
+                var result = await client.CypherAsync("RETURN ([] + $SomeName)[0] / 2", new { SomeName = value });
+                Console.Write($"{result.Rows[0][0]} ");
+            }
+            catch (ArgumentException)
+            {
+                Console.Write("refused ");
+            }
+        }
+    """
+    expected = ["0", "0.5", "0.5", "0.5", "0", "0.5", "refused", "refused"]
+    assert output_of(csharp_sdk, program, node, "numbers").split() == expected

@@ -92,6 +92,19 @@ def write_texts(sdk, plain):
     assert stored(plain, "/collections/notes").keys() == {"dance", *whole["chunk_ids"]}
 
 
+def write_the_graph(sdk):
+    query = "CREATE (:Bee {name: $name})-[:VISITS]->(:Flower)"
+    assert sdk.ok("cypher", query=query, params={"name": NAME})["counters"]["relationships_created"] == 1
+
+
+def read_the_graph(sdk, world):
+    query = "MATCH (b)-[:VISITS]->(f) RETURN b.name, labels(f)"
+    reader = {"api_key": world.hub.key(world.users["acme"], "READ_ONLY")["key"]}
+    assert sdk.ok("cypher", reader, query=query)["rows"] == [[NAME, ["Flower"]]]
+    sdk.fails("PermissionDenied", "cypher", reader, query="CREATE ()")
+    assert sdk.ok("cypher", {"api_key": world.keys["birch"]["key"]}, query=query)["rows"] == []
+
+
 def write_while_the_leader_dies(sdk, world):
     """The leader commits the third batch and is killed before the SDK has the response."""
     cluster, key = world.cluster, world.keys["acme"]
@@ -216,7 +229,9 @@ def test_scenario(sdk, world):
     sdk.connect(*map(url_of, world.cluster.nodes), api_key=world.keys["acme"]["key"], retries=60)
     write_points(sdk, world.client("acme"))
     write_texts(sdk, world.client("acme"))
+    write_the_graph(sdk)
     plain = write_while_the_leader_dies(sdk, world)
+    read_the_graph(sdk, world)
     search(sdk)
     page(sdk, plain)
     delete(sdk, plain)

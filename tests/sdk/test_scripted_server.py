@@ -1,6 +1,5 @@
 """What every SDK sends, and how it treats failures that a real node does not produce on demand."""
 
-import contextlib
 import email.utils
 import socket
 import threading
@@ -8,7 +7,7 @@ import time
 
 import pytest
 
-from scripted_http import ScriptedServer, response
+from scripted_http import response
 
 KEY = "key-of-the-tests"
 POINT = {"id": "a", "vector": [1, 2]}
@@ -36,23 +35,6 @@ def cut_short(request):
 
 def request_ids(*servers):
     return [request.headers["X-Waggle-Request-Id"] for server in servers for request in server.requests]
-
-
-@pytest.fixture
-def serve():
-    """serve(*answers) starts a server that gives these in turn, and then repeats the last."""
-    with contextlib.ExitStack() as servers:
-
-        def start(*answers):
-            def answer(request):
-                request.arrived = time.time()
-                chosen = answers[min(len(server.requests), len(answers)) - 1]
-                return chosen(request) if callable(chosen) else chosen
-
-            server = servers.enter_context(ScriptedServer(answer))
-            return server
-
-        yield start
 
 
 @pytest.fixture

@@ -48,6 +48,8 @@ type Error struct {
 	RequestID      string
 	// Failures are the failed items of an ErrBatch.
 	Failures []ItemFailure
+	// Position says where a Cypher statement failed.
+	Position *Position
 
 	cause error
 }
@@ -113,6 +115,7 @@ func errorOf(response *Response) *Error {
 	e.Message, _ = members["message"].(string)
 	e.Details, _ = members["details"].(map[string]any)
 	e.CorrelationID, _ = members["request_id"].(string)
+	e.Position = positionOf(response)
 	e.Kind = kindOf(e.Status, e.Code)
 	if e.Kind == ErrProtocol {
 		e.Message = fmt.Sprintf("HTTP %d: redirects are not followed; list the node itself as an endpoint", e.Status)

@@ -53,6 +53,8 @@ type call struct {
 	header         http.Header
 	requestID      string
 	unrepeatable   bool
+	// Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.
+	deadlineIsFinal bool
 }
 
 func (c *Client) get(ctx context.Context, target string) (*Response, error) {
@@ -109,6 +111,9 @@ func (c *Client) send(ctx context.Context, next call) (*Response, error) {
 		if nodeFailed {
 			endpoint = (endpoint + 1) % len(c.endpoints.urls)
 			c.endpoints.current.Store(int32(endpoint))
+		}
+		if next.deadlineIsFinal && failure.Code == "DEADLINE_EXCEEDED" {
+			return nil, failure
 		}
 		if mayHaveRun && next.unrepeatable || retried >= c.settings.retries || failure.RetryAfter > c.settings.maxRetryAfter {
 			return nil, failure

@@ -48,8 +48,27 @@ static object Describe(WaggleException error) => new
     error.OutcomeUnknown,
     error.RequestId,
     error.Partial,
+    error.Position,
     (error as BatchException)?.Failures,
     (error as BatchException)?.Results,
+};
+
+// Gives a parameter the type that a user would pass.
+static object? Parameter(JsonNode? value) => value?.GetValueKind() switch
+{
+    null => null,
+    JsonValueKind.Object => value.AsObject().ToDictionary(member => member.Key, member => Parameter(member.Value)),
+    JsonValueKind.Array => value.AsArray().Select(Parameter).ToList(),
+    JsonValueKind.String => (string?)value,
+    JsonValueKind.Number when value.ToJsonString().AsSpan().ContainsAny(".eE") => (double)value,
+    JsonValueKind.Number => value.AsValue().TryGetValue(out long integer) ? integer : (object)(ulong)value,
+    _ => (bool)value,
+};
+
+static CypherOptions StatementOptions(JsonNode arguments) => new()
+{
+    Timeout = (double?)arguments["timeout"] is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+    ReadOnly = (bool?)arguments["read_only"] ?? false,
 };
 
 static ClientOptions Configure(ClientOptions options, JsonNode step)
@@ -135,6 +154,7 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
         "search_text" => await client.SearchTextAsync(name, (string)arguments["query"]!, Native<SearchOptions>(arguments), token),
         "search_hybrid" => await client.SearchHybridAsync(name, Native<HybridQuery>(arguments), token),
         "search_batch" => await client.SearchBatchAsync(name, Native<Query[]>(arguments["queries"]), token),
+        "cypher" => await client.CypherAsync((string)arguments["query"]!, Parameter(arguments["params"]), StatementOptions(arguments), requestId, token),
         "usage" => await client.UsageAsync(token),
         "quota" => await client.QuotaAsync(token),
         _ => throw new InvalidDataException($"Unknown op {op}"),

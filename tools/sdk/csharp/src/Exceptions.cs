@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Waggle;
@@ -26,6 +27,9 @@ public abstract class WaggleException(string message, Exception? cause = null) :
     /// <summary>What a batched write had done when it ended.</summary>
     public BatchResult? Partial { get; internal set; }
 
+    /// <summary>Where a Cypher statement failed.</summary>
+    public Position? Position { get; private set; }
+
     internal static WaggleException Of(Response response)
     {
         var (status, body) = (response.Status, BodyOf(response));
@@ -45,10 +49,23 @@ public abstract class WaggleException(string message, Exception? cause = null) :
         };
         (error.Code, error.Status, error.CorrelationId) = (body.Code, status, body.RequestId);
         error.Details = body.Details as JsonObject ?? [];
+        error.Position = PositionOf(error.Details);
         var asked = response.Headers.RetryAfter;
         var wait = asked?.Delta ?? asked?.Date - DateTimeOffset.UtcNow;
         error.RetryAfter = wait < TimeSpan.Zero ? TimeSpan.Zero : wait;
         return error;
+    }
+
+    private static Position? PositionOf(JsonObject details)
+    {
+        try
+        {
+            return details["position"].Deserialize<Position>(Wire.Json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
     }
 
     private static Body BodyOf(Response response)
@@ -84,7 +101,7 @@ public sealed class PermissionDeniedException(string message) : WaggleException(
 /// <summary>404: the code says what is missing.</summary>
 public sealed class NotFoundException(string message) : WaggleException(message);
 
-/// <summary>409 or 412: a name is taken, a request id was reused, or IfVersion does not match.</summary>
+/// <summary>409 or 412: a name is taken, a request id was reused, IfVersion does not match, or a constraint fails.</summary>
 public sealed class ConflictException(string message) : WaggleException(message);
 
 /// <summary>429 that ends by itself.</summary>

@@ -73,6 +73,10 @@ internal sealed class Transport : IDisposable
             {
                 _current = endpoint = (endpoint + 1) % _endpoints.Length;
             }
+            if (call.DeadlineIsFinal && error.Code == "DEADLINE_EXCEEDED")
+            {
+                throw error;
+            }
             var asked = error.RetryAfter ?? TimeSpan.Zero;
             if ((mayHaveRun && !call.Idempotent) || retried >= options.Retries || asked > options.MaxRetryAfter)
             {

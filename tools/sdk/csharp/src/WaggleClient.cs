@@ -186,6 +186,25 @@ public sealed class WaggleClient : IDisposable
         return failures.Count == 0 ? [.. results.OfType<SearchResult>()] : throw new BatchException(failures, results.Count) { Results = results };
     }
 
+    /// <summary>
+    /// Runs one statement on the tenant's graph, as one transaction. The parameters are the properties of an object, or a
+    /// dictionary. An error in the statement has a <see cref="WaggleException.Position"/>.
+    /// </summary>
+    public async Task<CypherResult> CypherAsync(
+        string query, object? parameters = null, CypherOptions? options = null, string? requestId = null, CancellationToken cancellationToken = default)
+    {
+        options ??= new();
+        if (options.Timeout <= TimeSpan.Zero)
+        {
+            throw new ArgumentException("The timeout must be positive", nameof(options));
+        }
+        long? timeoutMs = options.Timeout is { } timeout ? (long)Math.Ceiling(timeout.TotalMilliseconds) : null;
+        var body = new CypherRequest(Wire.Exact(query), parameters, timeoutMs, options.ReadOnly ? true : null);
+        var call = Call.Post("/cypher", body, options.ReadOnly ? null : Wire.RequestIdOrNew(requestId));
+        var reply = await ReadAsync<CypherReply>(call with { DeadlineIsFinal = true }, cancellationToken).ConfigureAwait(false);
+        return new(reply.Columns, reply.Rows, reply.Stats);
+    }
+
     /// <summary>The tenant's metered usage.</summary>
     public async Task<Usage> UsageAsync(CancellationToken cancellationToken = default) =>
         (await ReadAsync<UsageReply>(Call.Get("/hub/usage/statistics"), cancellationToken).ConfigureAwait(false)).Stats;

@@ -68,6 +68,9 @@ internal sealed record Call(HttpMethod Method, string Target, byte[]? Body = nul
     public bool Idempotent { get; init; } = true;
     public IEnumerable<KeyValuePair<string, string>> Headers { get; init; } = [];
 
+    /// <summary>Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.</summary>
+    public bool DeadlineIsFinal { get; init; }
+
     public static Call Get(string target) => new(HttpMethod.Get, target);
 
     public static Call Post(string target, object body, string? requestId = null) => new(HttpMethod.Post, target, Wire.Encode(body), requestId);

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"os"
+	"strings"
 	"time"
 
 	"waggle.example/waggle"
@@ -49,6 +50,27 @@ func vectorOf(raw json.RawMessage) waggle.Vector {
 		return nil
 	}
 	return parse[waggle.NamedVectors]([]byte(`{"only":` + string(raw) + `}`))["only"]
+}
+
+// nativeNumbers gives numbers the types that a user would pass. It changes maps in place.
+func nativeNumbers(value any) any {
+	switch typed := value.(type) {
+	case json.Number:
+		if strings.ContainsAny(typed.String(), ".eE") {
+			return must(typed.Float64())
+		}
+		if integer, err := typed.Int64(); err == nil {
+			return integer
+		}
+		return parse[uint64]([]byte(typed))
+	case []any:
+		return mapped(typed, nativeNumbers)
+	case map[string]any:
+		for name, member := range typed {
+			typed[name] = nativeNumbers(member)
+		}
+	}
+	return value
 }
 
 // The outer fields of these types hide those that encoding/json cannot fill.

@@ -62,6 +62,18 @@ func request(ctx context.Context, client *waggle.Client, raw json.RawMessage, op
 	return members{"status": response.Status, "body": body}, err
 }
 
+func cypher(ctx context.Context, client *waggle.Client, raw json.RawMessage, options []waggle.WriteOption) (any, error) {
+	args := parse[struct {
+		Query    string
+		Params   waggle.Params
+		Timeout  float64
+		ReadOnly bool `json:"read_only"`
+	}](raw)
+	nativeNumbers(args.Params)
+	statement := waggle.CypherOptions{Timeout: time.Duration(args.Timeout * float64(time.Second)), ReadOnly: args.ReadOnly}
+	return client.Cypher(ctx, args.Query, args.Params, statement, options...)
+}
+
 func run(ctx context.Context, client *waggle.Client, s step, args arguments) (any, error) {
 	var write []waggle.WriteOption
 	if args.RequestID != nil {
@@ -110,6 +122,8 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 		return client.SearchHybrid(ctx, args.Collection, parse[query](s.Args).hybrid())
 	case "search_batch":
 		return client.SearchBatch(ctx, args.Collection, mapped(args.Queries, query.native))
+	case "cypher":
+		return cypher(ctx, client, s.Args, write)
 	case "usage":
 		return client.Usage(ctx)
 	case "quota":
@@ -134,7 +148,7 @@ func reply(result any, err error) members {
 		"kind": e.Kind, "message": e.Message, "code": orNull(e.Code), "status": e.Status, "details": e.Details,
 		"retry_after": e.RetryAfter.Seconds(), "correlation_id": orNull(e.CorrelationID),
 		"outcome_unknown": e.OutcomeUnknown, "request_id": orNull(e.RequestID),
-		"failures": e.Failures, "partial": result, "results": result,
+		"failures": e.Failures, "partial": result, "results": result, "position": e.Position,
 	}}
 }
 

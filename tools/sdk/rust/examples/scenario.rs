@@ -5,7 +5,8 @@ use std::{fs, io};
 
 use waggle_client::serde_json::{self, from_value};
 use waggle_client::{
-    Client, Error, Id, Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value, json, path_segment,
+    Client, CypherOptions, Error, Id, Options, PageOptions, Point, Query, Request, Result, Text, Tls, Value, json,
+    path_segment,
 };
 
 /// Converts JSON to the type that the place of the call asks for.
@@ -32,6 +33,7 @@ fn describe(error: Error) -> Value {
         "request_id": error.request_id(),
         "failures": error.failures(),
         "partial": error.partial(),
+        "position": error.position(),
         "results": error.results(),
     })
 }
@@ -122,6 +124,11 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
         "search_batch" => {
             let queries: Vec<Query> = native!(args["queries"]);
             json!(client.search_batch(name, &queries)?)
+        }
+        "cypher" => {
+            let timeout = args["timeout"].as_f64().map(Duration::from_secs_f64);
+            let options = CypherOptions { timeout, read_only: args["read_only"] == true };
+            json!(write.cypher(text(&args["query"]), &args["params"], &options)?)
         }
         "usage" => json!(client.usage()?),
         "quota" => json!(client.quota()?),

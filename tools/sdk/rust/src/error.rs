@@ -3,9 +3,10 @@
 use std::fmt;
 use std::time::{Duration, SystemTime};
 
+use serde::Deserialize;
 use serde_json::Value;
 
-use crate::{BatchResult, ItemFailure, Response, SearchResult};
+use crate::{BatchResult, ItemFailure, Position, Response, SearchResult};
 
 pub type Result<T> = std::result::Result<T, Error>;
 
@@ -96,6 +97,11 @@ impl Error {
 
     pub fn details(&self) -> &Value {
         &self.facts.details
+    }
+
+    /// Where a Cypher statement failed.
+    pub fn position(&self) -> Option<Position> {
+        Position::deserialize(&self.facts.details["position"]).ok()
     }
 
     /// How long the node asked to wait.

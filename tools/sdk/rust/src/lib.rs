@@ -5,6 +5,7 @@ mod batches;
 mod client;
 mod collections;
 mod connection;
+mod cypher;
 mod error;
 mod options;
 mod points;
@@ -21,6 +22,7 @@ pub use collections::{
     Collection, CollectionConfig, Datatype, Hnsw, Metric, Quantization, Sharding, VectorConfig, VectorType,
 };
 pub use connection::Tls;
+pub use cypher::{Counters, CypherOptions, CypherResult, Position};
 pub use error::{Error, ErrorKind, Result};
 pub use options::{Consistency, Options, WriteConcern};
 pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};

@@ -87,6 +87,9 @@ impl Client {
                 endpoint = (endpoint + 1) % urls.len();
                 current.store(endpoint, Ordering::Relaxed);
             }
+            if call.deadline_is_final && error.code() == Some("DEADLINE_EXCEEDED") {
+                return Err(error);
+            }
             let asked = error.retry_after().unwrap_or_default();
             if (may_have_run && !call.idempotent) || retried >= options.retries || asked > options.max_retry_after {
                 return Err(error);

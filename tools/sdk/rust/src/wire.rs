@@ -19,11 +19,22 @@ pub(crate) struct Call {
     pub headers: Vec<(String, String)>,
     pub request_id: Option<String>,
     pub idempotent: bool,
+    /// Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.
+    pub deadline_is_final: bool,
 }
 
 impl Call {
     pub fn new(method: Method, target: impl Into<String>) -> Self {
-        Self { method, target: target.into(), body: vec![], headers: vec![], request_id: None, idempotent: true }
+        let target = target.into();
+        Self {
+            method,
+            target,
+            body: vec![],
+            headers: vec![],
+            request_id: None,
+            idempotent: true,
+            deadline_is_final: false,
+        }
     }
 
     pub fn get(target: impl Into<String>) -> Self {

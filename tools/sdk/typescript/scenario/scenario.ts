@@ -1,7 +1,7 @@
 // The TypeScript SDK's scenario program: see ../../README.md.
 import { createInterface } from "node:readline";
 
-import { Client, parseJson, pathSegment, stringifyJson, WaggleError, type ClientOptions } from "waggle-client";
+import { Client, Float, parseJson, pathSegment, stringifyJson, WaggleError, type ClientOptions } from "waggle-client";
 
 type Members = Record<string, unknown>;
 interface Step {
@@ -26,7 +26,7 @@ const POSITIONAL: Record<string, string[]> = {
   searchBatch: ["collection", "queries"],
   request: ["method", "path"],
 };
-const VERBATIM = new Set(["body", "details", "filter", "metadata", "params", "payload"]);
+const VERBATIM = new Set(["body", "details", "filter", "metadata", "params", "payload", "rows"]);
 
 const camel = (name: string) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 const snake = (name: string) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
@@ -48,7 +48,21 @@ function clientOptions({ timeout, ...options }: Members): ClientOptions {
   return { ...(renamed(options, camel) as ClientOptions), ...(timeout ? { timeoutMs: Number(timeout) * 1000 } : {}) };
 }
 
-async function run(client: Client, step: Step): Promise<unknown> {
+/** Parsing loses the difference between 1 and 1.0, so this reads the line again, and makes each float a Float. */
+function cypherParams(line: string): Members | undefined {
+  const marked = line.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (token) =>
+    /^-?\d+[.eE]/.test(token) ? `{"$float": ${token}}` : token,
+  );
+  const revive = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(revive);
+    if (typeof value !== "object" || value === null) return value;
+    if ("$float" in value) return new Float(value.$float as number);
+    return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, revive(member)]));
+  };
+  return revive((parseJson(marked) as Step).args.params) as Members | undefined;
+}
+
+async function run(client: Client, step: Step, line: string): Promise<unknown> {
   const op = camel(step.op);
   const args = renamed(step.args, camel) as Members;
   if (args.segments) args.path = (args.segments as string[]).map((segment) => `/${pathSegment(segment)}`).join("");
@@ -58,6 +72,10 @@ async function run(client: Client, step: Step): Promise<unknown> {
     const points = [];
     for await (const point of client.scroll(args.collection as string, rest)) points.push(point);
     return points;
+  }
+  if (op === "cypher") {
+    const timeoutMs = args.timeout === undefined ? undefined : Number(args.timeout) * 1000;
+    return client.cypher(args.query as string, cypherParams(line), { ...rest, timeoutMs });
   }
   if (op === "request") {
     const response = await client.request(args.method as string, args.path as string, rest);
@@ -81,7 +99,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   let reply: Members = { ok: null };
   try {
     if (step.op === "connect") connected = new Client(step.args.endpoints as string[], clientOptions(step.options));
-    else reply = { ok: (await run((connected as Client).withOptions(clientOptions(step.options)), step)) ?? null };
+    else reply = { ok: (await run((connected as Client).withOptions(clientOptions(step.options)), step, line)) ?? null };
   } catch (error) {
     reply = { error: describe(error) };
   }

@@ -1,4 +1,5 @@
 import { itemRows, writeBatches, type Items } from "./batches.js";
+import { cypherCall, readCypherResult } from "./cypher.js";
 import { BatchError } from "./errors.js";
 import { stringifyJson } from "./json.js";
 import type * as models from "./models.js";
@@ -157,6 +158,16 @@ export class Client {
     }
     if (failures.length) throw new BatchError(failures, results.length, results);
     return results as models.SearchResult[];
+  }
+
+  /** Runs one statement on the tenant's graph, as one transaction. An error in the statement has a `position`. */
+  async cypher(
+    query: string,
+    params?: Record<string, unknown>,
+    options: models.CypherOptions = {},
+  ): Promise<models.CypherResult> {
+    const call = cypherCall(query, params, options);
+    return readCypherResult(await this.#send(call), call.requestId);
   }
 
   /** The tenant's metered usage. */

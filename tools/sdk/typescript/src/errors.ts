@@ -1,5 +1,5 @@
 // The errors of the client. An argument that it refuses before sending anything throws a TypeError instead.
-import type { BatchResult, ItemFailure, SearchResult } from "./models.js";
+import type { BatchResult, ItemFailure, Position, SearchResult } from "./models.js";
 
 export class WaggleError extends Error {
   override name = this.constructor.name;
@@ -16,6 +16,8 @@ export class WaggleError extends Error {
   requestId: string | null = null;
   /** What a batched write had done when it ended. */
   partial: BatchResult | null = null;
+  /** Where a Cypher statement failed. */
+  position: Position | null = null;
 }
 
 /** No endpoint responded. */
@@ -30,7 +32,7 @@ export class AuthenticationError extends WaggleError {}
 export class PermissionDeniedError extends WaggleError {}
 /** 404: `code` says what is missing. */
 export class NotFoundError extends WaggleError {}
-/** 409 or 412: a name is taken, a request id was reused, or `ifVersion` does not match. */
+/** 409 or 412: a name is taken, a request id was reused, `ifVersion` does not match, or a constraint fails. */
 export class ConflictError extends WaggleError {}
 /** 429 that ends by itself; see `retryAfterMs`. */
 export class RateLimitError extends WaggleError {}

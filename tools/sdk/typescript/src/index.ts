@@ -1,4 +1,5 @@
 export { Client } from "./client.js";
+export { Float } from "./cypher.js";
 export * from "./errors.js";
 export { parseJson, stringifyJson } from "./json.js";
 export type * from "./models.js";

@@ -237,3 +237,40 @@ export interface Quota {
   monthly: Limit;
   rateLimits: { requestsPerMinute: number | null; requestsPerHour: number | null; requestsPerDay: number | null };
 }
+
+export interface CypherOptions extends WriteOptions {
+  /** The node stops the statement after this long. */
+  timeoutMs?: number;
+  /** A statement that writes throws PermissionDeniedError. */
+  readOnly?: boolean;
+}
+
+/** What a Cypher statement changed. */
+export interface Counters {
+  nodesCreated: number;
+  nodesDeleted: number;
+  relationshipsCreated: number;
+  relationshipsDeleted: number;
+  propertiesSet: number;
+  labelsAdded: number;
+  labelsRemoved: number;
+  indexesAdded: number;
+  indexesRemoved: number;
+  constraintsAdded: number;
+  constraintsRemoved: number;
+}
+
+export interface CypherResult {
+  columns: string[];
+  /** A value for each column, as the node wrote it. Integers from 2^53 on are bigints. */
+  rows: unknown[][];
+  counters: Counters;
+}
+
+/** A place in a Cypher statement. Lines and columns count from 1, and columns count code points. */
+export interface Position {
+  line: number;
+  column: number;
+  /** Bytes of UTF-8 before it. */
+  offset: number;
+}

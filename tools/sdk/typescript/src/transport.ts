@@ -31,6 +31,8 @@ export interface Call {
   requestId?: string;
   /** If false, the call is repeated only when it had no effect. */
   idempotent?: boolean;
+  /** Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried. */
+  deadlineIsFinal?: boolean;
   headers?: Record<string, string>;
 }
 
@@ -121,6 +123,7 @@ function errorOf(response: RawResponse): errors.WaggleError {
     status,
     code: typeof body.code === "string" ? body.code : null,
     details: body.details ?? {},
+    position: body.details?.position ?? null,
     retryAfterMs: retryAfterMs(response.headers["retry-after"]),
     correlationId: body.request_id ?? null,
   });
@@ -202,6 +205,7 @@ export async function send(call: Call, options: ClientOptions, endpoints: Endpoi
     if (nodeFailed && transient) endpoint = endpoints.current = (endpoint + 1) % endpoints.urls.length;
     const askedMs = error.retryAfterMs ?? 0;
     if (!transient || (mayHaveRun && call.idempotent === false)) throw error;
+    if (call.deadlineIsFinal && error.code === "DEADLINE_EXCEEDED") throw error;
     if (retried >= retries || askedMs > maxRetryAfterMs) throw error;
     const backoffMs = Math.min(BACKOFF_MAX_MS, BACKOFF_FIRST_MS * 2 ** retried) * (0.5 + Math.random() / 2);
     // After an abort, the next round throws the signal's reason.

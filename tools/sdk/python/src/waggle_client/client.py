@@ -11,6 +11,7 @@ from typing import Any, Concatenate, ParamSpec, Self, TypedDict, TypeVar, Unpack
 import httpx
 
 from . import operations
+from .cypher import cypher
 from .errors import WaggleError
 from .models import Filter, StoredPoint
 from .operations import Plan
@@ -133,6 +134,7 @@ class Client(_Base):
     search_text = _blocking(operations.search_text)
     search_hybrid = _blocking(operations.search_hybrid)
     search_batch = _blocking(operations.search_batch)
+    cypher = _blocking(cypher)
     usage = _blocking(operations.usage)
     quota = _blocking(operations.quota)
     request = _blocking(operations.request)
@@ -197,6 +199,7 @@ class AsyncClient(_Base):
     search_text = _awaitable(operations.search_text)
     search_hybrid = _awaitable(operations.search_hybrid)
     search_batch = _awaitable(operations.search_batch)
+    cypher = _awaitable(cypher)
     usage = _awaitable(operations.usage)
     quota = _awaitable(operations.quota)
     request = _awaitable(operations.request)

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
-from .models import BatchResult, ItemFailure, SearchResult
+from .models import BatchResult, ItemFailure, Position, SearchResult
 
 
 class WaggleError(Exception):
@@ -25,6 +25,8 @@ class WaggleError(Exception):
         self.request_id: str | None = None
         #: What a batched write had done when it ended.
         self.partial: BatchResult | None = None
+        #: Where a Cypher statement failed.
+        self.position: Position | None = None
 
 
 class TransportError(WaggleError):
@@ -52,7 +54,7 @@ class NotFoundError(WaggleError):
 
 
 class ConflictError(WaggleError):
-    """409 or 412: a name is taken, a request id was reused, or `if_version` does not match."""
+    """409 or 412: a name is taken, a request id was reused, `if_version` does not match, or a constraint fails."""
 
 
 class RateLimitError(WaggleError):

@@ -161,6 +161,42 @@ class TableResult(BatchResult):
     notes: list[str]
 
 
+@dataclass
+class Counters:
+    """What a Cypher statement changed."""
+
+    nodes_created: int = 0
+    nodes_deleted: int = 0
+    relationships_created: int = 0
+    relationships_deleted: int = 0
+    properties_set: int = 0
+    labels_added: int = 0
+    labels_removed: int = 0
+    indexes_added: int = 0
+    indexes_removed: int = 0
+    constraints_added: int = 0
+    constraints_removed: int = 0
+
+
+@dataclass
+class CypherResult:
+    """Each row has a value for each column. Nodes, relationships and paths are dictionaries."""
+
+    columns: list[str]
+    rows: list[list[Any]]
+    counters: Counters
+
+
+@dataclass
+class Position:
+    """A place in a Cypher statement. Lines and columns count from 1, and columns count code points."""
+
+    line: int
+    column: int
+    #: Bytes of UTF-8 before it.
+    offset: int
+
+
 class Hnsw(TypedDict, total=False):
     m: int
     ef_construction: int

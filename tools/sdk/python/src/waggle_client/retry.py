@@ -9,6 +9,7 @@ from email.utils import mktime_tz, parsedate_tz
 from urllib.parse import urlsplit
 
 from .errors import ProtocolError, RateLimitError, TransportError, UnavailableError, WaggleError, error_class
+from .models import Position
 from .wire import Call, Response
 
 # These share a status with transient errors, but waiting does not fix their cause.
@@ -74,6 +75,9 @@ def error_of(response: Response) -> WaggleError:
     error = error_class(response.status, code)(str(message), code, response.status, details)
     error.retry_after = _retry_after(response.headers.get("retry-after", ""))
     error.correlation_id = members.get("request_id")
+    match error.details.get("position"):
+        case {"line": int(line), "column": int(column), "offset": int(offset)}:
+            error.position = Position(line, column, offset)
     return error
 
 
@@ -121,6 +125,8 @@ class Attempts:
             self._endpoint = self._endpoints.current = (self._endpoint + 1) % len(self._endpoints.urls)
         asked = error.retry_after or 0.0
         if not transient or (may_have_run and not self._call.idempotent):
+            raise error
+        if self._call.deadline_is_final and error.code == "DEADLINE_EXCEEDED":
             raise error
         if self._retried >= self._settings.retries or asked > self._settings.max_retry_after:
             raise error

@@ -28,6 +28,8 @@ class Call:
     request_id: str | None = None
     idempotent: bool = True
     headers: Mapping[str, str] = field(default_factory=dict)
+    #: Work that ran out of time would do so again, so DEADLINE_EXCEEDED is not retried.
+    deadline_is_final: bool = False
 
 
 @dataclass(frozen=True)

@@ -46,6 +46,15 @@ declare namespace Api {
   }
   type Found = { results: (Point & { score: number })[]; duration_ms?: number; trace?: Trace };
 
+  /** Beyond 2^53 it is raw JSON. */
+  type GraphId = number | { rawJSON: string };
+  type GraphNode = { id: GraphId; element_id: string; labels: string[]; properties: Payload };
+  type Relationship = { id: GraphId; element_id: string; type: string; start: GraphId; end: GraphId; properties: Payload };
+  type CypherResult = { columns: string[]; rows: unknown[][]; stats: Record<string, number>; execution_time_ms: number };
+  type CypherDetails = { position?: { line: number; column: number }; reason?: string };
+  type GraphStats = { node_count: number; relationship_count: number };
+  type Counted = { name: string; count: number };
+
   type Me = { kind: string; username: string; permissions: string[]; tenant_id: string | null; key_id?: string };
   type ValidKey = { tenant_id: string | null; tenant_name: string; permissions: string[]; allowed_functions: string[] | null };
   interface Key {

@@ -89,6 +89,21 @@ def add_products(client):
     client.ok("PUT", "/collections/products/points", {"points": points})
 
 
+def add_library(client):
+    """A graph of 9 nodes and 13 relationships. Ada and Ben have three between them, and Ada has two loops."""
+    query = """
+        CREATE (ada:Person {name: 'Ada', born: 1985}), (ben:Person {name: 'Ben'}), (cy:Person:Editor {name: 'Cy'}),
+          (bees:Book {title: 'Honeybees'}), (maps:Book {title: 'Early maps'}), (reefs:Book {title: 'Coral reefs'}),
+          (biology:Topic {name: 'Biology'}), (history:Topic {name: 'History'}), (:Topic {name: 'Music'}),
+          (ada)-[:KNOWS {since: 2019}]->(ben), (ben)-[:KNOWS]->(ada), (ada)-[:CITES]->(ben),
+          (ada)-[:QUOTES]->(ada), (ada)-[:CORRECTS]->(ada),
+          (ada)-[:WROTE]->(bees), (ben)-[:WROTE]->(maps), (ben)-[:WROTE]->(reefs),
+          (cy)-[:EDITED]->(bees), (cy)-[:EDITED]->(reefs),
+          (bees)-[:ABOUT]->(biology), (reefs)-[:ABOUT]->(biology), (maps)-[:ABOUT]->(history)
+    """
+    client.ok("POST", "/cypher", {"query": query})
+
+
 class LocalCluster(Cluster):
     """Three multi-tenant nodes with local keys, and three tenants of different sizes."""
 

@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from console_world import ACME, BIRCH, CEDAR, LocalCluster, add_products, browse
+from console_world import ACME, BIRCH, CEDAR, LocalCluster, add_library, add_products, browse
 from node import REPOSITORY
 
 pytestmark = pytest.mark.full
@@ -56,6 +56,7 @@ def test_every_page_fits_its_window(make_node):
     cluster = LocalCluster(make_node, **{"quotas.defaults.vector_count": 900, "quotas.defaults.storage_bytes": 2**20})
     acme = cluster.client(ACME)
     add_products(acme)
+    add_library(acme)
     acme.ok("POST", "/auth/keys", {"name": "website", "scopes": [{"collection": "articles"}], "expires_in": 10**7})
     acme.ok("POST", "/hub/backups", {"name": "before the import", "format": "native"})
     acme.ok("PUT", "/hub/backups/schedule", {"daily_at": "03:30"})

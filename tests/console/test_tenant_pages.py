@@ -147,11 +147,12 @@ def test_usage_and_backups(make_node, tmp_path):
 def test_local_keys_see_only_their_pages(make_node):
     world = IdentityWorld(make_node(settings={"audit.enabled": "true"})).start()
     add_articles(world.root(), 6)
-    data = ["Collections", "Backups", "Usage"]
+    data = ["Collections", "Graph", "Backups", "Usage"]
     cases = [
         ({"permissions": ["read"]}, [*data, "Jobs"]),
         ({"permissions": ["manage_api_keys"]}, ["API keys"]),
         ({"permissions": ["ADMIN"], "allowed_functions": ["list_collections"]}, ["Collections"]),
+        ({"permissions": ["ADMIN"], "allowed_functions": ["execute_cypher"]}, ["Graph"]),
         ({"permissions": ["ADMIN"]}, [*data, "Nodes", "Replication", "Jobs", "API keys", "Audit log"]),
     ]
     keys = [world.key(**body)["api_key"] for body, _ in cases]
@@ -164,7 +165,7 @@ def test_hub_keys_see_only_their_pages(make_node):
     with MockHub() as hub:
         world = World(hub, make_node(settings=hub.settings(), environment=hub.environment).start())
         acme = world.users["acme"]
-        data = ["Collections", "Backups", "Usage", "Jobs"]
+        data = ["Collections", "Graph", "Backups", "Usage", "Jobs"]
         operator = hub.key(acme, "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")
         cases = [
             (world.keys["acme"], [*data, "Audit log"]),

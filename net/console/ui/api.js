@@ -10,12 +10,14 @@ export class ApiError extends Error {
    * @param {string} code
    * @param {string} message
    * @param {string} [requestId]
+   * @param {Record<string, unknown>} [details]
    */
-  constructor(status, code, message, requestId = "") {
+  constructor(status, code, message, requestId = "", details = {}) {
     super(message);
     this.status = status;
     this.code = code;
     this.requestId = requestId;
+    this.details = details;
   }
 }
 
@@ -38,7 +40,8 @@ async function errorOf(response) {
   const message = typeof body.message === "string" ? body.message : `The request failed with status ${response.status}`;
   const wait = response.headers.get("Retry-After");
   const advice = wait && response.status === 429 ? ` (retry in ${wait} s)` : "";
-  return new ApiError(response.status, String(body.code ?? ""), message + advice, response.headers.get("X-Correlation-ID") ?? "");
+  const details = isObject(body.details) ? body.details : {};
+  return new ApiError(response.status, String(body.code ?? ""), message + advice, response.headers.get("X-Correlation-ID") ?? "", details);
 }
 
 /**

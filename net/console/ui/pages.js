@@ -4,6 +4,7 @@ import { collectionFrame } from "./collection.js";
 import { auditPage } from "./page_audit.js";
 import { backupsPage } from "./page_backups.js";
 import { collectionsPage } from "./page_collections.js";
+import { graphPage } from "./page_graph.js";
 import { jobsPage } from "./page_jobs.js";
 import { keysPage } from "./page_keys.js";
 import { nodesPage } from "./page_nodes.js";
@@ -34,9 +35,10 @@ import { SHORT_DEADLINE } from "./session.js";
  * @property {() => unknown} [recount] updates the header of a collection
  */
 
-/** @satisfies {Record<string, [PermissionClass, name: string, route: string]>} */
+/** @satisfies {Record<string, [PermissionClass, name: string, route: string, body?: object]>} */
 const PROBES = {
   collections: ["R", "list_collections", "/collections?limit=1"],
+  graph: ["R", "execute_cypher", "/cypher", { query: "RETURN 1", read_only: true }],
   usage: ["R", "usage.quota", "/hub/usage/quota"],
   backups: ["R", "backup.list", "/hub/backups"],
   tenantJobs: ["R", "backup.jobs", "/hub/jobs"],
@@ -58,9 +60,9 @@ const PROBES = {
  * @param {Client} operatorApi
  */
 export async function probeAccess(who, api, operatorApi) {
-  const probes = Object.entries(PROBES).map(async ([access, [permissionClass, name, route]]) => {
+  const probes = Object.entries(PROBES).map(async ([access, [permissionClass, name, route, body]]) => {
     if (!who.may(permissionClass, name)) return [];
-    const request = (permissionClass === "O" ? operatorApi : api).send("GET", route, { headers: SHORT_DEADLINE });
+    const request = (permissionClass === "O" ? operatorApi : api).send(body ? "POST" : "GET", route, { body, headers: SHORT_DEADLINE });
     return (await request.then(() => false, isRefusal)) ? [] : [/** @type {Access} */ (access)];
   });
   return new Set((await Promise.all(probes)).flat());
@@ -92,6 +94,7 @@ function collectionsOrOne(context) {
 /** @type {Page[]} */
 export const PAGES = [
   { name: "collections", title: "Collections", section: "Data", icon: "collections", needs: ["collections"], render: collectionsOrOne },
+  { name: "graph", title: "Graph", section: "Data", icon: "graph", needs: ["graph"], render: graphPage },
   { name: "backups", title: "Backups", section: "Data", icon: "backups", needs: ["backups"], render: backupsPage },
   { name: "usage", title: "Usage", section: "Data", icon: "usage", needs: ["usage"], render: usagePage },
   { name: "nodes", title: "Nodes", section: "Cluster", icon: "nodes", needs: ["nodes"], render: nodesPage },

@@ -59,6 +59,9 @@ export async function everyPage(ui, { login, tenant, key, folder }) {
   await picture("search", /Query plan/);
   await visit("plot", "collections/articles/plot", /variance/);
   await visit("settings", "collections/products/settings", /Data type/);
+  await ui.open("#/graph");
+  await ui.click("Run");
+  await picture("graph", /Double-click a node/);
   await visit("backups", "backups", /Stored backups/);
   await visit("usage", "usage", /Storage by collection/);
   await visit("keys", "keys", /website/);

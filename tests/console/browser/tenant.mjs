@@ -12,7 +12,7 @@ export async function hostileData(ui, { key, name, markup }) {
   await ui.click("Sign in");
   await ui.showsError(/AUTH_INVALID_KEY/);
   await ui.signIn(key);
-  assert.deepEqual(await ui.pages(), ["Collections", "Backups", "Usage", "Jobs", "API keys", "Audit log"]);
+  assert.deepEqual(await ui.pages(), ["Collections", "Graph", "Backups", "Usage", "Jobs", "API keys", "Audit log"]);
   await ui.showsColumn("Name", [name]);
   await page.getByText(markup, { exact: true }).waitFor();
   await staysText();
@@ -52,7 +52,7 @@ export async function hostileData(ui, { key, name, markup }) {
 
 export async function collectionsAndPoints(ui, { music }) {
   await ui.open("/");
-  await shows(() => ui.pages(), ["Collections", "Backups", "Usage", "Nodes", "Replication", "Jobs"]);
+  await shows(() => ui.pages(), ["Collections", "Graph", "Backups", "Usage", "Nodes", "Replication", "Jobs"]);
 
   for (const name of ["kept", "doomed"]) {
     await ui.click("New collection");

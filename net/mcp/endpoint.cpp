@@ -26,7 +26,7 @@ std::string_view capabilities(const turn& t) {
                         : R"({"tools":{"listChanged":false},"resources":{"listChanged":false,"subscribe":false}})";
 }
 constexpr std::string_view instructions =
-    "A vector database. list_collections lists the collections; search finds points in a collection by text or vector, and takes a payload filter; insert_text adds a text that is searchable immediately. Errors name the invalid argument and what it must be.";
+    "A vector database. list_collections lists the collections; search finds points in a collection by text or vector, and takes a payload filter; insert_text adds a text that is searchable immediately. execute_cypher queries and changes the property graph. Errors name the invalid argument and what it must be.";
 
 /// What goes back for one message. An empty body: nothing is said.
 struct reply {

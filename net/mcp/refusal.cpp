@@ -75,6 +75,14 @@ bool is_for_the_model(ec code) {
     case ec::conflict:
     case ec::precondition_failed:
     case ec::payload_too_large:
+    case ec::cypher_syntax_error:
+    case ec::cypher_semantic_error:
+    case ec::cypher_runtime_error:
+    case ec::query_limit_exceeded:
+    case ec::constraint_violation:
+    case ec::entity_not_found:
+    case ec::index_not_found:
+    case ec::transaction_conflict:
     case ec::not_implemented: return true;
     default: return false;
   }

@@ -37,7 +37,7 @@ struct output {
   std::string_view schema;
   source how = source::answer;
   std::string_view from = {};
-  std::string_view rows = {};  ///< "id score payload=metadata": what is missing is left out
+  std::string_view rows = {};  ///< "id score payload=metadata": what is missing is left out; "": each row as it is
 };
 
 struct tool {
@@ -54,7 +54,11 @@ struct tool {
   std::string_view added = {};  ///< members that the route's body gets unless they are given
   /// The route's path when a vector is given instead of a text.
   std::string_view vector_path = {};
+  bool uses_graph = false;  ///< a key that is limited to collections cannot call it
 };
+
+/// Its route is of class R, and asks for W or D itself when the statement that it is given writes or deletes.
+inline bool raises_class(const tool& t) { return t.permission == 'R' && t.destroys; }
 
 /// By name.
 std::span<const tool> tool_table();

@@ -43,7 +43,7 @@ bool write_as_floats(std::string& out, const json_value& list) {
 }
 
 void write_value(std::string& out, const tool& t, const argument& a, const json_value& value) {
-  if (a.name == "vector" && write_as_floats(out, value)) return;
+  if (a.name == "vector" && !t.uses_graph && write_as_floats(out, value)) return;
   if (is_list(schema_of(t, a)) && !value.is_array()) {
     out += '[';
     value.append_text(out);
@@ -72,12 +72,14 @@ bool write_rows(json_writer& w, std::string& out, const json_value& list, std::s
   w.begin_array();
   if (list.is_array())
     for (const auto row : list.as_array()) {
-      if (out.size() > answer_bytes_max) {
+      // A row of a Cypher result can be of any size, so it counts before it is written.
+      const auto whole = members.empty() ? json_value(row).to_text() : std::string();
+      if (out.size() + whole.size() > answer_bytes_max) {
         w.end_array();
         return false;
       }
-      w.raw("");
-      write_picked(out, json_value(row), members);
+      w.raw(whole);
+      if (!members.empty()) write_picked(out, json_value(row), members);
     }
   w.end_array();
   return true;

@@ -168,6 +168,35 @@ constexpr std::array update_in{collection, argument{"vector_id", is_id, "Id of t
     argument{"named_vectors", is_object, "Replaces these vectors, by name; null deletes one"}, metadata};
 constexpr std::array update_out{output{"status", is_words, fixed, "\"updated\""}, output{"vector_id", is_words, answer, "id"}, output{"collection", is_words}};
 
+// The graph.
+constexpr argument properties{"properties", is_object, "Each value is a string, a number, a boolean, or a list of one of these"};
+constexpr std::array cypher_in{argument{"query", is_text, "One openCypher statement. Add LIMIT to one that may return many rows", true},
+    argument{"params", is_object, R"(Values of the statement's parameters: {"name":"Ada"} for $name)", false, "", "parameters"},
+    argument{"read_only", is_flag, "True refuses a statement that writes"},
+    argument{"timeout_ms", R"("type":"integer","minimum":1)", "Stop the statement after this many milliseconds"}};
+constexpr std::array cypher_out{output{"columns", R"("type":"array","items":{"type":"string"})"}, output{"row_count", is_count}, output{"stats", is_object},
+    output{"rows", R"("type":"array","items":{"type":"array"})", rows}};
+constexpr std::array node_in{argument{"labels", R"("type":"array","items":{"type":"string"})", "Labels of the node", true}, properties,
+    argument{"external_id", is_id, "An id of your own, unique among all nodes; it is stored as the property _id"},
+    argument{"conflict_policy", R"("type":"string","enum":["error","match","replace"])", "What happens if a node has this external_id; error if left out"}};
+constexpr std::array node_out{output{"node_id", is_count}, output{"created", is_flag}};
+constexpr std::array relationship_in{argument{"source_id", is_count, "The node_id of the start node, which is id(n) in Cypher", true},
+    argument{"target_id", is_count, "The node_id of the end node", true}, argument{"rel_type", is_text, "Type of the relationship", true}, properties};
+constexpr std::array relationship_out{output{"rel_id", is_count}};
+constexpr std::array knn_in{argument{"label", is_text, "A label that has a vector index", true}, argument{"vector", is_vector, "The query vector", true},
+    argument{"k", R"("type":"integer","minimum":1,"default":10)", "Number of nearest nodes"},
+    argument{"expand", R"("type":"array","items":{"type":"string"})", "What to follow from each of them: a relationship type, or a pattern such as (n)-[:WROTE]->(m:Paper)"},
+    argument{"where", is_text, "A Cypher condition on n and on the variables of expand"},
+    argument{"limit", R"("type":"integer","minimum":1,"default":100)", "Maximum number of results"}};
+constexpr std::array knn_out{output{"result_count", is_count}, output{"results", R"("type":"array","items":{"type":"object"})", rows}};
+constexpr std::array graph_stats_out{output{"node_count", is_count}, output{"relationship_count", is_count}, output{"label_count", is_count},
+    output{"relationship_type_count", is_count}, output{"index_count", is_count}, output{"storage_bytes", is_count}, output{"limits", is_object}};
+
+constexpr tool of_graph(tool t) {
+  t.uses_graph = true;
+  return t;
+}
+
 constexpr std::string_view once = R"("compact":true)";  // payloads and vectors under one name
 
 constexpr std::array table{
@@ -178,15 +207,20 @@ constexpr std::array table{
     tool{"cleanup_empty_collections", "Delete empty collections", "Delete all empty collections. Preview with dry_run.", 'C', true, true, "DELETE", "/collections/cleanup", cleanup_in, cleanup_out},
     tool{"contextual_search", "Search in a context", "Search one collection by text, and boost results whose payload matches a context.", 'R', false, true, "POST", "/contextual_search", contextual_in, found_answer},
     tool{"create_collection", "Create a collection", "Create an empty collection.", 'C', false, true, "POST", "/collections", create_in, create_out},
+    of_graph(tool{"create_node", "Create a node", "Create a node in the property graph.", 'W', true, false, "POST", "/data/nodes", node_in, node_out}),
+    of_graph(tool{"create_relationship", "Create a relationship", "Create a relationship between two nodes of the property graph.", 'W', false, false, "POST", "/data/relationships", relationship_in, relationship_out}),
     tool{"delete_collection", "Delete a collection", "Delete a collection and its points. This cannot be undone.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
     tool{"delete_vector", "Delete vectors", "Delete vectors of a collection by id.", 'D', true, true, "POST", "/batch_delete", delete_in, delete_out},
     tool{"embed_text", "Embed a text", "Return the embedding of a text.", 'R', false, true, "POST", "/embed", embed_in, embed_out},
+    of_graph(tool{"execute_cypher", "Run a Cypher statement", "Read or change the property graph with one Cypher statement, as one transaction. CALL db.labels() and CALL db.relationshipTypes() show what it holds.", 'R', true, false, "POST", "/cypher", cypher_in, cypher_out}),
     tool{"get_collection_info", "Describe a collection", "Dimension, metric, size and state of a collection.", 'R', false, true, "GET", "/collections/{name}", only_name, info_out},
     tool{"get_collection_stats", "Size of a collection", "Number of vectors and bytes in a collection.", 'R', false, true, "GET", "/collections/{collection}", only_collection, stats_out},
     tool{"get_database_stats", "Size of the database", "Total number of collections, vectors and bytes.", 'R', false, true, "GET", "/stats", no_arguments, database_out},
+    of_graph(tool{"get_stats", "Size of the graph", "Number of nodes, relationships, labels, types, indexes and bytes in the property graph.", 'R', false, true, "GET", "/graph/stats", no_arguments, graph_stats_out}),
     tool{"get_vector", "Get a vector", "A vector and its payload, by id.", 'R', false, true, "POST", "/vector", get_vector_in, get_vector_out},
     tool{"insert_text", "Insert a text", "Insert a text into a collection; it can be searched at once.", 'W', true, false, "POST", "/insert", insert_text_in, insert_text_out},
     tool{"insert_vectors", "Insert vectors", "Insert vectors of your own into a collection.", 'W', true, false, "POST", "/insert_vectors", insert_vectors_in, inserted_answer},
+    of_graph(tool{"knn_search", "Search the graph by vector", "Find the nodes of a label that are nearest to a vector, and optionally follow their relationships.", 'R', false, true, "POST", "/knn_traverse", knn_in, knn_out}),
     tool{"list_collections", "List collections", "All collections, by name. Start here.", 'R', false, true, "GET", "/collections", no_arguments, list_out},
     tool{"list_empty_collections", "List empty collections", "List the collections that have no points.", 'R', false, true, "GET", "/collections/empty", no_arguments, empty_out},
     tool{"list_providers", "List embedding models", "List the embedding providers that turn texts into vectors.", 'R', false, true, "GET", "/stats", no_arguments, providers_out},

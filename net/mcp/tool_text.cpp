@@ -37,7 +37,7 @@ std::string write_definition(const tool& t, const std::string& input, bool struc
   if (structured) w.member("title", t.title);
   w.member("description", t.about).member_raw("inputSchema", input);
   if (structured) w.member_raw("outputSchema", schema_text(t.answer));
-  w.key("annotations").begin_object().member("title", t.title).member("readOnlyHint", t.permission == 'R');
+  w.key("annotations").begin_object().member("title", t.title).member("readOnlyHint", t.permission == 'R' && !raises_class(t));
   w.member("destructiveHint", t.destroys).member("idempotentHint", t.repeatable).member("openWorldHint", false);
   w.end_object().end_object();
   return out;

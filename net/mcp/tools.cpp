@@ -32,7 +32,7 @@ const rest::request_shape& arguments_shape(const tool& t) {
   static const auto all = [] {
     std::vector<rest::request_shape> shapes;
     for (const auto& one : tool_table()) {
-      shapes.push_back({one.permission, {}});
+      shapes.push_back({raises_class(one) ? 'D' : one.permission, {}});  // a dry_run must not be ignored
       for (const auto& a : one.arguments) shapes.back().members.push_back({names_of(a)});
     }
     return shapes;
@@ -43,6 +43,7 @@ const rest::request_shape& arguments_shape(const tool& t) {
 /// A key that is limited to some collections isn't shown what it may do in none of them.
 bool offers(const endpoint_context& c, const principal& who, const tool& t) {
   if (!c.routes.admit(who, route_of(t))) return false;
+  if (who.scopes && t.uses_graph) return false;
   if (!who.scopes || t.permission == 'R') return true;
   return std::ranges::any_of(*who.scopes, [&](const collection_scope& one) {
     return check_rights(one.may, t.permission, t.name, c.config.auth.read_write_manages_collections).has_value();
@@ -77,7 +78,7 @@ std::string_view collection_of(const tool& t, const json_value& arguments) {
 function_list functions_of_mcp(const function_list& besides) {
   auto names = besides.names();
   for (const auto& t : tool_table())
-    if (t.permission == 'R' || t.permission == 'W') names.emplace_back(t.name);
+    if ((t.permission == 'R' || t.permission == 'W') && !raises_class(t)) names.emplace_back(t.name);
   return function_list(std::move(names));
 }
 
@@ -96,6 +97,8 @@ boost::asio::awaitable<result<std::string>> run_operation(rest::handler_context&
   if (!answer) co_return answer.error();
   json_parser parser;
   const auto json = parser.parse(answer->body);
+  if (!json && t.name == "execute_cypher")
+    co_return failure(ec::query_limit_exceeded, "The statement ran, but its result is nested too deeply for a tool; return flatter values");
   if (!json) co_return failure::internal("a route's answer is no JSON");
   co_return answer_of(t, arguments, *json);
 }
@@ -104,6 +107,8 @@ principal_ptr with_rights_of_mcp(principal_ptr who) {
   if (!who || !who->may.permissions.has(permission::mcp)) return who;
   auto more = std::make_shared<principal>(*who);
   more->may.granted = functions_of_mcp(who->may.granted);
+  // A granted function is allowed in every class, so with a grant of execute_cypher the key could delete.
+  more->may.classes += "RW";
   return more;
 }
 

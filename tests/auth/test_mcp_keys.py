@@ -19,6 +19,9 @@ def test_a_key_for_an_agent(world):
     assert mcp.use("insert_text", collection_name="docs", text="Bees sleep, too.")["status"] == "inserted"
     assert mcp.use("search", collection="docs", query="sleep")["total"] == 1
     assert client.get("/collections").code == "FORBIDDEN"
+    assert mcp.use("execute_cypher", query="CREATE ()")["stats"]["nodes_created"] == 1
+    deletion = {"name": "execute_cypher", "arguments": {"query": "MATCH (n) DELETE n"}}
+    assert mcp.send("tools/call", deletion).json()["error"]["code"] == -32003
 
 
 def test_a_key_for_some_collections(world):
@@ -37,6 +40,9 @@ def test_a_key_for_some_collections(world):
     assert mcp.use("insert_text", collection_name="docs", text="And drones.")["status"] == "inserted"
     assert mcp.use("search", collection="notes", query="sleep")["total"] == 1
     assert refused("insert_text", collection_name="notes", text="x") == -32003
+    for tool, arguments in (("execute_cypher", {"query": "RETURN 1"}), ("create_node", {"labels": []}), ("get_stats", {}),
+                            ("create_relationship", {"source_id": 0, "target_id": 0, "rel_type": "T"}), ("knn_search", {"label": "L", "vector": [1]})):
+        assert tool not in mcp.tools() and refused(tool, **arguments) == -32003, tool
     for tool, arguments in (("search", {"query": "sleep"}), ("insert_text", {"text": "x"}), ("get_collection_info", {}),
                             ("get_vector", {"vector_id": "t"}), ("search_extra", {"query": "sleep"})):
         assert refused(tool, collection="other", **arguments) == refused(tool, collection="none", **arguments) == -32007, tool

@@ -10,7 +10,7 @@ from mcp_client import STATELESS, Mcp, McpError
 from test_tools import CORE, WORKS
 
 CLASSES = {"create_collection": "C", "delete_collection": "C", "cleanup_empty_collections": "C", "delete_vector": "D", "batch_delete": "D",
-           **dict.fromkeys(["insert_text", "batch_insert_texts", "insert_vectors", "update_vector", "batch_update"], "W")}
+           **dict.fromkeys(["insert_text", "batch_insert_texts", "insert_vectors", "update_vector", "batch_update", "create_node", "create_relationship"], "W")}
 MAY = {"READ_ONLY": "R", "MCP": "RW", "READ_WRITE": "RWDC", "ADMIN": "RWDC"}
 
 

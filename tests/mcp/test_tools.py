@@ -7,7 +7,7 @@ from shape import fits
 CORE = """list_collections get_collection_info get_collection_stats get_database_stats list_providers list_empty_collections
 create_collection delete_collection cleanup_empty_collections insert_text batch_insert_texts insert_vectors get_vector update_vector
 delete_vector batch_update batch_delete search search_semantic search_hybrid search_intelligent multi_collection_search
-contextual_search search_extra batch_search embed_text""".split()
+contextual_search search_extra batch_search embed_text execute_cypher create_node create_relationship knn_search get_stats""".split()
 
 # Each works on what `filled` has made; what it answers is checked against its schema.
 WORKS = {
@@ -30,11 +30,17 @@ WORKS = {
     "search_extra": {"collection": "docs", "query": "honey", "strategies": ["basic", "hybrid", "intelligent"]},
     "batch_search": {"collection": "docs", "queries": [{"query": "honey"}, {"query": "hive"}]},
     "embed_text": {"text": "honey"},
+    "execute_cypher": {"query": "MATCH (b:Bee {name: $name}) RETURN b", "params": {"name": "Maya"}},
+    "create_node": {"labels": ["Bee"], "properties": {"name": "Willy"}},
+    "create_relationship": {"source_id": 0, "target_id": 0, "rel_type": "GROOMS", "properties": {"daily": True}},
+    "knn_search": {"label": "Bee", "vector": [1, 0], "k": 1}, "get_stats": {},
 }
 
 
 @pytest.fixture
 def filled(mcp):
+    mcp.client.ok("POST", "/data/nodes", {"labels": ["Bee"], "properties": {"name": "Maya", "scent": [1.0, 0.0]}})
+    mcp.client.ok("POST", "/schema/indexes", {"label": "Bee", "properties": ["scent"], "type": "vector", "dimensions": 2})
     for name, dimension in (("docs", 64), ("old", 4), ("empty1", 4)):
         mcp.use("create_collection", name=name, dimension=dimension)
     mcp.use("create_collection", name="vectors", dimension=2, named_vectors={"image": {"dimension": 1}})
@@ -53,7 +59,7 @@ def test_the_list_is_whole_and_truthful(mcp):
         assert hints["openWorldHint"] is False
         reads = name.startswith(("list", "get", "search", "embed")) or name.endswith("search")
         assert hints["readOnlyHint"] is reads, name
-        assert hints["destructiveHint"] is (not reads and name != "create_collection"), name
+        assert hints["destructiveHint"] is (not reads and name not in ("create_collection", "create_relationship")), name
 
 
 @pytest.mark.parametrize("name", CORE)

@@ -19,9 +19,17 @@ std::int64_t now_ns() { return std::chrono::nanoseconds(std::chrono::system_cloc
 result<void> check_access(const graph_query::access_needs& access, bool read_only, const class_check& may) {
   if (read_only && changes_graph(access))
     return failure(ec::forbidden, "The statement writes, but the request is read-only", R"({"reason":"read_only"})");
+  const auto check = [&may](char permission_class, const char* refusal) -> result<void> {
+    const auto allowed = may(permission_class);
+    if (allowed) return {};
+    auto why = allowed.error();
+    if (why.code == ec::forbidden) why.message = refusal;
+    return why;
+  };
   if (access.writes)
-    if (auto allowed = may('W'); !allowed) return allowed;
-  return access.deletes ? may('D') : result<void>();
+    if (auto allowed = check('W', "The statement writes, but the key has no permission to write"); !allowed)
+      return allowed;
+  return access.deletes ? check('D', "The statement deletes, but the key has no permission to delete") : result<void>();
 }
 
 reply<graph_plan_ptr> prepare(graph_session& session, const statement_request& request, const graph_query::graph& g,

@@ -117,6 +117,10 @@ refusal refusal_of(int http_status, std::string_view json) {
   if (text_of(details["field"]) == "body")
     made.message = "The statement or a parameter is not valid: " + std::string(text_of(details["reason"]));
   if (made.message.empty()) made.message = "The request failed with status " + std::to_string(http_status);
+  // Drivers show only the message.
+  if (std::int64_t line = 0, column = 0;
+      details["position"]["line"].get_int64(line) && details["position"]["column"].get_int64(column))
+    made.message += " (line " + std::to_string(line) + ", column " + std::to_string(column) + ")";
   // LangChain looks for the last words, and then repeats the statement outside a transaction.
   if (text_of(details["name"]) == needs_auto_commit) made.message += ". Run it in an implicit transaction";
   made.ended_transaction = details["phase"].is_string() || code.starts_with("TRANSACTION_");

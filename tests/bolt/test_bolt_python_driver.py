@@ -30,7 +30,7 @@ def session(driver):
 def test_the_guides_example(open_node, capsys):
     [example] = re.findall(r"```python\n(.*?)```", (REPOSITORY / "docs/guides/bolt.md").read_text(), re.S)
     exec(example.replace("neo4j://localhost:7687", bolt_uri(open_node, "neo4j")), {})
-    assert capsys.readouterr().out == "Ada knows Mary\n"
+    assert capsys.readouterr().out == "Grace knows Mary\n"
 
 
 def test_every_value_type_goes_both_ways(session):

@@ -1,5 +1,6 @@
 """The listener, below the drivers: malformed input, TLS, limits and shutdown."""
 
+import re
 import subprocess
 
 import pytest
@@ -83,7 +84,7 @@ def test_a_failure_has_waggles_and_opencyphers_names(open_node):
         wire.send(b"\0\0" + statement("RETURN\n  nothing") + statement("CREATE ()") + message(GOODBYE))
         failure = wire.failure()
         assert wire.tags(3) == 3 * [IGNORED] and wire.is_closed()
-    assert failure.pop("request_id") and "nothing" in failure.pop("message")
+    assert failure.pop("request_id") and re.search(r"nothing.* \(line 2, column 3\)$", failure.pop("message"))
     assert failure == {
         "code": "Neo.ClientError.Statement.SyntaxError",
         "waggle_code": "CYPHER_SEMANTIC_ERROR",

@@ -4,8 +4,10 @@ import datetime
 import gzip
 import itertools
 import json
+import os
 import pathlib
 import shutil
+import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -14,6 +16,7 @@ import pytest
 
 from cypher_client import outcome
 from graph_tenants import eventually, finished
+from node import built
 from sample_graph import assert_empty, assert_same, change, fill, seen
 
 FORMATS = pytest.mark.parametrize("form", ["json", "native"])
@@ -92,6 +95,24 @@ def test_a_restore_under_other_names_leaves_the_graph_alone(graph, form):
         assert response.status == 400 or not response.json()["success"], response
         assert collections(client) == {"docs": 1, "docs_old": 1}
         assert_same(graph, later)
+
+
+def test_wagglectl_says_what_becomes_of_the_graph(world, graph):
+    def backup_command(*arguments):
+        command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{world.node.port}", "backup"]
+        environment = {**os.environ, "WAGGLE_TOKEN": world.keys["acme"]["key"]}
+        done = subprocess.run([*command, *arguments], capture_output=True, text=True, env=environment, check=False)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout + done.stderr
+
+    saved = fill(graph)
+    add_collection(graph.client)
+    backup = back_up(graph.client)
+    drilled = backup_command("drill", backup)
+    assert "1 collections with 1 vectors were restored" in drilled and "graph was read, but not restored" in drilled
+    assert "unless you pass --overwrite" in backup_command("restore", backup)
+    assert collections(graph.client) == {"docs": 1}
+    assert_same(graph, saved)
 
 
 def test_a_backup_of_named_collections_has_no_graph(graph):

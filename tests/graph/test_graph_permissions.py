@@ -113,6 +113,7 @@ def test_a_statement_needs_the_class_of_its_plan(local, permissions, classes):
         assert needed in classes or seen(admin) == before
     batches = caller.send("MATCH (n) CALL (n) { DETACH DELETE n } IN TRANSACTIONS")
     assert batches.status == (200 if "D" in classes else 403)
+    assert "D" in classes or "has no permission to" in batches.json()["message"]
 
 
 def test_deleting_gives_no_right_to_write(local):

@@ -127,7 +127,8 @@ def test_nodes_and_relationships(graph, client):
     first, second = (client.ok("POST", "/data/relationships", link)["rel_id"] for _ in range(2))
     client.ok("DELETE", "/data/relationships", {"rel_id": first})
     assert graph.rows("MATCH (a)-[r:KNOWS]->(b) RETURN id(a), id(r), r.since, id(b)") == [[a, second, 3, b]]
-    assert outcome(client.request("DELETE", "/data/nodes", {"node_id": a})) == CONFLICT
+    connected = client.request("DELETE", "/data/nodes", {"node_id": a})
+    assert outcome(connected) == CONFLICT and "'detach'" in connected.json()["message"]
     client.ok("DELETE", "/data/nodes", {"node_id": a, "detach": True})
     for request in (
         ("GET", f"/data/nodes?id={a}"),

@@ -50,6 +50,14 @@ def test_later_statements_undo_earlier_ones(world, graph):
     assert (stats["node_count"], stats["relationship_count"]) == (2, 0)
 
 
+def test_a_commit_takes_no_statement(graph):
+    path = "/cypher/transactions/" + graph.client.ok("POST", "/cypher/transactions", {"query": "CREATE ()"})["transaction_id"]
+    assert outcome(graph.client.post(path + "/commit", {"query": "CREATE ()"})) == (400, "VALIDATION_ERROR")
+    assert graph.value(COUNT) == 0
+    graph.client.ok("POST", path + "/commit", {})
+    assert graph.value(COUNT) == 1
+
+
 def test_a_rollback_leaves_nothing(graph):
     transaction = graph.begin("CREATE (:Ghost {pale: true})-[:HAUNTS]->()")
     assert transaction.rollback().json() == {"rolled_back": True}

@@ -265,6 +265,8 @@ outcome<exit_code> backup_commands::restore(command_context& context) const {
   else
     print_pairs(context.io.out, {{"restored", names_in(report["collections_restored"])}, {"skipped", names_in(report["collections_skipped"])},
                                  {"vectors", std::to_string(number_of(report["vectors_restored"]))}, {"errors", names_in(report["errors"])}});
+  if (!context.json() && report["collections_skipped"].size() > 0 && !(overwrite_ && suffix_.empty()))
+    context.io.err << "What exists is skipped, unless you pass --overwrite. With --suffix, the property graph (:graph) is always skipped\n";
   return text_of((*job)["state"]) == "completed" ? exit_code::ok : exit_code::failed;
 }
 
@@ -326,20 +328,30 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
   std::string body;
   json_writer w(body);
   w.begin_object().member("backup_id", backup).key("rename").begin_object();
+  bool has_graph = false;
   for (const auto one : (*root)["backup"]["collections"].as_array()) {
+    if (text_of(json_value(one)) == ":graph") {
+      has_graph = true;
+      continue;
+    }
     const auto name = "drill-" + run + "-" + std::to_string(fresh.size());
     saved.emplace_back(text_of(json_value(one)));
     w.member(saved.back(), name);
     fresh.push_back(name);
   }
-  w.end_object().end_object();
+  w.end_object();
+  // With a suffix, the node reads the property graph and skips it: a tenant has only one.
+  if (has_graph) w.member("target_suffix", "-drill");
+  w.end_object();
   backup_work work(context, into);
   auto done = work.begin("/hub/backups/restore", request_for(into, body.substr(1, body.size() - 2)));
   if (done) done = work.wait();
   if (!done) return done.error();
   const auto report = (*done)["restore_result"];
   if (!report.is_object()) return why_not(*done);
-  const bool good = report["errors"].size() == 0 && report["collections_skipped"].size() == 0 && number_of(report["vectors_restored"]) == vectors;
+  const auto restored = number_of(report["vectors_restored"]);
+  // A backup's count includes the points of the graph.
+  const bool good = report["errors"].size() == 0 && report["collections_restored"].size() == fresh.size() && (has_graph || restored == vectors);
   std::optional<command_failure> wrong;
   if (!good) wrong = command_failure(exit_code::failed, "The backup was not restored completely: " + names_in(report["errors"]));
   std::vector<std::string> made;
@@ -360,7 +372,8 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
     if (!gone && gone.error().code != exit_code::not_found) return gone.error();
   }
   if (wrong) return *wrong;
-  context.io.out << fresh.size() << " collections with " << vectors << " vectors were restored and verified, then removed\n";
+  context.io.out << fresh.size() << " collections with " << restored << " vectors were restored and verified, then removed\n";
+  if (has_graph) context.io.out << "The property graph was read, but not restored: a tenant has only one\n";
   context.io.out << sum.same << " sample searches gave the same results as the original";
   if (sum.changed > 0) context.io.out << ", " << sum.changed << " differed because the collections have changed since the backup";
   context.io.out << '\n';

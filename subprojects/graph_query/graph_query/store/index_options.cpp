@@ -9,32 +9,34 @@
 namespace waggle::graph_query {
 namespace {
 
-const value& option_of_type(value_type expected, std::string_view name, const value& given) {
+void require_type(value_type expected, std::string_view name, const value& given) {
   if (!given.is(expected))
     fail(errors::invalid_argument, "Option `{}` takes {}, but got {}", name, name_of(expected), name_of(given.type()));
-  return given;
 }
 
 void apply_setting(index_definition& index, const std::string& name, const value& given) {
   const bool is_vector = index.kind == index_kind::vector;
   const bool is_fulltext = index.kind == index_kind::fulltext;
   if (is_vector && name == "vector.dimensions") {
-    const auto dimensions = option_of_type(value_type::integer, name, given).as_integer();
+    require_type(value_type::integer, name, given);
+    const auto dimensions = given.as_integer();
     if (dimensions < 1 || dimensions > static_cast<std::int64_t>(limits::vector_dimensions))
       fail(errors::invalid_argument, "A vector index has 1 to {} dimensions", limits::vector_dimensions);
     index.dimensions = static_cast<std::uint32_t>(dimensions);
   } else if (is_vector && name == "vector.similarity_function") {
-    const auto& similarity = option_of_type(value_type::string, name, given).as_string();
+    require_type(value_type::string, name, given);
+    const auto& similarity = given.as_string();
     const bool is_cosine = equal_ignoring_case(similarity, "cosine");
     if (!is_cosine && !equal_ignoring_case(similarity, "euclidean"))
       fail(errors::invalid_argument, "Option `{}` is 'cosine' or 'euclidean', but got '{}'", name, similarity);
     index.similarity = is_cosine ? vector_similarity::cosine : vector_similarity::euclidean;
   } else if (is_fulltext && name == "fulltext.analyzer") {
-    index.analyzer = option_of_type(value_type::string, name, given).as_string();
+    require_type(value_type::string, name, given);
+    index.analyzer = given.as_string();
     if (index.analyzer.empty()) fail(errors::invalid_argument, "Option `{}` cannot be empty", name);
   } else if (is_fulltext && name == "fulltext.eventually_consistent") {
     // It allows an index to lag, and one that never does serves both values.
-    option_of_type(value_type::boolean, name, given);
+    require_type(value_type::boolean, name, given);
   } else {
     fail(errors::invalid_argument, "A {} index has no option `{}` here", name_of(index.kind), name);
   }
@@ -46,8 +48,8 @@ void apply_options(index_definition& index, const value& options) {
   if (!options.is_null()) {
     for (const auto& [key, config] : options.as_map()) {
       if (key != "indexConfig") fail(errors::invalid_argument, "OPTIONS takes only `indexConfig`, but has `{}`", key);
-      for (const auto& [name, given] : option_of_type(value_type::map, key, config).as_map())
-        apply_setting(index, name, given);
+      require_type(value_type::map, key, config);
+      for (const auto& [name, given] : config.as_map()) apply_setting(index, name, given);
     }
   }
   if (index.kind == index_kind::vector && index.dimensions == 0)

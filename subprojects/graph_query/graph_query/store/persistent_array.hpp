@@ -22,7 +22,7 @@ class persistent_array {
     const auto* item = place_of(number);
     if (!item) return;
     prefetch_line(item);
-    prefetch_line(static_cast<const char*>(static_cast<const void*>(item + 1)) - 1);
+    prefetch_line(reinterpret_cast<const char*>(item + 1) - 1);
   }
 
   /// Visits numbers and items in order, until `visit` returns false. Then so does the scan.

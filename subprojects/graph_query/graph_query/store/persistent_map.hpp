@@ -117,9 +117,10 @@ class persistent_map {
     return true;
   }
 
-  /// Ids ascend, so a page that grows at its end stays full.
+  /// Ids ascend, so a page that grows at its end stays nearly full. It gives up one item, or else descending
+  /// keys would each get a page of their own.
   static std::size_t kept_by_split(std::size_t inserted_at) {
-    return inserted_at == PageSize ? PageSize : PageSize / 2;
+    return inserted_at == PageSize ? PageSize - 1 : PageSize / 2;
   }
 
   /// Returns the new right sibling if the page had to be split.

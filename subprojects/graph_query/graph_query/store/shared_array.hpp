@@ -51,7 +51,7 @@ class shared_array {
   void prefetch() const {
     if (!block_) return;
     constexpr std::size_t line = 64;
-    const auto* bytes = static_cast<const char*>(static_cast<const void*>(block_));
+    const auto* bytes = reinterpret_cast<const char*>(block_);
     for (std::size_t i = 0; i < 4; ++i) prefetch_line(bytes + i * line);
   }
 
@@ -103,7 +103,7 @@ class shared_array {
     return made;
   }
 
-  T* data() const { return static_cast<T*>(static_cast<void*>(block_ + 1)); }
+  T* data() const { return reinterpret_cast<T*>(block_ + 1); }
   bool is_shared() const { return block_->references.load(std::memory_order_acquire) != 1; }
 
   void reallocate(std::size_t capacity) {

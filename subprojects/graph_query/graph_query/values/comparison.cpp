@@ -88,6 +88,8 @@ std::optional<bool> all_equal(const Items& a, const Items& b, Equals items_equal
   return unknown ? std::nullopt : std::optional(true);
 }
 
+std::uint64_t random_seed() noexcept { return std::random_device()(); }
+
 std::uint64_t hash_text(const std::string& text) {
   budget::spend_on_bytes(text.size());
   return std::hash<std::string>()(text);
@@ -168,7 +170,7 @@ std::weak_ordering order_any(const value& a, const value& b) {
   }
 }
 
-const std::uint64_t hash_seed = std::random_device()();
+const std::uint64_t hash_seed = random_seed();
 
 std::size_t hash_of(const value& v) {
   const auto rank = static_cast<std::uint64_t>(rank_of(v.type()));

@@ -88,13 +88,11 @@ answer delete_node(graph_context& c) {
   return edit_graph(c, [](rest::decoder& body, gq::graph& g, gq::graph_writer& writer, json_writer& w) -> result<void> {
     const auto node = entity_in(body, "node_id", g);
     if (!node) return node.error();
-    try {
-      writer.erase(*node, body.boolean({"detach"}, false));
-    } catch (gq::query_error& error) {
-      if (error.code == gq::errors::connected_node)
-        error.message = "Node " + std::to_string(node->id()) + " still has relationships; delete them, or set 'detach'";
-      throw;
-    }
+    const bool detach = body.boolean({"detach"}, false);
+    if (body.failed()) return {};
+    if (!detach && !g.expand(node->id(), gq::direction::both, {}, [](const gq::edge&) { return false; }))
+      gq::fail(gq::errors::connected_node, "Node {} still has relationships; delete them, or set 'detach'", node->id());
+    writer.erase(*node, detach);
     w.member("node_id", node->id()).member("message", "Node deleted");
     return {};
   });

@@ -8,6 +8,7 @@ import pytest
 
 from cypher_client import Transaction, outcome
 from graph_tenants import GraphTenants
+from mcp_client import Mcp
 from sample_graph import assert_empty
 
 VECTOR_OPTIONS = "OPTIONS {indexConfig: {`vector.dimensions`: 2, `vector.similarity_function`: 'cosine'}}"
@@ -229,6 +230,13 @@ def test_request_ids_belong_to_their_tenant(both):
         copied = both.graph(who).run("MATCH (b:Bee {n: 1}) CREATE (:Copy) RETURN b.owner", headers=same)
         assert copied.rows == [[f"of_{who}"]]
         assert both.graph(who).value("RETURN COUNT { (:Copy) }") == 1
+
+
+def test_mcp_tools(both):
+    for who in both.users:
+        agent = Mcp(both.client(who))
+        assert owners(str(agent.use("execute_cypher", query="MATCH (n) RETURN n"))) == {who}
+        assert owners(str(agent.use("knn_search", label="Bee", vector=[1, 1], k=10))) == {who}
 
 
 def test_an_operator_must_name_the_tenant(both):

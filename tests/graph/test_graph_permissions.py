@@ -7,6 +7,7 @@ import pytest
 from cypher_client import Cypher, Transaction, outcome
 from graph_tenants import eventually
 from identity_world import IdentityWorld
+from mcp_client import Mcp
 from node import Node
 from sample_graph import seen
 
@@ -200,6 +201,23 @@ def test_a_key_for_some_collections_has_no_graph(local):
     scoped.post("/hub/backups/restore", {"backup_id": whole, "overwrite": True})
     assert admin.run("MATCH (n:Later) DELETE n").stats == {"nodes_deleted": 1}
     assert seen(admin)["nodes"] == before["nodes"]
+
+
+def test_mcp_gives_no_way_around(local):
+    admin = Cypher(local.admin)
+    before = fill(admin)
+    scopes = [{"collection": "docs", "permissions": ["READ_WRITE"]}]
+    for key, refused in (
+        ({"permissions": ["read"]}, "WD"),
+        ({"permissions": ["read", "write"]}, "D"),
+        ({"permissions": ["MCP"]}, "D"),
+        ({"permissions": ["ADMIN"], "scopes": scopes}, "RWD"),
+    ):
+        agent = Mcp(local_key(local, **key).client)
+        for query in (query for needed in refused for query in STATEMENTS[needed]):
+            response = agent.send("tools/call", {"name": "execute_cypher", "arguments": {"query": query}})
+            assert "FORBIDDEN" in response.text, (key, query, response)
+    assert seen(admin) == before
 
 
 def test_a_suspended_tenant(world, graph):

@@ -51,7 +51,10 @@ def test_later_statements_undo_earlier_ones(world, graph):
 
 
 def test_a_commit_takes_no_statement(graph):
-    path = "/cypher/transactions/" + graph.client.ok("POST", "/cypher/transactions", {"query": "CREATE ()"})["transaction_id"]
+    path = (
+        "/cypher/transactions/"
+        + graph.client.ok("POST", "/cypher/transactions", {"query": "CREATE ()"})["transaction_id"]
+    )
     assert outcome(graph.client.post(path + "/commit", {"query": "CREATE ()"})) == (400, "VALIDATION_ERROR")
     assert graph.value(COUNT) == 0
     graph.client.ok("POST", path + "/commit", {})

@@ -128,7 +128,7 @@ result<std::string> list_json(json_value list, const property_type& type) {
   json_value first;
   for (const auto element : list.as_array()) {
     const json_value item(element);
-    const auto text = item_json(item, type);
+    auto text = item_json(item, type);
     if (!text) return text;
     if (!first.present()) first = item;
     if (type.kind == value_kind::undeclared &&

@@ -130,6 +130,14 @@ def test_doubtful_ids_and_an_empty_file_get_warnings(graph):
     assert {id_: fields.get("x") for id_, (_, fields) in graph.nodes().items()} == {"NA": -1.5, "1.0": None, "Total": 2}
 
 
+def test_lists_of_numbers_are_detected(graph):
+    rows = [["a", [0.5, 1e-07], [1, 2], ["x"]], ["b", [1, 0], [], ["y", "z"]], ["c", "", "", ""]]
+    said = graph.load(graph.write("n.csv", table([["id", "embedding", "years", "tags"], *rows])))
+    assert "'tags' is text; if it holds lists" in said
+    found = graph.rows("MATCH (n) RETURN n.embedding, n.years, n.tags ORDER BY n.id")
+    assert exact(found) == exact([[[0.5, 1e-07], [1, 2], "['x']"], [[1.0, 0.0], [], "['y', 'z']"], [None] * 3])
+
+
 def test_temporal_types(graph):
     cells = {
         "date": "2024-02-29",
@@ -245,6 +253,8 @@ def test_bad_rows_are_named_and_nothing_is_written(graph):
         (':ID,x:float\na,"1,250"\n', ["f.csv"], 1, "--decimal"),
         ("id,name,x\na,Ann,1\nTotal,,1\n", ["f.csv"], 1, "f.csv:3: it is a row of totals"),
         pytest.param("id,label\na,A\nb,B\0\n", ["f.csv", "--batch", "1"], 1, "f.csv:3: the label", id="NUL"),
+        ("id,start,end\n", ["f.csv"], 1, "if these are nodes, give --nodes"),
+        ("src,dst,type\na,b,R\n", ["f.csv"], 1, "nor the property _id"),
         ("id,_id\na,b\n", ["--nodes", "f.csv", "--id-field", "id"], 1, "would replace its external id"),
         ("id\na\n", ["--nodes", "f.csv", "--id-field", "key"], 2, "No file has the field 'key'"),
         ("id\na\n", ["--nodes", "f.csv", "--column-type", "x=int"], 2, "No file has the field 'x'"),

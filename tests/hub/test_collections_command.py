@@ -23,3 +23,17 @@ def test_an_operator_deletes_one_tenants_snapshot(world):
     assert ctl(world, "--yes", *delete)[0] == 0
     assert client.ok("GET", "/collections/docs/snapshots")["snapshots"] == []
     assert ctl(world, "--dry-run", *delete)[0] == 5
+
+
+def test_an_operator_imports_into_one_tenants_graph(world, tmp_path):
+    tenant = ("--tenant", world.users["birch"])
+    (tmp_path / "n.csv").write_text("id\nonly-birch\n")
+    code, output = ctl(world, "graph", "import", str(tmp_path / "n.csv"), *tenant)
+    assert code == 0, output
+    assert "only-birch" in ctl(world, "cypher", "MATCH (n) RETURN n", *tenant)[1]
+    assert json.loads(ctl(world, "--output", "json", "graph", "stats", *tenant)[1])["node_count"] == 1
+    assert [world.client(name).ok("GET", "/graph/stats")["node_count"] for name in ("acme", "birch")] == [0, 1]
+    code, output = ctl(world, "cypher", "RETURN 1")
+    assert code == 1
+    assert "--tenant" in output
+    assert ctl(world, "cypher", "RETURN 1", "--tenant", "")[0] == 2

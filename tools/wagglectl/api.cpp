@@ -18,6 +18,7 @@ command_failure failure_of(const http_response& response) {
     if (const auto code = text_of((*root)["code"]); !code.empty()) text += " (" + std::string(code) + ")";
   }
   if (text.empty()) text = "The node answered with HTTP status " + std::to_string(response.status);
+  if (text.ends_with("(TENANT_REQUIRED)")) return {exit_code::failed, text, "add --tenant UUID if the command has that option, or use the tenant's key"};
   switch (response.status) {
     case 401: return {exit_code::auth, text, "give a valid credential with --token-file or WAGGLE_TOKEN"};
     case 403:

@@ -88,6 +88,7 @@ class http_client::connection {
     out.url = {where_.tls, where_.host, where_.port, where_.base_path + in.target};
     out.headers = {{"Host", where_.authority()}, {"User-Agent", "wagglectl/" WAGGLE_VERSION}};
     if (in.send_token && !options_.token.empty()) out.headers.push_back({"Authorization", "Bearer " + options_.token});
+    if (!options_.tenant.empty()) out.headers.push_back({"x-hivehub-user-id", options_.tenant});
     for (const auto& [name, value] : in.headers) out.headers.push_back({name, value});
     out.body = in.body;
     out.timeout_ms = options_.timeout_ms;

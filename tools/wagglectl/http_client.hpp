@@ -20,6 +20,7 @@ struct client_options {
   std::string ca_cert;     ///< PEM file; empty = the system's store
   int timeout_ms = 30000;  ///< for each request, from the name lookup to the end of the response
   bool outside_service = false;  ///< Not a node: HTTPS_PROXY applies, and `ca_cert` does not.
+  std::string tenant;            ///< the UUID that an operator acts for; empty = none
 };
 
 struct http_request {

@@ -40,7 +40,8 @@ std::string graph_check::problem_of(const graph_record& record) const {
     for (const auto* end : {&record.start, &record.end})
       if (missing_.contains(*end))
         return std::string("its ") + (end == &record.start ? "start " : "end ") + *end +
-               " is not the id of a node; see --create-nodes";
+               " is not the id of a node in the files, nor the property _id of one in the graph; set _id on nodes that "
+               "Cypher made, or add --create-nodes for new ones";
     return "";
   }
   const auto entry = ids_.find(record.id);

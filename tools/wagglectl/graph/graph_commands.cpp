@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "base/ids.hpp"
 #include "tools/wagglectl/import_arguments.hpp"
 
 namespace waggle::ctl {
@@ -12,6 +13,8 @@ graph_commands::graph_commands(CLI::App& app) {
   graph->require_subcommand(1)->fallthrough();
   add_import(*graph);
   stats_ = graph->add_subcommand("stats", "Show the graph's counts, limits, labels and relationship types");
+  for (auto* command : {cypher_, import_, stats_})
+    command->add_option("--tenant", tenant_, "Act for this tenant, as an operator")->type_name("UUID");
 }
 
 void graph_commands::add_cypher(CLI::App& app) {
@@ -79,6 +82,10 @@ bool graph_commands::parsed() const { return cypher_->parsed() || import_->parse
 bool graph_commands::writes_csv() const { return cypher_->parsed(); }
 
 outcome<exit_code> graph_commands::run(command_context& context, retry_policy policy) const {
+  const bool has_tenant = cypher_->count("--tenant") + import_->count("--tenant") + stats_->count("--tenant") > 0;
+  if (tenant_id id; has_tenant && !parse_uuid(tenant_, id.bytes))
+    return command_failure(exit_code::usage, "--tenant takes a UUID");
+  context.client.tenant = tenant_;
   if (cypher_->parsed()) return run_cypher(context, cypher_options_);
   if (stats_->parsed()) return run_graph_stats(context);
   policy.retries_max = import_options_.retries;

@@ -23,6 +23,7 @@ class graph_commands {
   CLI::App* cypher_ = nullptr;
   CLI::App* import_ = nullptr;
   CLI::App* stats_ = nullptr;
+  std::string tenant_;
   cypher_options cypher_options_;
   graph_import_options import_options_;
 };

@@ -222,7 +222,8 @@ class header_reader {
     if (!roles.contains(field_role::start) || !roles.contains(field_role::end))
       return bad_header("no start and end are among " + name_list(names) + "; see --start-field and --end-field");
     if (!roles.contains(field_role::type) && header_.type.empty())
-      return bad_header("no type is among " + name_list(names) + "; give --relationships TYPE=FILE, or --type-field");
+      return bad_header("no type is among " + name_list(names) + "; give --relationships TYPE=FILE, or --type-field" +
+                        (source_.kind == entity_kind::unknown ? "; if these are nodes, give --nodes FILE" : ""));
     return {};
   }
 

@@ -99,7 +99,7 @@ class graph_importer {
 
   outcome<void> load_progress() {
     std::string first;
-    std::string all = ":graph";
+    std::string all = ":graph" + context_.client.tenant;
     for (const auto& source : sources_) {
       for (const auto& file : source->files()) {
         std::error_code ignored;

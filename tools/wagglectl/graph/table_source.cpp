@@ -41,6 +41,30 @@ struct number_evidence {
   }
 };
 
+/// Finds lists as JSON and Python write them, such as embeddings.
+struct list_evidence {
+  std::uint64_t bracketed = 0;
+  std::uint64_t of_numbers = 0;
+  bool has_float = false;
+  bool has_inexact_integer = false;
+
+  void see(std::string_view cell, json_parser& parser) {
+    constexpr std::int64_t exact_max = std::int64_t{1} << 53;
+    if (!cell.starts_with('[') || !cell.ends_with(']')) return;
+    ++bracketed;
+    const auto list = parser.parse(cell);
+    if (!list) return;
+    for (const auto element : list->as_array()) {
+      const json_value item(element);
+      std::int64_t whole = 0;
+      if (!item.is_number() || (item.is_integer() && !item.get_int64(whole))) return;
+      has_float = has_float || !item.is_integer();
+      has_inexact_integer = has_inexact_integer || whole > exact_max || whole < -exact_max;
+    }
+    ++of_numbers;
+  }
+};
+
 class table_source final : public graph_source {
  public:
   table_source(source_argument argument, std::vector<graph_file> files, source_settings& settings, source_format format)
@@ -127,6 +151,8 @@ class table_source final : public graph_source {
     };
     if (std::ranges::none_of(fields, undeclared)) return {};
     std::vector<number_evidence> evidence(fields.size());
+    std::vector<list_evidence> lists(fields.size());
+    json_parser parser;
     bool numbers_rows = fields[0].name.empty();
     std::uint64_t rows = 0;
     std::uint64_t first_number = 0;
@@ -135,8 +161,11 @@ class table_source final : public graph_source {
         if (!problem.empty() || dialect_.repeats_header(row)) return true;
         if (rows == 0 && row.text(0) == "1") first_number = 1;
         numbers_rows = numbers_rows && row.text(0) == std::to_string(first_number + rows++);
-        for (std::size_t i = 0; i < std::min(row.size(), fields.size()); ++i)
-          if (undeclared(fields[i])) evidence[i].see(row, i, dialect_);
+        for (std::size_t i = 0; i < std::min(row.size(), fields.size()); ++i) {
+          if (!undeclared(fields[i])) continue;
+          evidence[i].see(row, i, dialect_);
+          lists[i].see(row.text(i), parser);
+        }
         return true;
       });
       if (!read) return read.error();
@@ -153,11 +182,22 @@ class table_source final : public graph_source {
       if (fields[i].name.empty() && evidence[i].column.values == 0 && evidence[i].column.missing_marker.empty() &&
           undeclared(fields[i]))
         fields[i].property.clear();
-      if (!undeclared(fields[i])) continue;
+      if (!undeclared(fields[i]) || choose_list_type(fields[i], lists[i], evidence[i].column.values)) continue;
       if (auto chosen = choose_type(fields[i], evidence[i], marks.size() == 1 ? *marks.begin() : '\0'); !chosen)
         return chosen;
     }
     return {};
+  }
+
+  bool choose_list_type(graph_field& field, const list_evidence& seen, std::uint64_t values) {
+    if (seen.bracketed == 0 || 2 * seen.bracketed < values) return false;
+    if (seen.of_numbers == values && !(seen.has_float && seen.has_inexact_integer)) {
+      field.type = {seen.has_float ? value_kind::floating : value_kind::integer, true};
+      return true;
+    }
+    notes_.push_back(in_quotes(field.property) + " is text; if it holds lists, add --column-type '" + field.property +
+                     "=float[]' or '" + field.property + "=string[]'");
+    return false;
   }
 
   result<void> choose_type(graph_field& field, number_evidence seen, char file_mark) {

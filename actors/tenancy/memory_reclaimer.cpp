@@ -126,8 +126,12 @@ void memory_reclaimer::reclaim(memory_demand demand, std::int64_t now_ms) {
   for (const auto& graph : graphs) {
     const auto held = graph->memory();
     if (held.bytes > 0)
-      loaded.push_back({.owner = graph->owner(), .id = {}, .bytes = held.bytes, .pinned = graph->writers.is_held(),
-                        .idle_ms = held.idle_ms, .loaded_for_ms = held.loaded_for_ms});
+      loaded.push_back({.owner = graph->owner(),
+                        .id = {},
+                        .bytes = held.bytes,
+                        .pinned = graph->writers.is_held(),
+                        .idle_ms = held.idle_ms,
+                        .loaded_for_ms = held.loaded_for_ms});
   }
 
   const auto plan = plan_reclaim(budget_, demand, std::move(loaded));

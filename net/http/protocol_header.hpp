@@ -1,5 +1,6 @@
 #pragma once
-// A gRPC call or a Bolt message is forwarded as its route's request. This header tells the leader which protocol to audit.
+// A gRPC call or a Bolt message is forwarded as its route's request. This header tells the leader which protocol to
+// audit.
 #include <string_view>
 
 namespace waggle {

@@ -155,8 +155,9 @@ class source_lister {
 
   result<source_list> exported_files(const fs::path& folder, const exported_collection& collection) {
     if (is_graph(collection))
-      return failure(ec::validation_error, in_quotes(collection.files[0]) + " holds the tenant's graph, not a collection; " +
-                                               std::string(graph_remedy));
+      return failure(
+          ec::validation_error,
+          in_quotes(collection.files[0]) + " holds the tenant's graph, not a collection; " + std::string(graph_remedy));
     list_.files.push_back(file_at(folder / collection.files[0], folder, "jsonl"));
     if (collection.files.size() > 1) list_.vectors_path = (folder / collection.files[1]).string();
     list_.exported = collection;

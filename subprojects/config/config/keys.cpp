@@ -83,10 +83,12 @@ std::string nearest_config_path(std::string_view path) {
   std::size_t best_distance = near + 1;
   for (const auto& name : index().names)
     if (const auto d = edit_distance(path, name); d < best_distance) best = name, best_distance = d;
-  if (!best.empty()) return best;
+  // "port" is two edits from "bolt", but means server.port.
+  const bool is_bare = path.find('.') == std::string_view::npos;
+  if (!best.empty() && (!is_bare || best_distance < 2)) return best;
   for (const auto& name : index().names)
     if (last_part(name) == last_part(path)) return name;
-  return {};
+  return best;
 }
 
 std::string environment_name(std::string_view path) {

@@ -262,7 +262,7 @@ TEST_CASE("after a failure, messages are ignored until RESET") {
   CHECK(c.say({run, pull_all, commit, reset, begin}) ==
         lines{"ClientError.Statement.ArithmeticError", ignored, ignored, ok, ok});
   CHECK(
-      c.failure.ends_with("message:m,waggle_code:CYPHER_RUNTIME_ERROR,cypher_type:ArithmeticError,"
+      c.failure.ends_with("message:m (line 1, column 8),waggle_code:CYPHER_RUNTIME_ERROR,cypher_type:ArithmeticError,"
                           "cypher_name:DivisionByZero,cypher_phase:runtime,line:1,column:8,offset:7}>"));
   CHECK(c.calls.size() == 2);  // the node has rolled back already
 }

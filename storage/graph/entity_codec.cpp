@@ -60,8 +60,13 @@ std::string entity_payload(const gq::graph& g, entity_key key) {
     w.end_array();
   }
   if (!entity.properties->empty()) {
+    // By name, so that equal entities have equal bytes, in whatever order their keys were first used.
+    std::vector<std::pair<std::string_view, const gq::value*>> named;
+    named.reserve(entity.properties->size());
+    for (const auto& p : *entity.properties) named.emplace_back(g.token_name(p.key), &p.content);
+    std::ranges::sort(named, {}, [](const auto& one) { return one.first; });
     w.key("properties").begin_object();
-    for (const auto& p : *entity.properties) write_property(w.key(g.token_name(p.key)), p.content);
+    for (const auto& [name, content] : named) write_property(w.key(name), *content);
     w.end_object();
   }
   w.end_object();

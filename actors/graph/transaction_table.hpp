@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/graph/writer_lock.hpp"
+#include "graph_query/access_needs.hpp"
 #include "graph_query/store/writer.hpp"
 #include "storage/graph/version.hpp"
 

@@ -8,6 +8,7 @@ namespace {
 using rest::needs;
 
 // clang-format off
+// NOLINTBEGIN(bugprone-throwing-static-initialization): rows are built at compile time
 constinit const rest::route_group<graph_context> graph_routes = {
     // A statement's class is that of its plan.
     {"POST", "/cypher", needs::read, "execute_cypher", execute_cypher, "Run a Cypher statement as one transaction",
@@ -44,6 +45,7 @@ constinit const rest::route_group<graph_context> graph_routes = {
     {"GET", "/graph/stats", needs::read, "get_stats", graph_stats, "Show the graph's size and limits", ""},
     {"DELETE", "/graph", needs::erase, "delete_graph", delete_graph, "Delete all nodes, relationships and indexes", ""},
 };
+// NOLINTEND(bugprone-throwing-static-initialization)
 // clang-format on
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "graph_query/error.hpp"
 #include "graph_query/limits.hpp"
 #include "graph_query/store/entities.hpp"
+#include "graph_query/store/text_analyzers.hpp"
 #include "graph_query/values/comparison.hpp"
 #include "graph_query/values/printing.hpp"
 

@@ -116,7 +116,7 @@ def test_an_abandoned_transaction_is_rolled_back(open_node, last):
 @pytest.mark.full
 def test_an_unread_result_yields_the_memory_that_another_needs(make_node):
     node = make_node({**bolt_listener(), "tenancy.memory_budget_mb": 128}).start()
-    large = message(RUN, "UNWIND range(1, 500) AS i RETURN $text", {"text": "x" * 50_000}, {})
+    large = message(RUN, "UNWIND range(1, 300) AS i RETURN $text", {"text": "x" * 50_000}, {})
     refusals = set()
 
     def is_served():
@@ -125,9 +125,11 @@ def test_an_unread_result_yields_the_memory_that_another_needs(make_node):
         refusals.add(metadata.get("code"))
         return tag == SUCCESS
 
-    with Wire(node).log_on() as holder, Wire(node).log_on() as other:
-        holder.send(large)
-        assert holder.tags(1) == [SUCCESS]
+    with Wire(node).log_on() as first, Wire(node).log_on() as holder, Wire(node).log_on() as other:
+        # The first result fills the tenant's share of the pool. The holder's takes the one place beyond it.
+        for connection in (first, holder):
+            connection.send(large)
+            assert connection.tags(1) == [SUCCESS]
         Cluster.wait_until(is_served)
         assert holder.is_closed() and refusals == {"Neo.TransientError.Request.ResourceExhaustion", None}
 

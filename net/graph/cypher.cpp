@@ -140,9 +140,8 @@ answer begin_transaction(graph_context& c) { return run_request(c, statement_in:
 answer continue_transaction(graph_context& c) { return run_request(c, statement_in::open_transaction); }
 
 answer commit_transaction(graph_context& c) {
-  // Neo4j's HTTP API takes a last statement here. It must not be dropped without a word.
-  if (const auto& body = c.http().body; body.find_first_not_of("{} \t\r\n") != std::string::npos)
-    co_return failure::validation("body", "must be empty; run the last statement before the commit");
+  // Neo4j's HTTP API takes a last statement here.
+  if (const auto bare = require_no_body(c, "run the last statement before the commit"); !bare) co_return bare.error();
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
   const auto may = class_check_of(c);

@@ -55,6 +55,11 @@ void add_routes(rest::route_table& table, const std::string& version) {
   table.add(graph_routes, {procedures});
 }
 
+result<void> require_no_body(graph_context& c, std::string_view advice) {
+  if (c.http().body.find_first_not_of("{} \t\r\n") == std::string::npos) return {};
+  return failure::validation("body", "must be empty; " + std::string(advice));
+}
+
 answer read_graph(graph_context& c, json_reader read) {
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();

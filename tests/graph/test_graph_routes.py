@@ -108,6 +108,15 @@ def test_a_dry_run_is_refused(graph, client):
     assert_empty(graph)
 
 
+@pytest.mark.parametrize("path", ["/graph", "/schema/indexes/names"])
+def test_a_delete_refuses_options_that_it_would_ignore(graph, client, path):
+    graph.run("CREATE INDEX names FOR (p:Person) ON (p.name)")
+    assert outcome(client.request("DELETE", path, {"label": "Other"})) == (400, "VALIDATION_ERROR")
+    assert client.ok("GET", "/graph/stats")["index_count"] == 1
+    client.ok("DELETE", path, {})
+    assert client.ok("GET", "/graph/stats")["index_count"] == 0
+
+
 def test_a_dry_run_is_refused_in_packstream(graph):
     assert graph.send("CREATE ()", dry_run=True).status == 400
     assert_empty(graph)

@@ -60,7 +60,11 @@ move_witness::objection move_witness::look(move_question asked) {
   const auto move = with_.book.find(asked.tenant);
   const auto expected = asked.what == kind::prepared ? tenant_move::phase::gathering : tenant_move::phase::crossing;
   if (!move || move->number != asked.number || move->now != expected) co_return "has not learned of the move yet";
-  if (asked.what == kind::quiet) co_return with_.has_requests(move->tenant) ? "is still answering a request of the tenant" : "";
+  if (asked.what == kind::quiet) {
+    // A running writer may be waiting for a transaction whose next request the cutover holds back.
+    with_.end_transactions(move->tenant);
+    co_return with_.has_requests(move->tenant) ? "is still answering a request of the tenant" : "";
+  }
   // A copy that was taken before would bring back what was.
   if (with_.copies.fetching() > 0) co_return "is receiving a snapshot transfer";
   const auto released = asked.what == kind::released ? std::optional(residence::stage::released) : std::nullopt;

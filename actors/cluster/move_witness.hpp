@@ -26,6 +26,8 @@ class move_witness {
     std::uint64_t self;
     std::function<bool(const tenant_id&)> has_requests;
     warm_replicas& warm;
+    /// Rolls back the tenant's open graph transactions.
+    std::function<void(const tenant_id&)> end_transactions;
   };
   explicit move_witness(parts with) : with_(std::move(with)) {}
 

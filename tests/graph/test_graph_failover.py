@@ -213,39 +213,56 @@ def test_invariants_hold_when_a_paused_leader_returns(start_cluster):
     bank.check(settled(world))
 
 
+def start_balanced(start_cluster):
+    world, cluster = start_cluster({"cluster.groups": 7})
+    eventually(lambda: sorted(collections.Counter(cluster.shards().values()).values()) == [2, 2, 3])
+    return world, cluster
+
+
+def move(world, cluster, who):
+    operator, user = world.service(), world.users[who]
+
+    def begun():
+        (before,) = cluster.shards(user).items() or [None]
+        others = [node for group, node in cluster.shards().items() if before and group != "0" and node != before[1]]
+        return others and operator.post(f"/cluster/tenants/{user}/move", {"to": others[0]}).status == 202 and before
+
+    def ended():
+        job = operator.get(f"/cluster/migrations/tenant-{user}").json()
+        return job.get("state") in ("completed", "failed") and job
+
+    group, _ = eventually(begun)
+    job = eventually(ended)
+    assert job["state"] == "completed" and job["shard_id"] != group, job
+
+
 @pytest.mark.full
 def test_a_tenant_moves_with_its_graph(start_cluster):
-    world, cluster = start_cluster({"cluster.groups": 7})
-    operator = world.service()
-
-    def move(who):
-        user = world.users[who]
-
-        def begun():
-            (before,) = cluster.shards(user).items() or [None]
-            others = [node for group, node in cluster.shards().items() if before and group != "0" and node != before[1]]
-            return others and operator.post(f"/cluster/tenants/{user}/move", {"to": others[0]}).status == 202 and before
-
-        def ended():
-            job = operator.get(f"/cluster/migrations/tenant-{user}").json()
-            return job.get("state") in ("completed", "failed") and job
-
-        group, _ = eventually(begun)
-        job = eventually(ended)
-        assert job["state"] == "completed" and job["shard_id"] != group, job
-
-    eventually(lambda: sorted(collections.Counter(cluster.shards().values()).values()) == [2, 2, 3])
+    world, cluster = start_balanced(start_cluster)
     birch = world.graph("birch")
     expected = fill(birch)
-    move("birch")
+    move(world, cluster, "birch")
     assert_same(birch, expected)
     expected = change(birch)
-    move("birch")
+    move(world, cluster, "birch")
     assert_same(birch, expected)
     bank = Bank(world, cluster)
     with bank.busy() as advance:
         for _ in range(2):
             advance(5)
-            move("acme")
+            move(world, cluster, "acme")
         advance(5)
     bank.check(settled(world))
+
+
+@pytest.mark.full
+def test_a_move_rolls_back_a_transaction_that_a_writer_waits_for(start_cluster):
+    world, cluster = start_balanced(start_cluster)
+    graph = world.graph("acme")
+    transaction = graph.begin("CREATE (:Uncommitted)")
+    with ThreadPoolExecutor(1) as pool:
+        waiting = pool.submit(world.graph("acme").run, "CREATE (:Waited)")
+        move(world, cluster, "acme")
+        waiting.result()
+    assert transaction.commit().code == "TRANSACTION_NOT_FOUND"
+    assert graph.rows("MATCH (n) RETURN labels(n)") == [[["Waited"]]]

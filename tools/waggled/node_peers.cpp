@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "actors/graph/tenant_graph.hpp"
 #include "base/log.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "config/values.hpp"
@@ -175,7 +176,12 @@ result<void> node::hear_peers() {
   auto has_requests = [&ledgers = data_->usage->ledgers](const tenant_id& tenant) {
     return ledgers.in_flight(tenant, activity::request) > ledgers.in_flight(tenant, activity::listener);
   };
-  const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests, *cluster_->warm};
+  auto end_transactions = [graphs = services_->graphs](const tenant_id& tenant) {
+    for (const auto& graph : graphs->list())
+      if (graph->owner() == tenant) graph->transactions.expire([](const open_transaction&) { return true; });
+  };
+  const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests, *cluster_->warm,
+                                     end_transactions};
   cluster_->controller = std::make_unique<cluster_controller>(
       cluster_controller::parts{as_member, in_moves, *data_->entries, *data_->roll, metrics_, 1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)});
   auto& members = cluster_->controller->members;

@@ -141,7 +141,8 @@ answer continue_transaction(graph_context& c) { return run_request(c, statement_
 
 answer commit_transaction(graph_context& c) {
   // Neo4j's HTTP API takes a last statement here.
-  if (const auto bare = require_no_body(c, "run the last statement before the commit"); !bare) co_return bare.error();
+  if (const auto bare = require_no_options(c, "run the last statement before the commit"); !bare)
+    co_return bare.error();
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
   const auto may = class_check_of(c);

@@ -47,8 +47,8 @@ using json_reader = std::function<result<void>(const gq::graph&, json_writer&)>;
 /// The same for a change, which is made through the writer and becomes one transaction.
 using json_editor = std::function<result<void>(rest::decoder& body, gq::graph&, gq::graph_writer&, json_writer&)>;
 answer read_graph(graph_context& c, json_reader read);
-/// For a route that changes data and takes no body. Refuses any but `{}`, with `advice` in the error.
-result<void> require_no_body(graph_context& c, std::string_view advice);
+/// For a route that changes data and takes no options. Refuses them in the body and the query, with `advice`.
+result<void> require_no_options(graph_context& c, std::string_view advice);
 /// `changes_indexes`: it may create or drop a vector index.
 answer edit_graph(graph_context& c, json_editor edit, bool changes_indexes = false);
 

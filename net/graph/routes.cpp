@@ -55,7 +55,10 @@ void add_routes(rest::route_table& table, const std::string& version) {
   table.add(graph_routes, {procedures});
 }
 
-result<void> require_no_body(graph_context& c, std::string_view advice) {
+result<void> require_no_options(graph_context& c, std::string_view advice) {
+  for (const auto& parameter : c.http().parameters)
+    if (parameter.name != "user_id" && parameter.name != "tenant_id")
+      return failure::validation("query", "takes no options; " + std::string(advice));
   if (c.http().body.find_first_not_of("{} \t\r\n") == std::string::npos) return {};
   return failure::validation("body", "must be empty; " + std::string(advice));
 }

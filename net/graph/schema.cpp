@@ -139,7 +139,7 @@ answer create_index(graph_context& c) {
 
 answer drop_index(graph_context& c) {
   const auto drop = [&c](rest::decoder&, gq::graph& g, gq::graph_writer& writer, json_writer& w) -> result<void> {
-    if (auto bare = require_no_body(c, "the path names the index"); !bare) return bare;
+    if (auto bare = require_no_options(c, "the path names the index"); !bare) return bare;
     const auto index = index_in_path(c, g);
     if (!index) return index.error();
     writer.drop_index(c.scope.path_value(0), (*index)->unique, false);
@@ -169,7 +169,8 @@ answer graph_stats(graph_context& c) {
 }
 
 answer delete_graph(graph_context& c) {
-  if (const auto bare = require_no_body(c, "to delete a part of the graph, use Cypher"); !bare) co_return bare.error();
+  if (const auto bare = require_no_options(c, "to delete a part of the graph, use Cypher"); !bare)
+    co_return bare.error();
   auto session = co_await ops::graph_session::open(c);
   if (!session) co_return session.error();
   if (const auto done = co_await session->erase_graph(); !done) co_return done.error();

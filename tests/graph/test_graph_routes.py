@@ -112,6 +112,7 @@ def test_a_dry_run_is_refused(graph, client):
 def test_a_delete_refuses_options_that_it_would_ignore(graph, client, path):
     graph.run("CREATE INDEX names FOR (p:Person) ON (p.name)")
     assert outcome(client.request("DELETE", path, {"label": "Other"})) == (400, "VALIDATION_ERROR")
+    assert outcome(client.request("DELETE", path + "?label=Other")) == (400, "VALIDATION_ERROR")
     assert client.ok("GET", "/graph/stats")["index_count"] == 1
     client.ok("DELETE", path, {})
     assert client.ok("GET", "/graph/stats")["index_count"] == 0

@@ -100,8 +100,8 @@ failure after_batches(failure why, std::size_t committed) {
   if (committed == 0) return why;
   if (why.code == ec::transaction_conflict) why = failure(ec::conflict, "The graph was changed from outside");
   why.message += ". The first " + std::to_string(committed) + " batches were committed";
-  why.extra_members.append(why.extra_members.empty() ? "" : ",").append("\"batches_committed\":");
-  why.extra_members += std::to_string(committed);
+  const auto member = "\"batches_committed\":" + std::to_string(committed);
+  why.details = "{" + member + (why.details.size() > 2 ? "," + why.details.substr(1) : "}");
   return why;
 }
 

@@ -51,7 +51,7 @@ declare namespace Api {
   type GraphNode = { id: GraphId; element_id: string; labels: string[]; properties: Payload };
   type Relationship = { id: GraphId; element_id: string; type: string; start: GraphId; end: GraphId; properties: Payload };
   type CypherResult = { columns: string[]; rows: unknown[][]; stats: Record<string, number>; execution_time_ms: number };
-  type CypherDetails = { position?: { line: number; column: number }; reason?: string };
+  type CypherDetails = { position?: { line: number; column: number }; reason?: string; batches_committed?: number };
   type GraphStats = { node_count: number; relationship_count: number };
   type Counted = { name: string; count: number };
 

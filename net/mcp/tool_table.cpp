@@ -187,6 +187,7 @@ constexpr std::array knn_in{argument{"label", is_text, "A label that has a vecto
     argument{"k", R"("type":"integer","minimum":1,"default":10)", "Number of nearest nodes"},
     argument{"expand", R"("type":"array","items":{"type":"string"})", "What to follow from each of them: a relationship type, or a pattern such as (n)-[:WROTE]->(m:Paper)"},
     argument{"where", is_text, "A Cypher condition on n and on the variables of expand"},
+    argument{"params", is_object, R"(Values of the condition's parameters: {"name":"Ada"} for $name)"},
     argument{"limit", R"("type":"integer","minimum":1,"default":100)", "Maximum number of results"}};
 constexpr std::array knn_out{output{"result_count", is_count}, output{"results", R"("type":"array","items":{"type":"object"})", rows}};
 constexpr std::array graph_stats_out{output{"node_count", is_count}, output{"relationship_count", is_count}, output{"label_count", is_count},
@@ -212,7 +213,7 @@ constexpr std::array table{
     tool{"delete_collection", "Delete a collection", "Delete a collection and its points. This cannot be undone.", 'C', true, true, "DELETE", "/collections/{name}", only_name, delete_collection_out},
     tool{"delete_vector", "Delete vectors", "Delete vectors of a collection by id.", 'D', true, true, "POST", "/batch_delete", delete_in, delete_out},
     tool{"embed_text", "Embed a text", "Return the embedding of a text.", 'R', false, true, "POST", "/embed", embed_in, embed_out},
-    of_graph(tool{"execute_cypher", "Run a Cypher statement", "Read or change the property graph with one Cypher statement, as one transaction. CALL db.labels() and CALL db.relationshipTypes() show what it holds.", 'R', true, false, "POST", "/cypher", cypher_in, cypher_out}),
+    of_graph(tool{"execute_cypher", "Run a Cypher statement", "Read or change the property graph with one Cypher statement. It is one transaction, unless it has IN TRANSACTIONS. CALL db.labels() and CALL db.relationshipTypes() show what it holds.", 'R', true, false, "POST", "/cypher", cypher_in, cypher_out}),
     tool{"get_collection_info", "Describe a collection", "Dimension, metric, size and state of a collection.", 'R', false, true, "GET", "/collections/{name}", only_name, info_out},
     tool{"get_collection_stats", "Size of a collection", "Number of vectors and bytes in a collection.", 'R', false, true, "GET", "/collections/{collection}", only_collection, stats_out},
     tool{"get_database_stats", "Size of the database", "Total number of collections, vectors and bytes.", 'R', false, true, "GET", "/stats", no_arguments, database_out},

@@ -165,7 +165,10 @@ rpc_answer call_tool(const turn& t) {
   if (answer) co_return write_tool_result(*answer, t.rev.knows_structured_results());
   const auto& why = answer.error();
   if (is_for_the_model(why.code)) co_return write_tool_failure(why);
-  co_return error_of(why, id, wanted->name, collection_of(*wanted, given_arguments));
+  auto refusal = error_of(why, id, wanted->name, collection_of(*wanted, given_arguments));
+  // The permission depends on the statement, so the tool's name does not explain the refusal.
+  if (wanted->uses_graph && why.code == ec::forbidden) refusal.message += ": " + why.message;
+  co_return refusal;
 }
 
 }  // namespace waggle::mcp

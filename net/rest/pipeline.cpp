@@ -402,7 +402,8 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   if (ops::is_log_in(to.function) && answer) outcome.who = context.who;
   // A statement that takes too long is its author's matter.
   const bool too_slow = !answer && answer.error().code == ec::deadline_exceeded && uses_graph(to);
-  if (!answer && info(answer.error().code).http_status >= 500 && answer.error().code != ec::not_implemented && !too_slow)
+  const bool is_off = !answer && (answer.error().code == ec::not_implemented || answer.error().code == ec::hub_disabled);
+  if (!answer && info(answer.error().code).http_status >= 500 && !is_off && !too_slow)
     log_event(log_level::error, "http", "request failed",
               {{"endpoint", to.path}, {"code", info(answer.error().code).name}, {"why", answer.error().log_text},
                {"correlation_id", context.http().correlation_id}, {"traceparent", trace_parent(context.http())}});

@@ -160,7 +160,8 @@ def test_read_only(graph):
 def test_batches_commit_one_by_one(graph):
     batches = "UNWIND range($last, $first, -1) AS n CALL (n) { CREATE ({x: 100 / n}) } IN TRANSACTIONS OF 10 ROWS"
     assert graph.run(batches, {"last": 25, "first": 1}).stats == {"nodes_created": 25, "properties_set": 25}
-    assert graph.send(batches, {"last": 25, "first": -5}).code == "CYPHER_RUNTIME_ERROR"
+    failed = graph.send(batches, {"last": 25, "first": -5})
+    assert (failed.code, failed.json()["details"]["batches_committed"]) == ("CYPHER_RUNTIME_ERROR", 2)
     assert graph.value(COUNT) == 25 + 20
     inside = Cypher(graph.client, "/cypher/transactions").send(batches, {"last": 5, "first": 1})
     assert inside.status == 400 and inside.json()["details"]["name"] == "CannotCommitInTransaction"

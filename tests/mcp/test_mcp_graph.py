@@ -43,7 +43,8 @@ def test_tools_find_what_tools_have_written_in_the_graph(mcp):
     assert [hit["node"]["id"] for hit in found] == [willy, maya]
     assert found == mcp.client.ok("POST", "/knn_traverse", {**search, "k": 10})["results"]
     assert mcp.use("knn_search", **search, k=1)["results"] == mcp.use("knn_search", **search, limit=1)["results"]
-    (hit,) = mcp.use("knn_search", **search, expand=["(n)-[:KNOWS]->(m)"], where="m.name = 'Willy'")["results"]
+    condition = {"where": "m.name = $name", "params": {"name": "Willy"}}
+    (hit,) = mcp.use("knn_search", **search, expand=["(n)-[:KNOWS]->(m)"], **condition)["results"]
     assert (hit["node"]["id"], hit["m"]["id"]) == (maya, willy)
 
     values = [1.0, 1, 2**63 - 1, "é", None, {"a": [0.1]}]
@@ -69,9 +70,15 @@ def test_errors_of_the_graph_reach_the_model(mcp):
         ("INDEX_NOT_FOUND", "knn_search", {"label": "Wasp", "vector": [1, 0]}),
     ]:
         assert mcp.fault(tool, **arguments)["code"] == code
-    assert refusal(mcp, "execute_cypher", query="CREATE ()", read_only=True).code == FORBIDDEN
+    refused = refusal(mcp, "execute_cypher", query="CREATE ()", read_only=True)
+    assert refused.code == FORBIDDEN and "the request is read-only" in str(refused)
     assert mcp.fault("execute_cypher", query="CREATE ()", dry_run=True)["details"]["field"] == "dry_run"
     assert mcp.use("get_stats")["node_count"] == 2
+
+
+def test_the_model_learns_how_many_batches_were_committed(mcp):
+    query = "UNWIND [1, 2, 0] AS n CALL (n) { CREATE ({share: 1 / n}) } IN TRANSACTIONS OF 1 ROW"
+    assert mcp.fault("execute_cypher", query=query)["details"]["batches_committed"] == 2
 
 
 def test_a_large_result_ends_early(mcp):

@@ -133,9 +133,10 @@ export function graphPage({ api, who, signal }) {
       show(await api.send("POST", "/cypher", { body, parse: parseVerbatim, outlivesPage: !body.read_only }));
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      const { position, reason } = /** @type {Api.CypherDetails} */ (error.details);
+      const { position, reason, batches_committed } = /** @type {Api.CypherDetails} */ (error.details);
       if (position) fill(excerpt, pointAt(statement, body.query, position));
-      if (reason === "read_only" && mayWrite) error.message = 'This statement writes. Select "Allow writes" to run it.';
+      if (batches_committed) void contents.refresh();
+      if (reason === "read_only") error.message = `This statement writes. ${mayWrite ? 'Select "Allow writes" to run it.' : "Your key can only read."}`;
       if (!body.read_only && (error.status === 0 || error.status >= 500)) error.message += " The statement may have been applied.";
       throw error;
     }

@@ -77,6 +77,10 @@ export async function writesAndErrors(ui, { key, markup }) {
   await run(ui, "RETURN {id: 1, element_id: 'n1', labels: 5, properties: {}} AS a, {element_id: 'r1'} AS b, {nodes: [1], relationships: []} AS c");
   await ui.showsColumn("c", ["{nodes: [1], relationships: []}"]);
   assert.equal(await ui.card("Drawing").count(), 0);
+
+  await run(ui, "UNWIND [1, 2, 0] AS n CALL (n) { CREATE ({share: 1 / n}) } IN TRANSACTIONS OF 1 ROW");
+  await ui.showsError(/2 batches were committed/);
+  await ui.showsText(/4 nodes, 1 relationship /);
 }
 
 export async function drawing(ui) {

@@ -14,6 +14,8 @@ NEED_RELEASE_SPEED = (
     "tests/cluster/test_spread_answers.py::test_a_write_that_no_log_would_take_is_refused",
     # It starts 128 reads within one read's deadline.
     "tests/faults/test_distributed_faults.py::test_reads_that_wait_for_a_stalled_node_hold_up_no_other_tenant",
+    # Each step of its six moves must commit within 2 s, beside writers on every node.
+    "tests/cluster/test_tenant_moves.py::test_it_moves_and_nobody_notices",
     # It needs idle moments between the requests of seven clients.
     "tests/hub/test_tenant_lifecycle.py::test_no_request_fails_or_is_lost_when_tenants_sleep",
 )

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "storage/index/spare_cores.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -36,7 +37,8 @@ std::uint64_t shard_builder::working_bytes(const shard_core& core, const build_j
   const std::uint64_t payloads = encrypted_ ? core.memory().payload : 0;
   const auto share =
       std::min<std::uint64_t>(payloads, payloads / std::max<std::uint64_t>(core.live_rows(), 1) * job.rows());
-  return job.rows() * build_bytes_per_row(core.config(), encrypted_) + share;
+  const std::uint64_t visited_by_helpers = node_.rt.workers() - 1;
+  return job.rows() * (build_bytes_per_row(core.config(), encrypted_) + visited_by_helpers) + share;
 }
 
 bool shard_builder::start_next(shard_core& core, bool new_files, const std::shared_ptr<view_cell>& cell,
@@ -58,6 +60,7 @@ bool shard_builder::start_next(shard_core& core, bool new_files, const std::shar
     const auto show_running = [&weak](bool runs) {
       if (const auto shown = weak.lock()) shown->set_build_runs(runs);
     };
+    const spare_cores helpers(node.rt.workers());
     const auto began_us = node.time.steady_us();
     show_running(true);
     const auto has_room = make_shard_directory(node.kv, key, shard_directory(node, key));

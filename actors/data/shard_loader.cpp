@@ -11,6 +11,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/segment/file_io.hpp"
+#include "storage/segment/graph_checkpoint.hpp"
 #include "storage/shard/spill.hpp"
 
 namespace waggle {
@@ -126,6 +127,17 @@ void take_carried_graph(const kv_store& kv, const tenant_keyspace& keys, shard_c
     return true;
   };
   if (kv.scan(points, begin, end, keep, snapshot) && !pieces.empty()) core.carry_graph(std::move(pieces));
+}
+
+/// Those that are not in the manifest.
+void delete_files(const std::string& directory, const shard_manifest& manifest, bool keeps_checkpoints) {
+  std::set<std::string> listed;
+  for (const auto& ref : manifest.segments) listed.insert(ref.file);
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
+    const auto name = entry.path().filename().string();
+    if (!listed.contains(name) && !(keeps_checkpoints && is_graph_checkpoint(name))) std::filesystem::remove(entry.path(), ignored);
+  }
 }
 
 /// A load from one snapshot of the store. A step opens one file, or reads up to `load_bytes` of the rows that are in none.
@@ -252,7 +264,7 @@ class shard_load {
     if (counters.points >= config_.bounds.graph_rows_min) take_carried_graph(kv_, keys_, core, snapshot_.get());
     // After a failure the next load spills again.
     if (!spills_.empty()) record_manifest(kv_, {key, config_.directory, core.manifest(), std::nullopt, nullptr, true});
-    delete_unlisted(config_.directory, core.manifest());
+    delete_files(config_.directory, core.manifest(), true);
     out.core = std::make_unique<shard_core>(std::move(core));
     return {};
   }
@@ -342,13 +354,7 @@ result<stored_shard> read_stored_shard(const kv_store& kv, const tenant_keyspace
   return out;
 }
 
-void delete_unlisted(const std::string& directory, const shard_manifest& manifest) {
-  std::set<std::string> listed;
-  for (const auto& ref : manifest.segments) listed.insert(ref.file);
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored))
-    if (!listed.contains(entry.path().filename().string())) std::filesystem::remove(entry.path(), ignored);
-}
+void delete_unlisted(const std::string& directory, const shard_manifest& manifest) { delete_files(directory, manifest, false); }
 
 result<std::uint64_t> rows_awaiting_build(const node_services& node, const collection_record& of, shard_id shard, const shard_counters& counters) {
   const build_bounds bounds;

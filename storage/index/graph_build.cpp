@@ -1,4 +1,4 @@
-// HNSW by Malkov & Yashunin (arXiv 1603.09320): rows are inserted one by one, each is linked to near rows in different
+// HNSW by Malkov & Yashunin (arXiv 1603.09320): rows are inserted in batches (ADR 0082), each is linked to near rows in different
 // directions. Levels are built from the top: the graph of a level is where the next one begins. Two passes over level 0 follow (ADR 0049):
 // rows choose their links again, now that all are there, and those that a narrow walk does not find get a link from where it ends.
 // Large groups of identical rows take no part in this, and are attached at the end (ADR 0052).
@@ -16,6 +16,8 @@
 #include "base/time_slice.hpp"
 #include "storage/index/duplicate_rows.hpp"
 #include "storage/index/graph_search.hpp"
+#include "storage/index/neighbor_selector.hpp"
+#include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_codes.hpp"
 
 namespace waggle {
@@ -29,6 +31,12 @@ constexpr float slack_again = 2;
 constexpr std::size_t new_one_of = 4;
 // A walk with this beam shall find each row by its own vector.
 constexpr std::size_t narrow_ef = 4;
+// A batch adds one row for so many (Manohar et al., arXiv 2305.04359).
+constexpr std::size_t batch_one_of = 64, batch_rows_max = 16384;
+// Less work is not worth a thread. Each share of the lists reads all changes, so there are few.
+constexpr std::size_t rows_per_task = 8, changes_per_task = 1024, shares_max = 16;
+constexpr std::size_t links_ahead = 16;
+constexpr std::size_t checkpoint_growth = 8;
 
 class graph_builder {
  public:
@@ -48,30 +56,31 @@ class graph_builder {
     upper_.resize(std::size_t{offsets_.back()} * m_, no_row);
     view_ = {static_cast<std::uint32_t>(block.count), m_, stride_, order_.front(), level_of(order_.front()),
              level0_, offsets_, upper_};
+    for (std::size_t slot = 0; slot < parallel_slots(); ++slot) workers_.push_back({{}, neighbor_selector(block_, lengths_)});
   }
 
   /// False: cancelled.
-  bool run(const earlier_graph* earlier) {
+  bool run(const earlier_graph* earlier, const build_checkpoints& checkpoints) {
     std::size_t done = 1;  // the entry point
     for (std::uint32_t level = view_.max_level; level > 0; --level) {
-      for (; done < order_.size() && level_of(order_[done]) == level; ++done) {
-        if (cancelled()) return false;
-        insert(order_[done], level);
-      }
-      for (std::size_t i = 0; i < done; ++i) keep_list(order_[i], level);
+      const auto end = static_cast<std::size_t>(std::ranges::partition_point(order_, [&](auto row) { return level_of(row) >= level; }) - order_.begin());
+      while (done < end && !cancelled()) done += insert_batch(std::span(order_).subspan(done, end - done), done, level);
+      for_each_row(end, [&](worker& w, std::size_t i) { keep_list(w, order_[i], level); });
     }
+    if (cancelled()) return false;
     choose_codes();
     std::vector<bool> linked(block_.count, false);
     if (earlier) take_over(without_duplicates(*earlier), linked);
+    const auto kept = static_cast<std::size_t>(std::ranges::count(linked, true));
+    const std::size_t unrefined = earlier ? std::min(earlier->unrefined, kept) : 0;
     // Rows of upper levels know one another; but not those of an earlier graph, which won't look for them.
-    for (std::size_t i = earlier ? 0 : done; i < order_.size() && !cancelled(); ++i)
-      if (!linked[order_[i]]) insert(order_[i], 0);
-    if (new_one_of * (order_.size() - static_cast<std::size_t>(std::ranges::count(linked, true))) >= order_.size()) {
-      link_again();
-      linked.assign(block_.count, false);
-    }
-    for (std::uint32_t row = 0; row < block_.count && !cancelled(); ++row)
-      if (!linked[row] && !duplicates_.contains(row)) make_findable(row);
+    std::vector<bool> inserted = linked;
+    for (std::size_t i = 0; i < done && !earlier; ++i) inserted[order_[i]] = true;
+    insert_the_rest(inserted, kept - unrefined, earlier ? unrefined : done, checkpoints);
+    const bool refines = new_one_of * (order_.size() - kept + unrefined) >= order_.size();
+    if (refines) link_again();
+    if (refines || unrefined != 0) linked.assign(block_.count, false);
+    make_findable(linked);
     if (cancelled() || !reach_all()) return false;
     for (const auto& group : duplicates_.groups()) attach(group);
     return true;
@@ -82,6 +91,31 @@ class graph_builder {
   }
 
  private:
+  /// What one thread needs for itself.
+  struct alignas(64) worker {
+    search_scratch scratch;
+    neighbor_selector near;
+  };
+
+  /// `work(worker, i)` for each i < count, in any order and on spare cores too, until the build is cancelled.
+  template <class Work>
+  void for_each_row(std::size_t count, Work work, std::size_t grain = rows_per_task) {
+    parallel_for(count, grain, [&](std::size_t slot, std::size_t first, std::size_t end) {
+      for (auto i = first; i < end && !cancelled(); ++i) {
+        end_slice_if_over();
+        work(workers_[slot], i);
+      }
+    });
+  }
+
+  /// For changes to many lists: `work(worker, owns)` changes those of the rows for which `owns` holds. One call makes all changes to a
+  /// list, so their order does not depend on the threads.
+  template <class Work>
+  void for_each_share_of_lists(std::size_t changes, Work work) {
+    const auto shares = static_cast<std::uint32_t>(changes < changes_per_task ? 1 : std::min(workers_.size(), shares_max));
+    for_each_row(shares, [&](worker& w, std::size_t share) { work(w, [shares, share](std::uint32_t row) { return row % shares == share; }); }, 1);
+  }
+
   bool cancelled() const { return cancel_.load(std::memory_order_relaxed); }
   static std::span<const std::uint32_t> links_of(const graph_view& graph, std::uint32_t row) {
     const std::uint32_t* list = graph.level0_list(row);
@@ -132,7 +166,7 @@ class graph_builder {
   void attach(std::span<const std::uint32_t> group) {
     end_slice_if_over();
     const prepared_query query = query_of(group.front());
-    const auto nearest = walk_graph(view_, exact_distances(block_, query), ef_, {}, scratch_).nearest;
+    const auto nearest = walk_graph(view_, exact_distances(block_, query), ef_, {}, workers_.front().scratch).nearest;
     for (std::size_t i = 1; i < group.size(); ++i) *list_of(group[i - 1]) = group[i];
     std::size_t links = 0;
     for (const neighbor& n : nearest)
@@ -154,148 +188,125 @@ class graph_builder {
       linked[row] = 2 * static_cast<std::size_t>(end - list) > links.size();
       for (const auto gone : links) {
         if (earlier.rows[gone] != no_row || !linked[row]) continue;
-        near_.clear();
+        auto& near = workers_.front().near;
+        near.candidates.clear();
         for (const auto behind : links_of(earlier.graph, gone))
-          if (const auto other = earlier.rows[behind]; other != no_row && other != row && std::find(list, end, other) == end) near_.push_back({0, other});
-        if (near_.empty()) continue;
-        measure(query_of(row));
-        *end++ = near_.front().row;
+          if (const auto other = earlier.rows[behind]; other != no_row && other != row && std::find(list, end, other) == end) near.candidates.push_back({0, other});
+        if (near.candidates.empty()) continue;
+        near.measure(query_of(row));
+        *end++ = near.candidates.front().row;
       }
       std::fill(end, list + stride_, no_row);
     }
   }
 
-  void insert(std::uint32_t row, std::uint32_t level) {
-    end_slice_if_over();
-    const prepared_query query = query_of(row);
-    const auto nearest = walk_graph(view_, *fastest_distances(block_, query), ef_, {}, scratch_, level).nearest;
-    near_.assign(nearest.begin(), nearest.end());
-    std::erase_if(near_, [row](const neighbor& n) { return n.row == row; });
-    if (block_.codes) measure(query);
-    pick(row, m_, slack);
-    const auto links = picked_;
-    for (const neighbor& n : links) __builtin_prefetch(list_of(n.row));
-    for (const neighbor& n : links) {
-      link(row, n.row);
-      link(n.row, row);
+  /// On level 0. `refined` and `fresh` count the rows that are `inserted` already.
+  void insert_the_rest(std::vector<bool>& inserted, std::size_t refined, std::size_t fresh, const build_checkpoints& checkpoints) {
+    std::vector<std::uint32_t> rest;
+    std::ranges::copy_if(order_, std::back_inserter(rest), [&](auto row) { return !inserted[row]; });
+    std::size_t unsaved = 0;
+    for (std::span<const std::uint32_t> rows(rest); !rows.empty();) {
+      const auto count = insert_batch(rows, fresh, 0);
+      if (cancelled()) return;
+      for (const auto row : rows.first(count)) inserted[row] = true;
+      rows = rows.subspan(count);
+      fresh += count;
+      unsaved += count;
+      if (!checkpoints.save || unsaved < std::max(checkpoints.rows_min, (refined + fresh) / checkpoint_growth)) continue;
+      checkpoints.save({view_, inserted, fresh});
+      unsaved = 0;
     }
+  }
+
+  /// Inserts the first of `rows`, and returns how many. They do not see one another, so they are few beside the `fresh` rows before
+  /// them: the rows of an earlier graph may all lie elsewhere.
+  std::size_t insert_batch(std::span<const std::uint32_t> rows, std::size_t fresh, std::uint32_t level) {
+    rows = rows.first(std::min(rows.size(), std::clamp<std::size_t>(fresh / batch_one_of, 1, batch_rows_max)));
+    std::vector<std::uint32_t> picks(rows.size() * m_, no_row);
+    for_each_row(rows.size(), [&](worker& w, std::size_t i) { std::ranges::transform(links_for(w, rows[i], level), &picks[i * m_], &neighbor::row); });
+    for_each_share_of_lists(picks.size(), [&](worker& w, auto owns) {
+      for (std::size_t i = 0; i < picks.size() && !cancelled(); ++i) {
+        if (i % m_ == 0) end_slice_if_over();
+        if (i + links_ahead < picks.size() && picks[i + links_ahead] != no_row && owns(picks[i + links_ahead])) __builtin_prefetch(list_of(picks[i + links_ahead]));
+        if (picks[i] == no_row) continue;
+        if (owns(rows[i / m_])) link(w, rows[i / m_], picks[i]);
+        if (owns(picks[i])) link(w, picks[i], rows[i / m_]);
+      }
+    });
+    return rows.size();
+  }
+
+  std::span<const neighbor> links_for(worker& w, std::uint32_t row, std::uint32_t level) const {
+    const prepared_query query = query_of(row);
+    const auto nearest = walk_graph(view_, *fastest_distances(block_, query), ef_, {}, w.scratch, level).nearest;
+    w.near.candidates.assign(nearest.begin(), nearest.end());
+    std::erase_if(w.near.candidates, [row](const neighbor& n) { return n.row == row; });
+    if (block_.codes) w.near.measure(query);
+    return w.near.pick(row, m_, slack);
   }
 
   /// Each row keeps what it picks now. The room that is left goes to links back, first to the rows that picked it first.
   void link_again() {
     const std::size_t own = m_ + m_ / 8;  // more rows pick each other than when they were inserted: lists get as long as they were
-    std::vector<std::uint32_t> picks(block_.count * own, no_row);
-    for (std::uint32_t row = 0; row < block_.count; ++row) {
-      if (cancelled()) return;
-      end_slice_if_over();
-      if (duplicates_.contains(row)) continue;
-      gather_around(row);
-      pick(row, own, slack_again);
-      std::ranges::transform(picked_, &picks[row * own], &neighbor::row);
-    }
-    for (std::uint32_t row = 0; row < block_.count; ++row) {
-      end_slice_if_over();
-      std::fill(std::copy_n(&picks[row * own], own, list_of(row)), list_of(row) + stride_, no_row);
-    }
-    for (std::size_t rank = 0; rank < own && !cancelled(); ++rank)
-      for (std::uint32_t row = 0; row < block_.count; ++row) {
-        if (row % 64 == 0) end_slice_if_over();
-        if (const auto to = picks[row * own + rank]; to != no_row) link_if_room(to, row, 2 * m_);
-      }
+    const std::size_t count = block_.count;
+    std::vector<std::uint32_t> picks(count * own, no_row);  // by rank, then row
+    for_each_row(count, [&](worker& w, std::size_t i) {
+      const auto row = static_cast<std::uint32_t>(i);
+      if (duplicates_.contains(row)) return;
+      gather_around(w, row);
+      for (std::size_t rank = 0; const neighbor& n : w.near.pick(row, own, slack_again)) picks[rank++ * count + row] = n.row;
+    });
+    const auto keep_picks = [&](worker&, std::size_t row) {
+      std::uint32_t* list = list_of(static_cast<std::uint32_t>(row));
+      for (std::size_t rank = 0; rank < stride_; ++rank) list[rank] = rank < own ? picks[rank * count + row] : no_row;
+    };
+    for_each_row(count, keep_picks, changes_per_task);
+    for_each_share_of_lists(picks.size(), [&](worker&, auto owns) {
+      for (std::size_t rank = 0; rank < own && !cancelled(); ++rank)
+        for (std::uint32_t row = 0; row < count; ++row) {
+          if (row % 64 == 0) end_slice_if_over();
+          if (const auto to = picks[rank * count + row]; to != no_row && owns(to)) link_if_room(to, row, 2 * m_);
+        }
+    });
   }
 
-  /// Into `near_`, nearest first: the row's neighbours, of which the far ones lead elsewhere, and what a walk finds that begins at the row.
-  void gather_around(std::uint32_t row) {
+  /// The worker's candidates, nearest first: the row's neighbours, of which the far ones lead elsewhere, and what a walk finds that begins at the row.
+  void gather_around(worker& w, std::uint32_t row) const {
     const prepared_query query = query_of(row);
     graph_view from = view_;
     from.entry_point = row;
     from.max_level = 0;
-    const auto nearest = walk_graph(from, *fastest_distances(block_, query), 2 * m_, {}, scratch_).nearest;
-    near_.assign(nearest.begin(), nearest.end());
+    const auto nearest = walk_graph(from, *fastest_distances(block_, query), 2 * m_, {}, w.scratch).nearest;
+    auto& near = w.near.candidates;
+    near.assign(nearest.begin(), nearest.end());
     for (const auto to : links_of(view_, row))
-      if (std::ranges::find(nearest, to, &neighbor::row) == nearest.end()) near_.push_back({0, to});
-    std::erase_if(near_, [row](const neighbor& n) { return n.row == row; });
-    measure(query);
+      if (std::ranges::find(nearest, to, &neighbor::row) == nearest.end()) near.push_back({0, to});
+    std::erase_if(near, [row](const neighbor& n) { return n.row == row; });
+    w.near.measure(query);
   }
 
-  /// Where a narrow walk ends before it is at the row, or at one as near, it gets a way on.
-  void make_findable(std::uint32_t row) {
-    end_slice_if_over();
+  /// Whether a narrow walk ends at the row, at one as near, or at one that `leads_on`; the nearest is asked first.
+  template <class LeadsOn>
+  bool is_found(worker& w, std::uint32_t row, LeadsOn leads_on) const {
     const prepared_query query = query_of(row);
     const auto distances = fastest_distances(block_, query);
     float own = 0;
     distances->distances_to(&row, 1, &own);
-    for (const neighbor& n : walk_graph(view_, *distances, narrow_ef, {}, scratch_).nearest)
-      if (n.distance <= own || link_if_room(n.row, row, 2 * m_)) return;
+    return std::ranges::any_of(walk_graph(view_, *distances, narrow_ef, {}, w.scratch).nearest, [&](const neighbor& n) { return n.distance <= own || leads_on(n.row); });
   }
 
-  /// Exact distances of `near_` from `query`, nearest first.
-  void measure(const prepared_query& query) {
-    rows_.clear();
-    for (const neighbor& n : near_) rows_.push_back(n.row);
-    distances_.resize(rows_.size());
-    const exact_distances exact(block_, query);
-    exact.prefetch(rows_.data(), rows_.size());
-    exact.distances_to(rows_.data(), rows_.size(), distances_.data());
-    for (std::size_t i = 0; i < near_.size(); ++i) near_[i].distance = distances_[i];
-    std::sort(near_.begin(), near_.end());
-  }
-
-  /// Algorithm 4 of the paper: of `near_`, nearest first, those that are nearer to the row than to any that was picked before;
-  /// `limit` at most, into `picked_`. If that leaves room, those that are so within `leeway`.
-  void pick(std::uint32_t row, std::size_t limit, float leeway = 1) {
-    picked_.clear();
-    if (near_.size() <= limit) {
-      picked_.swap(near_);
-      return;
+  /// Where a narrow walk ends before it is at a row, it gets a way on. Few need one, and an earlier one's may do.
+  void make_findable(const std::vector<bool>& except) {
+    std::vector<std::uint8_t> lost(block_.count, 0);
+    for_each_row(block_.count, [&](worker& w, std::size_t i) {
+      const auto row = static_cast<std::uint32_t>(i);
+      lost[row] = !except[row] && !duplicates_.contains(row) && !is_found(w, row, [](std::uint32_t) { return false; });
+    });
+    for (std::uint32_t row = 0; row < block_.count && !cancelled(); ++row) {
+      if (!lost[row]) continue;
+      end_slice_if_over();
+      is_found(workers_.front(), row, [&](std::uint32_t from) { return link_if_room(from, row, 2 * m_); });
     }
-    candidates_.assign(near_.size(), {});
-    pick_within(row, 1, limit);
-    if (leeway > 1) pick_within(row, leeway, limit);
-  }
-
-  void pick_within(std::uint32_t row, float leeway, std::size_t limit) {
-    for (std::size_t i = 0; i < near_.size() && picked_.size() < limit; ++i) {
-      auto& [least, compared, taken] = candidates_[i];
-      const double origin = least_possible(row, near_[i].row), rounding = -1e-6 * origin;
-      // Rows in the row's own place hide nobody, so they would fill one another's lists, and a walk would not get out of them.
-      const bool twin = near_[i].distance <= origin + rounding;
-      if (taken || (twin && picked_.size() > limit / 4)) continue;
-      const double needs = origin + (near_[i].distance - origin) / leeway - rounding;
-      while (least >= needs && compared < picked_.size()) {
-        const std::uint32_t other = picked_[compared++].row;
-        least = std::min(least, between(near_[i].row, other) * shortening(other, row));
-      }
-      taken = least >= needs;
-      if (taken) picked_.push_back(near_[i]);
-    }
-  }
-
-  /// The distance of the two if they were in one place, or pointed the same way.
-  double least_possible(std::uint32_t a, std::uint32_t b) const {
-    if (block_.measure == metric::dot) return -lengths_[a] * lengths_[b];
-    return block_.measure == metric::cosine ? -1 : 0;
-  }
-
-  /// By dot product a long row is the nearest of half of all rows, and would hide them. In the lists of a shorter one it counts with that one's length.
-  float shortening(std::uint32_t other, std::uint32_t row) const {
-    return block_.measure == metric::dot && lengths_[other] > lengths_[row] ? static_cast<float>(lengths_[row] / lengths_[other]) : 1;
-  }
-
-  float between(std::uint32_t a, std::uint32_t b) const {
-    static const kernels& k = best_kernels();
-    if (block_.measure == metric::euclidean) return k.l2_squared(block_.row(a), block_.row(b), block_.dimension);
-    if (block_.measure == metric::manhattan) {
-      float sum = 0;
-      k.l1_many(block_.row(a), block_.dimension, block_.data, block_.dimension, &b, 1, &sum);
-      return sum;
-    }
-    const float product = k.dot(block_.row(a), block_.row(b), block_.dimension);
-    if (block_.measure == metric::dot) return -product;
-    if (std::isnormal(product)) return -product * block_.inverse_norms[a] * block_.inverse_norms[b];
-    float distance = 0;  // rows too long or too short for that
-    distances_to(block_, query_of(a), &b, 1, &distance);
-    return distance;
   }
 
   /// Whether `to` is a neighbour of `row` afterwards. A list has 2 `m` places; those behind them, up to the stride, are for `reach_all`.
@@ -309,27 +320,24 @@ class graph_builder {
   }
 
   /// Makes `to` a neighbour of `row`; of too many, the best are kept.
-  void link(std::uint32_t row, std::uint32_t to) {
+  void link(worker& w, std::uint32_t row, std::uint32_t to) {
     if (link_if_room(row, to, 2 * m_)) return;
     std::uint32_t* list = list_of(row);
     std::uint32_t* const end = list + 2 * m_;
-    near_.assign(1, {0, to});
-    for (const std::uint32_t* n = list; n != end; ++n) near_.push_back({0, *n});
-    measure(query_of(row));
-    pick(row, 2 * m_);
-    for (const neighbor& n : picked_) *list++ = n.row;
+    w.near.candidates.assign(1, {0, to});
+    for (const std::uint32_t* n = list; n != end; ++n) w.near.candidates.push_back({0, *n});
+    w.near.measure(query_of(row));
+    for (const neighbor& n : w.near.pick(row, 2 * m_)) *list++ = n.row;
     std::fill(list, list_of(row) + stride_, no_row);
   }
 
   /// The row's present links are those of `level`; as many as an upper list holds.
-  void keep_list(std::uint32_t row, std::uint32_t level) {
-    end_slice_if_over();
-    near_.clear();
-    for (const auto to : links_of(view_, row)) near_.push_back({0, to});
-    if (near_.size() > m_) measure(query_of(row));
-    pick(row, m_);
+  void keep_list(worker& w, std::uint32_t row, std::uint32_t level) {
+    w.near.candidates.clear();
+    for (const auto to : links_of(view_, row)) w.near.candidates.push_back({0, to});
+    if (w.near.candidates.size() > m_) w.near.measure(query_of(row));
     std::uint32_t* list = upper_.data() + (std::size_t{offsets_[row]} + level - 1) * m_;
-    for (const neighbor& n : picked_) *list++ = n.row;
+    for (const neighbor& n : w.near.pick(row, m_)) *list++ = n.row;
   }
 
   /// Choosing the best links can leave rows that nobody links to. Each gets a link from the nearest that has room. False: cancelled.
@@ -362,7 +370,7 @@ class graph_builder {
       }
       const exact_distances distances(block_, query);
       for (std::size_t width = ef_; !reached[row]; width *= 4) {
-        for (const neighbor& n : walk_graph(view_, distances, width, {}, scratch_, view_.max_level).nearest) {
+        for (const neighbor& n : walk_graph(view_, distances, width, {}, workers_.front().scratch, view_.max_level).nearest) {
           if (reached[row]) break;
           if (link_if_room(n.row, row, stride_)) spread_from(last = row);
         }
@@ -391,21 +399,13 @@ class graph_builder {
   std::vector<double> lengths_;  ///< of the rows; for dot only
   graph_view view_;
   std::optional<vector_codes> codes_;
-  search_scratch scratch_;
-  std::vector<neighbor> near_, picked_;
-  struct candidate {
-    float least = std::numeric_limits<float>::infinity();  ///< distance to the first `compared` that were picked
-    std::uint32_t compared = 0;
-    bool taken = false;
-  };
-  std::vector<candidate> candidates_;  ///< beside `near_`
-  std::vector<std::uint32_t> rows_;
-  std::vector<float> distances_;
+  std::vector<worker> workers_;  ///< by slot of `parallel_for`
 };
 
 }  // namespace
 
-result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel, const earlier_graph* earlier) {
+result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel, const earlier_graph* earlier,
+                               const build_checkpoints& checkpoints) {
   if (params.m < graph_view::m_min || params.m > graph_view::m_max)
     return failure::validation("hnsw.m", "must be between 2 and 512");
   if (params.ef_construction < 1 || params.ef_construction > 1u << 16)
@@ -416,7 +416,7 @@ result<graph_data> build_graph(const vector_block& block, const hnsw_params& par
     return graph_data(params.m, no_row, 0, {}, aligned_array<std::uint32_t>(1, 0), {});
   graph_builder builder(block, params, cancel);
   const bool fits = earlier && earlier->graph.stride == graph_view::stride_for(params.m);
-  if (!builder.run(fits ? earlier : nullptr)) return failure(ec::shutting_down, "the index build was cancelled");
+  if (!builder.run(fits ? earlier : nullptr, checkpoints)) return failure(ec::shutting_down, "the index build was cancelled");
   return std::move(builder).result();
 }
 

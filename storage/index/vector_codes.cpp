@@ -7,6 +7,7 @@
 
 #include "base/time_slice.hpp"
 #include "storage/index/kernels.hpp"
+#include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_block.hpp"
 
 namespace waggle {
@@ -15,6 +16,7 @@ namespace {
 constexpr float code_max = 127;
 constexpr std::size_t sample_rows_max = 1024;
 constexpr double cut_share = 0.01;  // of the sample's rows
+constexpr std::size_t rows_per_task = 4096, rows_per_slice = 4;
 
 float unit_of(const vector_block& block, std::size_t row) {
   return block.measure == metric::cosine ? block.inverse_norms[row] : 1.0f;
@@ -47,21 +49,26 @@ vector_codes::vector_codes(const vector_block& block)
   std::vector<float> turned(block.dimension);
   measure(block, turned);
   row_numbers_.resize(count_);
-  for (std::size_t r = 0; r < count_; ++r) {
-    end_slice_if_over();
-    turn(block, r, turned.data());
-    encode(block, turned.data(), r);
-  }
+  parallel_for(count_, rows_per_task, [&](std::size_t, std::size_t first, std::size_t end) {
+    std::vector<float> values(block.dimension);
+    for (std::size_t r = first; r < end; ++r) {
+      if (r % rows_per_slice == 0) end_slice_if_over();
+      turn(block, r, values.data());
+      encode(block, values.data(), r);
+    }
+  });
 }
 
 void vector_codes::sketch(metric measure) {
   if (count_ < row_sketch::rows_min || centre_.size() < row_sketch::dimension_min || row_bytes_ > row_sketch::lanes_max) return;
   sketch_.emplace(count_, row_bytes_);
   const bool dot = measure == metric::dot;
-  for (std::uint32_t r = 0; r < count_; ++r) {
-    end_slice_if_over();
-    sketch_->set(r, row(r), dot ? 0 : row_numbers_[r], dot ? row_numbers_[r] : 1);
-  }
+  parallel_for(count_, rows_per_task, [&](std::size_t, std::size_t first, std::size_t end) {
+    for (auto r = static_cast<std::uint32_t>(first); r < end; ++r) {
+      if (r % rows_per_slice == 0) end_slice_if_over();
+      sketch_->set(r, row(r), dot ? 0 : row_numbers_[r], dot ? row_numbers_[r] : 1);
+    }
+  });
 }
 
 std::size_t vector_codes::bytes() const {

@@ -1,11 +1,15 @@
 #include "storage/segment/segment_writer.hpp"
 
+#include <filesystem>
+
+#include "base/log.hpp"
 #include "base/time_slice.hpp"
 #include "storage/index/graph_build.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/segment/file_io.hpp"
+#include "storage/segment/graph_checkpoint.hpp"
 #include "storage/segment/space_rows.hpp"
 #include "storage/text/document_terms.hpp"
 #include "storage/text/postings.hpp"
@@ -27,7 +31,7 @@ class writer {
  public:
   writer(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,
          const std::atomic<bool>& cancel)
-      : file_(path), plan_(plan), rows_(rows), cancel_(cancel) {
+      : file_(path), directory_(std::filesystem::path(path).parent_path()), plan_(plan), rows_(rows), cancel_(cancel) {
     file_.append(std::string(segment_header_bytes, '\0'));
   }
 
@@ -44,7 +48,7 @@ class writer {
     header.extended = !column || !spaces.empty() || plan_.measure == metric::manhattan;
     header.spaces = static_cast<std::uint32_t>(spaces.size());
     if (column && plan_.graph)
-      if (auto done = write_graph(header, *plan_.graph, plan_.earlier, plan_.product_codes); !done) return done;
+      if (auto done = write_graph(header, {}, *plan_.graph, plan_.earlier, plan_.product_codes); !done) return done;
     end_container(header);
     for (const auto& space : spaces)
       if (auto done = write_space(space); !done) return done;
@@ -88,7 +92,7 @@ class writer {
     const segment_header header{plan_.key, layout.measure, layout.dimension, rows.entries.size(), plan_.range, true};
     if (rows.has_graph) {
       const auto earlier = graph_to_continue(plan_, rows);
-      if (auto done = write_graph(header, rows.space.hnsw, earlier ? &*earlier : nullptr, rows.space.quantization == "pq"); !done) return done;
+      if (auto done = write_graph(header, rows.space.name, rows.space.hnsw, earlier ? &*earlier : nullptr, rows.space.quantization == "pq"); !done) return done;
     }
     end_container(header);
     return {};
@@ -189,8 +193,22 @@ class writer {
     write_section(section::text, [&](auto&& out) { out(postings.bytes); });
   }
 
+  result<graph_data> build_with_checkpoints(const graph_checkpoint::subject& of, const earlier_graph* earlier) {
+    if (plan_.checkpoint_rows == 0) return build_graph(of.block, of.params, cancel_, earlier);
+    graph_checkpoint checkpoint(directory_, of);
+    const auto saved = checkpoint.load();
+    if (const auto rows = saved ? saved->rows_in_block() : 0; rows > (earlier ? earlier->rows_in_block() : 0)) {
+      earlier = &*saved;
+      log_event(log_level::info, "shard", "a graph build continues from its checkpoint",
+                {{"tenant", to_string(of.key.owner)}, {"collection", to_string(of.key.collection)}, {"rows", rows}});
+    }
+    // A failure costs only time after a restart.
+    const auto save = [&checkpoint](const unfinished_graph& graph) { static_cast<void>(checkpoint.save(graph)); };
+    return build_graph(of.block, of.params, cancel_, earlier, {plan_.checkpoint_rows, save});
+  }
+
   /// Builds over the vectors where they already lie in the file, so that a large merge needs no second copy in memory.
-  result<void> write_graph(const segment_header& of, const hnsw_params& params, const earlier_graph* earlier, bool with_codes) {
+  result<void> write_graph(const segment_header& of, const std::string& space, const hnsw_params& params, const earlier_graph* earlier, bool with_codes) {
     if (of.rows == 0) return {};
     if (auto done = file_.flush(); !done) return done;
     auto written = mapped_file::open(file_.temp_path());
@@ -205,7 +223,8 @@ class writer {
     block.count = of.rows;
     block.dimension = of.dimension;
     block.measure = of.measure;
-    auto graph = build_graph(block, params, cancel_, earlier);
+    const std::span seqs(reinterpret_cast<const std::uint64_t*>(at(section::seqs)), block.count);
+    auto graph = build_with_checkpoints({plan_.key, space, params, seqs, block}, earlier);
     if (!graph) return graph.error();
     const auto parts = graph->sections();
     write_section(section::graph_header, [&](auto&& out) { out(bytes_of(parts.header)); });
@@ -220,6 +239,7 @@ class writer {
   }
 
   durable_file file_;
+  const std::string directory_;
   const segment_plan& plan_;
   std::span<const picked_row> rows_;
   const std::atomic<bool>& cancel_;

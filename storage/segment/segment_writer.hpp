@@ -35,10 +35,12 @@ struct segment_plan {
   std::size_t graph_rows_min = 0;
   std::span<const segment* const> sources = {};  ///< files with some of the rows: a space's graph begins with one of theirs
   text_analysis analysis = {};
+  /// A graph is saved beside the file each time at least so many more rows are linked, and continues from what was saved. 0: neither.
+  std::size_t checkpoint_rows = 0;
 };
 
 /// Rows by ascending seq, whose default vectors have one dimension and metric. The file appears under `path` whole and durable, or not at
-/// all. The same rows and plan give the same bytes. Errors: storage_full, io_error, shutting_down (cancelled).
+/// all. The same rows and plan give the same bytes, unless a graph continues from a checkpoint. Errors: storage_full, io_error, shutting_down (cancelled).
 result<void> write_segment(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,
                            const std::atomic<bool>& cancel);
 

@@ -5,14 +5,13 @@
 #include "base/time_slice.hpp"
 #include "base/work_limit.hpp"
 #include "storage/segment/carried_graph.hpp"
+#include "storage/segment/graph_checkpoint.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/shard/space_indexes.hpp"
 
 namespace waggle {
 namespace {
-std::size_t rows_in(const earlier_graph& graph) {
-  return graph.rows.size() - static_cast<std::size_t>(std::count(graph.rows.begin(), graph.rows.end(), no_row));
-}
+constexpr std::size_t checkpoint_rows = 32'768;
 }  // namespace
 
 std::size_t build_job::rows() const {
@@ -45,7 +44,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
     carried = carried_graph::join(*carried_, config_.hnsw);
     if (carried) earlier = carried->laid_over(rows);
     if (carried && !earlier) carried = failure(ec::conflict, "Most of its points have changed");
-    built.carried = carried ? result<std::size_t>(rows_in(*earlier)) : carried.error();
+    built.carried = carried ? result<std::size_t>(earlier->rows_in_block()) : carried.error();
   }
   segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt, earlier ? &*earlier : nullptr, config_.vectors_as == encoding::pq};
   if (rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
@@ -54,6 +53,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   plan.graph_rows_min = config_.bounds.graph_rows_min;
   plan.sources = files;
   plan.analysis = config_.analysis;
+  plan.checkpoint_rows = checkpoint_rows;
   const auto written = write_segment(path, plan, rows, cancel);
   for (const auto& source : sources_)
     if (const auto* file = source.run->file()) file->let_go();
@@ -69,6 +69,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   const auto path = config_.directory + "/" + target_.file;
   if (kind_ == job_kind::build) {
     const auto any = write(path, built, cancel);
+    if (any || any.error().code == ec::storage_full) delete_graph_checkpoints(config_.directory);
     if (!any) return any.error();
     if (!*any) return built;
   }

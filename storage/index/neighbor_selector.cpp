@@ -1,0 +1,77 @@
+#include "storage/index/neighbor_selector.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "storage/index/kernels.hpp"
+
+namespace waggle {
+
+void neighbor_selector::measure(const prepared_query& query) {
+  rows_.clear();
+  for (const neighbor& n : candidates) rows_.push_back(n.row);
+  distances_.resize(rows_.size());
+  const exact_distances exact(*block_, query);
+  exact.prefetch(rows_.data(), rows_.size());
+  exact.distances_to(rows_.data(), rows_.size(), distances_.data());
+  for (std::size_t i = 0; i < candidates.size(); ++i) candidates[i].distance = distances_[i];
+  std::ranges::sort(candidates, std::less<>());
+}
+
+std::span<const neighbor> neighbor_selector::pick(std::uint32_t row, std::size_t limit, float leeway) {
+  picked_.clear();
+  if (candidates.size() <= limit) {
+    picked_.swap(candidates);
+    return picked_;
+  }
+  progress_.assign(candidates.size(), {});
+  pick_within(row, 1, limit);
+  if (leeway > 1) pick_within(row, leeway, limit);
+  return picked_;
+}
+
+void neighbor_selector::pick_within(std::uint32_t row, float leeway, std::size_t limit) {
+  for (std::size_t i = 0; i < candidates.size() && picked_.size() < limit; ++i) {
+    auto& [least, compared, taken] = progress_[i];
+    const double origin = least_possible(row, candidates[i].row), rounding = -1e-6 * origin;
+    // Rows in the row's own place hide nobody. They would fill one another's lists, and trap a walk.
+    const bool twin = candidates[i].distance <= origin + rounding;
+    if (taken || (twin && picked_.size() > limit / 4)) continue;
+    const double needs = origin + (candidates[i].distance - origin) / leeway - rounding;
+    while (least >= needs && compared < picked_.size()) {
+      const std::uint32_t other = picked_[compared++].row;
+      least = std::min(least, between(candidates[i].row, other) * shortening(other, row));
+    }
+    taken = least >= needs;
+    if (taken) picked_.push_back(candidates[i]);
+  }
+}
+
+double neighbor_selector::least_possible(std::uint32_t a, std::uint32_t b) const {
+  if (block_->measure == metric::dot) return -lengths_[a] * lengths_[b];
+  return block_->measure == metric::cosine ? -1 : 0;
+}
+
+float neighbor_selector::shortening(std::uint32_t other, std::uint32_t row) const {
+  if (block_->measure != metric::dot || lengths_[other] <= lengths_[row]) return 1;
+  return static_cast<float>(lengths_[row] / lengths_[other]);
+}
+
+float neighbor_selector::between(std::uint32_t a, std::uint32_t b) const {
+  static const kernels& k = best_kernels();
+  const auto& block = *block_;
+  if (block.measure == metric::euclidean) return k.l2_squared(block.row(a), block.row(b), block.dimension);
+  float distance = 0;
+  if (block.measure == metric::manhattan) {
+    k.l1_many(block.row(a), block.dimension, block.data, block.dimension, &b, 1, &distance);
+    return distance;
+  }
+  const float product = k.dot(block.row(a), block.row(b), block.dimension);
+  if (block.measure == metric::dot) return -product;
+  if (std::isnormal(product)) return -product * block.inverse_norms[a] * block.inverse_norms[b];
+  // The rows are too long or too short for that.
+  distances_to(block, prepared_query(block.measure, {block.row(a), block.dimension}), &b, 1, &distance);
+  return distance;
+}
+
+}  // namespace waggle

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/data/collection_reader.hpp"
+#include "storage/index/four_bit_codes.hpp"
 #include "storage/shard/row_run.hpp"
 
 #ifdef __SANITIZE_THREAD__
@@ -30,7 +31,8 @@ std::shared_ptr<const shard_view> view_to_measure(const view_cell& cell) {
 std::uint64_t code_bytes_per_row(encoding vectors_as, std::uint64_t dimension) {
   constexpr std::uint64_t bookkeeping = 64;
   const bool compact = vectors_as == encoding::binary || vectors_as == encoding::pq;
-  return bookkeeping + (compact ? dimension / 4 : dimension + dimension / 8);
+  const bool has_four_bits = vectors_as == encoding::none && dimension >= four_bit_codes::dimension_min;
+  return bookkeeping + (has_four_bits ? dimension / 2 : 0) + (compact ? dimension / 4 : dimension + dimension / 8);
 }
 
 }  // namespace
@@ -96,11 +98,12 @@ std::uint64_t build_bytes_per_row(const shard_config& config, bool encrypted) {
   // The bottom layer has 2m links a row, and the builder has scratch space beside them.
   const std::uint64_t graph = 3 * sizeof(std::uint32_t) * config.hnsw.m;
   const std::uint64_t floats = encrypted ? sizeof(float) * config.dimension : 0;
-  auto bytes = graph + code_bytes_per_row(encoding::sq8, config.dimension) + floats;
+  const auto codes = config.vectors_as == encoding::none ? encoding::none : encoding::sq8;
+  auto bytes = graph + code_bytes_per_row(codes, config.dimension) + floats;
   constexpr std::uint64_t row_of_space = 48;
   for (const auto& space : config.spaces) {
     const std::uint64_t dimension = space.layout.dimension;
-    bytes += row_of_space + code_bytes_per_row(encoding::sq8, dimension) + (encrypted ? sizeof(float) * dimension : 0);
+    bytes += row_of_space + code_bytes_per_row(encoding::none, dimension) + (encrypted ? sizeof(float) * dimension : 0);
   }
   return bytes;
 }

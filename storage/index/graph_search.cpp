@@ -4,8 +4,14 @@
 #include <cassert>
 #include <cmath>
 
+#include "base/time_slice.hpp"
+#include "storage/index/vector_codes.hpp"
+
 namespace waggle {
 namespace {
+
+// A narrower search has no room for the errors of 4-bit codes.
+constexpr std::size_t ef_per_wanted_min = 3;
 
 class hiding_distances final : public row_distances {
  public:
@@ -32,6 +38,38 @@ walk_result walk_visible(const graph_view& graph, const row_distances& distances
   return {scratch.nearest, stats};
 }
 
+/// Gives `scratch.nearest` its distances by `fine`, and sorts it. False: the errors that this shows are so large that one of the `wanted` nearest
+/// may have been behind the last candidate.
+bool refine_candidates(const row_distances& fine, std::size_t wanted, search_scratch& scratch) {
+  constexpr float deviations = 3;
+  auto& nearest = scratch.nearest;
+  if (nearest.size() <= wanted) return false;
+  std::vector<std::uint32_t> rows(nearest.size());
+  std::vector<float> distances(nearest.size());
+  std::ranges::transform(nearest, rows.begin(), &neighbor::row);
+  fine.distances_to(rows.data(), nearest.size(), distances.data());
+  const float last = nearest.back().distance;
+  double squares = 0;
+  for (std::size_t i = 0; i < nearest.size(); ++i) {
+    const double error = std::exchange(nearest[i].distance, distances[i]) - distances[i];
+    squares += error * error;
+  }
+  std::sort(nearest.begin(), nearest.end());
+  return nearest[wanted - 1].distance + deviations * std::sqrt(squares / static_cast<double>(nearest.size())) < last;
+}
+
+/// The candidates of a walk by 4-bit codes, with their distances by `fine`. None: there are no such codes, or they are too coarse here.
+std::optional<walk_result> walk_by_four_bits(const graph_view& graph, const row_distances& fine, const walk_bounds& bounds, const row_filter& accept,
+                                             search_scratch& scratch) {
+  const auto* coded = dynamic_cast<const coded_query*>(&fine);
+  const auto coarse = coded && bounds.ef >= ef_per_wanted_min * bounds.wanted ? coded->by_four_bits() : std::nullopt;
+  if (!coarse) return std::nullopt;
+  auto walk = walk_visible(graph, *coarse, bounds, accept, scratch);
+  if (walk.stats.gave_up) return walk;
+  walk.stats.distances += walk.nearest.size();
+  return refine_candidates(fine, bounds.wanted, scratch) ? std::optional(walk) : std::nullopt;
+}
+
 bool ends_in_plateau(const row_distances& distances, std::span<const neighbor> nearest) {
   constexpr float rise_max = 0.02f;
   if (nearest.empty()) return false;
@@ -52,7 +90,8 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
   search_stats by_codes;
   if (block.codes) {
     const auto estimates = block.codes->distances_from(query);
-    const auto [nearest, stats] = walk_visible(graph, *estimates, within, accept, scratch);
+    const auto coarse = walk_by_four_bits(graph, *estimates, within, accept, scratch);
+    const auto [nearest, stats] = coarse ? *coarse : walk_visible(graph, *estimates, within, accept, scratch);
     by_codes = stats;
     if (stats.gave_up) return by_codes;  // nobody reads vectors for a walk that is of no use
     top_k best(out.k());
@@ -102,6 +141,20 @@ std::size_t rescore(const vector_block& block, const prepared_query& query, cons
     looked_at += n;
   }
   return looked_at;
+}
+
+bool four_bits_suffice(const graph_view& graph, const vector_block& block) {
+  constexpr std::size_t probes = 32, failures_max = 3;
+  search_scratch scratch;
+  walk_bounds bounds(hnsw_params{}.ef_search);
+  bounds.wanted = 10;
+  std::size_t failures = 0;
+  for (std::size_t i = 0; i < probes && failures <= failures_max; ++i) {
+    end_slice_if_over();
+    const prepared_query query(block.measure, {block.row(i * graph.count / probes), block.dimension});
+    failures += !walk_by_four_bits(graph, *block.codes->distances_from(query), bounds, {}, scratch);
+  }
+  return failures <= failures_max;
 }
 
 bool keep_order(const row_codes& codes, const graph_view& graph, const vector_block& block) {

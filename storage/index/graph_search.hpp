@@ -14,6 +14,9 @@ namespace waggle {
 /// some: places that lie close together in a few towns, or one dimension that is a thousand times longer than the others.
 bool keep_order(const row_codes& codes, const graph_view& graph, const vector_block& block);
 
+/// Whether nearly all searches for the block's own rows end without going back from its 4-bit codes to the 8-bit ones.
+bool four_bits_suffice(const graph_view& graph, const vector_block& block);
+
 /// The nearest rows that `accept` lets through, added to `out`. The walk goes on until max(ef, out.k()) accepted rows are nearer than all that it
 /// has not been to, or all that is far behind the nearest out.k(). It leads over refused rows, too, so when few are accepted it takes long and may find few: the caller knows how many there are, and
 /// `scan_rows` is the better choice. Where the block has codes, the walk goes by them, and what it found gets exact distances at the end. Requires

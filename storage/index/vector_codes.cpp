@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/time_slice.hpp"
+#include "storage/index/graph_search.hpp"
 #include "storage/index/kernels.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_block.hpp"
@@ -71,8 +72,17 @@ void vector_codes::sketch(metric measure) {
   });
 }
 
+void vector_codes::add_four_bits(const graph_view& graph, const vector_block& block) {
+  // Fewer codes stay in the processor's cache.
+  constexpr std::size_t bytes_min = 2 << 20;
+  if (codes_.size() < bytes_min || centre_.size() < four_bit_codes::dimension_min || !four_bit_codes::is_supported()) return;
+  four_bits_.emplace(code_rows{row(0), row_numbers_.data(), 1, block.measure == metric::dot}, count_, row_bytes_);
+  if (!four_bits_suffice(graph, block)) four_bits_.reset();
+}
+
 std::size_t vector_codes::bytes() const {
-  return codes_.size() + (centre_.size() + row_numbers_.size()) * sizeof(float) + rotation_.bytes() + (sketch_ ? sketch_->bytes() : 0);
+  return codes_.size() + (centre_.size() + row_numbers_.size()) * sizeof(float) + rotation_.bytes() + (sketch_ ? sketch_->bytes() : 0) +
+         (four_bits_ ? four_bits_->bytes() : 0);
 }
 
 void vector_codes::turn(const vector_block& block, std::size_t r, float* out) const {
@@ -109,10 +119,12 @@ void vector_codes::encode(const vector_block& block, const float* turned, std::s
     steps = steps_for(largest, code_max);
     row_numbers_[r] = 1 / steps;
   }
-  std::int8_t* code = codes_.data() + r * row_bytes_;
+  // Copies, which a store of a byte cannot change: the loop is vectorised.
+  std::int8_t* const code = codes_.data() + r * row_bytes_;
+  const float* const centre = centre_.data();
   int squares = 0;
-  for (std::size_t i = 0; i < centre_.size(); ++i) {
-    const int value = rounded((turned[i] - centre_[i]) * steps, code_max);
+  for (std::size_t i = 0, dimension = centre_.size(); i < dimension; ++i) {
+    const int value = rounded((turned[i] - centre[i]) * steps, code_max);
     code[i] = static_cast<std::int8_t>(value);
     squares += value * value;
   }
@@ -167,6 +179,11 @@ std::optional<float> coded_query::least(const neighbor& n) const {
 
 std::unique_ptr<sketch_query> coded_query::sketched() const {
   return codes_.sketch_ ? std::make_unique<sketch_query>(*codes_.sketch_, values_, rows_.scales ? 1 : rows_.weight) : nullptr;
+}
+
+std::optional<four_bit_query> coded_query::by_four_bits() const {
+  if (!codes_.four_bits_) return std::nullopt;
+  return four_bit_query(*codes_.four_bits_, values_, rows_.scales ? 1 : rows_.weight, origin_);
 }
 
 void coded_query::prefetch(const std::uint32_t* rows, std::size_t count) const {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "storage/index/aligned_array.hpp"
+#include "storage/index/four_bit_codes.hpp"
 #include "storage/index/kernels.hpp"
 #include "storage/index/rotation.hpp"
 #include "storage/index/row_codes.hpp"
@@ -23,6 +24,7 @@
 
 namespace waggle {
 
+struct graph_view;
 struct vector_block;
 
 class vector_codes final : public row_codes {
@@ -34,6 +36,8 @@ class vector_codes final : public row_codes {
   explicit vector_codes(const vector_block& block);
   /// For codes that will be scanned: makes their sketch, if they are worth one. Before anybody searches them.
   void sketch(metric measure);
+  /// For codes that `graph` will be searched by: adds 4-bit codes, if probe searches can use them. `block` has these codes. Before anybody searches them.
+  void add_four_bits(const graph_view& graph, const vector_block& block);
 
   std::size_t count() const { return count_; }
   std::unique_ptr<row_distances> distances_from(const prepared_query& query) const override;
@@ -56,6 +60,7 @@ class vector_codes final : public row_codes {
   aligned_array<float> row_numbers_;  ///< dot: each row's step; else the sum of its codes' squares
   aligned_array<std::int8_t> codes_;
   std::optional<row_sketch> sketch_;
+  std::optional<four_bit_codes> four_bits_;
 };
 
 /// A query beside the codes of one block. One search owns one.
@@ -69,6 +74,8 @@ class coded_query final : public row_distances {
   /// By what rounding adds; a row whose values were cut may be nearer.
   std::optional<float> least(const neighbor& n) const override;
   std::unique_ptr<sketch_query> sketched() const override;
+  /// None where the codes have no 4-bit ones.
+  std::optional<four_bit_query> by_four_bits() const;
 
  private:
   const vector_codes& codes_;

@@ -236,7 +236,10 @@ class segment_checker {
     if (!s_.codes_ && v.dimension <= vector_codes::dimension_max) {
       auto codes = std::make_unique<vector_codes>(v);
       codes->sketch(v.measure);
+      auto* bytes = codes.get();
       consider(std::move(codes));
+      v.codes = s_.codes_.get();
+      if (v.codes && s_.vectors_as_ == encoding::none) bytes->add_four_bits(*s_.graph_, v);
     }
     v.codes = s_.codes_.get();
     return {};

@@ -2,6 +2,7 @@
 
 #include <bit>
 #include <cmath>
+#include <cstring>
 #include <random>
 
 namespace waggle {
@@ -17,6 +18,21 @@ namespace {
       high[i] = a - b;
     }
   }
+}
+
+using four = float __attribute__((vector_size(16)));
+
+four load(const float* from) {
+  four values;
+  std::memcpy(&values, from, sizeof values);
+  return values;
+}
+
+/// The factors, and `mix` with the steps 1 and 2, which the compiler would do one value at a time.
+four scaled_and_mixed(const float* x, const float* factors) {
+  four v = load(x) * load(factors);
+  v = __builtin_shufflevector(v, v, 1, 0, 3, 2) + v * four{1, -1, 1, -1};
+  return __builtin_shufflevector(v, v, 2, 3, 0, 1) + v * four{1, 1, -1, -1};
 }
 
 }  // namespace
@@ -45,10 +61,17 @@ void rotation::turn(float* x) const {
 }
 
 void rotation::transform(float* x, const float* factors) const {
-  for (std::size_t i = 0; i < width_; ++i) x[i] *= factors[i];
-  // Short steps are done several at a time only where the compiler knows them.
-  _Pragma("GCC unroll 5") for (std::size_t step = 1; step < 32; step *= 2) mix(x, width_, step);
-  for (std::size_t step = 32; step < width_; step *= 2) mix(x, width_, step);
+  const std::size_t width = width_;
+  std::size_t step = width < 16 ? 1 : 16;
+  for (std::size_t i = 0; i < width && step == 1; ++i) x[i] *= factors[i];
+  for (std::size_t i = 0; i < width && step == 16; i += 16) {
+    four part[4];
+    for (std::size_t n = 0; n < 4; ++n) part[n] = scaled_and_mixed(x + i + 4 * n, factors + i + 4 * n);
+    const four a = part[0] + part[1], b = part[0] - part[1], c = part[2] + part[3], d = part[2] - part[3];
+    const four mixed[4] = {a + c, b + d, a - c, b - d};
+    std::memcpy(x + i, mixed, sizeof mixed);
+  }
+  for (; step < width; step *= 2) mix(x, width, step);
 }
 
 }  // namespace waggle

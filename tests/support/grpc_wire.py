@@ -128,11 +128,14 @@ class Connection:
         while self.read_frame() != PING:
             pass
 
-    def read_frame(self) -> int:
-        """Returns its type. EOFError at the end of the connection."""
+    def flush(self) -> None:
         if self.output:
             output, self.output = self.output, b""
             self.socket.sendall(output)
+
+    def read_frame(self) -> int:
+        """Returns its type. EOFError at the end of the connection."""
+        self.flush()
         head = self.input.read(9)
         if len(head) < 9:
             raise EOFError

@@ -2,7 +2,6 @@
 """Searches with filters, by the share of rows that match and by where these are: anywhere, near the queries, or far from them. Beside the
 node itself when no filter comes twice and when it looks at every row that matches, hnswlib whose many answers are filtered afterwards, and with --peers other databases.
 `./waggle bench filter`."""
-import numpy
 from support import datasets, peers
 from support.engines import Library, Waggle, compare, filled
 from support.harness import data_directory
@@ -12,26 +11,13 @@ SHARES = (0.5, 0.1, 0.01, 0.001)
 EF, QUERIES = 128, 200
 
 
-def spread(numbers):
-    """The rows' ranks, from 0 to 1; none is at a share's very edge, where rounding would decide."""
-    return (numpy.argsort(numpy.argsort(numbers)) + 0.5) / len(numbers)
-
-
-def about_one_place(data):
-    """Takes the queries around the first one, and gives each row three values to filter by."""
-    centre = data.queries[0]
-    data.queries = data.queries[numpy.argsort(-(data.queries @ centre))][:QUERIES]
-    nearness = data.rows @ centre
-    data.values = {"anywhere": spread(numpy.random.default_rng(7).random(len(data.rows))), "near": spread(-nearness), "far": spread(nearness)}
-
-
 def main():
     report = Report("filter", f"Search with filters, k 10, ef {EF}: one core for what searches, another for the load")
     for data in datasets.chosen(("glosses-128",)):
-        about_one_place(data)
+        data.add_filter_values(QUERIES)
         with data_directory() as root:
             waggle, afterwards = Waggle(root), Library(root, "hnswlib", "hnswlib, then filtered")
-            served = [waggle, *peers.installed(report, root)]
+            served = [waggle, *peers.installed(report, root, data.metric)]
             unfiltered = ("of_unfiltered", lambda: waggle.load(EF))
             with filled([*served, afterwards], data):
                 compare(report, [*served, afterwards], data, EF, matching=1.0, where="anywhere")

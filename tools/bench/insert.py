@@ -37,7 +37,7 @@ def main():
         with data_directory() as root:
             waggle = Waggle(root)
             engines = [Library(root, "ours", "waggle in process"), *libraries(root),
-                       *peers.installed(report, root), waggle]
+                       *peers.installed(report, root, data.metric), waggle]
             for engine in engines:  # one after the other: none works on in the background while the next one builds
                 with filled([engine], data) as (seconds,):
                     cpu = engine.cpu_seconds()

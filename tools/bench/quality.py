@@ -6,28 +6,26 @@ that of the example sentences, and BENCH_MODES selects among words,vectors,hybri
 
 import contextlib
 import functools
-import http.client
 import importlib
 import json
 import os
-import subprocess
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import numpy
 from numpy.typing import NDArray
 from support import harness, relevance
+from support.embedder import BATCH, Embedder, running_embedder
 from support.relevance import K, Ranking, Task
 from support.report import Report
 
 ROWS = int(os.environ.get("BENCH_ROWS", "20000"))
 QUERIES = int(os.environ.get("BENCH_QUERIES", "500"))
-EMBEDDER = f"{harness.ROOT}/tools/embedder/waggle-embedder"
 MODEL, RERANKER = "Xenova/all-MiniLM-L6-v2", "cross-encoder/ms-marco-MiniLM-L6-v2"
-CANDIDATES, BATCH, TOLERANCE = 50, 128, 0.01
+CANDIDATES, TOLERANCE = 50, 0.01
 # Close to Unicode's word rules for ASCII. The default of bm25s drops words of one letter, and cuts at apostrophes.
 WORD = r"\w+(?:['.]\w+)*"
 
@@ -39,50 +37,6 @@ REQUESTS: dict[str, tuple[str, str, dict[str, Any]]] = {
     "hybrid": ("meanings", "hybrid_search", HYBRID),
     "reranked": ("meanings", "hybrid_search", HYBRID | {"rerank": {"provider": "reranker", "candidates": CANDIDATES}}),
 }
-
-
-class Embedder:
-    """A running tools/embedder."""
-
-    def __init__(self, url: str) -> None:
-        self.url = url
-
-    def post(self, path: str, body: dict[str, Any]) -> Any:
-        with contextlib.closing(http.client.HTTPConnection(self.url.removeprefix("http://"), timeout=600)) as link:
-            link.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
-            response = link.getresponse()
-            if response.status != 200:
-                sys.exit(f"the embedder's {path}: {response.status} {response.read(300)!r}")
-            return json.load(response)
-
-    def vectors(self, texts: Sequence[str]) -> NDArray[numpy.float32]:
-        """Rows of length 1."""
-        parts = []
-        for first in range(0, len(texts), BATCH):
-            data = self.post("/v1/embeddings", {"model": MODEL, "input": texts[first : first + BATCH]})["data"]
-            rows = [row["embedding"] for row in sorted(data, key=lambda row: row["index"])]
-            parts.append(numpy.array(rows, numpy.float32))
-        vectors: NDArray[numpy.float32] = numpy.vstack(parts)
-        vectors /= numpy.linalg.norm(vectors, axis=1, keepdims=True)
-        return vectors
-
-    def order(self, query: str, texts: Sequence[str]) -> list[int]:
-        results = self.post("/v1/rerank", {"model": RERANKER, "query": query, "documents": texts})["results"]
-        return [row["index"] for row in sorted(results, key=lambda row: (-row["relevance_score"], row["index"]))]
-
-
-@contextlib.contextmanager
-def running_embedder(reranks: bool) -> Iterator[Embedder]:
-    command = [EMBEDDER, "--port", "0", "--model", MODEL, *(["--reranker", RERANKER] if reranks else ["--no-reranker"])]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
-        try:
-            assert process.stdout
-            line = process.stdout.readline()
-            if not line.startswith("listening on "):
-                sys.exit("the embedder ended while starting")
-            yield Embedder(line.split()[-1])
-        finally:
-            process.terminate()
 
 
 def best(scores: NDArray[Any]) -> Ranking:
@@ -189,7 +143,7 @@ def main() -> None:
         embedder, settings = None, []
         collections: dict[str, dict[str, Any]] = {"words": {}} if "words" in modes else {}
         if set(modes) != {"words"}:
-            embedder = stack.enter_context(running_embedder("reranked" in modes))
+            embedder = stack.enter_context(running_embedder(MODEL, RERANKER if "reranked" in modes else None))
             dimension = embedder.vectors(task.queries[:1]).shape[1]
             Path(root, "providers.json").write_text(json.dumps(providers(embedder, dimension, "reranked" in modes)))
             settings.append(f"embedding.providers_file={root}/providers.json")

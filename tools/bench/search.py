@@ -32,7 +32,7 @@ def main():
         with data_directory() as root:
             waggle = Waggle(root)
             engines = [waggle, Library(root, "ours", "waggle in process"), *libraries(root)]
-            engines += peers.installed(report, root)
+            engines += peers.installed(report, root, data.metric)
             rival = next((e for e in engines if e.name == "hnswlib"), None)
             with filled(engines, data):
                 for ef in EFS:

@@ -21,6 +21,7 @@
 #include "storage/index/graph_build.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/kernels.hpp"
+#include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_codes.hpp"
 #include "tools/bench/search_core/dataset.hpp"
 #include "tools/bench/search_core/other_graphs.hpp"
@@ -53,6 +54,7 @@ class ours final : public yardstick {
     graph_ = kind_ == "faiss-hnsw" ? faiss_hnsw_graph(block_, params) : kind_ == "faiss-nsg" ? faiss_nsg_graph(block_, params) : our_graph(block_, params);
     if (kind_ == "reordered") reorder(params);
     if (kind_ != "floats") block_.codes = &codes_.emplace(block_);
+    if (codes_ && kind_ != "bytes") codes_->add_four_bits(graph_.view(), block_);
   }
   void set_ef(std::size_t ef) override { ef_ = ef; }
   std::size_t search(const float* query, std::size_t limit, std::uint32_t* out) override {
@@ -130,6 +132,7 @@ double median(std::vector<double> v) {
 struct options {
   clustered_shape shape;
   std::size_t m = 16;
+  std::size_t cores = 1;
   int rounds = 5;
   std::vector<std::string> engines = {"ours", "hnswlib", "faiss"};
   std::vector<std::size_t> efs = {16, 32, 48, 64, 96, 128, 200, 300, 500, 1000};
@@ -137,6 +140,7 @@ struct options {
   std::string export_to;  ///< directory; "" = none
   std::string hnswlib;    ///< file; "" = none
   bool cosine = false;
+  bool dot = false;
   bool serve = false;
 };
 
@@ -156,10 +160,12 @@ int export_data(const std::string& directory, const dataset& set) {
   return 0;
 }
 
+metric measure_of(const options& o) { return o.cosine ? metric::cosine : o.dot ? metric::dot : metric::euclidean; }
+
 std::unique_ptr<yardstick> make_engine(const std::string& name, const dataset& set, const options& o) {
   if (name == "hnswlib") return make_hnswlib(o.hnswlib);
   if (name == "faiss") return make_faiss();
-  return std::make_unique<ours>(set.block(o.cosine ? metric::cosine : metric::euclidean), name);
+  return std::make_unique<ours>(set.block(measure_of(o)), name);
 }
 
 /// Says `ready`; then `ENGINE 0 0` builds it, and `ENGINE EF LIMIT` asks it all queries. The answer: seconds by the clock, seconds
@@ -190,13 +196,14 @@ int serve(const dataset& set, const options& o) {
 
 int run(const options& o) {
   const clustered_shape& shape = o.shape;
+  const spare_cores helpers(o.cores);
   dataset set = o.data.empty() ? make_clustered(shape) : read_dataset(o.data);
   if (set.row_count() < k) {
     std::fprintf(stderr, "no base.fvecs and query.fvecs of one dimension in %s\n", o.data.c_str());
     return 1;
   }
   if (o.cosine) set.make_unit();
-  const metric measure = o.cosine ? metric::cosine : metric::euclidean;
+  const metric measure = measure_of(o);
   if (!o.export_to.empty()) return export_data(o.export_to, set);
   if (o.serve) return serve(set, o);
   const double scan_start = seconds_now();
@@ -211,9 +218,10 @@ int run(const options& o) {
   for (const auto& name : o.engines) {
     const bool kept = name == "hnswlib" && std::ifstream(o.hnswlib).good();
     engines.push_back({name, make_engine(name, set, o)});
-    const double start = seconds_worked();
+    const auto seconds = o.cores > 1 ? seconds_now : seconds_worked;
+    const double start = seconds();
     engines.back().index->build(set.rows.data(), set.row_count(), set.dimension, o.m, ef_construction);
-    const double took = seconds_worked() - start;
+    const double took = seconds() - start;
     if (kept)
       std::printf("hnswlib's index is that of %s\n", o.hnswlib.c_str());
     else
@@ -248,12 +256,14 @@ int main(int argc, char** argv) {
   app.add_option("--data", o.data, "directory with base.fvecs and query.fvecs instead")->check(CLI::ExistingDirectory);
   app.add_option("--rounds", o.rounds)->check(CLI::PositiveNumber)->capture_default_str();
   app.add_option("--links", o.m, "M")->check(CLI::Range(2, 512))->capture_default_str();
-  app.add_option("--engines", o.engines, "floats: ours without codes; reordered: with neighbours next to each other; faiss-*: over those graphs")
+  app.add_option("--engines", o.engines, "bytes: ours without 4-bit codes; floats: without any; reordered: with neighbours next to each other; faiss-*: over those graphs")
       ->delimiter(',')
-      ->check(CLI::IsMember({"ours", "floats", "reordered", "faiss-hnsw", "faiss-nsg", "hnswlib", "faiss"}));
+      ->check(CLI::IsMember({"ours", "bytes", "floats", "reordered", "faiss-hnsw", "faiss-nsg", "hnswlib", "faiss"}));
   app.add_option("--ef", o.efs)->delimiter(',');
   app.add_option("--hnswlib", o.hnswlib, "file with hnswlib's index of the same data; written when it isn't there");
   app.add_flag("--cosine", o.cosine, "vectors of length 1, measured by cosine; else squared L2");
+  app.add_flag("--dot", o.dot, "ours measures by dot product")->excludes("--cosine");
+  app.add_option("--cores", o.cores, "for our build")->check(CLI::PositiveNumber)->capture_default_str();
   app.add_option("--export", o.export_to, "write base.fvecs and query.fvecs there, and end")->check(CLI::ExistingDirectory);
   app.add_flag("--serve", o.serve, "take `ENGINE EF LIMIT` from standard input; EF 0, LIMIT 0: build it");
   CLI11_PARSE(app, argc, argv);

@@ -6,8 +6,10 @@ Each runs on core 0 alone, with graphs of the same shape, and has a name and
     load(ef, accept)   queries/s for a moment, and the CPU microseconds of each
     cpu_seconds()      since its start
     mib()              of resident memory, and how much of it was there before any data; not peers
+    footprint()        MiB of the whole process and of its files; None where it has no such figure
     close()
 """
+import base64
 import contextlib
 import copy
 import math
@@ -16,8 +18,7 @@ import statistics
 import subprocess
 import time
 
-from support.datasets import K
-from support.harness import SECONDS, Node, cpu_seconds, posts, program, resident_mib
+from support.harness import SECONDS, Node, cpu_seconds, disk_mib, posts, program, resident_mib
 
 M, EF_CONSTRUCTION, CONNECTIONS = 16, 200, 16
 ROUNDS = max(1, round(SECONDS))  # of one second each
@@ -26,16 +27,16 @@ ROUNDS = max(1, round(SECONDS))  # of one second each
 class Waggle:
     """A node with one collection, over HTTP: 16 connections, JSON, ids and scores."""
 
-    node, filters_differ, connections = None, False, CONNECTIONS
+    node, filters_differ, packs_vectors, connections = None, False, False, CONNECTIONS
 
-    def __init__(self, directory, name="waggle over HTTP", **collection):
-        self.directory, self.name, self.params = directory, name, {}
-        self.collection = {"name": "c", "metric": "cosine", "hnsw": {"m": M, "ef_construction": EF_CONSTRUCTION}, **collection}
+    def __init__(self, directory, name="waggle over HTTP", settings=(), cores="0", **collection):
+        self.directory, self.name, self.params, self.settings, self.cores = directory, name, {}, settings, cores
+        self.collection = {"name": "c", "hnsw": {"m": M, "ef_construction": EF_CONSTRUCTION}, **collection}
 
     def fill(self, data):
-        self.data, self.node = data, Node(f"{self.directory}/data")
+        self.data, self.node = data, Node(f"{self.directory}/data", *self.settings, cores=self.cores)
         self._mib_before = self.node.rss_mib()
-        self.node.call("POST", "/collections", {**self.collection, "dimension": data.rows.shape[1]})
+        self.node.call("POST", "/collections", {"metric": data.metric, **self.collection, "dimension": data.rows.shape[1]})
         return self.add(data.file(self.directory))
 
     def exactly(self):
@@ -55,13 +56,14 @@ class Waggle:
         # On the core of whoever times searches meanwhile, who must not wait for it.
         subprocess.run(["chrt", "--idle", "0", "taskset", "-c", "1", program("wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{self.node.port}", "import", file,
                         "--collection", "c", "--start-id", "0"], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.written_seconds = time.perf_counter() - began
         while not self.node.call("POST", "/collections/c/force-save")["flushed"]:
             pass
         return time.perf_counter() - began
 
     def bodies(self, ef, accept=None):
-        common = {"limit": K, "include_vectors": False, "include_metadata": False, "params": {"ef": ef, **self.params}}
-        bodies = [{"vector": [float(f"{x:.7g}") for x in query], **common} for query in self.data.queries]
+        common = {"limit": self.data.k, "include_vectors": False, "include_metadata": False, "params": {"ef": ef, **self.params}}
+        bodies = [{"vector": packed(query) if self.packs_vectors else [float(f"{x:.7g}") for x in query], **common} for query in self.data.queries]
         for n, body in enumerate(bodies if accept else ()):
             body["filter"] = {"must": [{"key": accept[0], "range": {"lt": accept[1], **({"gt": -1 - n} if self.filters_differ else {})}}]}
         return bodies
@@ -81,9 +83,16 @@ class Waggle:
     def mib(self):
         return self.node.rss_mib(), self._mib_before
 
+    def footprint(self):
+        return self.node.rss_mib(), disk_mib(f"{self.directory}/data")
+
     def close(self):
         if self.node:
             self.node.stop()
+
+
+def packed(vector):
+    return ["f32:" + base64.b64encode(vector.tobytes()).decode().rstrip("=")]
 
 
 def ids(answer):
@@ -103,7 +112,7 @@ class Library:
         self.data = data
         data.write(self.directory)
         self.process = subprocess.Popen(["taskset", "-c", "0", program("bench/search_core/bench-search-core"), "--data", self.directory,
-                                         "--serve"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+                                         "--serve", *(["--dot"] if data.metric == "dot" else [])], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.process.stdout.readline()
         self._mib_before = resident_mib(self.process.pid)
         return self.ask(0, 0)[0]
@@ -115,7 +124,7 @@ class Library:
         return float(seconds), float(cpu), rows
 
     def limit(self, accept):
-        return min(len(self.data.rows), math.ceil(1.5 * K / accept[1])) if accept else K
+        return min(len(self.data.rows), math.ceil(1.5 * self.data.k / accept[1])) if accept else self.data.k
 
     def found(self, ef, accept=None):
         limit = self.limit(accept)
@@ -135,6 +144,9 @@ class Library:
     def mib(self):
         """Of the index alone: the libraries copy the vectors."""
         return resident_mib(self.process.pid) - self._mib_before, 0.0
+
+    def footprint(self):
+        return resident_mib(self.process.pid), None
 
     def close(self):
         if self.process:

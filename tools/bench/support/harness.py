@@ -67,6 +67,11 @@ def resident_mib(pid):
         return int(re.search(r"VmRSS:\s+(\d+)", f.read()).group(1)) / 1024
 
 
+def disk_mib(path):
+    """Of the blocks in use."""
+    return int(subprocess.run(["du", "-sk", path], stdout=subprocess.PIPE, text=True, check=False).stdout.split()[0]) / 1024
+
+
 def cpu_seconds(pid):
     """Of the process and of its children that have ended."""
     with open(f"/proc/{pid}/stat", encoding="ascii") as f:
@@ -167,19 +172,23 @@ class Node:
         return times, answers
 
     def load(self, connections, path, script=None, headers=None, seconds=SECONDS):
-        """Runs wrk against `path`; its figures as a Load."""
-        command = ["taskset", "-c", "1", "wrk", "-t1", f"-c{connections}", f"-d{seconds:g}s", "--latency"]
-        for name, value in (headers or self.headers).items():
-            command += ["-H", f"{name}: {value}"]
-        with tempfile.NamedTemporaryFile("w", suffix=".lua") as lua:
-            if script:
-                lua.write(script)
-                lua.flush()
-                command += ["-s", lua.name]
-            cpu = self.cpu_seconds()
-            out = subprocess.run(command + [f"http://127.0.0.1:{self.port}{path}"], capture_output=True, text=True,
-                                 check=True).stdout
-            return Load(out, self.cpu_seconds() - cpu, seconds)
+        return http_load(self, connections, path, script, headers or self.headers, seconds)
+
+
+def http_load(server, connections, path, script=None, headers=None, seconds=SECONDS):
+    """Runs wrk against `path` of whatever has a `port` and `cpu_seconds()`; its figures as a Load."""
+    command = ["taskset", "-c", "1", "wrk", "-t1", f"-c{connections}", f"-d{seconds:g}s", "--latency"]
+    for name, value in (headers or {}).items():
+        command += ["-H", f"{name}: {value}"]
+    with tempfile.NamedTemporaryFile("w", suffix=".lua") as lua:
+        if script:
+            lua.write(script)
+            lua.flush()
+            command += ["-s", lua.name]
+        cpu = server.cpu_seconds()
+        out = subprocess.run(command + [f"http://127.0.0.1:{server.port}{path}"], capture_output=True, text=True,
+                             check=True).stdout
+        return Load(out, server.cpu_seconds() - cpu, seconds)
 
 
 class Load:

@@ -9,14 +9,13 @@ import subprocess
 import time
 
 import numpy
-from support.datasets import K
 from support.engines import CONNECTIONS, EF_CONSTRUCTION, M
-from support.harness import ROOT, cpu_seconds, free_port
+from support.harness import ROOT, cpu_seconds, disk_mib, free_port, resident_mib
 
 PATH = os.path.join(ROOT, "build", "peers", "bin") + ":" + os.environ["PATH"]
 
 
-def installed(report, directory):
+def installed(report, directory, metric="cosine"):
     if os.environ.get("BENCH_PEERS") != "1":
         return []
     postgres, redis = (shutil.which(name, path=PATH) for name in ("postgres", "redis-server"))
@@ -28,7 +27,9 @@ def installed(report, directory):
         report.note("left out: pgvector (PostgreSQL does not run as root, and root may make no user namespace here)")
     else:
         found.append(Pgvector(directory, programs))
-    if redis and int(output(redis, "--version").split("v=")[1].split(".")[0]) >= 8:
+    if metric != "cosine":
+        report.note("left out: Redis (its vector sets know only cosine)")
+    elif redis and int(output(redis, "--version").split("v=")[1].split(".")[0]) >= 8:
         found.append(Redis(directory, redis))
     else:
         report.note("left out: Redis (version 8 is not installed)")
@@ -104,7 +105,8 @@ class Pgvector(Server):
         self.table("queries", data.queries, {})
         began = time.perf_counter()
         self.table("points", data.rows, data.values)
-        self.sql(f"CREATE INDEX ON points USING hnsw (v vector_ip_ops) WITH (m = {M}, ef_construction = {EF_CONSTRUCTION})")
+        operators, self.distance = ("l2", "<->") if data.metric == "euclidean" else ("ip", "<#>")
+        self.sql(f"CREATE INDEX ON points USING hnsw (v vector_{operators}_ops) WITH (m = {M}, ef_construction = {EF_CONSTRUCTION})")
         seconds = time.perf_counter() - began
         for name in data.values:
             self.sql(f"CREATE INDEX ON points ({name})")
@@ -130,12 +132,15 @@ class Pgvector(Server):
         with open(f"{self.directory}.rows", "rb") as f:
             self.sql(f"COPY {name} FROM STDIN (FORMAT binary)", stdin=f)
 
+    def footprint(self):
+        return None, int(self.sql("SELECT pg_total_relation_size('points')")) / 2**20
+
     def searching(self, ef):
         return {**os.environ, "PGOPTIONS": f"-c hnsw.ef_search={ef} -c hnsw.iterative_scan=strict_order"}
 
     def nearest(self, vector, accept):
         which = f"WHERE {accept[0]} < {accept[1]}" if accept else ""
-        return f"SELECT id FROM points {which} ORDER BY v <#> {vector} LIMIT {K}"
+        return f"SELECT id FROM points {which} ORDER BY v {self.distance} {vector} LIMIT {self.data.k}"
 
     def found(self, ef, accept=None):
         lines = self.sql(f"SELECT array({self.nearest('q.v', accept)}) FROM queries q ORDER BY q.id", env=self.searching(ef)).splitlines()
@@ -180,9 +185,13 @@ class Redis(Server):
         for n in range(max(0, waiting - CONNECTIONS), waiting):
             yield reply(self.answers[n % CONNECTIONS])
 
+    def footprint(self):
+        list(self.ask([command("SAVE")]))
+        return resident_mib(self.process.pid), disk_mib(f"{self.directory}/dump.rdb")
+
     def searches(self, ef, accept):
         which = ("FILTER", f".{accept[0]} < {accept[1]}", "FILTER-EF", len(self.data.rows)) if accept else ()
-        return [command("VSIM", "points", "FP32", query.tobytes(), "COUNT", K, "EF", ef, *which, "NOTHREAD") for query in self.data.queries]
+        return [command("VSIM", "points", "FP32", query.tobytes(), "COUNT", self.data.k, "EF", ef, *which, "NOTHREAD") for query in self.data.queries]
 
     def found(self, ef, accept=None):
         return [list(map(int, answer)) for answer in self.ask(self.searches(ef, accept))]

@@ -1,0 +1,95 @@
+"""Search on real embeddings beside other libraries and, with --peers, other servers: `./waggle bench rivals`.
+
+Recall against queries/s for k = 10 and 100, with build time, memory and disk. tools/bench/README.md has the method.
+"""
+
+import os
+import sys
+import tempfile
+from collections.abc import Sequence
+from typing import Any
+
+from support import datasets, engines, equal_recall, harness, peers, rival_engines
+from support.equal_recall import Setting
+from support.library_worker import LIBRARIES
+from support.report import Report
+
+SETS = ("minilm-384", "e5-768", "million-128")
+KS = (10, 100)
+#: The points of a curve, as multiples of the `ef` that gives a recall of 0.99.
+CURVE = (0.25, 0.5, 1, 2)
+LINKS = [int(links) for links in os.environ.get("BENCH_LINKS", "16,32").split(",")]
+CHOSEN = [name for name in os.environ.get("BENCH_LIBRARIES", ",".join(LIBRARIES)).split(",") if name]
+INDEX, JSON = "Waggle in process", "Waggle, JSON"
+
+
+def family(setting: Setting) -> str:
+    return str(getattr(setting.engine, "library", setting.engine.name))
+
+
+def report_ratios(report: Report, data: Any, settings: Sequence[Setting], servers: Sequence[Any]) -> None:
+    by_name = {one.engine.name: one for one in settings}
+    library = equal_recall.fastest([one for one in settings if family(one) in LIBRARIES])
+    hnswlib = equal_recall.fastest([one for one in settings if family(one) == "hnswlib"])
+    server = equal_recall.fastest([one for one in settings if one.engine in servers])
+    for name, rival, target in (
+        (INDEX, library, 1.2),
+        (JSON, hnswlib, 3),
+        (rival_engines.OverGrpc.name, hnswlib, 4),
+        (JSON, server, 4),
+    ):
+        if rival and by_name[name].is_reached:
+            ratio = by_name[name].times_as_fast_as(rival)
+            report.row(data=data.name, k=data.k, ours=name, against=rival.engine.name, ratio=ratio, target=target)
+
+
+def report_curves(report: Report, data: Any, settings: Sequence[Setting]) -> None:
+    """Of each library, only the better graph is drawn."""
+    for name in dict.fromkeys(map(family, settings)):
+        own = [one for one in settings if family(one) == name]
+        best = equal_recall.fastest(own) or max(own, key=lambda one: one.recall)
+        for ef in sorted({min(max(data.k, round(best.ef * factor)), equal_recall.EF_MAX) for factor in CURVE}):
+            point = best
+            if ef != best.ef:
+                point = Setting(best.engine, ef, data.recall(best.engine.found(ef)), [best.engine.load(ef)[1]])
+            panel = f"{data.name}, {len(data.rows):,} points, k = {data.k}"
+            report.row(curve=panel, engine=name, ef=ef, recall=point.recall, queries_per_s=1e6 / point.median_us)
+
+
+def measure(report: Report, data: Any, root: str) -> None:
+    def folder() -> str:
+        return tempfile.mkdtemp(dir=root)
+
+    grpc_port = harness.free_port()
+    node = engines.Waggle(folder(), JSON, settings=[f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"])
+    libraries = [rival_engines.PythonLibrary(folder(), name, links) for name in CHOSEN for links in LINKS]
+    servers = peers.installed(report, folder(), data.metric)
+    if os.environ.get("BENCH_PEERS") == "1":
+        servers.append(rival_engines.Chroma(folder()))
+    built: list[Any] = [node, engines.Library(folder(), "ours", INDEX), *libraries, *servers]
+    with engines.filled(built, data) as seconds:
+        protocols = [rival_engines.with_packed_vectors(node), rival_engines.OverGrpc(node, grpc_port)]
+        for data.k in KS:
+            settings = equal_recall.timed([*built, *protocols], data)
+            for one in settings:
+                figures = {"ef": one.ef, "reached_recall": one.recall, "cpu_us": one.median_us}
+                report.row(data=data.name, k=data.k, engine=one.engine.name, **figures)
+            report_ratios(report, data, settings, servers)
+            report_curves(report, data, settings)
+        for engine, took in zip(built, seconds, strict=True):
+            memory, disk = (size if size is not None else "" for size in engine.footprint())
+            report.row(data=data.name, engine=engine.name, build_seconds=took, memory_mib=memory, disk_mib=disk)
+
+
+def main() -> None:
+    if unknown := set(CHOSEN) - set(LIBRARIES):
+        sys.exit(f"BENCH_LIBRARIES: no library {', '.join(unknown)}; there are {', '.join(LIBRARIES)}")
+    report = Report("rivals", "Recall against queries a second of one core")
+    for data in datasets.chosen(SETS):
+        with harness.data_directory() as root:
+            measure(report, data, root)
+    report.write(x="recall", y="queries_per_s", line="engine", panel="curve")
+
+
+if __name__ == "__main__":
+    main()

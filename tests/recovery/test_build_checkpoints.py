@@ -1,4 +1,7 @@
-"""A large graph build goes on after a restart where it was."""
+"""A large graph build uses spare cores at a low priority, and goes on after a restart where it was."""
+
+import contextlib
+from pathlib import Path
 
 import numpy
 import pytest
@@ -19,6 +22,16 @@ def continued_rows(node):
     return [event["rows"] for event in node.log_events() if "continues from its checkpoint" in event["message"]]
 
 
+def helper_priorities(node):
+    """A helper has the name of the build thread that started it."""
+    by_name = {}
+    for stat in Path(f"/proc/{node.process.pid}/task").glob("*/stat"):
+        with contextlib.suppress(OSError):
+            name, fields = stat.read_text().split("(", 1)[1].rsplit(")", 1)
+            by_name.setdefault(name, []).append(int(fields.split()[16]))
+    return [nice for name, values in by_name.items() if name.startswith("build-") for nice in values[1:]]
+
+
 def encryption(folder):
     key = folder / "operator.key"
     key.write_text("5a" * 32)
@@ -36,6 +49,7 @@ def interrupt_a_build(node, vectors, end):
         client.ok("PUT", "/collections/docs/points", {"points": points})
     seal(client, "docs")
     assert client.post("/collections/docs/reindex", {"m": 16, "ef_construction": 300}).status in (200, 202)
+    assert set(until(lambda: helper_priorities(node), "a helper thread", step=0.005)) == {10}
     (checkpoint,) = until(lambda: checkpoints(node), "a checkpoint", step=0.005)
     end()
     return checkpoint

@@ -10,6 +10,7 @@ from typing import Any
 
 import numpy
 from numpy.typing import NDArray
+
 from support import harness
 
 PROGRAM = f"{harness.ROOT}/tools/embedder/waggle-embedder"

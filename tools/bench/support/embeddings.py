@@ -15,6 +15,7 @@ from pathlib import Path
 
 import numpy
 from numpy.typing import NDArray
+
 from support import harness, relevance
 from support.embedder import Embedder, running_embedder
 

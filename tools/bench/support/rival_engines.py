@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy
+
 from support import engines, harness, peers, pypi
 from support.library_worker import Accept
 

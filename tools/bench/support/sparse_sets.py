@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import numpy
+
 from support import glosses  # type: ignore[import-not-found, unused-ignore]
 
 Vector = dict[str, list[Any]]

@@ -92,3 +92,9 @@ def test_large_import(tmp_path):
     for row in rows:
         assert row["recall_at_10"] > 0.95 and row["disk_per_raw"] > 1 and row["peak_mib"] >= row["settled_mib"] > 0
         assert row["indexed_seconds"] > row["written_seconds"] > 0
+
+
+def test_a_baseline_refuses_a_metric_that_it_would_ignore(tmp_path):
+    code = f"from support import datasets, engines; engines.Library({str(tmp_path)!r}, 'faiss')"
+    done = run(tmp_path, code + ".fill(next(datasets.chosen()))", **write_file(tmp_path, "ip"))
+    assert done.returncode == 1 and "measures Euclidean distance" in done.stdout

@@ -150,9 +150,11 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", metavar="FOLDER", type=pathlib.Path)
     parser.add_argument("--only", default="", help="a part of the names of the feature files to run")
-    parser.add_argument("--library", action="store_true", help="use the library's test program, and no node")
+    parser.add_argument(
+        "--library", dest="in_process", action="store_true", help="use the library's test program, and no node"
+    )
     arguments = parser.parse_args()
-    with Graph(built(PROGRAM)) if arguments.library else graph_of_a_new_node() as graph:
+    with Graph(built(PROGRAM)) if arguments.in_process else graph_of_a_new_node() as graph:
         counts, failures = run_all(graph, arguments.folder, arguments.only)
     for name, error in failures:
         print(f"{name}: {error}")

@@ -32,7 +32,7 @@ def main():
     report = Report("batch", f"Queries one by one and in batches, k 10, ef {EF}: one core for the node, another for the load")
     for whole in datasets.chosen(("glosses-128", "clustered-768")):
         for rows in (whole.rows[:FLAT_ROWS], whole.rows):
-            data = datasets.DataSet(f"{whole.name}, {len(rows)}", rows, whole.queries[:QUERIES])
+            data = datasets.DataSet(f"{whole.name}, {len(rows)}", rows, whole.queries[:QUERIES], whole.metric)
             with data_directory() as root, filled([waggle := Waggle(root, "one by one")], data):
                 compare(report, [waggle, *(Batches(waggle, size) for size in SIZES)], data, EF)
     report.write(x="recall_at_10", y="queries_per_s", line="engine", panel="data")

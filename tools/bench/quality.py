@@ -17,7 +17,7 @@ from typing import Any
 
 import numpy
 from numpy.typing import NDArray
-from support import harness, relevance
+from support import harness, pypi, relevance
 from support.embedder import BATCH, Embedder, running_embedder
 from support.relevance import K, Ranking, Task
 from support.report import Report
@@ -52,9 +52,7 @@ class References:
 
     @functools.cached_property
     def words(self) -> list[Ranking]:
-        sys.path.append(f"{harness.ROOT}/tests/support")
-        sys.path.append(str(importlib.import_module("python_clients").installed("bm25s")))
-        bm25s, stemmer = importlib.import_module("bm25s"), importlib.import_module("Stemmer").Stemmer("english")
+        bm25s, stemmer = pypi.module("bm25s", "bm25s"), importlib.import_module("Stemmer").Stemmer("english")
         options = {"token_pattern": WORD, "stopwords": [], "stemmer": stemmer, "show_progress": False}
         index = bm25s.BM25(method="lucene", k1=1.2, b=0.75)
         index.index(bm25s.tokenize(self.task.documents, **options), show_progress=False)

@@ -11,8 +11,8 @@ from typing import Any
 
 from support import datasets, engines, equal_recall, harness, peers, rival_engines
 from support.equal_recall import Setting
-from support.library_worker import LIBRARIES
 from support.report import Report
+from support.rival_worker import LIBRARIES
 
 SETS = ("minilm-384", "e5-768", "million-128")
 KS = (10, 100)
@@ -24,7 +24,7 @@ INDEX, JSON = "Waggle in process", "Waggle, JSON"
 
 
 def family(setting: Setting) -> str:
-    return str(getattr(setting.engine, "library", setting.engine.name))
+    return str(getattr(setting.engine, "family", setting.engine.name))
 
 
 def report_ratios(report: Report, data: Any, settings: Sequence[Setting], servers: Sequence[Any]) -> None:

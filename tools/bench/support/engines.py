@@ -109,6 +109,8 @@ class Library:
         self.directory, self.engine, self.name = directory, engine, name or engine
 
     def fill(self, data):
+        if data.metric == "dot" and self.engine != "ours":
+            raise SystemExit(f"{self.name} measures Euclidean distance here; for a file with the distance ip, run the bench rivals")
         self.data = data
         data.write(self.directory)
         self.process = subprocess.Popen(["taskset", "-c", "0", program("bench/search_core/bench-search-core"), "--data", self.directory,

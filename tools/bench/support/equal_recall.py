@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from support import engines
-from support.library_worker import Accept
+from support.rival_worker import Accept
 
 RECALL = 0.99
 #: pgvector allows no more.

@@ -16,7 +16,7 @@ from typing import Any
 import numpy
 
 from support import engines, harness, peers, pypi
-from support.library_worker import Accept
+from support.rival_worker import Accept
 
 Rows = list[list[int]]
 #: Queries a second, and CPU microseconds of each.
@@ -25,7 +25,7 @@ Load = tuple[float, float]
 
 class PythonLibrary:
     def __init__(self, directory: str, library: str, links: int) -> None:
-        self.directory, self.library, self.links = Path(directory), library, links
+        self.directory, self.family, self.links = Path(directory), library, links
         self.name = f"{library}, M {links}"
         self.process: subprocess.Popen[str] | None = None
 
@@ -34,10 +34,10 @@ class PythonLibrary:
         numpy.save(self.directory / "rows.npy", data.rows)
         numpy.save(self.directory / "queries.npy", data.queries)
         numpy.savez(self.directory / "values.npz", **data.values)
-        worker = [sys.executable, "-P", str(Path(__file__).with_name("library_worker.py"))]
+        worker = [sys.executable, "-P", str(Path(__file__).with_name("rival_worker.py"))]
         environment = {**os.environ, "PYTHONPATH": pypi.installed("vector-libraries"), "OMP_NUM_THREADS": "1"}
         self.process = subprocess.Popen(
-            ["taskset", "-c", "0", *worker, self.library, str(self.links), data.metric, str(self.directory)],
+            ["taskset", "-c", "0", *worker, self.family, str(self.links), data.metric, str(self.directory)],
             env=environment,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,

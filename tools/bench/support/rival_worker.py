@@ -1,4 +1,4 @@
-"""One vector library in a process of its own: library_worker.py LIBRARY LINKS METRIC DIRECTORY.
+"""One vector library in a process of its own: rival_worker.py LIBRARY LINKS METRIC DIRECTORY.
 
 It builds on the directory's rows.npy and values.npz, and prints the seconds. Then it answers a line of JSON with one.
 All queries go into one call on one thread, so that Python's cost per call is not counted.
@@ -45,7 +45,7 @@ class Faiss:
     """HNSW over 8-bit codes, with the best candidates rescored by their floats."""
 
     def __init__(self, library: Any, rows: Any, links: int, euclidean: bool, _: Path) -> None:
-        self.library = library
+        self.faiss = library
         metric = library.METRIC_L2 if euclidean else library.METRIC_INNER_PRODUCT
         self.index = library.index_factory(rows.shape[1], f"HNSW{links},SQ8,RFlat", metric)
         self.graph = library.downcast_index(self.index.base_index).hnsw
@@ -58,7 +58,7 @@ class Faiss:
         return lambda: self.index.search(queries, k)[1]
 
     def save(self, path: str) -> None:
-        self.library.write_index(self.index, path)
+        self.faiss.write_index(self.index, path)
 
 
 class Usearch:

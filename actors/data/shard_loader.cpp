@@ -10,6 +10,7 @@
 #include "base/log.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/index/spare_cores.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
 #include "storage/shard/spill.hpp"
@@ -311,6 +312,8 @@ struct running_load {
 void continue_load(const std::shared_ptr<running_load>& run) {
   static constexpr std::chrono::milliseconds turn{20};
   const auto until = std::chrono::steady_clock::now() + turn;
+  // Few, because a load has the workers' priority.
+  const spare_cores helpers(std::min<std::size_t>(run->node.rt.workers(), 4));
   for (bool more = true; more;) {
     if (run->unwanted.stop_requested() || run->node.rt.stopping()) return;
     if (!run->files_lock) run->files_lock = run->node.segments->lock_files(run->key, turn);

@@ -73,7 +73,8 @@ bool checked_graph::is_crowded(const prepared_query& query, std::span<const neig
   const bool dot = block_.measure == metric::dot;
   // The length of a query does not matter to dot, so neither does its place.
   const float from_query = dot ? 0 : separation(query.data(), floats(1));
-  const float near = std::max(crowd_of_query * from_query, block_.codes || dot ? crowd_of_spread * spread_ : 0);
+  const float near =
+      std::max(crowd_of_query * from_query, block_.codes || dot ? crowd_of_spread * calibration_.spread : 0);
   return separation(floats(0), floats(1)) < near || separation(floats(1), floats(2)) < near;
 }
 
@@ -83,9 +84,9 @@ std::size_t checked_graph::ef_needed(const prepared_query& query, std::size_t ef
   if (tuned) return needed;
   // Only the default width is checked, because vectors of small integers tie at any width.
   if (ef < widening * hnsw_params{}.ef_search && has_few_distinct(scratch.nearest)) needed = widening * ef;
-  if (distant_.empty()) return needed;
+  if (calibration_.distant.empty()) return needed;
   const float best = affinity(query, scratch.in_sight[0].row);
-  for (const auto& of : distant_) {
+  for (const auto& of : calibration_.distant) {
     if (best <= of.affinity_max) needed = std::max(needed, of.ef);
   }
   return needed;

@@ -4,6 +4,7 @@
 // Immutable once made; any thread.
 #include <limits>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "storage/index/duplicate_rows.hpp"
@@ -15,25 +16,6 @@ class checked_graph {
  public:
   /// In place of an `ef`: no graph search that is cheaper than a scan finds enough.
   static constexpr std::size_t must_scan = std::numeric_limits<std::size_t>::max();
-
-  /// Runs the probes, which read all rows: for a background thread. `graph` and `block` outlive the object.
-  checked_graph(const graph_view& graph, const vector_block& block, duplicate_rows duplicates);
-
-  const duplicate_rows& duplicates() const { return duplicates_; }
-
-  /// `ef`, a larger one, or `must_scan`. A `tuned` value is somebody's choice, and stands unless the graph is useless.
-  std::size_t ef_for(std::size_t ef, bool tuned) const { return like_rows_.applied_to(ef, tuned); }
-
-  /// As `search_graph`, without the rows of `duplicates()`. `out` becomes the nearest `count` rows, nearest first, and
-  /// further ones if a tie with the last wanted row goes on. After `gave_up` the caller has to scan.
-  search_stats search(const prepared_query& query, walk_bounds bounds, bool tuned, const row_filter& accept,
-                      std::size_t count, std::vector<neighbor>& out, search_scratch& scratch) const;
-
-  /// Whether near-duplicates fill the far half of `candidates`, where they may have displaced better rows.
-  bool is_crowded(const prepared_query& query, std::span<const neighbor> candidates) const;
-
- private:
-  friend class graph_calibration;
 
   /// What queries like the rows need.
   struct requirement {
@@ -50,6 +32,35 @@ class checked_graph {
     std::size_t ef;
   };
 
+  struct calibration {
+    float spread = 0;  ///< the `separation` of two unrelated rows
+    requirement like_rows;
+    std::vector<distance_class> distant;
+  };
+
+  /// Runs the probes, which read all rows: for a background thread. `graph` and `block` outlive the object.
+  checked_graph(const graph_view& graph, const vector_block& block, duplicate_rows duplicates);
+  /// With what they have found before, for the same graph, rows and codes.
+  checked_graph(const graph_view& graph, const vector_block& block, duplicate_rows duplicates, calibration known)
+      : graph_(graph), block_(block), duplicates_(std::move(duplicates)), calibration_(std::move(known)) {}
+
+  const calibration& calibrated() const { return calibration_; }
+  const duplicate_rows& duplicates() const { return duplicates_; }
+
+  /// `ef`, a larger one, or `must_scan`. A `tuned` value is somebody's choice, and stands unless the graph is useless.
+  std::size_t ef_for(std::size_t ef, bool tuned) const { return calibration_.like_rows.applied_to(ef, tuned); }
+
+  /// As `search_graph`, without the rows of `duplicates()`. `out` becomes the nearest `count` rows, nearest first, and
+  /// further ones if a tie with the last wanted row goes on. After `gave_up` the caller has to scan.
+  search_stats search(const prepared_query& query, walk_bounds bounds, bool tuned, const row_filter& accept,
+                      std::size_t count, std::vector<neighbor>& out, search_scratch& scratch) const;
+
+  /// Whether near-duplicates fill the far half of `candidates`, where they may have displaced better rows.
+  bool is_crowded(const prepared_query& query, std::span<const neighbor> candidates) const;
+
+ private:
+  friend class graph_calibration;
+
   /// The `ef` with which to repeat a search that ran with `ef` and left `scratch`; `ef` if its result stands.
   std::size_t ef_needed(const prepared_query& query, std::size_t ef, bool tuned, bool plateau,
                         const search_scratch& scratch) const;
@@ -63,9 +74,7 @@ class checked_graph {
   const graph_view& graph_;
   const vector_block& block_;
   duplicate_rows duplicates_;
-  float spread_ = 0;  ///< the `separation` of two unrelated rows
-  requirement like_rows_;
-  std::vector<distance_class> distant_;
+  calibration calibration_;
 };
 
 /// `sorted` holds the nearest of `candidates` by exact distance. If it ends within a tie with its `wanted`th row, it

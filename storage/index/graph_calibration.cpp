@@ -46,7 +46,7 @@ class graph_calibration {
     if (rows_.size() <= probe_hits) return;
     measure_spread();
     calibrate_like_rows();
-    if (graph_.like_rows_.ef != checked_graph::must_scan) calibrate_distant();
+    if (graph_.calibration_.like_rows.ef != checked_graph::must_scan) calibrate_distant();
   }
 
  private:
@@ -63,7 +63,7 @@ class graph_calibration {
       pair = graph_.separation(first, block_.row(draw_row()));
     }
     std::ranges::sort(pairs);
-    graph_.spread_ = pairs[pairs.size() * 9 / 10];
+    graph_.calibration_.spread = pairs[pairs.size() * 9 / 10];
   }
 
   /// Into `found_`. False: the search notices by itself that it needs a scan.
@@ -150,7 +150,7 @@ class graph_calibration {
     const auto count = probe_count(probes_min);
     auto probes = draw_probes(count, true, default_ef);
     if (probes.size() < count / 2) {
-      graph_.like_rows_ = {checked_graph::must_scan, true};
+      graph_.calibration_.like_rows = {checked_graph::must_scan, true};
       return;
     }
     double recall = recall_at(probes, default_ef, recall_useless);
@@ -162,13 +162,13 @@ class graph_calibration {
     }
     if (recall >= recall_sufficient) return;
     const auto ef = larger_ef(probes, default_ef);
-    graph_.like_rows_ = {ef, ef == checked_graph::must_scan && recall < recall_useless};
+    graph_.calibration_.like_rows = {ef, ef == checked_graph::must_scan && recall < recall_useless};
   }
 
   /// The best rows for a distant query lie all around the edge of the data, with few links between them, and the error
   /// of codes grows with the distance. Each class of distance gets its own `ef`, so that a query pays only for its own.
   void calibrate_distant() {
-    auto ef = std::max(default_ef, graph_.like_rows_.ef);
+    auto ef = std::max(default_ef, graph_.calibration_.like_rows.ef);
     const auto size = probe_count(probes_per_class);
     auto probes = draw_probes(distance_classes * size, false, ef);
     std::ranges::stable_sort(probes, std::greater(), &probe::affinity);
@@ -179,7 +179,7 @@ class graph_calibration {
       ef = larger_ef(members, ef);
       classes.push_back({members.front().affinity, ef});
     }
-    graph_.distant_ = std::move(classes);
+    graph_.calibration_.distant = std::move(classes);
   }
 
   checked_graph& graph_;

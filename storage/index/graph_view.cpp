@@ -34,9 +34,9 @@ std::span<const std::uint32_t> words(std::span<const std::byte> bytes, std::uint
 
 /// Neighbours below `count`, then nothing but `no_row`.
 bool list_ok(std::span<const std::uint32_t> list, std::uint32_t count) {
-  end_slice_if_over();
-  const auto end = std::find_if(list.begin(), list.end(), [&](std::uint32_t n) { return n >= count; });
-  return std::all_of(end, list.end(), [](std::uint32_t n) { return n == no_row; });
+  unsigned bad = list[0] >= count && list[0] != no_row;  // without branches, so the loop is vectorised
+  for (std::size_t i = 1; i < list.size(); ++i) bad |= unsigned{list[i] != no_row} & (unsigned{list[i] >= count} | unsigned{list[i - 1] == no_row});
+  return bad == 0;
 }
 
 bool offsets_ok(const graph_view& v) {
@@ -52,6 +52,7 @@ bool offsets_ok(const graph_view& v) {
 bool upper_ok(const graph_view& v) {
   for (std::uint32_t r = 0; r < v.count; ++r) {
     for (std::uint32_t level = 1; level <= v.level_of(r); ++level) {
+      end_slice_if_over();
       const std::span list(v.upper_list(r, level), v.m);
       if (!list_ok(list, v.count)) return false;
       for (const std::uint32_t n : list)
@@ -89,8 +90,10 @@ result<graph_view> graph_view::from_sections(const graph_sections& sections, std
     return v;
   }
   if (v.entry_point >= v.count || v.level_of(v.entry_point) != v.max_level) return corrupt("bad entry point");
-  for (std::uint32_t r = 0; r < v.count; ++r)
+  for (std::uint32_t r = 0; r < v.count; ++r) {
+    if (r % 256 == 0) end_slice_if_over();
     if (!list_ok({v.level0_list(r), v.stride}, v.count)) return corrupt("bad neighbour at level 0");
+  }
   if (!upper_ok(v)) return corrupt("bad neighbour above level 0");
   return v;
 }

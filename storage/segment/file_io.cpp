@@ -264,6 +264,10 @@ void mapped_file::release(std::string_view part) const {
   ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_DONTNEED);
 }
 
+void mapped_file::drop_pages() const {
+  if (shows_file_ && base_) ::madvise(const_cast<void*>(base_), size_, MADV_DONTNEED);
+}
+
 result<void> mapped_file::lock(std::string_view part) const {
   if (::mlock(part.data(), part.size()) != 0) return failure(ec::io_error, std::strerror(errno));
   return {};

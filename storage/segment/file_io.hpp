@@ -86,6 +86,8 @@ class mapped_file {
   /// The process lets go of the memory behind `part`, which comes back from the file as soon as somebody looks. Only if `shows_file`.
   /// The first call for a part cuts the mapping there: two more areas of those that `vm.max_map_count` limits. With none left, huge pages may bring some of it back.
   void release(std::string_view part) const;
+  /// The same for the whole file, which stays one area and may come back in huge pages. Locked pages stay.
+  void drop_pages() const;
   /// `part` stays in memory for as long as the mapping lives. Errors: io_error, as beyond RLIMIT_MEMLOCK.
   result<void> lock(std::string_view part) const;
 

@@ -5,6 +5,7 @@
 #include <bit>
 #include <cmath>
 
+#include "base/checksum.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
 #include "base/time_slice.hpp"
@@ -12,9 +13,11 @@
 #include "storage/index/checked_graph.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/product_codes.hpp"
+#include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_codes.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/segment/saved_calibration.hpp"
 #include "storage/text/word_lists.hpp"
 
 namespace waggle {
@@ -64,13 +67,17 @@ class segment_checker {
   }
 
   static result<void> check_finite(section kind, std::span<const float> values) {
-    constexpr std::size_t at_once = 16384;
-    for (; !values.empty(); values = values.subspan(std::min(at_once, values.size()))) {
+    constexpr std::size_t at_once = 1 << 18, block = 256;
+    std::atomic<bool> finite{true};
+    parallel_for(values.size(), at_once, [&](std::size_t, std::size_t first, std::size_t end) {
       end_slice_if_over();
-      unsigned bad = 0;  // no branch, so the loop is vectorised
-      for (const float v : values.first(std::min(at_once, values.size()))) bad |= !std::isfinite(v);
-      if (bad != 0) return corrupt_segment(name_of(kind), "holds a number that is not finite");
-    }
+      unsigned bad = 0;  // no branch and a fixed count, so the loop is vectorised
+      for (; first + block <= end; first += block)
+        for (std::size_t i = 0; i < block; ++i) bad |= !std::isfinite(values.data()[first + i]);
+      for (; first < end; ++first) bad |= !std::isfinite(values[first]);
+      if (bad != 0) finite = false;
+    });
+    if (!finite) return corrupt_segment(name_of(kind), "holds a number that is not finite");
     return {};
   }
 
@@ -250,11 +257,18 @@ class segment_checker {
   const std::uint64_t rows_;
 };
 
-void segment::check_graph() {
+void segment::check_graph(const std::string& path) {
   if (!graph_) return;
-  duplicate_rows duplicates(vectors_);
+  // An attribute would say something about an encrypted file's content.
+  const bool saves = file_->shows_file();
+  const saved_calibration::subject subject{static_cast<std::uint64_t>(layout_.container.data() - file_->bytes().data()),
+                                           crc32c(layout_.container.substr(0, segment_header_bytes)), codes_ ? codes_->bytes() : 0};
+  const auto saved = saves ? saved_calibration::load(path, subject) : std::nullopt;
+  auto duplicates = saved && !saved->has_duplicates ? duplicate_rows() : duplicate_rows(vectors_);
   duplicates.sort_groups([this](std::uint32_t a, std::uint32_t b) { return row(a).id < row(b).id; });
-  checked_ = std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates));
+  checked_ = saved ? std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates), saved->found)
+                   : std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates));
+  if (saves && !saved) saved_calibration{checked_->duplicates().rows() != 0, checked_->calibrated()}.save(path, subject);
 }
 
 void segment::leave_on_disk(const std::string& path) {
@@ -368,7 +382,7 @@ result<void> segment::load(const std::string& path) {
   constexpr std::size_t values_per_row_bytes = 128;
   values_.emplace(static_cast<std::uint32_t>(rows()), [this](std::uint32_t number) { return row(number).payload; },
                   (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes);
-  check_graph();
+  check_graph(path);
   leave_on_disk(path);
   if (const auto locked = locks_segments ? lock() : result<void>(); !locked)
     log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});

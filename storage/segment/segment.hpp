@@ -69,6 +69,8 @@ class segment final : public row_source, private named_vector_source {
   std::uint64_t evictable_bytes() const;
   /// After many rows' `vector` or `level0_list` was looked at: where those are on disk, they are in memory no longer.
   void let_go() const;
+  /// After a merge has copied it: only what searches read again stays resident.
+  void drop_pages() const { file_->drop_pages(); }
   /// False: it has to be written again for that. Opened all the same, it is so as `sq8`.
   bool opens_as(encoding how) const { return how != encoding::pq || !graph_ || vectors_.measure == metric::manhattan || layout_.find(section::product_codes); }
   /// As it was opened.
@@ -85,7 +87,7 @@ class segment final : public row_source, private named_vector_source {
   std::optional<vector_view> find_named(seq_no row, std::string_view name) const override;
   std::vector<vector_view> all_named(seq_no row) const override;
   sparse_view sparse_at(std::size_t number) const;
-  void check_graph();
+  void check_graph(const std::string& path);
   void leave_on_disk(const std::string& path);
   /// All but the vectors that are left on disk.
   result<void> lock() const;

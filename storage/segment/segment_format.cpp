@@ -7,6 +7,7 @@
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "base/time_slice.hpp"
+#include "storage/index/spare_cores.hpp"
 
 namespace waggle {
 namespace {
@@ -131,13 +132,12 @@ std::uint32_t section_checksum::value() {
 }
 
 std::uint32_t checksum_of(std::string_view section_bytes) {
-  std::string crcs;
-  byte_writer out(crcs);
-  for (std::size_t at = 0; at < section_bytes.size(); at += segment_crc_piece) {
+  std::vector<std::uint32_t> crcs((section_bytes.size() + segment_crc_piece - 1) / segment_crc_piece);
+  parallel_for(section_bytes.size(), segment_crc_piece, [&](std::size_t, std::size_t first, std::size_t end) {
     end_slice_if_over();
-    out.fixed(crc32c(section_bytes.substr(at, segment_crc_piece)));
-  }
-  return crc32c(crcs);
+    crcs[first / segment_crc_piece] = crc32c(section_bytes.substr(first, end - first));
+  });
+  return crc32c({reinterpret_cast<const char*>(crcs.data()), crcs.size() * sizeof(std::uint32_t)});
 }
 
 std::string encode_header(const segment_header& h, const section_table& table, std::uint64_t file_bytes) {

@@ -4,6 +4,7 @@
 #include <caf/send.hpp>
 #include <utility>
 
+#include "actors/runtime/spare_memory.hpp"
 #include "base/log.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/seal/guard.hpp"
@@ -67,6 +68,10 @@ bool shard_builder::start_next(shard_core& core, bool new_files, const std::shar
     auto outcome = has_room ? job->run(cancelled) : result<built_segment>(has_room.error());
     show_running(false);
     if (outcome) node.index.built(static_cast<double>(node.time.steady_us() - began_us) / 1e6);
+    if (job->rows() > 4 * limits::seal_rows) {  // the install frees its sources
+      pause_keeping_pages();
+      keep_freed_pages(false);
+    }
     finished_build done{job->target().range, job->kind(), std::move(outcome)};
     caf::anon_send(shard, segment_built{std::make_shared<finished_build>(std::move(done))});
   };

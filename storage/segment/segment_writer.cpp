@@ -8,8 +8,10 @@
 #include "storage/index/product_codes.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/seal/guard.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
+#include "storage/segment/segment.hpp"
 #include "storage/segment/space_rows.hpp"
 #include "storage/text/document_terms.hpp"
 #include "storage/text/postings.hpp"
@@ -53,6 +55,7 @@ class writer {
     for (const auto& space : spaces)
       if (auto done = write_space(space); !done) return done;
     if (cancel_) return failure(ec::shutting_down);
+    for (const auto* source : plan_.sources) source->drop_pages();
     return file_.commit();
   }
 
@@ -211,6 +214,7 @@ class writer {
   result<void> write_graph(const segment_header& of, const std::string& space, const hnsw_params& params, const earlier_graph* earlier, bool with_codes) {
     if (of.rows == 0) return {};
     if (auto done = file_.flush(); !done) return done;
+    for (const auto* source : plan_.sources) source->drop_pages();
     auto written = mapped_file::open(file_.temp_path());
     if (!written) return written.error();
     const auto at = [&](section kind) -> const float* {
@@ -250,6 +254,8 @@ class writer {
 };
 
 }  // namespace
+
+bool holds_files_in_memory(const std::string& directory) { return guard_of(directory).has_value(); }
 
 result<void> write_segment(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,
                            const std::atomic<bool>& cancel) {

@@ -39,6 +39,9 @@ struct segment_plan {
   std::size_t checkpoint_rows = 0;
 };
 
+/// Whether files in this directory are encrypted, and so are held on the heap.
+bool holds_files_in_memory(const std::string& directory);
+
 /// Rows by ascending seq, whose default vectors have one dimension and metric. The file appears under `path` whole and durable, or not at
 /// all. The same rows and plan give the same bytes, unless a graph continues from a checkpoint. Errors: storage_full, io_error, shutting_down (cancelled).
 result<void> write_segment(const std::string& path, const segment_plan& plan, std::span<const picked_row> rows,

@@ -8,6 +8,7 @@
 #include "storage/segment/graph_checkpoint.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/shard/space_indexes.hpp"
+#include "storage/shard/spill.hpp"
 
 namespace waggle {
 namespace {
@@ -47,9 +48,10 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
     built.carried = carried ? result<std::size_t>(earlier->rows_in_block()) : carried.error();
   }
   segment_plan plan{config_.key, config_.measure, config_.dimension, target_.range, std::nullopt, earlier ? &*earlier : nullptr, config_.vectors_as == encoding::pq};
-  if (rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
+  const bool spills = is_spill(target_.file);
+  if (!spills && rows.size() >= config_.bounds.graph_rows_min) plan.graph = config_.hnsw;
   const auto indexed = indexed_spaces(config_);
-  plan.indexed = indexed;
+  if (!spills) plan.indexed = indexed;
   plan.graph_rows_min = config_.bounds.graph_rows_min;
   plan.sources = files;
   plan.analysis = config_.analysis;
@@ -69,7 +71,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   const auto path = config_.directory + "/" + target_.file;
   if (kind_ == job_kind::build) {
     const auto any = write(path, built, cancel);
-    if (any || any.error().code == ec::storage_full) delete_graph_checkpoints(config_.directory);
+    if (any ? !is_spill(target_.file) : any.error().code == ec::storage_full) delete_graph_checkpoints(config_.directory);
     if (!any) return any.error();
     if (!*any) return built;
   }
@@ -91,6 +93,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   for (const auto& space : file.spaces())
     if (!space->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   if (!file.values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
+  if (is_spill(target_.file)) file.drop_pages();
   return built;
 }
 

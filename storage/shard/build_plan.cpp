@@ -10,7 +10,11 @@ std::optional<planned_build> frozen_stretch(std::span<const planned_run> runs, c
   if (begin == runs.end()) return std::nullopt;
   // A backlog is built in steps, so that a restart repeats only one. Each is large enough to join the graph before it.
   const std::size_t before = begin == runs.begin() ? 0 : (begin - 1)->live;
-  const auto most = std::min(bounds.segment_rows_max, std::max(bounds.step_rows, before / 4));
+  auto most = std::max(bounds.step_rows, before / 4);
+  // A small remainder would stay a segment of its own, and every search would visit both.
+  std::size_t backlog = 0;
+  for (auto r = begin; r != runs.end() && !r->sealed; ++r) backlog += r->live;
+  most = std::min(bounds.segment_rows_max, backlog < 2 * most ? backlog : most);
   auto end = begin + 1;
   for (auto live = begin->live; end != runs.end() && !end->sealed && live + end->live <= most; ++end)
     live += end->live;
@@ -72,6 +76,19 @@ std::optional<planned_build> plan_build(std::span<const planned_run> runs, const
     live += before.live;
   }
   return build;
+}
+
+std::optional<planned_build> plan_spill(std::span<const planned_run> runs, const build_bounds& bounds) {
+  const auto file_bytes = 2 * bounds.seal_bytes;
+  planned_build stretch{0, 0};
+  for (std::size_t bytes = 0, live = 0; const auto& run : runs) {
+    ++stretch.last;
+    bytes += run.heap_bytes;
+    live += run.live;
+    if (run.heap_bytes == 0) stretch.first = stretch.last, bytes = live = 0;
+    if (bytes >= file_bytes && live >= bounds.graph_rows_min && live <= bounds.segment_rows_max) return stretch;
+  }
+  return std::nullopt;
 }
 
 std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, const planned_build& build) {

@@ -14,6 +14,7 @@ struct planned_run {
   std::size_t live = 0;
   bool outdated = false;  ///< its graph was built with other parameters, or its file lacks codes
   bool linked = false;    ///< it has a graph with the present parameters
+  std::size_t heap_bytes = 0;  ///< of a frozen one
 };
 
 /// Runs `first .. last-1`.
@@ -28,6 +29,9 @@ struct planned_build {
 /// only into a segment at least twice as large as its last one, n rows cost O(n log n) in all, and few large graphs
 /// remain. It also joins a much larger segment before it whose graph can be kept: those rows are copied, not linked again.
 std::optional<planned_build> plan_build(std::span<const planned_run> runs, const build_bounds& bounds);
+
+/// Frozen runs that are large enough to leave the heap before the next graph is built, which needs memory too.
+std::optional<planned_build> plan_spill(std::span<const planned_run> runs, const build_bounds& bounds);
 
 /// The run of `build` whose graph saves the most work, if any does.
 std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, const planned_build& build);

@@ -7,6 +7,7 @@
 #include <functional>
 #include <limits>
 
+#include "storage/segment/segment_writer.hpp"
 #include "storage/shard/build_plan.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/recall_sampler.hpp"
@@ -400,16 +401,19 @@ std::optional<build_job> shard_core::next_build() {
     const auto* file = u.run->file();
     const bool outdated = is_outdated(u), linked = file && (file->graph() || state_of_spaces(*file, config_).any_graph);
     runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || has_outdated_terms(u) || (file && !opens_as_wanted(*file)), linked && !outdated});
+    if (!file) runs.back().heap_bytes = u.run->bytes().total();
   }
   auto bounds = config_.bounds;
   if (carried_) bounds.step_rows = bounds.segment_rows_max;  // a carried graph is of use only as a whole
-  const auto plan = plan_build(runs, bounds);
+  auto spill = plan_spill(runs, bounds);
+  if (spill && (carried_ || holds_files_in_memory(config_.directory))) spill.reset();
+  const auto plan = spill ? spill : plan_build(runs, bounds);
   if (!plan) return std::nullopt;
   std::vector<build_job::source> sources;
   const auto kept = graph_to_keep(runs, *plan);
   for (auto i = plan->first; i < plan->last; ++i) sources.push_back({units_[i].run, units_[i].rows, i == kept});
   const seq_range range{units_[plan->first].range.first, units_[plan->last - 1].range.last};
-  build_job job(job_kind::build, config_, {file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
+  build_job job(job_kind::build, config_, spill ? spill_of(range) : segment_ref{file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
   job.begin_with(carried_);
   return job;
 }

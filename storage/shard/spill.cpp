@@ -15,6 +15,12 @@ struct spilled_rows final : row_source {
 };
 }  // namespace
 
+segment_ref spill_of(seq_range range) {
+  char name[40];
+  std::snprintf(name, sizeof name, "%016" PRIx64 "-%016" PRIx64 "-0", range.first.value, range.last.value);
+  return {std::string(name).append(spill_ending), range};
+}
+
 result<segment_ref> write_spill(const shard_config& config, seq_range range, std::span<row> rows) {
   spilled_rows source;
   std::vector<picked_row> picked;
@@ -30,9 +36,7 @@ result<segment_ref> write_spill(const shard_config& config, seq_range range, std
     picked.push_back({&source, static_cast<std::uint32_t>(picked.size())});
     source.fields.emplace_back(fields_of(seq, p)).inverse_norm = norm;
   }
-  char name[40];
-  std::snprintf(name, sizeof name, "%016" PRIx64 "-%016" PRIx64 "-0", range.first.value, range.last.value);
-  segment_ref ref{std::string(name).append(spill_ending), range};
+  auto ref = spill_of(range);
   segment_plan plan{config.key, config.measure, config.dimension, range, std::nullopt};
   plan.analysis = config.analysis;
   const std::atomic<bool> never{false};

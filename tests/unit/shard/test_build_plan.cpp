@@ -5,6 +5,7 @@
 
 #include "shard_world.hpp"
 #include "storage/shard/build_plan.hpp"
+#include "storage/shard/spill.hpp"
 
 namespace waggle::test {
 namespace {
@@ -98,6 +99,46 @@ TEST_CASE("a bulk load that outruns the builder costs less, not more") {
   }
   CHECK(r.size() <= 3);
   CHECK(written <= 96 * bounds.seal_rows * 2);
+}
+
+TEST_CASE("a backlog ends in one segment") {
+  const build_bounds bounds;
+  for (std::size_t count = 1; count < 480; count += 7) {
+    runs r(count, frozen(bounds.seal_rows));
+    while (const auto build = plan_build(r, bounds)) {
+      execute(r, *build);
+      r.front().linked = true;
+    }
+    CHECK(r.size() == 1);
+  }
+}
+
+TEST_CASE("a large backlog leaves the heap before its graph is built") {
+  scratch_directory directory;
+  shard_config config;
+  config.key = key_of(1);
+  config.dimension = 64;
+  config.directory = directory.path();
+  config.hnsw = {4, 20, 20};
+  config.bounds.seal_rows = 128;
+  config.bounds.seal_bytes = 256 << 10;
+  config.bounds.graph_rows_min = 100;
+  shard_core core(config);
+  row_source_of_chance chance(8, 64);
+  for (std::uint64_t seq = 1; seq <= 3000; ++seq) REQUIRE(core.insert(chance.make(seq, "p" + std::to_string(seq))).has_value());
+  core.freeze();
+  const auto first = core.next_job();
+  CHECK(is_spill(first->target().file));
+  auto spilled = first->run(std::atomic<bool>(false)).value();
+  CHECK(spilled.file->graph() == nullptr);
+  REQUIRE(core.erase(seq_no(1), seq_no(3001)).has_value());
+  core.install(std::move(spilled));
+  build_all(core);
+  sweep(core);
+  const auto view = core.publish();
+  CHECK(view->live_count() == 2999);
+  CHECK(directory.files().size() == 1);
+  CHECK(view->parts().front().rows->file()->graph() != nullptr);
 }
 
 TEST_CASE("a shard that seals as it grows keeps few segments, every row and its graph") {

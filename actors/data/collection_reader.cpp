@@ -7,6 +7,7 @@
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/kv/value_sharing.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/row_run.hpp"
 #include "storage/stable_hash.hpp"
@@ -109,6 +110,14 @@ void add(const collection_summary& shard, collection_summary& s) {
   s.touched_ms = std::max(s.touched_ms, shard.touched_ms);
 }
 
+/// A client would see CORRUPT_DATA as an internal error.
+failure explained(const failure& why) {
+  if (why.code != ec::corrupt_data) return why;
+  failure told(ec::tenant_unavailable, "A requested point is damaged on disk; see the node's log");
+  told.log_text = why.log_text;
+  return told;
+}
+
 /// What a shard's cell knows of its rows, builds and changes.
 void look_at(const view_cell& cell, collection_summary& shard) {
   shard.indexing = cell.indexing;
@@ -131,6 +140,7 @@ result<collection_summary> collection_reader::summary() const {
   if (line_) return gather_summary();
   collection_summary s;
   s.record = *record_;
+  s.degraded = value_sharing::has_lost_vectors(*kv_, record_->owner, record_->id);
   std::string bytes;
   for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
     collection_summary shard;
@@ -226,7 +236,7 @@ result<std::optional<point_record>> collection_reader::unless_ended(const std::s
 
 result<std::optional<point_record>> collection_reader::get(const std::string& id) const {
   const auto bytes = store().get(key_of(id));
-  return bytes ? unless_ended(id, *bytes) : bytes.error();
+  return bytes ? unless_ended(id, *bytes) : explained(bytes.error());
 }
 
 result<void> collection_reader::get_each(std::span<const std::string> ids, const point_taker& take) const {
@@ -236,7 +246,7 @@ result<void> collection_reader::get_each(std::span<const std::string> ids, const
     keys.clear();
     for (const auto& id : ids.first(std::min(at_once, ids.size()))) keys.push_back(key_of(id));
     const auto values = store().get(keys);
-    if (!values) return values.error();
+    if (!values) return explained(values.error());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       auto found = unless_ended(ids[i], (*values)[i]);
       const auto go_on = found ? take(ids[i], *found) : found.error();

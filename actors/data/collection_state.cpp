@@ -12,6 +12,7 @@
 #include "base/checksum.hpp"
 #include "base/text_out.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/kv/value_sharing.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {
@@ -118,6 +119,13 @@ class collection_state final : public collection_actor::base, public tenanted {
     return writing_ == 0;
   }
 
+  /// Such an entry could never be applied, and would stall the log. In a cluster, another replica has the vectors.
+  bool may_need_lost_vectors(const write_command& command) const {
+    constexpr auto reads_vectors = holds_one_of<update_point_op, patch_payloads_op, copy_points_op, set_expiry_op, create_snapshot_op,
+                                                restore_snapshot_op, snapshot_task_op, filter_write_op>;
+    return !node_.peers && std::ranges::any_of(command.ops, reads_vectors) && value_sharing::has_lost_vectors(node_.kv, record_->owner, record_->id);
+  }
+
   void write(const std::shared_ptr<write_command>& command, write_promise promise) {
     const bool locked = (locked_ || restores_proposed_ > 0) && std::ranges::none_of(command->ops, holds_one_of<filter_write_op>);
     if ((is_held_ || locked || record_->spread) && std::ranges::any_of(command->ops, is_about_points)) {
@@ -126,6 +134,10 @@ class collection_state final : public collection_actor::base, public tenanted {
       elsewhere.code = ec::not_ready;
       elsewhere.collection = *record_;
       promise.deliver(write_reply(std::move(elsewhere)));
+      return;
+    }
+    if (may_need_lost_vectors(*command)) {
+      promise.deliver(write_reply(failure(ec::tenant_unavailable, "Some of the collection's vectors are damaged; write those points again or delete them, and wait for the rebuild, or restore a backup")));
       return;
     }
     // Only now: if waiting counted as use, collections whose writers all wait for memory would never be unloaded.

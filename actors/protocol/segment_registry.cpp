@@ -1,5 +1,7 @@
 #include "actors/protocol/segment_registry.hpp"
 
+#include <utility>
+
 namespace waggle {
 
 void segment_registry::enable(std::function<bool(const tenant_id&)> leads) {
@@ -9,6 +11,7 @@ void segment_registry::enable(std::function<bool(const tenant_id&)> leads) {
 
 void segment_registry::note_change(const shard_key& key, const handle& loaded) {
   const std::lock_guard guard(lock_);
+  unchecked_.insert(key);
   if (!leads_) return;
   changed_at_[key] = ++cursor_;
   if (loaded) loaded_[key] = loaded;
@@ -18,6 +21,11 @@ void segment_registry::forget(const shard_key& key) {
   const std::lock_guard guard(lock_);
   changed_at_.erase(key);
   following_.erase(key);
+}
+
+std::set<shard_key> segment_registry::take_unchecked() {
+  const std::lock_guard guard(lock_);
+  return std::exchange(unchecked_, {});
 }
 
 segment_registry::changes segment_registry::changed_since(std::uint64_t cursor) const {

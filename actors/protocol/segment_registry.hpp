@@ -28,11 +28,13 @@ class segment_registry {
  public:
   using handle = std::shared_ptr<const shard_handle>;
 
-  /// Nothing is recorded before this call, so a single node pays nothing. `leads` must not call the registry.
+  /// Only `take_unchecked` works before this call, which a single node leaves out. `leads` must not call the registry.
   void enable(std::function<bool(const tenant_id&)> leads);
   /// The shard's files may have changed, or it has been loaded.
   void note_change(const shard_key& key, const handle& loaded = nullptr);
   void forget(const shard_key& key);
+  /// The shards that have changed since the last call, for the one service that stores their vectors once.
+  std::set<shard_key> take_unchecked();
 
   struct changes {
     std::uint64_t cursor = 0;  ///< for the next call
@@ -57,7 +59,7 @@ class segment_registry {
   std::uint64_t cursor_ = 0;
   std::map<shard_key, std::uint64_t> changed_at_;
   std::map<shard_key, std::weak_ptr<const shard_handle>> loaded_;
-  std::set<shard_key> following_, locked_;
+  std::set<shard_key> following_, locked_, unchecked_;
 };
 
 }  // namespace waggle

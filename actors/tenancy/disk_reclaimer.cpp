@@ -109,6 +109,7 @@ boost::asio::awaitable<void> disk_reclaimer::run() {
       shards.swap(untrimmed_);
       for (const auto& shard : shards) co_await trim_changes(shard);
     }
+    co_await sharing_.step(false, garbage_);
     std::uint64_t bytes = 0;
     for (const auto& range : garbage_) bytes += range.bytes;
     const bool asked = status().running;
@@ -228,13 +229,16 @@ boost::asio::awaitable<void> disk_reclaimer::truncate_log(group_id id) {
 
 boost::asio::awaitable<void> disk_reclaimer::compact(bool everything) {
   constexpr std::int64_t pause_us_min = 10'000'000, pause_us_max = 30'000'000;
+  auto measure = [this] { return bytes_of_store(node_.kv); };
+  const auto measured = co_await run_on(node_.rt, reclaim_pool, measure);
+  const std::uint64_t before = measured ? *measured : 0;
+  if (everything) co_await sharing_.step(true, garbage_);
   const auto logs = logs_to_truncate(everything);
   for (const auto id : logs) co_await truncate_log(id);
 
   const auto began_us = node_.time.steady_us();
-  std::uint64_t before = 0, after = 0;
-  auto work = [this, everything, &before, &after] {
-    before = bytes_of_store(node_.kv);
+  std::uint64_t after = 0;
+  auto work = [this, everything, &after] {
     auto outcome = everything ? node_.kv.compact_all(stopping_) : node_.kv.compact(garbage_, stopping_);
     after = bytes_of_store(node_.kv);
     return outcome;

@@ -14,6 +14,7 @@
 #include "actors/client/tenant_grants.hpp"
 #include "actors/protocol/services.hpp"
 #include "actors/runtime/task_group.hpp"
+#include "actors/tenancy/vector_sharing.hpp"
 
 namespace waggle {
 
@@ -27,8 +28,13 @@ class disk_reclaimer {
     std::string error;
   };
 
-  disk_reclaimer(node_services& node, ledger& entries, const tenant_grants& grants, tenant_directory_actor directory)
-      : node_(node), entries_(entries), grants_(grants), directory_(std::move(directory)) {}
+  disk_reclaimer(node_services& node, ledger& entries, const tenant_grants& grants, tenant_directory_actor directory,
+                 bool store_vectors_once)
+      : node_(node),
+        entries_(entries),
+        grants_(grants),
+        directory_(std::move(directory)),
+        sharing_(node, grants, store_vectors_once, stopping_) {}
 
   void start();
   void stop();
@@ -63,6 +69,7 @@ class disk_reclaimer {
   std::set<shard_key> untrimmed_;
   std::int64_t next_round_us_ = 0, next_trim_us_ = 0;
   std::atomic<bool> stopping_{false};
+  vector_sharing sharing_;
   mutable std::mutex mutex_;
   report report_;
   const task_group tasks_{node_.rt, "disk_reclaim"};

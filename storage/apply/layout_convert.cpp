@@ -9,6 +9,7 @@
 #include "storage/apply/layout_mark.hpp"
 #include "storage/kv/directory.hpp"
 #include "storage/kv/tenant_route.hpp"
+#include "storage/kv/value_sharing.hpp"
 
 namespace waggle {
 namespace {
@@ -83,6 +84,7 @@ class converter {
       owner = *next;
       if (auto moved = move_out(*owner); !moved) return moved.error();
     }
+    if (auto released = value_sharing(shared_).release_between("", ""); !released) return released.error();
     kv_batch last;
     last.put(meta, group_keys::durable(group_), applied_);
     write_layout(last, layout_mark::apart);

@@ -8,6 +8,7 @@
 #include "storage/apply/parents.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/vector_rules.hpp"
+#include "storage/kv/value_sharing.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
 
@@ -25,6 +26,11 @@ std::optional<std::string> parent_of(const std::string& payload) {
   const auto parent = (*parsed)["parent_id"];
   if (!parent.is_string()) return std::nullopt;
   return std::string(parent.as_string());
+}
+
+/// Whether `retire` may store a copy.
+bool keeps_old_points(const history_writer* history, const collection_record& collection) {
+  return history != nullptr || (collection.task && collection.task->kind == task_kind::snapshot);
 }
 
 std::string change_value(char op, std::string_view id) {
@@ -55,7 +61,8 @@ result<void> shard_writer::load() {
 
 result<void> shard_writer::read_ahead(const std::vector<std::string>& ids) {
   auto found = read_nearby_points(overlay_, keys_, collection_->id, shard_, ids);
-  if (!found) return found.error();
+  // Damage matters only if it is in a point that is needed.
+  if (!found) return found.error().code == ec::corrupt_data ? result<void>() : found.error();
   ahead_.merge(*found);
   return {};
 }
@@ -144,6 +151,7 @@ result<item_outcome> shard_writer::put(point&& p, write_outcome& out) {
     item.code = ec::dimension_mismatch;
     return item;
   }
+  const lost_vectors_as_zeros discarded(!keeps_old_points(history_, *collection_));
   auto old = find(p.id.str(), out);
   if (!old) return old.error();
   item.seq = next_seq();
@@ -160,6 +168,7 @@ result<item_outcome> shard_writer::put(point&& p, write_outcome& out) {
 
 result<item_outcome> shard_writer::erase(const std::string& id, seq_no only_version, write_outcome& out) {
   item_outcome item;
+  const lost_vectors_as_zeros discarded(!keeps_old_points(history_, *collection_));
   auto old = find(id, out);
   if (!old) return old.error();
   if (!*old) {
@@ -246,6 +255,7 @@ result<item_outcome> shard_writer::patch(const std::string& id, seq_no only_vers
 }
 
 result<void> shard_writer::replace_text(const replace_text_op& op, write_outcome& out) {
+  const lost_vectors_as_zeros discarded(!keeps_old_points(history_, *collection_));
   std::vector<std::string> old_ids;
   const auto [begin, end] = keys_.range(collection_->id, shard_, 'P', op.parent + "#");
   auto scanned = overlay_.scan(points, begin, end, [&](std::string_view key, std::string_view) {

@@ -93,7 +93,8 @@ class compaction_round {
   }
 
   /// Does nothing if that would rewrite more than `input_bytes_max`.
-  void compact(rocks_database& in, kv_family family, const key_span& span, std::uint64_t input_bytes_max) {
+  void compact(rocks_database& in, kv_family family, const key_span& span, std::uint64_t input_bytes_max,
+               const value_rewrite* rewrite = nullptr) {
     constexpr std::uint64_t step_bytes_max = 1600U << 20;  // RocksDB's max_compaction_bytes
     const auto files = files_in(in, family, span);
     if (files.empty()) return;
@@ -108,7 +109,7 @@ class compaction_round {
     const auto room = free_bytes();
     auto output = std::min(bytes, step_bytes_max);
     if (output >= room) output = count_live(in, family, hull, {no_bound, room}, stop_).bytes;
-    if (may_write(output, room)) note(in.compact(family, span.first, span.second, &stop_));
+    if (may_write(output, room)) note(in.compact(family, span.first, span.second, &stop_, rewrite));
   }
 
   const result<void>& outcome() const { return outcome_; }
@@ -153,6 +154,14 @@ void kv_store::impl::recall_erased() {
       if (key->size() >= tenant_route::collection_prefix_bytes)
         erased.add(erased_ranges::with_prefix(key->substr(0, tenant_route::collection_prefix_bytes)),
                    {.keys = file.num_deletions / 2});
+}
+
+result<void> kv_store::impl::rewrite(rocks_database& in, const key_span& keys, const value_rewrite& how,
+                                     std::atomic<bool>& stop) const {
+  if (parts.watch->failed()) return parts.watch->why();
+  compaction_round round(opts.directory, stop);
+  if (round.flush(in)) round.compact(in, kv_family::points, keys, no_bound, &how);
+  return round.outcome();
 }
 
 bool kv_store::may_have_garbage() const { return impl_->erased.pending(); }

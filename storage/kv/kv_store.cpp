@@ -9,6 +9,8 @@
 #include <map>
 
 #include "storage/kv/kv_store_impl.hpp"
+#include "storage/kv/reference_reader.hpp"
+#include "storage/kv/value_sharing.hpp"
 
 #ifdef __SANITIZE_THREAD__
 extern "C" void __tsan_ignore_thread_begin(), __tsan_ignore_thread_end();
@@ -208,6 +210,7 @@ result<void> kv_store::purge(std::string_view begin, std::string_view end) {
     auto done = data->owner ? impl_->tenants->judge(*data->owner, s, "purge") : impl_->parts.watch->note(s, "purge");
     if (!done) return done;
   }
+  if (auto released = value_sharing(*this).release_between(begin, end); !released) return released;
   return impl_->parts.watch->note(base->compact(kv_family::raft_log, "", ""), "purge");
 }
 
@@ -230,11 +233,12 @@ result<bool> kv_store::get(kv_family family, std::string_view key, std::string& 
   if (!from->base) return false;
   rocksdb::ReadOptions read;
   if (snapshot) read.snapshot = snapshot->impl_->at;
+  reference_reader whole(*from->base, family);
   const auto s = from->base->db->Get(read, from->base->of(family), to_slice(key), &value);
-  if (s.ok() && !impl_->values) return true;
+  if (s.ok() && !impl_->values && !is_value_reference(family, key, value)) return true;
   if (s.ok()) {
     value_reader plain(impl_->values.get());
-    const auto opened = plain(family, key, value);
+    const auto opened = whole(key, plain(family, key, value));
     if (!opened) return opened.error();
     value = std::string(*opened);
     return true;
@@ -256,11 +260,12 @@ result<void> kv_store::multi_get(kv_family family, std::span<const std::string> 
   const std::vector<rocksdb::Slice> names(keys.begin(), keys.end());
   std::vector<rocksdb::PinnableSlice> values(n);
   std::vector<rocksdb::Status> found(n);
+  reference_reader whole(*base, family);
   base->db->MultiGet(rocksdb::ReadOptions(), base->of(family), n, names.data(), values.data(), found.data());
   value_reader plain(impl_->values.get());
   for (std::size_t i = 0; i < n; ++i) {
     if (found[i].ok()) {
-      const auto value = plain(family, keys[i], view(values[i]));
+      const auto value = whole(keys[i], plain(family, keys[i], view(values[i])));
       if (!value) return value.error();
       out[i].emplace(*value);
     } else if (!found[i].IsNotFound()) {
@@ -294,6 +299,7 @@ result<void> kv_store::scan(kv_family family, std::string_view begin, std::strin
     return it;
   };
   read.fill_cache = fill_cache;
+  reference_reader whole(*from->base, family);
   auto it = first();
   // One pass over a large collection would push all other tenants' blocks out of the cache.
   if (fill_cache && family != kv_family::meta && it->Valid() && is_large(*from->base, family, begin, end)) {
@@ -302,7 +308,7 @@ result<void> kv_store::scan(kv_family family, std::string_view begin, std::strin
   }
   value_reader plain(impl_->values.get());
   for (; it->Valid(); it->Next()) {
-    const auto value = plain(family, view(it->key()), view(it->value()));
+    const auto value = whole(view(it->key()), plain(family, view(it->key()), view(it->value())));
     if (!value) return value.error();
     if (!visit(view(it->key()), *value)) break;
   }
@@ -338,10 +344,11 @@ result<void> kv_store::scan_reverse(kv_family family, std::string_view begin, st
   if (!begin.empty()) read.iterate_lower_bound = &lower;
   if (!end.empty()) read.iterate_upper_bound = &upper;
   if (snapshot) read.snapshot = snapshot->impl_->at;
+  reference_reader whole(*from->base, family);
   const std::unique_ptr<rocksdb::Iterator> it(from->base->db->NewIterator(read, from->base->of(family)));
   value_reader plain(impl_->values.get());
   for (it->SeekToLast(); it->Valid(); it->Prev()) {
-    const auto value = plain(family, view(it->key()), view(it->value()));
+    const auto value = whole(view(it->key()), plain(family, view(it->key()), view(it->value())));
     if (!value) return value.error();
     if (!visit(view(it->key()), *value)) break;
   }

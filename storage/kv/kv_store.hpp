@@ -174,6 +174,7 @@ class kv_store {
   result<void> drop_unused_keys();
 
  private:
+  friend class value_sharing;
   struct impl;
   explicit kv_store(std::unique_ptr<impl> p);
   result<void> write_parts(const kv_batch& batch, kv_sync sync);

@@ -17,6 +17,7 @@ struct kv_snapshot::impl {
   ~impl();
   std::shared_ptr<rocks_database> base;
   const std::shared_ptr<tenant_values> values;
+  const std::shared_ptr<const void> linked_files_pin = base->links.pin();
   const rocksdb::Snapshot* at;
 };
 
@@ -54,6 +55,8 @@ struct kv_store::impl {
   void note_erased(const kv_batch& batch, function_ref<std::uint64_t(std::string_view)> position_at);
   /// Guesses from the shared database's files what was erased before it was opened.
   void recall_erased();
+  /// Flushes, and compacts a range of `points` through `how`. storage_full if that may not fit.
+  result<void> rewrite(rocks_database& in, const erased_ranges::range& keys, const value_rewrite& how, std::atomic<bool>& stop) const;
 
   void open_tenants();
   /// What a crash left of databases that were dropped.

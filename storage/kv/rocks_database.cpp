@@ -156,10 +156,9 @@ class while_batches_are_inserted final : public rocksdb::SliceTransform {
 
 // ---- tuning ---------------------------------------------------------------------------------------------------------
 
-rocksdb::CompressionType lz4_if_built_in() {
+rocksdb::CompressionType if_built_in(rocksdb::CompressionType type) {
   const auto supported = rocksdb::GetSupportedCompressions();
-  const bool lz4 = std::find(supported.begin(), supported.end(), rocksdb::kLZ4Compression) != supported.end();
-  return lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
+  return std::find(supported.begin(), supported.end(), type) != supported.end() ? type : rocksdb::kNoCompression;
 }
 
 rocksdb::ColumnFamilyOptions tune_family(kv_family family, const kv_store::options& opts,
@@ -189,7 +188,8 @@ rocksdb::ColumnFamilyOptions tune_family(kv_family family, const kv_store::optio
   cf.table_properties_collector_factories.push_back(std::make_shared<while_files_are_written>());
   cf.memtable_insert_with_hint_prefix_extractor = std::make_shared<while_batches_are_inserted>();
   cf.level_compaction_dynamic_level_bytes = true;
-  cf.compression = lz4_if_built_in();
+  // After an import, `meta` is mostly remembered outcomes: lists of ids and seqs, which need entropy coding.
+  cf.compression = if_built_in(family == kv_family::meta ? rocksdb::kZSTD : rocksdb::kLZ4Compression);
   if (family == kv_family::raft_log) {
     // Entries are LZ4 frames, written once, read at start in order, erased by range: no filter, no second compression.
     cf.compression = rocksdb::kNoCompression;
@@ -264,10 +264,11 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   gap_check gaps;  // asked only while DB::Open replays
   db_options.wal_filter = &gaps;
   // `meta` is RocksDB's default family: that one always exists and would otherwise lie idle. Names are on disk.
-  const std::vector<rocksdb::ColumnFamilyDescriptor> families = {
+  std::vector<rocksdb::ColumnFamilyDescriptor> families = {
       {rocksdb::kDefaultColumnFamilyName, tune_family(kv_family::meta, opts, parts)},
       {"raft_log", tune_family(kv_family::raft_log, opts, parts)},
       {"points", tune_family(kv_family::points, opts, parts)}};
+  families.back().options.compaction_filter_factory = opened->rewriter;
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   const auto s = files->open([&] {
     return how == mode::read_write ? rocksdb::DB::Open(db_options, directory, families, &handles, &opened->db)
@@ -277,6 +278,7 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   opened->families[slot(kv_family::meta)] = handles[0];
   opened->families[slot(kv_family::raft_log)] = handles[1];
   opened->families[slot(kv_family::points)] = handles[2];
+  opened->links.open(opts.directory);
   return opened;
 }
 
@@ -288,14 +290,17 @@ rocksdb::Status rocks_database::flush() {
   return {};
 }
 
-rocksdb::Status rocks_database::compact(kv_family family, std::string_view begin, std::string_view end, std::atomic<bool>* stop) {
+rocksdb::Status rocks_database::compact(kv_family family, std::string_view begin, std::string_view end, std::atomic<bool>* stop,
+                                        const value_rewrite* rewrite) {
   rocksdb::CompactRangeOptions how;
   how.exclusive_manual_compaction = false;
-  how.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+  // An automatic compaction may have carried values to the last level meanwhile, without the rewrite.
+  how.bottommost_level_compaction = rewrite ? rocksdb::BottommostLevelCompaction::kForce : rocksdb::BottommostLevelCompaction::kForceOptimized;
   how.allow_write_stall = true;
   how.canceled = stop;
   const rocksdb::Slice from(begin.data(), begin.size()), to(end.data(), end.size());
-  return gate.switching([&] { return db->CompactRange(how, of(family), end.empty() ? nullptr : &from, end.empty() ? nullptr : &to); });
+  const auto run = [&] { return db->CompactRange(how, of(family), end.empty() ? nullptr : &from, end.empty() ? nullptr : &to); };
+  return rewriter->compact_with(rewrite, [&] { return gate.switching(run); });
 }
 
 rocks_database::~rocks_database() {

@@ -12,6 +12,8 @@
 #include <string_view>
 
 #include "storage/kv/kv_store.hpp"
+#include "storage/kv/linked_files.hpp"
+#include "storage/kv/value_rewriter.hpp"
 #include "storage/kv/wal_gate.hpp"
 
 namespace waggle {
@@ -71,9 +73,12 @@ struct rocks_database {
   /// Likewise in place of `Flush`, for all families: a log file goes only when none of them needs it.
   rocksdb::Status flush();
   /// Likewise in place of `CompactRange`, down to the last level. An empty `end`: the whole family.
-  rocksdb::Status compact(kv_family family, std::string_view begin, std::string_view end, std::atomic<bool>* stop = nullptr);
+  rocksdb::Status compact(kv_family family, std::string_view begin, std::string_view end, std::atomic<bool>* stop = nullptr,
+                          const value_rewrite* rewrite = nullptr);
 
   wal_gate gate;
+  linked_files links;
+  const std::shared_ptr<value_rewriter> rewriter = std::make_shared<value_rewriter>();
   std::unique_ptr<rocksdb::Env> env;
   rocksdb::DB* db = nullptr;
   std::array<rocksdb::ColumnFamilyHandle*, kv_family_count> families{};

@@ -7,12 +7,13 @@ import random
 
 
 def stored_bytes(node):
-    total = 0
+    sizes = {}  # by inode, so that hard links count once
     for directory, _, names in os.walk(node.data_dir):
         for name in names:
             with contextlib.suppress(FileNotFoundError):
-                total += os.stat(os.path.join(directory, name)).st_size
-    return total
+                status = os.stat(os.path.join(directory, name))
+                sizes[status.st_ino] = status.st_size
+    return sum(sizes.values())
 
 
 def noise_points(ids, payload_bytes):

@@ -26,12 +26,13 @@ LARGE_DIMENSION, LARGE_TRIES = 1280, 4
 
 
 def allocated_bytes(root: str) -> int:
-    total = 0
+    blocks = {}  # by inode, so that hard links count once
     for directory, _, names in os.walk(root):
         for name in names:
             with contextlib.suppress(FileNotFoundError):
-                total += os.stat(os.path.join(directory, name)).st_blocks * 512
-    return total
+                status = os.stat(os.path.join(directory, name))
+                blocks[status.st_ino] = status.st_blocks
+    return 512 * sum(blocks.values())
 
 
 def measure(report: Report, build: str, whole: bool) -> None:

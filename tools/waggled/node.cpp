@@ -126,6 +126,7 @@ result<void> node::start() {
       {"actors", by(&node::start_actors), by(&node::stop_actors)},
       {"memory_reclaimer", by(&node::start_reclaimer), [this] { reclaimer_.reset(); }},
       {"peer_listener", by(&node::hear_peers), by(&node::close_peers)},
+      children::service("vector_repair", cluster_->repair),  // the replay may need it
       {"liveness_listener", by(&node::tell_orchestrator)},
       {"log_replay", by(&node::wait_until_ready)},
       {"local_identity", by(&node::open_identity)},
@@ -331,7 +332,7 @@ result<void> node::start_actors() {
   data_->grants = std::make_unique<tenant_grants>(*runtime_, directory_);
   data_->jobs = std::make_unique<job_supervisor>(*runtime_);
   data_->db = std::make_unique<database>(*services_, directory_, *data_->roll, *embeddings_, config_.backpressure.queue_high_water);
-  tenancy_->reclaimer = std::make_unique<disk_reclaimer>(*services_, *data_->entries, *data_->grants, directory_);
+  tenancy_->reclaimer = std::make_unique<disk_reclaimer>(*services_, *data_->entries, *data_->grants, directory_, config_.durability.store_vectors_once);
   tenancy_->expiry = std::make_unique<ended_points>(*services_, *data_->entries, *data_->grants, [this] { return known_.restoring.on(); });
   tenancy_->keeper = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory_, *groups_, *data_->entries, *data_->records, known_.standings, *data_->roll,
                                                                  data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants});

@@ -114,6 +114,7 @@ result<void> node::hear_peers() {
   cluster_->warm = std::make_unique<warm_replicas>(warm_replicas::parts{*services_, *groups_, *cluster_->rpc, *data_->grants, directory_, metrics_,
                                                                         config_.cluster.copy_bytes_per_second,
                                                                         1'000'000 * config_.cluster.handover_wait_seconds});
+  cluster_->repair = std::make_unique<vector_repair>(*runtime_, *kv_, *groups_, *cluster_->rpc);
   auto exchange = [this](group_id group) {
     return tenancy_->keeper->exchange_state(group, [this, group] {
       auto adopted = adopt_copied_group(*kv_, config_.data_dir, group, groups_->hashed(), [this] { return state_.draining.load(); });
@@ -189,7 +190,9 @@ result<void> node::hear_peers() {
   cluster_->listener->answer_about_moves([this](std::uint64_t, std::string question) { return cluster_->controller->witness.answer(std::move(question)); });
   cluster_->comparison.reset(new state_comparison({*runtime_, members, *data_->records, known_.comparisons, *cluster_->snapshots, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
-  cluster_->listener->answer_about_segments([this](std::uint64_t from, std::string question) { return cluster_->warm->answer(from, std::move(question)); });
+  cluster_->listener->answer_about_segments([this](std::uint64_t from, std::string question) {
+    return question[0] == vector_repair::call ? cluster_->repair->answer(std::move(question)) : cluster_->warm->answer(from, std::move(question));
+  });
   open_spread();
   data_->records->when_written([&members](std::uint64_t index) { return members.spread(index); });
   state_.members = &members;

@@ -11,6 +11,7 @@
 #include "actors/cluster/cluster_controller.hpp"
 #include "actors/cluster/cluster_roll.hpp"
 #include "actors/cluster/state_comparison.hpp"
+#include "actors/cluster/vector_repair.hpp"
 #include "actors/cluster/warm_replicas.hpp"
 #include "actors/cluster_backup/cluster_keeper.hpp"
 #include "actors/identity/local_identity.hpp"
@@ -81,6 +82,7 @@ struct cluster_subsystem {
   std::unique_ptr<peer_trust> trust;
   std::unique_ptr<peer_lines> rpc;
   std::unique_ptr<warm_replicas> warm;
+  std::unique_ptr<vector_repair> repair;
   std::unique_ptr<state_copy> snapshots;
   std::unique_ptr<peer_door> listener;
   std::unique_ptr<http_server> server;

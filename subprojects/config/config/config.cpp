@@ -260,6 +260,7 @@ settings config::settings() const {
   s.collections.hnsw_ef_search = u32("collections.defaults.hnsw.ef_search");
   s.collections.recall_target = std::stof(text("search.recall_target"));
   s.durability.fsync = flag("durability.fsync");
+  s.durability.store_vectors_once = flag("durability.store_vectors_once");
   s.durability.group_commit_us = whole("durability.group_commit_us");
   s.metrics.enabled = flag("metrics.enabled");
   s.metrics.collection_labels = flag("metrics.collection_labels");

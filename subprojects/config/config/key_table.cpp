@@ -242,6 +242,7 @@ constexpr std::array table{
     key_spec{.path = "search.memory_lock", .kind = boolean, .fallback = "false"},
     key_spec{.path = "search.recall_target", .kind = choice, .fallback = "0.99", .choices = "0|0.9|0.95|0.98|0.99|0.995|0.999"},
     key_spec{.path = "durability.fsync", .kind = boolean, .fallback = "true"},
+    key_spec{.path = "durability.store_vectors_once", .kind = boolean, .fallback = "true"},
     key_spec{.path = "durability.group_commit_us", .kind = duration, .fallback = "500", .unit = "us", .max = 1000000},
     key_spec{.path = "backup.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "backup.backup_dir", .fallback = "{data_dir}/hub_backups"},

@@ -60,6 +60,7 @@ struct collection_default_settings {
 struct durability_settings {
   bool fsync = true;
   int group_commit_us = 0;
+  bool store_vectors_once = true;
 };
 
 struct metrics_settings {

@@ -1,0 +1,144 @@
+#include "storage/kv/linked_files.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <boost/algorithm/hex.hpp>
+#include <cerrno>
+#include <charconv>
+#include <random>
+#include <utility>
+
+#include "base/log.hpp"
+#include "storage/kv/directory.hpp"
+#include "storage/kv/rocks_database.hpp"
+#include "storage/kv/value_reference.hpp"
+
+namespace waggle {
+namespace {
+// RocksDB leaves names alone that it cannot parse.
+constexpr std::string_view link_name_start = "shard-";
+
+std::string link_file_name(const link_id& link) {
+  return std::string(link_name_start) + boost::algorithm::hex_lower(link.shard) + "-" + std::to_string(link.number) +
+         ".vectors";
+}
+}  // namespace
+
+std::vector<link_id> linked_files::list(const std::filesystem::path& directory) {
+  constexpr std::size_t digits = 2 * shard_prefix_bytes, dash_at = link_name_start.size() + digits;
+  std::vector<link_id> found;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator it(directory, failed), end; !failed && it != end; it.increment(failed)) {
+    const auto name = it->path().filename().string();
+    if (name.find_first_not_of("0123456789abcdef", link_name_start.size()) != dash_at) continue;
+    link_id link{boost::algorithm::unhex(name.substr(link_name_start.size(), digits))};
+    std::from_chars(name.data() + dash_at + 1, name.data() + name.size(), link.number);
+    if (link_file_name(link) == name) found.push_back(std::move(link));
+  }
+  return found;
+}
+
+void linked_files::open(std::filesystem::path directory) {
+  directory_ = std::move(directory);
+  for (auto& link : list(directory_)) links_.insert(std::move(link));
+}
+
+std::filesystem::path linked_files::path_of(const link_id& link) const { return directory_ / link_file_name(link); }
+
+std::shared_ptr<const void> linked_files::pin() const {
+  const std::lock_guard lock(mutex_);
+  return epoch_;
+}
+
+std::vector<link_id> linked_files::between(std::string_view begin, std::string_view end) const {
+  const std::lock_guard lock(mutex_);
+  return {links_.lower_bound({std::string(begin)}),
+          end.empty() ? links_.end() : links_.lower_bound({std::string(end)})};
+}
+
+result<link_id> linked_files::add(const std::string& shard, const std::filesystem::path& file) {
+  // A counter could repeat the number of a file that was lost.
+  link_id link{shard, std::random_device()()};
+  std::error_code failed;
+  std::filesystem::create_hard_link(file, path_of(link), failed);
+  if (failed) return to_failure(failed.value(), "link " + file.string());
+  const std::lock_guard lock(mutex_);
+  links_.insert(link);
+  return link;
+}
+
+result<void> linked_files::sync() const { return sync_directory(directory_); }
+
+result<void> linked_files::patch(const link_id& link, std::uint64_t offset, std::string_view bytes) {
+  const auto path = path_of(link);
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
+  if (file < 0) return to_failure(errno, "open " + path.string());
+  const auto written = ::pwrite(file, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+  const int error = written < 0 ? errno : ENOSPC;
+  ::close(file);
+  const std::lock_guard lock(mutex_);
+  links_.insert(link);
+  if (std::cmp_not_equal(written, bytes.size())) return to_failure(error, "write " + path.string());
+  return {};
+}
+
+void linked_files::retire(const link_id& link) {
+  const std::lock_guard lock(mutex_);
+  if (!retired_.try_emplace(link, epoch_).second) return;
+  const auto next = std::make_shared<epoch>();
+  std::exchange(epoch_, next)->next = next;
+}
+
+bool linked_files::is_retired(const link_id& link) const {
+  const std::lock_guard lock(mutex_);
+  return retired_.contains(link);
+}
+
+bool linked_files::remove(const link_id& link) {
+  std::unique_lock lock(mutex_);
+  if (const auto it = retired_.find(link); it == retired_.end() || !it->second.expired()) return false;
+  lock.unlock();
+  std::error_code failed;
+  std::filesystem::remove(parity_of(link), failed);
+  if (!failed) std::filesystem::remove(path_of(link), failed);
+  if (failed) return false;
+  lock.lock();
+  retired_.erase(link);
+  links_.erase(link);
+  for (const bool lost : {false, true}) logged_.erase({link, lost});
+  return true;
+}
+
+void linked_files::note_damage(const link_id& link, bool lost) {
+  std::unique_lock lock(mutex_);
+  links_.insert(link);  // it may have been missing since the start
+  if (lost) damaged_.insert(link.shard);
+  if (!logged_.emplace(link, lost).second) return;
+  lock.unlock();
+  const auto owner = tenant_route::owner_of(kv_family::points, link.shard).value_or(tenant_id());
+  log_event(lost ? log_level::error : log_level::warn, "store",
+            lost ? "vectors in a file are damaged" : "damaged vectors were recovered from parity",
+            {{"tenant", to_string(owner)},
+             {"collection", boost::algorithm::hex_lower(link.shard.substr(owner.bytes.size(), sizeof(collection_id)))},
+             {"file", path_of(link).string()}});
+}
+
+void linked_files::forget_damage(const std::string& shard) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(logged_, [&shard](const auto& one) { return one.first.shard == shard; });
+}
+
+bool linked_files::has_lost(std::string_view prefix) const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(logged_,
+                             [prefix](const auto& one) { return one.second && one.first.shard.starts_with(prefix); });
+}
+
+std::set<std::string> linked_files::take_damaged() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(damaged_, {});
+}
+
+}  // namespace waggle

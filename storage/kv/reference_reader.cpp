@@ -1,0 +1,74 @@
+#include "storage/kv/reference_reader.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/checksum.hpp"
+#include "storage/kv/file_parity.hpp"
+#include "storage/kv/value_sharing.hpp"
+
+namespace waggle {
+namespace {
+thread_local bool reads_lost_as_zeros = false;
+
+failure unresolved(std::string why) {
+  failure f(ec::corrupt_data);
+  f.log_text = std::move(why);
+  return f;
+}
+}  // namespace
+
+lost_vectors_as_zeros::lost_vectors_as_zeros(bool on) : before_(std::exchange(reads_lost_as_zeros, on)) {}
+lost_vectors_as_zeros::~lost_vectors_as_zeros() { reads_lost_as_zeros = before_; }
+
+// Through the database's file system, because `encrypt_database` turns a link into an encrypted copy.
+result<const rocksdb::RandomAccessFile*> reference_reader::file_of(const link_id& link) {
+  constexpr std::size_t open_max = 32;
+  if (const auto known = open_.find(link); known != open_.end()) return known->second.get();
+  if (open_.size() == open_max) open_.clear();
+  std::unique_ptr<rocksdb::RandomAccessFile> file;
+  const auto s = base_.env->NewRandomAccessFile(base_.links.path_of(link).string(), &file, rocksdb::EnvOptions());
+  if (!s.ok() && !s.IsPathNotFound()) return to_failure(s, "open");
+  return (open_[link] = std::move(file)).get();
+}
+
+result<bool> reference_reader::read(const link_id& link, std::uint64_t offset, std::span<char> to) {
+  const auto file = file_of(link);
+  if (!file) return file.error();
+  if (!*file) return false;
+  const auto size = read_at(**file, offset, to);
+  return size && *size == to.size();
+}
+
+bool reference_reader::recover(const link_id& link, std::uint64_t offset, std::span<char> to) {
+  const auto file = file_of(link);
+  std::unique_ptr<rocksdb::RandomAccessFile> parity;
+  return file && *file &&
+         base_.env->NewRandomAccessFile(base_.links.parity_of(link).string(), &parity, rocksdb::EnvOptions()).ok() &&
+         recover_by_parity(**file, *parity, offset, to);
+}
+
+result<std::string_view> reference_reader::resolve(std::string_view key, std::string_view stored) {
+  const auto reference = value_reference::decode(stored);
+  if (!reference) return unresolved("a reference to vectors is malformed");
+  const link_id link{std::string(key.substr(0, shard_prefix_bytes)), reference->file};
+  reference->expand(value_);
+  for (const auto& extent : reference->extents) {
+    const auto part = std::span(value_).subspan(extent.position, extent.size);
+    const auto is_right = [&] { return crc32c({part.data(), part.size()}) == extent.crc; };
+    const auto whole = read(link, extent.offset, part);
+    if (!whole) return whole.error();
+    if (*whole && is_right()) continue;
+    if (reads_lost_as_zeros) {
+      std::ranges::fill(part, '\0');
+      continue;
+    }
+    const bool lost = !recover(link, extent.offset, part) || !is_right();
+    base_.links.note_damage(link, lost);
+    if (lost)
+      return unresolved(base_.links.path_of(link).string() + " is damaged at byte " + std::to_string(extent.offset));
+  }
+  return std::string_view(value_);
+}
+
+}  // namespace waggle

@@ -156,9 +156,10 @@ class while_batches_are_inserted final : public rocksdb::SliceTransform {
 
 // ---- tuning ---------------------------------------------------------------------------------------------------------
 
-rocksdb::CompressionType if_built_in(rocksdb::CompressionType type) {
+rocksdb::CompressionType lz4_if_built_in() {
   const auto supported = rocksdb::GetSupportedCompressions();
-  return std::find(supported.begin(), supported.end(), type) != supported.end() ? type : rocksdb::kNoCompression;
+  const bool lz4 = std::find(supported.begin(), supported.end(), rocksdb::kLZ4Compression) != supported.end();
+  return lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
 }
 
 rocksdb::ColumnFamilyOptions tune_family(kv_family family, const kv_store::options& opts,
@@ -188,8 +189,7 @@ rocksdb::ColumnFamilyOptions tune_family(kv_family family, const kv_store::optio
   cf.table_properties_collector_factories.push_back(std::make_shared<while_files_are_written>());
   cf.memtable_insert_with_hint_prefix_extractor = std::make_shared<while_batches_are_inserted>();
   cf.level_compaction_dynamic_level_bytes = true;
-  // After an import, `meta` is mostly remembered outcomes: lists of ids and seqs, which need entropy coding.
-  cf.compression = if_built_in(family == kv_family::meta ? rocksdb::kZSTD : rocksdb::kLZ4Compression);
+  cf.compression = lz4_if_built_in();
   if (family == kv_family::raft_log) {
     // Entries are LZ4 frames, written once, read at start in order, erased by range: no filter, no second compression.
     cf.compression = rocksdb::kNoCompression;

@@ -1,5 +1,6 @@
 // The notes of a collection: their stored form, and changes to them.
 #include "actors/operations/collections.hpp"
+#include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "base/text_out.hpp"
@@ -86,7 +87,7 @@ reply<bool> change_text_analysis(context& c, const std::string& name, const coll
 
 reply<std::uint64_t> change_notes(context& c, const std::string& name, std::function<result<void>(collection_notes&)> change) {
   if (auto may = all_know_newest_operations(c); !may) co_return may.error();
-  constexpr int tries_max = 16;
+  conflict_backoff retries(c.scope);
   for (int tries = 0;; ++tries) {
     auto reader = co_await c.db.open(c.scope, name, false);
     if (!reader) co_return reader.error();
@@ -99,7 +100,8 @@ reply<std::uint64_t> change_notes(context& c, const std::string& name, std::func
     auto command = command_of(c, set_notes_op{*text, record.notes}, step_of(tries));
     auto done = co_await c.db.write(c.scope, name, std::move(command));
     if (done) co_return operation_id(c);
-    if (done.error().code != ec::conflict || tries == tries_max) co_return done.error();
+    if (done.error().code != ec::conflict) co_return done.error();
+    if (const auto waited = co_await retries.wait(); !waited) co_return waited.error();
   }
 }
 

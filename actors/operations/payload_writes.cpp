@@ -6,13 +6,12 @@
 #include <span>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/targets.hpp"
 #include "actors/operations/write_support.hpp"
 
 namespace waggle::ops {
 namespace {
-
-constexpr int tries_max = 16;
 
 /// The content of a chunked text is spread over its chunks, so a payload write cannot change it. An overwrite may omit it.
 result<void> check_content_kept(const collection_reader& reader, const std::string& id, bool overwrites, const payload_change& changed) {
@@ -96,9 +95,11 @@ reply<std::uint64_t> change_payloads_of(context& c, const open_collection& in, c
   std::uint64_t operation_id = 0;
   int number = 0;
   std::shared_ptr<const collection_reader> reader = in.reader;
+  conflict_backoff retries(c.scope);
   for (int tries = 0; !ids.empty(); ++tries, ids = std::exchange(again, {})) {
-    if (tries == tries_max) co_return failure(ec::conflict, "Concurrent writes keep changing the points; retry");
-    if (tries > 0) {  // a cutover may have moved the points to other shards
+    if (tries > 0) {
+      if (const auto waited = co_await retries.wait(); !waited) co_return waited.error();
+      // A cutover may have moved the points to other shards.
       const auto reopened = co_await c.db.open(c.scope, in.name, false);
       if (!reopened) co_return reopened.error();
       reader = *reopened;

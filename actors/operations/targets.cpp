@@ -4,6 +4,7 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/vector_writes.hpp"
 #include "actors/operations/write_support.hpp"
@@ -70,8 +71,8 @@ reply<std::uint64_t> delete_points(context& c, open_collection& in, const target
     if (auto failed = first_refusal(*done)) co_return *failed;
     co_return operation_id(c);
   }
-  constexpr int tries_max = 16;
-  for (int tries = 0, selections = 1; tries < tries_max;) {
+  conflict_backoff retries(c.scope);
+  for (int tries = 0, selections = 1;;) {
     // What somebody has changed meanwhile may still match.
     bool changed = false;
     match_write write;
@@ -83,11 +84,11 @@ reply<std::uint64_t> delete_points(context& c, open_collection& in, const target
     if (!done && (!is_stale_selection(done.error()) || selections == selections_max)) co_return done.error();
     if (done && !changed) co_return operation_id(c);
     ++(done ? tries : selections);
+    if (const auto waited = co_await retries.wait(); !waited) co_return waited.error();
     auto newer = co_await open(c, in.name, true);
     if (!newer) co_return newer.error();
     in = std::move(*newer);
   }
-  co_return failure(ec::conflict, "Concurrent writes keep changing the points; retry");
 }
 
 reply<std::uint64_t> update_vectors(context& c, const open_collection& in, const std::vector<update_point_op>& asked) {

@@ -1,6 +1,7 @@
 #include "actors/operations/vector_writes.hpp"
 
 #include "actors/operations/collections.hpp"
+#include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
 #include "base/text_out.hpp"
@@ -33,10 +34,10 @@ result<std::vector<update_point_op>> bind_to_versions(const collection_reader& r
 /// Points that change between the test and the write are tested again.
 reply<std::uint64_t> write_if(context& c, const std::string& name, std::vector<update_point_op> asked,
                               const write_condition& condition) {
-  constexpr int conditional_tries_max = 16;
+  conflict_backoff retries(c.scope);
   for (int tries = 0; !asked.empty(); ++tries) {
-    if (tries == conditional_tries_max)
-      co_return failure(ec::conflict, "Concurrent writes keep changing the points; retry");
+    if (tries > 0)
+      if (const auto waited = co_await retries.wait(); !waited) co_return waited.error();
     const auto reader = co_await c.db.open(c.scope, name, false);
     if (!reader) co_return reader.error();
     auto binding = c.db.read_disk(c.scope, [&] { return bind_to_versions(**reader, asked, condition); });

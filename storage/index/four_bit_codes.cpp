@@ -8,6 +8,8 @@
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
+#include <utility>
+#include <vector>
 
 #include "base/time_slice.hpp"
 #include "storage/index/spare_cores.hpp"
@@ -127,7 +129,10 @@ void four_bit_query::prefetch(const std::uint32_t* rows, std::size_t count) cons
 }
 
 void four_bit_query::distances_to(const std::uint32_t* rows, std::size_t count, float* out) const {
-  distances_before(rows, count, {}, out);
+  constexpr std::size_t prefetch_distance = 12;
+  const auto first = std::min(count, prefetch_distance);
+  prefetch(rows, first);
+  distances_before(rows, count, {rows + first, count - first}, out);
 }
 
 void four_bit_query::distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next,
@@ -141,6 +146,23 @@ void four_bit_query::distances_before(const std::uint32_t* rows, std::size_t cou
     const auto [offset, scale] = numbers[rows[i]];
     out[i] = offset + (weight_ * (scale * (at_zero_ - out[i])));
   }
+}
+
+bool refine_candidates(const row_distances& fine, std::size_t wanted, std::span<neighbor> nearest) {
+  constexpr float deviations = 3;
+  if (nearest.size() <= wanted) return false;
+  std::vector<std::uint32_t> rows(nearest.size());
+  std::vector<float> distances(nearest.size());
+  std::ranges::transform(nearest, rows.begin(), &neighbor::row);
+  fine.distances_to(rows.data(), nearest.size(), distances.data());
+  const float last = nearest.back().distance;
+  double squares = 0;
+  for (std::size_t i = 0; i < nearest.size(); ++i) {
+    const double error = std::exchange(nearest[i].distance, distances[i]) - distances[i];
+    squares += error * error;
+  }
+  std::sort(nearest.begin(), nearest.end());
+  return nearest[wanted - 1].distance + (deviations * std::sqrt(squares / static_cast<double>(nearest.size()))) < last;
 }
 
 }  // namespace waggle

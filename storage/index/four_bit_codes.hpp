@@ -1,5 +1,5 @@
 #pragma once
-// 4-bit codes of rows of 8-bit codes, which halve what a graph search reads (ADR 0083). Each row has a scale of its
+// 4-bit codes of rows of 8-bit codes, which halve what a search reads (ADR 0083). Each row has a scale of its
 // own, chosen as in RaBitQ (arXiv 2409.09913) so that its error is orthogonal to it. Immutable once made; any thread.
 #include <cstddef>
 #include <cstdint>
@@ -53,5 +53,9 @@ class four_bit_query final : public row_distances {
   float weight_ = 0, at_zero_ = 0;  ///< the product with a row whose codes all stand for 0
   std::optional<float> origin_;
 };
+
+/// Gives the sorted candidates of a search by 4-bit codes their distances by `fine`, and sorts them again. False: the
+/// errors that this shows are so large that one of the `wanted` nearest may have been behind the last candidate.
+bool refine_candidates(const row_distances& fine, std::size_t wanted, std::span<neighbor> nearest);
 
 }  // namespace waggle

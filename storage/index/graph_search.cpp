@@ -38,26 +38,6 @@ walk_result walk_visible(const graph_view& graph, const row_distances& distances
   return {scratch.nearest, stats};
 }
 
-/// Gives `scratch.nearest` its distances by `fine`, and sorts it. False: the errors that this shows are so large that one of the `wanted` nearest
-/// may have been behind the last candidate.
-bool refine_candidates(const row_distances& fine, std::size_t wanted, search_scratch& scratch) {
-  constexpr float deviations = 3;
-  auto& nearest = scratch.nearest;
-  if (nearest.size() <= wanted) return false;
-  std::vector<std::uint32_t> rows(nearest.size());
-  std::vector<float> distances(nearest.size());
-  std::ranges::transform(nearest, rows.begin(), &neighbor::row);
-  fine.distances_to(rows.data(), nearest.size(), distances.data());
-  const float last = nearest.back().distance;
-  double squares = 0;
-  for (std::size_t i = 0; i < nearest.size(); ++i) {
-    const double error = std::exchange(nearest[i].distance, distances[i]) - distances[i];
-    squares += error * error;
-  }
-  std::sort(nearest.begin(), nearest.end());
-  return nearest[wanted - 1].distance + deviations * std::sqrt(squares / static_cast<double>(nearest.size())) < last;
-}
-
 /// The candidates of a walk by 4-bit codes, with their distances by `fine`. None: there are no such codes, or they are too coarse here.
 std::optional<walk_result> walk_by_four_bits(const graph_view& graph, const row_distances& fine, const walk_bounds& bounds, const row_filter& accept,
                                              search_scratch& scratch) {
@@ -67,7 +47,7 @@ std::optional<walk_result> walk_by_four_bits(const graph_view& graph, const row_
   auto walk = walk_visible(graph, *coarse, bounds, accept, scratch);
   if (walk.stats.gave_up) return walk;
   walk.stats.distances += walk.nearest.size();
-  return refine_candidates(fine, bounds.wanted, scratch) ? std::optional(walk) : std::nullopt;
+  return refine_candidates(fine, bounds.wanted, scratch.nearest) ? std::optional(walk) : std::nullopt;
 }
 
 bool ends_in_plateau(const row_distances& distances, std::span<const neighbor> nearest) {

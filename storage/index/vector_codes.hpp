@@ -44,6 +44,7 @@ class vector_codes final : public row_codes {
   std::size_t row_bytes() const override { return row_bytes_; }
   const std::int8_t* row(std::uint32_t r) const { return codes_.data() + std::size_t{r} * row_bytes_; }
   std::size_t sketch_row_bytes() const override { return sketch_ ? sketch_->row_bytes() : 0; }
+  bool has_four_bits() const { return four_bits_.has_value(); }
   std::size_t bytes() const override;
 
  private:

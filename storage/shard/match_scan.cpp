@@ -7,6 +7,7 @@
 #include "storage/index/beam.hpp"
 #include "storage/index/row_filter.hpp"
 #include "storage/index/sketch_scan.hpp"
+#include "storage/index/vector_codes.hpp"
 
 namespace waggle {
 namespace {
@@ -83,6 +84,21 @@ std::size_t scan_codes(const searched_part& part, const row_distances& codes, co
   by_codes.resize(nearest.size());
   for (std::size_t i = 0; i < by_codes.size(); ++i) by_codes[i] = nearest[i];
   return measured;
+}
+
+bool has_four_bits(const row_codes& codes) {
+  const auto* bytes = dynamic_cast<const vector_codes*>(&codes);
+  return bytes && bytes->has_four_bits();
+}
+
+std::size_t scan_four_bits(const searched_part& part, const row_distances& codes, std::size_t wanted, std::size_t most, std::vector<neighbor>& by_codes) {
+  const auto* fine = dynamic_cast<const coded_query*>(&codes);
+  const auto coarse = fine ? fine->by_four_bits() : std::nullopt;
+  if (!coarse) return 0;
+  const auto measured = scan_codes(part, *coarse, {}, most + wanted, by_codes);
+  const auto refined = by_codes.size();
+  by_codes.resize(refine_candidates(codes, wanted, by_codes) ? std::min(most, refined) : 0);
+  return measured + refined;
 }
 
 }  // namespace waggle

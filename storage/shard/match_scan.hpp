@@ -24,4 +24,9 @@ struct scan_shortcut {
 /// `by_codes` becomes the nearest `most` of them, nearest first.
 std::size_t scan_codes(const searched_part& part, const row_distances& codes, const scan_shortcut& shortcut, std::size_t most, std::vector<neighbor>& by_codes);
 
+bool has_four_bits(const row_codes& codes);
+/// As `scan_codes` without a sketch, but most rows are read as 4-bit codes only. `by_codes` stays empty where there are none, or where they are
+/// too coarse to tell the `wanted` nearest.
+std::size_t scan_four_bits(const searched_part& part, const row_distances& codes, std::size_t wanted, std::size_t most, std::vector<neighbor>& by_codes);
+
 }  // namespace waggle

@@ -9,6 +9,7 @@ namespace {
 
 // Measured with 116,340 glosses x 128 (docs/benchmarks.md). A scan reads rows in order; a walk finds each somewhere in memory, and its links.
 constexpr double scanned_row_ns = 4, scanned_byte_ns = 0.05;
+constexpr double four_bit_row_ns = 2, four_bit_lane_ns = 0.016;  // from MiniLM embeddings x 384
 constexpr double sketched_row_ns = 0.5;
 constexpr double walked_row_ns = 62, walked_byte_ns = 0.08;
 // Distances that a walk without a filter computes for each row that it looks for.
@@ -30,6 +31,7 @@ constexpr double sparse_scan = 2;
 double distance_ns_of(const matches_to_search& what) { return walked_row_ns + walked_byte_ns * static_cast<double>(what.bytes); }
 
 double plain_scan_ns(const matches_to_search& what) {
+  if (what.has_four_bits) return static_cast<double>(what.matches) * (four_bit_row_ns + four_bit_lane_ns * static_cast<double>(what.bytes));
   return static_cast<double>(what.matches) * (scanned_row_ns + scanned_byte_ns * static_cast<double>(what.bytes));
 }
 

@@ -17,6 +17,7 @@ struct matches_to_search {
   std::size_t bytes = 0;    ///< of a row, from which its distance is computed
   std::size_t sketch_bytes = 0;  ///< of a row in the sketch; 0: there is none
   bool has_excerpt = false;      ///< there is a sketch of the matches alone
+  bool has_four_bits = false;    ///< a scan reads half of `bytes`
 };
 
 struct planned_search {

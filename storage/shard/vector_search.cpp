@@ -42,8 +42,8 @@ constexpr std::uint32_t golden_ratio = 0x9e3779b9;  // of 2^32
 constexpr std::size_t sample_matches_min = 3;
 // A walk whose beam is wider than this part of the rows costs more than scanning them.
 constexpr std::size_t beam_share = 16;
-// Fewer rows are scanned by their floats.
-constexpr std::size_t coded_rows_min = 2048;
+// Fewer rows are scanned by their floats. 4-bit codes are of long vectors, and pay off sooner.
+constexpr std::size_t coded_rows_min = 2048, four_bit_rows_min = 512;
 // Of those that are the nearest by codes, exact distances of so many more than twice the limit are computed; where that doesn't tell, of so many times as many.
 constexpr std::size_t coded_rows_more = 32, coded_rows_again = 32;
 // Rows past the limit whose scores may equal the last one's.
@@ -201,7 +201,8 @@ class vector_search {
     const auto block = part.rows().stretch_at(0).block;
     const auto wanted = std::max({ef_, asked_ef_, std::min(query_.limit, part.live())});
     if (!block.codes) return {part.count(), live_matches(part), wanted, block.dimension * sizeof(float)};
-    return {part.count(), live_matches(part), block.codes->reach() * wanted, block.codes->row_bytes(), block.codes->sketch_row_bytes(), excerpt_ != nullptr};
+    return {part.count(), live_matches(part), block.codes->reach() * wanted, block.codes->row_bytes(), block.codes->sketch_row_bytes(), excerpt_ != nullptr,
+            has_four_bits(*block.codes)};
   }
 
   walk_bounds bounds_among_matches(const searched_part& part, std::size_t need) const {
@@ -293,7 +294,8 @@ class vector_search {
     const auto block = part.rows().stretch_at(0).block;
     // Rough codes may be the reason why a graph finds too little.
     const bool usable = !exact_ && block.codes && (ef_ != 0 || block.codes->reach() == 1);
-    if (usable && (matches_known(part) || is_thinned(part)) && live_matches(part) >= std::max(coded_rows_min, 4 * query_.limit))
+    const auto rows_min = usable && has_four_bits(*block.codes) ? four_bit_rows_min : coded_rows_min;
+    if (usable && (matches_known(part) || is_thinned(part)) && live_matches(part) >= std::max(rows_min, 4 * query_.limit))
       if (scan_by_codes(p, block)) return;
     const auto offer = [&](std::span<const std::uint32_t> rows, const float* distances) {
       for (std::size_t i = 0; i < rows.size(); ++i)
@@ -313,7 +315,8 @@ class vector_search {
     for (auto kept = first; kept <= coded_rows_again * first;) {
       top_k nearest(query_.limit + ties_seen);
       std::vector<neighbor> candidates;
-      explain_.distances += scan_codes(parts_[p], *coded, shortcut, kept, candidates);
+      if (!shortcut.sketch && kept == first) explain_.distances += scan_four_bits(parts_[p], *coded, query_.limit, kept, candidates);
+      if (candidates.empty()) explain_.distances += scan_codes(parts_[p], *coded, shortcut, kept, candidates);
       const auto telling = query_.limit + ties_seen;
       if (shortcut.sketch && (candidates.size() < query_.limit || sketch->misjudges(std::span(candidates).first(std::min(telling, candidates.size()))))) {
         shortcut.sketch = nullptr;

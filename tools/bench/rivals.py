@@ -66,8 +66,9 @@ def measure(report: Report, data: Any, root: str) -> None:
     servers = peers.installed(report, folder(), data.metric)
     if os.environ.get("BENCH_PEERS") == "1":
         servers.append(rival_engines.Chroma(folder()))
-    built: list[Any] = [node, engines.Library(folder(), "ours", INDEX), *libraries, *servers]
-    with engines.filled(built, data) as seconds:
+    others: list[Any] = [node, engines.Library(folder(), "ours", INDEX), *servers]
+    built = [*others, *libraries]
+    with rival_engines.filled(others, libraries, data) as seconds:
         protocols = [rival_engines.with_packed_vectors(node), rival_engines.OverGrpc(node, grpc_port)]
         for data.k in KS:
             settings = equal_recall.timed([*built, *protocols], data)

@@ -18,10 +18,10 @@ def main() -> None:
         data.add_filter_values()
         with harness.data_directory() as root:
             node = engines.Waggle(tempfile.mkdtemp(dir=root)).never_again()
-            both = [node, rival_engines.PythonLibrary(tempfile.mkdtemp(dir=root), "qdrant-edge", engines.M)]
-            with engines.filled(both, data):
+            library = rival_engines.PythonLibrary(tempfile.mkdtemp(dir=root), "qdrant-edge", engines.M)
+            with rival_engines.filled([node], [library], data):
                 for where, share in ((where, share) for where in data.values for share in SHARES):
-                    ours, theirs = equal_recall.timed(both, data, (where, share))
+                    ours, theirs = equal_recall.timed([node, library], data, (where, share))
                     report.row(
                         data=data.name,
                         where=where,

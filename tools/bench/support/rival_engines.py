@@ -10,6 +10,8 @@ import os
 import subprocess
 import sys
 import time
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +23,8 @@ from support.rival_worker import Accept
 Rows = list[list[int]]
 #: Queries a second, and CPU microseconds of each.
 Load = tuple[float, float]
+#: A library builds on the clients' core, and yields to them.
+BESIDE_OTHER_BUILDS = ("chrt", "--idle", "0", "taskset", "-c", "1")
 
 
 class PythonLibrary:
@@ -37,7 +41,7 @@ class PythonLibrary:
         worker = [sys.executable, "-P", str(Path(__file__).with_name("rival_worker.py"))]
         environment = {**os.environ, "PYTHONPATH": pypi.installed("vector-libraries"), "OMP_NUM_THREADS": "1"}
         self.process = subprocess.Popen(
-            ["taskset", "-c", "0", *worker, self.family, str(self.links), data.metric, str(self.directory)],
+            [*BESIDE_OTHER_BUILDS, *worker, self.family, str(self.links), data.metric, str(self.directory)],
             env=environment,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -45,6 +49,7 @@ class PythonLibrary:
         )
         seconds: float = self.answer()
         (self.directory / "rows.npy").unlink()
+        subprocess.run(["taskset", "-acp", "0", str(self.process.pid)], check=True, stdout=subprocess.DEVNULL)
         return seconds
 
     def answer(self) -> Any:
@@ -74,7 +79,25 @@ class PythonLibrary:
     def close(self) -> None:
         if self.process:
             self.process.terminate()
-            self.process.communicate()
+            self.process.wait()
+
+
+@contextlib.contextmanager
+def filled(others: Sequence[Any], libraries: Sequence[PythonLibrary], data: Any) -> Iterator[list[float]]:
+    """As `engines.filled`, with the libraries built meanwhile on the other core. Their seconds come last."""
+
+    def build(library: PythonLibrary) -> float:
+        seconds = library.fill(data)
+        print(f"{data.name}: {library.name} has {len(data.rows)} rows after {seconds:.1f} s", flush=True)
+        return seconds
+
+    pypi.installed("vector-libraries")
+    with ThreadPoolExecutor(1) as builder, contextlib.ExitStack() as stack:
+        for library in libraries:
+            stack.callback(library.close)
+        stack.callback(builder.shutdown, wait=False, cancel_futures=True)
+        built = builder.map(build, libraries)
+        yield [*stack.enter_context(engines.filled(others, data)), *built]
 
 
 class Chroma(peers.Server):

@@ -1,6 +1,6 @@
 """One vector library in a process of its own: rival_worker.py LIBRARY LINKS METRIC DIRECTORY.
 
-It builds on the directory's rows.npy and values.npz, and prints the seconds. Then it answers a line of JSON with one.
+It builds on the directory's rows.npy and values.npz, and prints the CPU seconds. Then it answers lines of JSON.
 All queries go into one call on one thread, so that Python's cost per call is not counted.
 """
 
@@ -158,9 +158,9 @@ def main(name: str, links: str, metric: str, folder: str) -> None:
     module, make = LIBRARIES[name]
     library, directory = importlib.import_module(module), Path(folder)
     queries, rows = numpy.load(directory / "queries.npy"), numpy.load(directory / "rows.npy")
-    began = time.perf_counter()
+    began = time.process_time()
     index = make(library, rows, int(links), metric == "euclidean", directory)
-    seconds = time.perf_counter() - began
+    seconds = time.process_time() - began
     del rows
     index.save(str(directory / "index"))
     ctypes.CDLL(None).malloc_trim(0)

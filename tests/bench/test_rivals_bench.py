@@ -70,6 +70,8 @@ def test_recall_is_counted_by_the_files_metric(tmp_path, distance):
     ("distance", "parts", "complaint"),
     [
         ("hamming", {}, "its distance is 'hamming'"),
+        ("angular", {"test": numpy.zeros((2, 64))}, "a zero vector"),
+        ("ip", {"train": numpy.ones((5, 64))}, "needs at least 1,000"),
         ("ip", {"train": numpy.zeros(9)}, "needs the matrices"),
         ("ip", {"test": numpy.ones((2, 3))}, "finite vectors of one dimension"),
         ("ip", {"test": numpy.full((2, 64), numpy.nan)}, "finite vectors of one dimension"),
@@ -78,6 +80,19 @@ def test_recall_is_counted_by_the_files_metric(tmp_path, distance):
 def test_a_file_that_cannot_be_searched_is_refused(tmp_path, distance, parts, complaint):
     done = run(tmp_path, "import rivals; rivals.main()", **write_file(tmp_path, distance, **parts))
     assert done.returncode == 1 and complaint in done.stdout and "Traceback" not in done.stdout
+
+
+@pytest.mark.parametrize(("name", "value"), [("BENCH_LINKS", "0"), ("BENCH_ROWS", "abc"), ("BENCH_OUT", __file__)])
+def test_a_wrong_variable_is_refused_at_once(tmp_path, name, value):
+    done = run(tmp_path, "import rivals; rivals.main()", **write_file(tmp_path, "ip"), **{name: value})
+    assert done.returncode == 1 and done.stdout.startswith(f"{name}: ")
+
+
+def test_a_library_that_refuses_is_left_out(tmp_path):
+    variables = write_file(tmp_path, "angular") | {"BENCH_LIBRARIES": "SymphonyQG,hnswlib", "BENCH_LINKS": "24"}
+    rows = rows_of(tmp_path, "rivals", {"KS": (10,), "CURVE": (1,)}, **variables)
+    assert {row["engine"] for row in rows if "curve" in row} == WAGGLE | {"hnswlib"}
+    assert "left out: SymphonyQG, M 24" in (tmp_path / "rivals.json").read_text("utf-8")
 
 
 def test_filtered(tmp_path):

@@ -9,16 +9,16 @@ import tempfile
 from collections.abc import Sequence
 from typing import Any
 
-from support import datasets, engines, equal_recall, harness, peers, rival_engines
+from support import datasets, engines, equal_recall, harness, peers, rival_engines, variables
 from support.equal_recall import Setting
 from support.report import Report
 from support.rival_worker import LIBRARIES
 
 SETS = ("minilm-384", "e5-768", "million-128")
-KS = (10, 100)
+KS, TARGET_K = (10, 100), 10
 #: The points of a curve, as multiples of the `ef` that gives a recall of 0.99.
 CURVE = (0.25, 0.5, 1, 2)
-LINKS = [int(links) for links in os.environ.get("BENCH_LINKS", "16,32").split(",")]
+LINKS = variables.whole_numbers("BENCH_LINKS", "16,32", least=2)
 CHOSEN = [name for name in os.environ.get("BENCH_LIBRARIES", ",".join(LIBRARIES)).split(",") if name]
 INDEX, JSON = "Waggle in process", "Waggle, JSON"
 
@@ -40,7 +40,8 @@ def report_ratios(report: Report, data: Any, settings: Sequence[Setting], server
     ):
         if rival and by_name[name].is_reached:
             ratio = by_name[name].times_as_fast_as(rival)
-            report.row(data=data.name, k=data.k, ours=name, against=rival.engine.name, ratio=ratio, target=target)
+            verdict = {"target": float(target), "met": "yes" if ratio >= target else "no"} if data.k == TARGET_K else {}
+            report.row(data=data.name, k=data.k, ours=name, against=rival.engine.name, ratio=ratio, **verdict)
 
 
 def report_curves(report: Report, data: Any, settings: Sequence[Setting]) -> None:
@@ -67,17 +68,18 @@ def measure(report: Report, data: Any, root: str) -> None:
     if os.environ.get("BENCH_PEERS") == "1":
         servers.append(rival_engines.Chroma(folder()))
     others: list[Any] = [node, engines.Library(folder(), "ours", INDEX), *servers]
-    built = [*others, *libraries]
-    with rival_engines.filled(others, libraries, data) as seconds:
+    with rival_engines.filled(report, others, libraries, data) as built:
         protocols = [rival_engines.with_packed_vectors(node), rival_engines.OverGrpc(node, grpc_port)]
         for data.k in KS:
             settings = equal_recall.timed([*built, *protocols], data)
             for one in settings:
                 figures = {"ef": one.ef, "reached_recall": one.recall, "cpu_us": one.median_us}
                 report.row(data=data.name, k=data.k, engine=one.engine.name, **figures)
+            for name in (one.engine.name for one in settings if not one.is_reached):
+                report.note(f"{data.name}, k = {data.k}: {name} misses a recall of {equal_recall.RECALL}")
             report_ratios(report, data, settings, servers)
             report_curves(report, data, settings)
-        for engine, took in zip(built, seconds, strict=True):
+        for engine, took in built.items():
             memory, disk = (size if size is not None else "" for size in engine.footprint())
             report.row(data=data.name, engine=engine.name, build_seconds=took, memory_mib=memory, disk_mib=disk)
 
@@ -89,7 +91,7 @@ def main() -> None:
     for data in datasets.chosen(SETS):
         with harness.data_directory() as root:
             measure(report, data, root)
-    report.write(x="recall", y="queries_per_s", line="engine", panel="curve")
+        report.write(x="recall", y="queries_per_s", line="engine", panel="curve")
 
 
 if __name__ == "__main__":

@@ -19,7 +19,9 @@ def main() -> None:
         with harness.data_directory() as root:
             node = engines.Waggle(tempfile.mkdtemp(dir=root)).never_again()
             library = rival_engines.PythonLibrary(tempfile.mkdtemp(dir=root), "qdrant-edge", engines.M)
-            with rival_engines.filled([node], [library], data):
+            with rival_engines.filled(report, [node], [library], data) as built:
+                if library not in built:
+                    continue
                 for where, share in ((where, share) for where in data.values for share in SHARES):
                     ours, theirs = equal_recall.timed([node, library], data, (where, share))
                     report.row(

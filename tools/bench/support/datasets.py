@@ -8,12 +8,12 @@ import sys
 import tempfile
 
 import numpy
-from support import embeddings, glosses, vector_files
+from support import embeddings, glosses, variables, vector_files
 from support.harness import program
 
 K = 10
 NAMES = ("glosses-128", "clustered-128", "clustered-768")
-ROWS = int(os.environ.get("BENCH_ROWS", "0"))
+ROWS = variables.whole_number("BENCH_ROWS", 0)
 QUERIES = 1000
 
 

@@ -15,7 +15,7 @@ import re
 
 from support.harness import ROOT
 
-COLOURS = ("#e8590c", "#3b82f6", "#2f9e44", "#a855f7", "#d6336c", "#0e93a5", "#a08000", "#808080")
+COLOURS = ("#e8590c", "#3b82f6", "#2f9e44", "#a855f7", "#d6336c", "#0e93a5", "#a08000", "#808080", "#74b816", "#7048e8", "#a9714b", "#f783ac")
 WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM = 760, 320, 70, 190, 40, 50
 STYLE = """<style>
 text { font: 12px sans-serif; fill: #222 } .ground { fill: #fff } .grid { stroke: #ddd } .head { font-weight: bold } .recall { font-size: 10px }
@@ -42,6 +42,10 @@ def processor():
 class Report:
     def __init__(self, bench, title):
         self.directory = os.environ.get("BENCH_OUT", os.path.join(ROOT, "build", "bench"))
+        try:
+            os.makedirs(self.directory, exist_ok=True)
+        except OSError as error:
+            raise SystemExit(f"BENCH_OUT: {error}") from None
         self.about = {"bench": bench, "title": title, "at": datetime.datetime.now().astimezone().isoformat(timespec="seconds"),
                       "processor": processor()}
         self.rows, self.notes, self.names = [], [], None
@@ -51,6 +55,7 @@ class Report:
         cells = [f"{shown(v):24}" if isinstance(v, str) else f"{shown(v):>{max(9, len(head(k)))}}" for k, v in values.items()]
         if list(values) != self.names:
             self.names = list(values)
+            print()
             print("  ".join(head(k).ljust(len(c)) if isinstance(v, str) else head(k).rjust(len(c))
                             for (k, v), c in zip(values.items(), cells)))
         print("  ".join(cells), flush=True)
@@ -63,7 +68,6 @@ class Report:
     def write(self, x=None, y=None, line=None, panel=None):
         """`line`, `panel`: the columns whose values are a line each, and a picture each. Where x is not the recall, it stands at each
         point that has less than 0.99."""
-        os.makedirs(self.directory, exist_ok=True)
         path = os.path.join(self.directory, self.about["bench"])
         with open(path + ".json", "w", encoding="utf-8") as f:
             json.dump({**self.about, "notes": self.notes, "rows": self.rows}, f, indent=1, ensure_ascii=False)

@@ -18,6 +18,7 @@ from typing import Any
 import numpy
 
 from support import engines, harness, peers, pypi
+from support.report import Report
 from support.rival_worker import Accept
 
 Rows = list[list[int]]
@@ -25,6 +26,13 @@ Rows = list[list[int]]
 Load = tuple[float, float]
 #: A library builds on the clients' core, and yields to them.
 BESIDE_OTHER_BUILDS = ("chrt", "--idle", "0", "taskset", "-c", "1")
+#: With fewer, the narrowest filter matches nothing.
+ROWS_MIN = 1000
+GRAPH_ROWS_MIN = 4096
+
+
+class RefusedError(Exception):
+    """A library does not support this dimension or graph."""
 
 
 class PythonLibrary:
@@ -47,8 +55,10 @@ class PythonLibrary:
             stdout=subprocess.PIPE,
             text=True,
         )
-        seconds: float = self.answer()
+        seconds: float | str = self.answer()
         (self.directory / "rows.npy").unlink()
+        if isinstance(seconds, str):
+            raise RefusedError(seconds)
         subprocess.run(["taskset", "-acp", "0", str(self.process.pid)], check=True, stdout=subprocess.DEVNULL)
         return seconds
 
@@ -83,21 +93,32 @@ class PythonLibrary:
 
 
 @contextlib.contextmanager
-def filled(others: Sequence[Any], libraries: Sequence[PythonLibrary], data: Any) -> Iterator[list[float]]:
-    """As `engines.filled`, with the libraries built meanwhile on the other core. Their seconds come last."""
+def filled(
+    report: Report, others: Sequence[Any], libraries: Sequence[PythonLibrary], data: Any
+) -> Iterator[dict[Any, float]]:
+    """The build time of each engine that accepts the data. The libraries build meanwhile, on the other core."""
 
-    def build(library: PythonLibrary) -> float:
-        seconds = library.fill(data)
-        print(f"{data.name}: {library.name} has {len(data.rows)} rows after {seconds:.1f} s", flush=True)
+    def build() -> dict[Any, float]:
+        seconds = {}
+        for library in libraries:
+            try:
+                seconds[library] = library.fill(data)
+                print(f"{data.name}: {library.name} has {count} rows after {seconds[library]:.1f} s", flush=True)
+            except RefusedError as refusal:
+                report.note(f"left out: {library.name} ({refusal})")
         return seconds
 
+    count = len(data.rows)
+    if count < ROWS_MIN:
+        sys.exit(f"{data.name}: it has {count} rows, and a comparison needs at least {ROWS_MIN:,}")
+    if count < GRAPH_ROWS_MIN:
+        report.note(f"{data.name}: below {GRAPH_ROWS_MIN:,} rows a node builds no graph, and searches exactly")
     pypi.installed("vector-libraries")
     with ThreadPoolExecutor(1) as builder, contextlib.ExitStack() as stack:
         for library in libraries:
             stack.callback(library.close)
-        stack.callback(builder.shutdown, wait=False, cancel_futures=True)
-        built = builder.map(build, libraries)
-        yield [*stack.enter_context(engines.filled(others, data)), *built]
+        built = builder.submit(build)
+        yield dict(zip(others, stack.enter_context(engines.filled(others, data)), strict=True)) | built.result()
 
 
 class Chroma(peers.Server):

@@ -1,12 +1,14 @@
 """One vector library in a process of its own: rival_worker.py LIBRARY LINKS METRIC DIRECTORY.
 
-It builds on the directory's rows.npy and values.npz, and prints the CPU seconds. Then it answers lines of JSON.
+It builds on the directory's rows.npy and values.npz, and prints the CPU seconds, or the library's refusal.
+Then it answers each line of JSON with one.
 All queries go into one call on one thread, so that Python's cost per call is not counted.
 """
 
 import ctypes
 import importlib
 import json
+import signal
 import sys
 import time
 from collections.abc import Callable
@@ -159,7 +161,11 @@ def main(name: str, links: str, metric: str, folder: str) -> None:
     library, directory = importlib.import_module(module), Path(folder)
     queries, rows = numpy.load(directory / "queries.npy"), numpy.load(directory / "rows.npy")
     began = time.process_time()
-    index = make(library, rows, int(links), metric == "euclidean", directory)
+    try:
+        index = make(library, rows, int(links), metric == "euclidean", directory)
+    except (ValueError, RuntimeError) as refusal:
+        print(json.dumps(str(refusal)))
+        return
     seconds = time.process_time() - began
     del rows
     index.save(str(directory / "index"))
@@ -177,4 +183,5 @@ def main(name: str, links: str, metric: str, folder: str) -> None:
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
     main(*sys.argv[1:])

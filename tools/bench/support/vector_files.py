@@ -27,5 +27,7 @@ def read(path: str, rows_max: int, queries_max: int) -> tuple[Any, Any, str]:
         sys.exit(f"{path}: 'train' and 'test' need finite vectors of one dimension")
     if METRICS[distance] == "cosine":
         for part in parts:
+            if not part.any(axis=1).all():
+                sys.exit(f"{path}: it has a zero vector, whose cosine is undefined")
             part /= numpy.maximum(numpy.linalg.norm(part, axis=1, keepdims=True), 1e-30)
     return parts[0], parts[1], METRICS[distance]

@@ -22,6 +22,12 @@ tenant_map<tenant_actor>& known_tenants() {
 }
 constexpr std::size_t known_tenants_max = 16384;
 
+bool has_quit(const tenant_actor& tenant) {
+  return tenant->getf(caf::abstract_actor::is_shutting_down_flag | caf::abstract_actor::is_terminated_flag);
+}
+/// Only after the directory has heard of its end.
+bool has_crashed(const tenant_actor& tenant) { return static_cast<bool>(caf::actor_cast<caf::monitorable_actor*>(tenant)->fail_state()); }
+
 /// Notes the quotas that decided; what apply refused is a failure from here on.
 result<write_outcome> settled(call_context& scope, result<write_outcome> done, bool creates) {
   if (!done) return done;
@@ -89,25 +95,26 @@ database::reply<Reply> database::ask_tenant(call_context& scope, Request request
   Request first(request);
   auto reply = co_await ask<Reply>(rt_, *to, std::move(first), deadline_ms);
   if (reply || reply.error().code != ec::tenant_unavailable) co_return reply;
-  // An actor that fell asleep has not seen the request. One that is still there after a moment, in which the directory hears of
-  // ends, has seen it, and this was its answer.
+  // An actor that fell asleep has not seen the request: its successor gets it, however late the directory hears of the end.
+  // One that still runs after a moment has seen it, and this was its answer.
   constexpr std::int64_t patience_us = 64'000;
   auto& exits = *node_.exits;
-  int successors_left = 3;  // each may fall asleep in turn before it is asked
+  int crashes_left = 3;
   for (auto until_us = system_clock().steady_us() + patience_us;;) {
     const std::uint64_t seen = exits.count;
     known_tenants().erase(scope.who().tenant());
     auto next = co_await tenant(scope);
     if (!next) co_return next.error();
     if (*next != *to) {
+      if (has_crashed(*to) && crashes_left-- == 0) co_return reply;
       to = std::move(next);
       Request again(request);
       reply = co_await ask<Reply>(rt_, *to, std::move(again), deadline_ms);
-      if (reply || reply.error().code != ec::tenant_unavailable || --successors_left == 0) co_return reply;
+      if (reply || reply.error().code != ec::tenant_unavailable) co_return reply;
       until_us = system_clock().steady_us() + patience_us;
       continue;
     }
-    const wait_time left(until_us - system_clock().steady_us());
+    const wait_time left((has_quit(*to) ? scope.deadline_us() : until_us) - system_clock().steady_us());
     if (left.count() <= 0) co_return reply;
     auto waiting = exits.changed.wait([&exits, seen] { return exits.count != seen; }, left);
     co_await std::move(waiting);

@@ -7,6 +7,7 @@
 
 #include "actors/client/tenant_grants.hpp"
 #include "actors/runtime/ask_actor.hpp"
+#include "actors/runtime/fault_injection.hpp"
 #include "actors/tenancy/tenant_state.hpp"
 #include "base/log.hpp"
 
@@ -119,6 +120,9 @@ class directory_state final : public tenant_directory_actor::base {
   }
 
   void ended(const caf::down_msg& m) {
+    if (next_exit_is_late_->exchange(false))
+      return clock().schedule_message(clock().now() + std::chrono::milliseconds(500), caf::strong_actor_ptr(ctrl()),
+                                      caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, m));
     const auto known = owners_.find(m.source);
     if (known == owners_.end()) return;
     const auto owner = known->second;
@@ -144,6 +148,8 @@ class directory_state final : public tenant_directory_actor::base {
   std::unordered_set<tenant_id> barred_;
   std::set<group_id> closed_;
   std::unordered_multimap<tenant_id, promise> ending_;
+  const std::shared_ptr<std::atomic<bool>> next_exit_is_late_ = std::make_shared<std::atomic<bool>>(false);
+  const fault_injection::registration late_exit_ = fault_injection::add("delay tenant exit", [late = next_exit_is_late_] { *late = true; });
 };
 
 }  // namespace

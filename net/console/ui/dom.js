@@ -52,14 +52,14 @@ export function svg(tag, attributes = {}, ...content) {
 /**
  * Like `fill`, but the keyboard focus moves to the new control with the same label.
  * @param {Element} element
- * @param {Content} content
+ * @param {() => Content} render called once the focus is known, since it may move the focused control
  */
-export function refill(element, content) {
+export function refill(element, render) {
   /** @param {Element} control */
   const labelOf = (control) => control.getAttribute("aria-label") ?? control.textContent;
   const focused = element.contains(document.activeElement) ? document.activeElement : null;
   const scrolled = [...element.querySelectorAll(".table")].map((table) => table.scrollLeft);
-  fill(element, content);
+  fill(element, render());
   element.querySelectorAll(".table").forEach((table, index) => (table.scrollLeft = scrolled[index] ?? 0));
   if (!focused) return;
   const successor = [...element.querySelectorAll(focused.tagName)].find((control) => labelOf(control) === labelOf(focused));

@@ -106,7 +106,7 @@ export function graphExplorer(api, rows) {
     chosen = entity;
     canvas.highlight(entity);
     const hint = "Click a node or a relationship for its properties. Double-click a node for its neighbours. Ctrl and the wheel zoom.";
-    refill(details, entity ? describe(entity) : h("p", { class: "muted" }, hint));
+    refill(details, () => (entity ? describe(entity) : h("p", { class: "muted" }, hint)));
   }
 
   /**

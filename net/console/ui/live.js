@@ -36,7 +36,7 @@ export function live(signal, load, render, pollAfter) {
       if (!isCurrent()) return;
       // Drawing the same again would only end the user's text selection.
       const text = pollAfter ? JSON.stringify(data) : "";
-      if (!isPoll || text !== shown) refill(body, render(data));
+      if (!isPoll || text !== shown) refill(body, () => render(data));
       shown = text;
       delay = pollAfter?.(data) ?? false;
       fill(problem);

@@ -50,7 +50,7 @@ function rowsCard({ columns, rows, execution_time_ms }, explorer) {
     const previous = button("Previous", () => show(start - PAGE_ROWS), { disabled: start === 0 });
     const next = button("Next", () => show(end), { disabled: end === rows.length });
     const footer = h("footer", {}, h("span", {}, `${count(start + 1)}–${count(end)} of ${count(rows.length)}`), previous, next);
-    refill(body, [table(rows.slice(start, end), shown), rows.length > PAGE_ROWS && footer]);
+    refill(body, () => [table(rows.slice(start, end), shown), rows.length > PAGE_ROWS && footer]);
   }
 
   if (rows.length > 0) show(0);

@@ -16,6 +16,12 @@ export async function tenantsAndAudit(ui, { login, bySize }) {
   await shows(async () => (await ui.column("Tenant"))[0], middle);
   await ui.fill("Find by ID", largest.slice(0, 8));
   await ui.showsColumn("Tenant", [largest]);
+  // A refresh that ends while the user types keeps the focus and the selection.
+  await ui.page.keyboard.press("Control+A");
+  await ui.page.getByRole("button", { name: "Refresh" }).dispatchEvent("click");
+  await shows(() => ui.page.locator("[aria-busy=true]").count(), 0);
+  await ui.page.keyboard.type(largest.slice(0, 6));
+  assert.equal(await ui.page.getByLabel("Find by ID").inputValue(), largest.slice(0, 6));
   await ui.click(`Suspend ${largest}`);
   await ui.submit("Suspend tenant");
   await ui.showsColumn("State", ["Suspended"]);

@@ -40,6 +40,9 @@ def bootstrap(root):
     keys = [f"Acquire::{key}" for key in ("http", "https", "Retries", "Check-Date", "Check-Valid-Until")]
     settings = run("apt-config", "dump", "--no-empty", *keys).splitlines()
     run(
+        # Its mounts include the host's /dev/shm, and must not outlive an interrupted test.
+        "unshare",
+        "--mount",
         "mmdebstrap",
         "--mode=root",
         "--variant=apt",

@@ -10,6 +10,7 @@ import pathlib
 import signal
 import subprocess
 import time
+import weakref
 
 from client import Client, Disconnected
 
@@ -152,15 +153,16 @@ class Node:
     def client(self, timeout=40.0, headers=None):
         """A client of the running process, closed with it. `headers` go with every request."""
         made = self._new_client(timeout, headers)
-        self._clients.append(made)
+        self._clients.append(weakref.ref(made))  # a client that its test drops closes its connection
         return made
 
     def _new_client(self, timeout, headers=None):
         return Client(self.port, timeout, headers=headers, **({"connect": self.machine.connect} if self.machine else {}))
 
     def _forget_clients(self):
-        for each in self._clients:
-            each.close()
+        for reference in self._clients:
+            if client := reference():
+                client.close()
         self._clients = []
 
     # ---- what it wrote ----

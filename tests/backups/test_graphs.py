@@ -22,7 +22,7 @@ def finds_itself(client, numbers, shift=0):
 
 
 def said(node, words):
-    return [e["why"] for e in node.log_events() if words in e.get("message", "")]
+    return [e["why"] for e in node.logged(words)]
 
 
 @pytest.mark.parametrize("shards", [1, pytest.param(2, marks=pytest.mark.full)])

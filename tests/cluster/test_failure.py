@@ -217,7 +217,7 @@ def test_a_node_that_needs_more_than_the_log(make_cluster, groups):
     write_much(cluster.leader().client(), range(110))
     third = cluster.add(cluster.token())
     cluster.wait_until(lambda: len(cluster.voters()) == 3)
-    assert any(e["message"] == "the copied state has taken the place of the old one" for e in third.log_events())
+    assert third.logged("the copied state has taken the place of the old one")
     assert len(cluster.points(third, "docs", "eventual")) == 110
     away = next(n for n in cluster.nodes if cluster.role(n) == "follower")
     away.kill9()

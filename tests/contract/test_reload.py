@@ -163,7 +163,7 @@ def test_high_water(make_node):
     for t in threads:
         t.join(60)
     assert statuses == [200] * 80
-    said = [e for e in node.log_events() if e["message"].startswith("high water")]
+    said = [e for e in node.logged("high water") if e["message"].startswith("high water")]
     assert len(said) == 1 and said[0]["high_water"] == 2 and said[0]["waiting"] >= 2
 
 

@@ -230,4 +230,4 @@ def test_usage_is_reported_at_the_path_of_each_collection(hub, start, answer):
 
 def test_a_collection_in_the_usage_path_needs_reports_per_collection(start):
     node = start({"hub.paths.report_usage": "POST /usage/{collection_id}"}).node
-    assert any("set hub.usage.style to per_collection" in event["message"] for event in node.log_events())
+    assert node.logged("set hub.usage.style to per_collection")

@@ -140,7 +140,7 @@ def test_a_damaged_store_is_its_tenants_own_trouble(world):
     assert ids_in(birch) == {"a", "b"}
     assert upsert(birch, ["c"]).status == 200
     assert "waggle_tenant_quarantined 1" in world.service().get("/metrics").text
-    assert any("quarantined" in e.get("message", "") for e in world.node.log_events())
+    assert world.node.logged("quarantined")
     world.node.kill9()
     world.node.start()
     assert ids_in(world.client("birch")) == {"a", "b", "c"}

@@ -183,6 +183,15 @@ class Node:
                     events.append(event)
         return events
 
+    def logged(self, words, seconds=20):
+        """The events whose message has these words. Waits for the first: the log is written after the response."""
+        limit = time.monotonic() + seconds
+        while True:
+            events = [event for event in self.log_events() if words in event.get("message", "")]
+            if events or time.monotonic() > limit:
+                return events
+            time.sleep(0.02)
+
     def log_tail(self, lines=60):
         if not self.log_path.exists():
             return "(no log)"

@@ -12,11 +12,12 @@ namespace waggle::ops {
 
 class conflict_backoff {
  public:
-  explicit conflict_backoff(const call_context& scope) : scope_(&scope), reserve_ms_(scope.deadline_ms() / 4) {}
+  explicit conflict_backoff(const call_context& scope) : scope_(&scope) {}
 
-  /// Call after a lost race. CONFLICT in the last quarter of the request's time: unlike a timeout, that leaves no write
-  /// in flight.
+  /// Call after a lost race. CONFLICT in the last quarter of the time that was left at the first one: unlike a
+  /// timeout, that leaves no write in flight.
   reply<void> wait() {
+    if (reserve_ms_ < 0) reserve_ms_ = scope_->deadline_ms() / 4;
     if (scope_->deadline_ms() <= reserve_ms_)
       co_return failure(ec::conflict, "Concurrent writes keep changing the same data; retry");
     co_await sleep_for(next_pause());
@@ -32,7 +33,7 @@ class conflict_backoff {
   }
 
   const call_context* scope_;
-  int reserve_ms_;
+  int reserve_ms_ = -1;  ///< until the first lost race
   wait_time bound_ = std::chrono::microseconds(500);
 };
 

@@ -30,8 +30,8 @@ class Index(Protocol):
 
 
 class Hnswlib:
-    def __init__(self, library: Any, rows: Any, links: int, euclidean: bool, _: Path) -> None:
-        self.index = library.Index("l2" if euclidean else "ip", rows.shape[1])
+    def __init__(self, library: Any, rows: Any, links: int, metric: str, _: Path) -> None:
+        self.index = library.Index("l2" if metric == "euclidean" else "ip", rows.shape[1])
         self.index.init_index(len(rows), links, EF_CONSTRUCTION)
         self.index.add_items(rows, num_threads=1)
 
@@ -46,10 +46,10 @@ class Hnswlib:
 class Faiss:
     """HNSW over 8-bit codes, with the best candidates rescored by their floats."""
 
-    def __init__(self, library: Any, rows: Any, links: int, euclidean: bool, _: Path) -> None:
+    def __init__(self, library: Any, rows: Any, links: int, metric: str, _: Path) -> None:
         self.faiss = library
-        metric = library.METRIC_L2 if euclidean else library.METRIC_INNER_PRODUCT
-        self.index = library.index_factory(rows.shape[1], f"HNSW{links},SQ8,RFlat", metric)
+        kind = library.METRIC_L2 if metric == "euclidean" else library.METRIC_INNER_PRODUCT
+        self.index = library.index_factory(rows.shape[1], f"HNSW{links},SQ8,RFlat", kind)
         self.graph = library.downcast_index(self.index.base_index).hnsw
         self.graph.efConstruction, self.index.k_factor = EF_CONSTRUCTION, 1.5
         self.index.train(rows)
@@ -66,10 +66,10 @@ class Faiss:
 class Usearch:
     """Half precision, since it does not rescore 8-bit results. Numbers too large for that stay floats."""
 
-    def __init__(self, library: Any, rows: Any, links: int, euclidean: bool, _: Path) -> None:
+    def __init__(self, library: Any, rows: Any, links: int, metric: str, _: Path) -> None:
         self.index = library.Index(
             ndim=rows.shape[1],
-            metric="l2sq" if euclidean else "ip",
+            metric="l2sq" if metric == "euclidean" else "ip",
             dtype="f16" if max(rows.max(), -rows.min()) <= numpy.finfo("f2").max else "f32",
             connectivity=links,
             expansion_add=EF_CONSTRUCTION,
@@ -85,11 +85,14 @@ class Usearch:
 
 
 class SymphonyQG:
-    """Its degree counts all links of a row, of which HNSW has twice M."""
+    """Its degree counts all links of a row, of which HNSW has twice M.
 
-    def __init__(self, library: Any, rows: Any, links: int, euclidean: bool, _: Path) -> None:
-        metric = "l2" if euclidean else "ip"
-        self.index = library.SymqgIndex(rows.shape[1], max_degree=2 * links, metric=metric, seed=1)
+    Unit vectors are compared by distance too: the order is the same, and its inner product has a much lower recall.
+    """
+
+    def __init__(self, library: Any, rows: Any, links: int, metric: str, _: Path) -> None:
+        kind = "ip" if metric == "dot" else "l2"
+        self.index = library.SymqgIndex(rows.shape[1], max_degree=2 * links, metric=kind, seed=1)
         self.index.add(rows, num_threads=1)
 
     def searching(self, queries: Any, k: int, ef: int, _: Accept) -> Search:
@@ -102,10 +105,12 @@ class SymphonyQG:
 class QdrantEdge:
     """Qdrant's advice for speed: one segment, 8-bit codes in memory, and payload indexes before the graph."""
 
-    def __init__(self, library: Any, rows: Any, links: int, euclidean: bool, directory: Path) -> None:
+    def __init__(self, library: Any, rows: Any, links: int, metric: str, directory: Path) -> None:
         edge = self.edge = library
         config = edge.EdgeConfig(
-            vectors=edge.EdgeVectorParams(rows.shape[1], edge.Distance.Euclid if euclidean else edge.Distance.Dot),
+            vectors=edge.EdgeVectorParams(
+                rows.shape[1], edge.Distance.Euclid if metric == "euclidean" else edge.Distance.Dot
+            ),
             hnsw_config=edge.HnswIndexConfig(links, EF_CONSTRUCTION, 10_000, max_indexing_threads=1),
             quantization_config=edge.ScalarQuantizationConfig(edge.ScalarType.Int8, always_ram=True),
             optimizers=edge.EdgeOptimizersConfig(default_segment_number=1, max_segment_size=1 << 30),
@@ -147,7 +152,7 @@ class QdrantEdge:
         self.shard.flush()
 
 
-LIBRARIES: dict[str, tuple[str, Callable[[Any, Any, int, bool, Path], Index]]] = {
+LIBRARIES: dict[str, tuple[str, Callable[[Any, Any, int, str, Path], Index]]] = {
     "hnswlib": ("hnswlib", Hnswlib),
     "faiss": ("faiss", Faiss),
     "usearch": ("usearch.index", Usearch),
@@ -162,7 +167,7 @@ def main(name: str, links: str, metric: str, folder: str) -> None:
     queries, rows = numpy.load(directory / "queries.npy"), numpy.load(directory / "rows.npy")
     began = time.process_time()
     try:
-        index = make(library, rows, int(links), metric == "euclidean", directory)
+        index = make(library, rows, int(links), metric, directory)
     except (ValueError, RuntimeError) as refusal:
         print(json.dumps(str(refusal)))
         return

@@ -30,6 +30,7 @@ def add_points(client):
 
 
 def writers(cluster):
+    cluster.wait_until(lambda: any(node.logged(WRITTEN, 0) for node in cluster.alive()))
     return [node for node in cluster.alive() if any(e.get("message") == WRITTEN for e in node.log_events())]
 
 

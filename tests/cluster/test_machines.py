@@ -59,6 +59,7 @@ def test_a_copy_of_the_state_outlives_a_line_that_breaks(make_cluster, machines)
     time.sleep(2)
     third.machine.plug_in()
     third.wait_ready()
+    assert third.logged("the copied state has taken the place of the old one")
     assert said("copying the state") == 1 and said("the copied state has taken the place of the old one") == 1
     cluster.wait_until(lambda: len(cluster.voters()) == 3)
     assert len(cluster.points(third, "docs", "eventual")) == 110

@@ -42,7 +42,7 @@ def test_no_ack_after_a_failed_fsync(disk, node, words, end):
     expect_refused(client.post("/collections", {"name": "never", "dimension": 4}))
     book.check_reads()
     assert client.ok("GET", "/health")["status"] == "degraded"
-    assert any(e.get("level") == "error" for e in node.log_events()), "the log says nothing"
+    until(lambda: any(e.get("level") == "error" for e in node.log_events()), "an error in the log")
 
     if end == "heal":
         disk.set("off")

@@ -99,6 +99,8 @@ def restart_and_expect(shelf, damaged):
     """`damaged`: collection → what was done to it."""
     shelf.node.start()
     shelf.check()
+    shelf.seal_again()
+    assert shelf.node.stop() == 0  # flushes the log
     told = shelf.rejected()
     silent = {damage for name, damage in damaged.items() if shelf.files[name].name not in told}
     assert not silent, f"went unnoticed: {silent}"
@@ -107,8 +109,6 @@ def restart_and_expect(shelf, damaged):
     healthy = {shelf.files[n].parent.parent.name for n in shelf.points if n not in damaged}
     assert not healthy & collections, "a sound file was rejected"
     # Rebuilt: the next start finds nothing to complain about.
-    shelf.seal_again()
-    assert shelf.node.stop() == 0
     shelf.node.start()
     shelf.check()
     assert not shelf.rejected()

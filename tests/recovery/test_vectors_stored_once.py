@@ -82,7 +82,7 @@ def test_a_damaged_block_is_recovered_from_parity(node, rows):
     node.stop()
     damage(node, rows[230], 65536)
     check(node.start().client(), rows)
-    assert logged(node, "damaged vectors were recovered from parity")
+    assert node.logged("damaged vectors were recovered from parity")
     node.client().seal("docs")
     compact(node)
     check(node.restart().client(), rows)
@@ -104,7 +104,7 @@ def test_lost_vectors_are_named_and_can_be_written_again_or_deleted(node, rows):
         assert refused.status == 503, refused
         assert ".vectors" not in refused.text
     assert client.ok("GET", "/collections/docs")["status"] == "degraded"
-    assert [event["file"] for event in logged(node, "vectors in a file are damaged")] == [str(links(node)[0])]
+    assert [event["file"] for event in node.logged("vectors in a file are damaged")] == [str(links(node)[0])]
     client.ok("POST", "/batch_delete", {"collection": "docs", "ids": [f"p{n}" for n in range(100, 200)]})
     rows = {n: row for n, row in rows.items() if not 100 <= n < 200}
     write(client, {n: row for n, row in rows.items() if n < 500})

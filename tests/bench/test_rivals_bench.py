@@ -82,7 +82,10 @@ def test_a_file_that_cannot_be_searched_is_refused(tmp_path, distance, parts, co
     assert done.returncode == 1 and complaint in done.stdout and "Traceback" not in done.stdout
 
 
-@pytest.mark.parametrize(("name", "value"), [("BENCH_LINKS", "0"), ("BENCH_ROWS", "abc"), ("BENCH_OUT", __file__)])
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [("BENCH_LINKS", "0"), ("BENCH_LIBRARIES", "faiss:"), ("BENCH_ROWS", "abc"), ("BENCH_OUT", __file__)],
+)
 def test_a_wrong_variable_is_refused_at_once(tmp_path, name, value):
     done = run(tmp_path, "import rivals; rivals.main()", **write_file(tmp_path, "ip"), **{name: value})
     assert done.returncode == 1 and done.stdout.startswith(f"{name}: ")
@@ -93,6 +96,15 @@ def test_a_library_that_refuses_is_left_out(tmp_path):
     rows = rows_of(tmp_path, "rivals", {"KS": (10,), "CURVE": (1,)}, **variables)
     assert {row["engine"] for row in rows if "curve" in row} == WAGGLE | {"hnswlib"}
     assert "left out: SymphonyQG, M 24" in (tmp_path / "rivals.json").read_text("utf-8")
+
+
+def test_symphonyqg_is_tuned_for_embeddings_that_share_a_direction(tmp_path):
+    chance = numpy.random.default_rng(3)
+    vectors = 30 + chance.normal(size=(3100, 8)) @ chance.normal(size=(8, 64))
+    variables = write_file(tmp_path, "angular", train=vectors[:3000], test=vectors[3000:])
+    rows = rows_of(tmp_path, "rivals", {"KS": (10,), "CURVE": (1,)}, BENCH_LIBRARIES="SymphonyQG:32", **variables)
+    (row,) = (row for row in rows if "reached_recall" in row and row["engine"] not in WAGGLE)
+    assert row["engine"] == "SymphonyQG, M 32" and row["reached_recall"] >= 0.99 and row["ef"] < 100
 
 
 def test_filtered(tmp_path):

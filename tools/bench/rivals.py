@@ -23,6 +23,14 @@ CHOSEN = [name for name in os.environ.get("BENCH_LIBRARIES", ",".join(LIBRARIES)
 INDEX, JSON = "Waggle in process", "Waggle, JSON"
 
 
+def graphs(choice: str) -> list[tuple[str, int]]:
+    """The library and M of each graph that an entry of BENCH_LIBRARIES asks for: `faiss`, or `faiss:16`."""
+    name, colon, links = choice.partition(":")
+    if name not in LIBRARIES:
+        sys.exit(f"BENCH_LIBRARIES: no library {name}; there are {', '.join(LIBRARIES)}")
+    return [(name, m) for m in ([variables.checked("BENCH_LIBRARIES", links, least=2)] if colon else LINKS)]
+
+
 def family(setting: Setting) -> str:
     return str(getattr(setting.engine, "family", setting.engine.name))
 
@@ -57,13 +65,13 @@ def report_curves(report: Report, data: Any, settings: Sequence[Setting]) -> Non
             report.row(curve=panel, engine=name, ef=ef, recall=point.recall, queries_per_s=1e6 / point.median_us)
 
 
-def measure(report: Report, data: Any, root: str) -> None:
+def measure(report: Report, data: Any, root: str, chosen: Sequence[tuple[str, int]]) -> None:
     def folder() -> str:
         return tempfile.mkdtemp(dir=root)
 
     grpc_port = harness.free_port()
     node = engines.Waggle(folder(), JSON, settings=[f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"])
-    libraries = [rival_engines.PythonLibrary(folder(), name, links) for name in CHOSEN for links in LINKS]
+    libraries = [rival_engines.PythonLibrary(folder(), name, links) for name, links in chosen]
     servers = peers.installed(report, folder(), data.metric)
     if os.environ.get("BENCH_PEERS") == "1":
         servers.append(rival_engines.Chroma(folder()))
@@ -85,12 +93,11 @@ def measure(report: Report, data: Any, root: str) -> None:
 
 
 def main() -> None:
-    if unknown := set(CHOSEN) - set(LIBRARIES):
-        sys.exit(f"BENCH_LIBRARIES: no library {', '.join(unknown)}; there are {', '.join(LIBRARIES)}")
+    chosen = list(dict.fromkeys(graph for choice in CHOSEN for graph in graphs(choice)))
     report = Report("rivals", "Recall against queries a second of one core")
     for data in datasets.chosen(SETS):
         with harness.data_directory() as root:
-            measure(report, data, root)
+            measure(report, data, root, chosen)
         report.write(x="recall", y="queries_per_s", line="engine", panel="curve")
 
 

@@ -6,14 +6,14 @@ import sys
 
 def whole_numbers(name: str, default: str, least: int) -> list[int]:
     """Separated by commas."""
-    return [_checked(name, word.strip(), least) for word in os.environ.get(name, default).split(",")]
+    return [checked(name, word.strip(), least) for word in os.environ.get(name, default).split(",")]
 
 
 def whole_number(name: str, default: int) -> int:
-    return _checked(name, os.environ.get(name, str(default)), 0)
+    return checked(name, os.environ.get(name, str(default)), 0)
 
 
-def _checked(name: str, text: str, least: int) -> int:
+def checked(name: str, text: str, least: int) -> int:
     if not text.isdecimal() or int(text) < least:
         sys.exit(f"{name}: '{text}' is not a whole number of at least {least}")
     return int(text)

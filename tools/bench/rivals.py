@@ -54,15 +54,16 @@ def report_ratios(report: Report, data: Any, settings: Sequence[Setting], server
 
 def report_curves(report: Report, data: Any, settings: Sequence[Setting]) -> None:
     """Of each library, only the better graph is drawn."""
+    points: list[Setting] = []
     for name in dict.fromkeys(map(family, settings)):
         own = [one for one in settings if family(one) == name]
         best = equal_recall.fastest(own) or max(own, key=lambda one: one.recall)
         for ef in sorted({min(max(data.k, round(best.ef * factor)), equal_recall.EF_MAX) for factor in CURVE}):
-            point = best
-            if ef != best.ef:
-                point = Setting(best.engine, ef, data.recall(best.engine.found(ef)), [best.engine.load(ef)[1]])
-            panel = f"{data.name}, {len(data.rows):,} points, k = {data.k}"
-            report.row(curve=panel, engine=name, ef=ef, recall=point.recall, queries_per_s=1e6 / point.median_us)
+            points.append(best if ef == best.ef else Setting(best.engine, ef, data.recall(best.engine.found(ef))))
+    equal_recall.time_in_turns([point for point in points if not point.cpu_us])
+    panel = f"{data.name}, {len(data.rows):,} points, k = {data.k}"
+    for one in points:
+        report.row(curve=panel, engine=family(one), ef=one.ef, recall=one.recall, queries_per_s=1e6 / one.median_us)
 
 
 def measure(report: Report, data: Any, root: str, chosen: Sequence[tuple[str, int]]) -> None:

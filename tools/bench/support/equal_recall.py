@@ -51,11 +51,15 @@ def least_setting(engine: Any, data: Any, accept: Accept = None) -> Setting:
     return Setting(engine, high, recall(high))
 
 
-def timed(candidates: Sequence[Any], data: Any, accept: Accept = None) -> list[Setting]:
-    settings = [least_setting(engine, data, accept) for engine in candidates]
+def time_in_turns(settings: Sequence[Setting], accept: Accept = None) -> None:
     rounds = [[one.engine.load(one.ef, accept)[1] for one in settings] for _ in range(engines.ROUNDS)]
     for one, cpu_us in zip(settings, zip(*rounds, strict=True), strict=True):
         one.cpu_us = cpu_us
+
+
+def timed(candidates: Sequence[Any], data: Any, accept: Accept = None) -> list[Setting]:
+    settings = [least_setting(engine, data, accept) for engine in candidates]
+    time_in_turns(settings, accept)
     return settings
 
 

@@ -188,13 +188,13 @@ def http_load(server, connections, path, script=None, headers=None, seconds=SECO
         cpu = server.cpu_seconds()
         out = subprocess.run(command + [f"http://127.0.0.1:{server.port}{path}"], capture_output=True, text=True,
                              check=True).stdout
-        return Load(out, server.cpu_seconds() - cpu, seconds)
+        return Load(out, server.cpu_seconds() - cpu)
 
 
 class Load:
     """rate in requests/s, p50 and p99 as wrk prints them, p50_us, errors = answers other than 2xx, cpu_us of the node each."""
 
-    def __init__(self, text, cpu, seconds):
+    def __init__(self, text, cpu):
         self.rate = float(re.search(r"Requests/sec:\s+([\d.]+)", text).group(1))
         self.p50 = re.search(r"\n\s+50%\s+(\S+)", text).group(1)
         number, unit = re.fullmatch(r"([\d.]+)(us|ms|s)", self.p50).groups()
@@ -202,4 +202,4 @@ class Load:
         self.p99 = re.search(r"\n\s+99%\s+(\S+)", text).group(1)
         errors = re.search(r"Non-2xx or 3xx responses: (\d+)", text)
         self.errors = int(errors.group(1)) if errors else 0
-        self.cpu_us = cpu / max(1.0, self.rate * seconds) * 1e6
+        self.cpu_us = cpu / max(1, int(re.search(r"(\d+) requests in", text).group(1))) * 1e6

@@ -2,6 +2,8 @@
 `./waggle bench --peers` has installed in build/peers, or that are on PATH. Each gets the settings that suit it: vectors of length 1 are
 compared by inner product, all is in memory, pgvector filters while it searches, and Redis keeps floats and searches on its main thread,
 which was faster at a recall of 0.99 than its defaults."""
+import contextlib
+import itertools
 import os
 import shutil
 import socket
@@ -64,23 +66,41 @@ class Server:
             raise SystemExit(f"{self.name} did not start:\n{out.read()[-2000:]}")
 
     def cpu_seconds(self):
-        time.sleep(0.1)  # a session of PostgreSQL counts when its process is gone
-        return cpu_seconds(self.process.pid)
+        """With its children: each session of PostgreSQL is one."""
+        children = subprocess.run(["pgrep", "-P", str(self.process.pid)], stdout=subprocess.PIPE, text=True, check=False).stdout
+        seconds = 0
+        for pid in (*children.split(), self.process.pid):
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # its parent has its time then
+                seconds += cpu_seconds(pid)
+        return seconds
 
     def close(self):
         if self.process:
             self.process.terminate()
             self.process.wait(60)
 
-    def counted(self, load):
-        """What `load` returns is the queries/s of one second."""
-        cpu = self.cpu_seconds()
-        rate = load()
-        return rate, 1e6 * (self.cpu_seconds() - cpu) / rate
+    def ask(self, requests):
+        """Sends them by all connections in turn, and gives the answers in order."""
+        waiting = 0
+        for n, request in enumerate(requests):
+            if n >= CONNECTIONS:
+                yield self.receive(n % CONNECTIONS)
+            self.send(n % CONNECTIONS, request)
+            waiting = n + 1
+        for n in range(max(0, waiting - CONNECTIONS), waiting):
+            yield self.receive(n % CONNECTIONS)
+
+    def load(self, ef, accept=None):
+        requests = itertools.cycle(self.searches(ef, accept))
+        cpu, began = self.cpu_seconds(), time.perf_counter()
+        done = sum(1 for _ in self.ask(itertools.takewhile(lambda _: time.perf_counter() < began + 1, requests)))
+        return done / (time.perf_counter() - began), 1e6 * (self.cpu_seconds() - cpu) / done
 
 
 class Pgvector(Server):
-    name = "pgvector"
+    """Its sessions stay open, since a new one has to map the shared buffers page by page."""
+
+    name, sessions = "pgvector", ()
 
     def __init__(self, directory, programs):
         self.directory, self.programs, self.port = f"{directory}/postgres", programs, free_port()
@@ -111,6 +131,8 @@ class Pgvector(Server):
         for name in data.values:
             self.sql(f"CREATE INDEX ON points ({name})")
         self.sql("VACUUM ANALYZE")
+        psql = ["taskset", "-c", "1", f"{self.programs}/psql", *self.client(), "-qAtX", "-v", "ON_ERROR_STOP=1"]
+        self.sessions = [subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) for _ in range(CONNECTIONS)]
         return seconds
 
     def table(self, name, rows, values):
@@ -135,23 +157,32 @@ class Pgvector(Server):
     def footprint(self):
         return None, int(self.sql("SELECT pg_total_relation_size('points')")) / 2**20
 
-    def searching(self, ef):
-        return {**os.environ, "PGOPTIONS": f"-c hnsw.ef_search={ef} -c hnsw.iterative_scan=strict_order"}
-
     def nearest(self, vector, accept):
         which = f"WHERE {accept[0]} < {accept[1]}" if accept else ""
         return f"SELECT id FROM points {which} ORDER BY v {self.distance} {vector} LIMIT {self.data.k}"
 
-    def found(self, ef, accept=None):
-        lines = self.sql(f"SELECT array({self.nearest('q.v', accept)}) FROM queries q ORDER BY q.id", env=self.searching(ef)).splitlines()
-        return [[int(i) for i in line.strip("{}").split(",") if i] for line in lines]
+    def send(self, connection, request):
+        print(request, file=self.sessions[connection].stdin, flush=True)
 
-    def load(self, ef, accept=None):
-        with open(f"{self.directory}.sql", "w", encoding="ascii") as f:
-            f.write(f"\\set q random(0, {len(self.data.queries) - 1})\n{self.nearest('(SELECT v FROM queries WHERE id = :q)', accept)};\n")
-        command = ("taskset", "-c", "1", f"{self.programs}/pgbench", *self.client()[:-2], "-n", "-M", "prepared", "-c", str(CONNECTIONS),
-                   "-T", "1", "-f", f.name, "postgres")
-        return self.counted(lambda: float(output(*command, env=self.searching(ef), stderr=subprocess.DEVNULL).split("tps = ")[1].split()[0]))
+    def receive(self, connection):
+        if line := self.sessions[connection].stdout.readline():
+            return line
+        raise SystemExit("pgvector: psql has ended")
+
+    def searches(self, ef, accept):
+        query = self.nearest("(SELECT v FROM queries WHERE id = $1)", accept)
+        list(self.ask([f"SET hnsw.ef_search = {ef}; SET hnsw.iterative_scan = strict_order; DEALLOCATE ALL; "
+                       f"PREPARE nearest(integer) AS SELECT array({query}); SELECT 1;"] * CONNECTIONS))
+        return [f"EXECUTE nearest({n});" for n in range(len(self.data.queries))]
+
+    def found(self, ef, accept=None):
+        return [[int(i) for i in line.strip("{}\n").split(",") if i] for line in self.ask(self.searches(ef, accept))]
+
+    def close(self):
+        for session in self.sessions:
+            session.terminate()
+            session.wait()
+        super().close()
 
 
 class Redis(Server):
@@ -174,16 +205,11 @@ class Redis(Server):
             pass
         return time.perf_counter() - began
 
-    def ask(self, requests):
-        """Sends them by all connections in turn, and gives the answers in order."""
-        waiting = 0
-        for n, request in enumerate(requests):
-            if n >= CONNECTIONS:
-                yield reply(self.answers[n % CONNECTIONS])
-            self.connections[n % CONNECTIONS].sendall(request)
-            waiting = n + 1
-        for n in range(max(0, waiting - CONNECTIONS), waiting):
-            yield reply(self.answers[n % CONNECTIONS])
+    def send(self, connection, request):
+        self.connections[connection].sendall(request)
+
+    def receive(self, connection):
+        return reply(self.answers[connection])
 
     def footprint(self):
         list(self.ask([command("SAVE")]))
@@ -195,16 +221,6 @@ class Redis(Server):
 
     def found(self, ef, accept=None):
         return [list(map(int, answer)) for answer in self.ask(self.searches(ef, accept))]
-
-    def load(self, ef, accept=None):
-        requests = self.searches(ef, accept)
-
-        def load():
-            began, done = time.perf_counter(), 0
-            while time.perf_counter() < began + 1:
-                done += sum(1 for _ in self.ask(requests))
-            return done / (time.perf_counter() - began)
-        return self.counted(load)
 
 
 def command(*words):

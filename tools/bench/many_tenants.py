@@ -169,7 +169,7 @@ def hub_calls(node, control):
     for _ in range(3):
         load = node.load(16, "/collections", script, headers={})
         assert not load.errors
-        requests += int(load.rate * float(os.environ.get("BENCH_SECONDS", "5")))
+        requests += load.requests
     calls = sum(post("/journal", None)["counts"].values()) - before
     print(f"{KEYED} tenants with keys: {requests} requests, {calls} calls to HiveHub: {100 * (1 - calls / requests):.3f} % fewer (target 99.9 %)")
 

@@ -202,4 +202,5 @@ class Load:
         self.p99 = re.search(r"\n\s+99%\s+(\S+)", text).group(1)
         errors = re.search(r"Non-2xx or 3xx responses: (\d+)", text)
         self.errors = int(errors.group(1)) if errors else 0
-        self.cpu_us = cpu / max(1, int(re.search(r"(\d+) requests in", text).group(1))) * 1e6
+        self.requests = int(re.search(r"(\d+) requests in", text).group(1))
+        self.cpu_us = cpu / max(1, self.requests) * 1e6

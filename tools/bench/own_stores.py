@@ -45,11 +45,11 @@ def one_write(client, n):
 
 
 def writes_per_second(node, tenants):
-    done, stop = [0] * WRITERS, time.monotonic() + SECONDS
+    done, began = [0] * WRITERS, time.monotonic()
 
     def work(w):
         clients = [client_of(node, t) for t in tenants[w::WRITERS]]
-        while time.monotonic() < stop:
+        while time.monotonic() < began + SECONDS:
             one_write(clients[done[w] % len(clients)], done[w])
             done[w] += 1
 
@@ -58,7 +58,7 @@ def writes_per_second(node, tenants):
         t.start()
     for t in threads:
         t.join()
-    return sum(done) / SECONDS
+    return sum(done) / (time.monotonic() - began)
 
 
 def run(root, hub, mode):

@@ -5,6 +5,9 @@ import time
 
 import pytest
 
+import shared_vectors
+from cluster_nodes import Cluster
+from disk_usage import stored_bytes
 from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_placement import SHARDS, Writers
@@ -43,6 +46,31 @@ def test_a_nodes_data_open(make_node):
     snapshot = node.client().ok("GET", "/collections/docs/snapshots")["snapshots"][0]["id"]
     node.client().ok("POST", f"/collections/docs/snapshots/{snapshot}/restore")
     assert node.client().ok("GET", "/collections/docs")["vector_count"] == 3000
+
+
+@pytest.mark.parametrize("distance", ["euclidean", "cosine"])
+@pytest.mark.parametrize("quantization", ["none", "sq8", "binary"])
+def test_vectors_of_the_earlier_build_are_stored_once_without_a_request(make_node, distance, quantization):
+    node, docs = make_node(program=pathlib.Path(BEFORE)), "/collections/docs"
+    client = node.start().client()
+    index = {"metric": distance, "quantization": {"type": quantization}, "hnsw": {"m": 4, "ef_construction": 16}}
+    client.ok("POST", "/collections", {"name": "docs", "dimension": shared_vectors.DIMENSION, **index})
+
+    def write(rows):
+        points = [{"id": n, "vector": row.tolist(), "payload": {"n": n}} for n, row in rows.items()]
+        for first in range(0, len(points), 300):
+            client.ok("POST", f"{docs}/points", {"points": points[first : first + 300]})
+
+    write(shared_vectors.random_rows())
+    client.seal("docs")
+    write(shared_vectors.random_rows(2, 20))  # the segment file keeps their old vectors
+    client.ok("DELETE", f"{docs}/vectors/77")
+    before = points_of(client)
+    assert len(before) == shared_vectors.ROWS - 1
+    replace(node)
+    Cluster.wait_until(lambda: stored_bytes(node) < 1.4 * shared_vectors.RAW_BYTES, 120)
+    node.kill9()
+    assert points_of(node.start().client()) == before
 
 
 def test_a_large_snapshot_of_the_earlier_build_is_restored_in_steps_and_deleted(make_node):

@@ -7,8 +7,22 @@
 namespace waggle::peer_wire {
 namespace {
 constexpr std::uint8_t version = 2;  ///< 1: without groups
+constexpr std::uint8_t quota_reply_version = 3;
 
 failure unreadable() { return failure(ec::corrupt_data); }
+
+result<write_outcome> read_quota_reply(byte_reader& r) {
+  write_outcome outcome;
+  outcome.code = ec::quota_exceeded;
+  outcome.index = log_index(r.varint());
+  auto& q = outcome.quota.emplace();
+  q.type = static_cast<quota_type>(r.fixed<std::uint8_t>());
+  for (auto* to : {&q.limit, &q.used, &q.requested, &q.bytes_limit, &q.bytes_used, &q.bytes_requested}) *to = r.varint();
+  q.resets_at_ms = static_cast<std::int64_t>(r.varint());
+  for (auto* to : {&q.entitlement_expired, &q.leased}) *to = r.fixed<std::uint8_t>() != 0;
+  if (!r.done() || q.type > quota_type::graph_storage) return unreadable();
+  return outcome;
+}
 }  // namespace
 
 std::string write_messages(const std::vector<raft_message>& messages) {
@@ -131,9 +145,25 @@ std::string write_outcome_of(const result<write_outcome>& outcome) {
   return out;
 }
 
+std::string write_proposal_reply(const result<write_outcome>& outcome, std::uint32_t peer_speaks) {
+  if (!outcome || !outcome->quota || peer_speaks < quota_refusals_since) return write_outcome_of(outcome);
+  const auto& q = *outcome->quota;
+  std::string out;
+  byte_writer w(out);
+  w.fixed(quota_reply_version);
+  w.varint(outcome->index.value);
+  w.fixed(static_cast<std::uint8_t>(q.type));
+  for (const auto n : {q.limit, q.used, q.requested, q.bytes_limit, q.bytes_used, q.bytes_requested}) w.varint(n);
+  w.varint(static_cast<std::uint64_t>(q.resets_at_ms));
+  for (const bool flag : {q.entitlement_expired, q.leased}) w.fixed(static_cast<std::uint8_t>(flag));
+  return out;
+}
+
 result<write_outcome> read_outcome(std::string_view body) {
   byte_reader r(body);
-  if (r.fixed<std::uint8_t>() != version) return unreadable();
+  const auto written_as = r.fixed<std::uint8_t>();
+  if (written_as == quota_reply_version) return read_quota_reply(r);
+  if (written_as != version) return unreadable();
   if (r.fixed<std::uint8_t>() == 1) {
     auto known = decode_outcome(r.text());
     if (!known) return known.error();

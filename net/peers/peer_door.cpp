@@ -98,7 +98,7 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     if (auto came = co_await request.unread->read(sender::known); !came) co_return plain(400);
   const bool is_chunk = call == "raft-chunk";
   if (call == "raft" || is_chunk) co_return co_await take_messages(from, request.body, is_chunk);
-  if (call == "propose") co_return co_await propose_for(request.body);
+  if (call == "propose") co_return co_await propose_for(from, request.body);
   if (call == "fetch") {
     byte_reader r(request.body);
     const auto* group = groups_.find(group_id(r.fixed<std::uint32_t>()));
@@ -179,12 +179,16 @@ boost::asio::awaitable<http_response> peer_door::take_news(std::uint64_t from, s
   co_return plain(200);
 }
 
-boost::asio::awaitable<http_response> peer_door::propose_for(std::string_view body) {
+boost::asio::awaitable<http_response> peer_door::propose_for(std::uint64_t from, std::string_view body) {
   auto asked = peer_wire::read_proposal(body);
   const auto* group = asked ? groups_.find(asked->group) : nullptr;
   if (!group) co_return plain(400);
   const auto outcome = co_await ask<write_outcome>(rt_, group->actor, std::move(asked->what), limits::ask_deadline_ms_max);
-  co_return plain(200, peer_wire::write_outcome_of(outcome));
+  const auto* members = members_.load();
+  std::uint32_t speaks = 0;
+  if (members)
+    if (const auto known = members->book().find(from)) speaks = known->member.speaks;
+  co_return plain(200, peer_wire::write_proposal_reply(outcome, speaks));
 }
 
 boost::asio::awaitable<http_response> peer_door::wait_until_shown(std::string_view body) {

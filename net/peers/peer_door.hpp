@@ -47,7 +47,7 @@ class peer_door final : public http_handler {
  private:
   boost::asio::awaitable<http_response> join(http_request& request);
   boost::asio::awaitable<http_response> take_messages(std::uint64_t from, std::string_view body, bool is_chunk);
-  boost::asio::awaitable<http_response> propose_for(std::string_view body);
+  boost::asio::awaitable<http_response> propose_for(std::uint64_t from, std::string_view body);
   /// Answered when this node shows what group 0 has committed up to an index.
   boost::asio::awaitable<http_response> wait_until_shown(std::string_view body);
   boost::asio::awaitable<http_response> tell_awake(std::string_view body);

@@ -4,8 +4,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 from spread_collections import make_spread
-
-UNLIMITED = {f"rate_limiting.default_requests_per_{unit}": "1000000" for unit in ("minute", "hour", "day")}
+from test_tenants_together import FAST
 
 
 def transfer_leadership(cluster, tenant, node):
@@ -15,7 +14,7 @@ def transfer_leadership(cluster, tenant, node):
 
 
 def test_a_quota_refusal_keeps_its_details(company):
-    world = company(**UNLIMITED, **{"cluster.groups": 3, "quotas.defaults.vector_count": 5})
+    world = company(**FAST, **{"cluster.groups": 3, "quotas.defaults.vector_count": 5})
     cluster, done = world.cluster, threading.Event()
     cluster.rebalance()
     make_spread(cluster, world.client("acme"), shards=2)
@@ -24,7 +23,7 @@ def test_a_quota_refusal_keeps_its_details(company):
 
     def refusals():
         client, limits = world.client("acme"), set()
-        while not (limits and done.is_set()):
+        while not done.is_set():
             answer = client.post("/collections/docs/points", {"points": points[5:]})
             assert answer.status == 503 or answer.code == "QUOTA_EXCEEDED", answer
             if answer.status == 429:

@@ -26,13 +26,25 @@ TEST_CASE("proposal reply: version 3 has the golden bytes, and malformed ones ar
   CHECK(read.value().code == ec::quota_exceeded);
   CHECK(peer_wire::write_proposal_reply(read, peer_wire::speaks) == golden);
   auto unknown_quota = golden;
-  unknown_quota[3] = 99;
+  unknown_quota[golden.size() - 10] = 99;
   for (const auto& bad : {golden + "x", golden.substr(0, golden.size() - 1), unknown_quota})
     CHECK(peer_wire::read_outcome(bad).has_error());
 }
 
 TEST_CASE("proposal reply: an older node gets version 2") {
-  const auto reply = peer_wire::write_proposal_reply(refused_by_quota(), peer_wire::quota_refusals_since - 1);
+  const auto reply = peer_wire::write_proposal_reply(refused_by_quota(), peer_wire::whole_outcomes_since - 1);
   CHECK(reply.front() == 2);
   CHECK(peer_wire::read_outcome(reply).value().code == ec::quota_exceeded);
+}
+
+TEST_CASE("proposal reply: it says whether the request was a repetition") {
+  for (const bool repeated : {false, true}) {
+    write_outcome outcome;
+    outcome.ids = {"a"};
+    outcome.repeated = repeated;
+    const auto read = peer_wire::read_outcome(peer_wire::write_proposal_reply(outcome, peer_wire::speaks));
+    CHECK(read.value().repeated == repeated);
+    CHECK(read.value().ids == outcome.ids);
+    CHECK(!read.value().quota);
+  }
 }

@@ -17,16 +17,24 @@ struct code_rows {
   const float* numbers = nullptr;  ///< one for each row; null: the distance is p
   float weight = 1;                ///< it is number + weight * p,
   bool scales = false;             ///< or number * p
+  bool recompute_norms = false;    ///< the numbers are the rows' squared norms, which a kernel may compute instead of reading them
 };
 
 using four_floats = float __attribute__((vector_size(16)));
 using four_rows = const std::int8_t* [4];
 
 /// Into the second cache, which can wait for more lines at a time than the first.
-inline void prefetch_far(const void* line) { __builtin_prefetch(line, 0, 2); }
+/// GCC drops a call that it has not inlined yet, as having no effect.
+[[gnu::always_inline]] inline void prefetch_far(const void* line) { __builtin_prefetch(line, 0, 2); }
 
 // GCC keeps the sums of several rows in registers only when these loops are unrolled whole.
 #define WAGGLE_EACH_ROW(r, rows) _Pragma("GCC unroll 8") for (std::size_t r = 0; r < rows; ++r)
+
+[[gnu::always_inline]] inline four_floats add_weighted(four_floats numbers, float weight, four_floats products) {
+  four_floats weighed = weight * products;
+  asm("" : "+m"(weighed));  // rounded before it is added, also where a processor could do both at once
+  return numbers + weighed;
+}
 
 /// A `kernels::code_fn`, of which `products(rows, ahead)` gives p of four rows, and meanwhile asks memory for four others, line by line.
 template <class Products>
@@ -41,7 +49,7 @@ template <class Products>
   };
   const auto now = four_at_least(rows, few), next = ahead.empty() ? now : four_at_least(ahead, few_ahead);
   float* const to = rows.size() < 4 ? of_few : out;
-  const auto [codes, numbers, weight, scales] = from;
+  const auto [codes, numbers, weight, scales, recompute_norms] = from;
   std::size_t i = 0;
   for (; i < now.size(); i += 4) {
     // The last four may overlap those before them.
@@ -53,9 +61,7 @@ template <class Products>
     if (numbers) {
       WAGGLE_EACH_ROW(r, 4) __builtin_prefetch(numbers + those[r]);
       const four_floats own = {numbers[these[0]], numbers[these[1]], numbers[these[2]], numbers[these[3]]};
-      four_floats weighed = weight * distances;
-      asm("" : "+m"(weighed));  // rounded before it is added, also where a processor could do both at once
-      distances = scales ? own * distances : own + weighed;
+      distances = scales ? own * distances : add_weighted(own, weight, distances);
     }
     std::memcpy(to + first, &distances, sizeof distances);
   }

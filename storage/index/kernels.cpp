@@ -166,26 +166,37 @@ HWY_INLINE four_floats negative_sums(const hn::Vec<sum_tag> (&sums)[4]) {
   return std::bit_cast<four_floats>(out);
 }
 
-HWY_FLATTEN void code_distances(const code_query& query, const code_rows& from, std::span<const std::uint32_t> rows, std::span<const std::uint32_t> ahead, float* out) {
+template <bool RecomputeNorms>
+HWY_FLATTEN void code_distances_with(const code_query& query, const code_rows& from, std::span<const std::uint32_t> rows, std::span<const std::uint32_t> ahead, float* out) {
   const std::int16_t* const values = query.values();
   const std::size_t lanes = query.lanes();
-  measure_in_fours(from, lanes, rows, ahead, out, [=](const four_rows& measured, const four_rows& asked) HWY_ATTR {
+  const float weight = from.weight;
+  measure_in_fours(RecomputeNorms ? code_rows{from.codes} : from, lanes, rows, ahead, out, [=](const four_rows& measured, const four_rows& asked) HWY_ATTR {
     const code_tag d;
     const hn::Rebind<std::int8_t, code_tag> narrow;
-    hn::Vec<sum_tag> low[4], high[4];
-    WAGGLE_EACH_ROW(r, 4) low[r] = high[r] = hn::Zero(sum_tag());
+    hn::Vec<sum_tag> low[4], high[4], norm_low[4], norm_high[4];
+    WAGGLE_EACH_ROW(r, 4) low[r] = high[r] = norm_low[r] = norm_high[r] = hn::Zero(sum_tag());
     for (std::size_t line = 0; line < lanes; line += code_lanes) {
       WAGGLE_EACH_ROW(r, 4) {
         prefetch_far(asked[r] + line);
         _Pragma("GCC unroll 4") for (std::size_t i = 0; i < code_lanes; i += hn::Lanes(d)) {
           const auto codes = hn::PromoteTo(d, hn::LoadU(narrow, measured[r] + line + i));
           low[r] = hn::ReorderWidenMulAccumulate(sum_tag(), hn::LoadU(d, values + line + i), codes, low[r], high[r]);
+          if (RecomputeNorms) norm_low[r] = hn::ReorderWidenMulAccumulate(sum_tag(), codes, codes, norm_low[r], norm_high[r]);
         }
       }
     }
     WAGGLE_EACH_ROW(r, 4) low[r] = hn::Add(low[r], high[r]);
-    return negative_sums(low);
+    if (!RecomputeNorms) return negative_sums(low);
+    WAGGLE_EACH_ROW(r, 4) norm_low[r] = hn::Add(norm_low[r], norm_high[r]);
+    return add_weighted(four_floats{} - negative_sums(norm_low), weight, negative_sums(low));
   });
+}
+
+void code_distances(const code_query& query, const code_rows& from, std::span<const std::uint32_t> rows, std::span<const std::uint32_t> ahead, float* out) {
+  // Only there is a second `negative_sums` cheap.
+  if (HWY_TARGET == HWY_AVX2 && from.recompute_norms) return code_distances_with<true>(query, from, rows, ahead, out);
+  code_distances_with<false>(query, from, rows, ahead, out);
 }
 
 /// For each byte the places of the bits that are set. Highway 1.0's `Compress` copies its own such table each time.

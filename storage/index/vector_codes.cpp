@@ -23,6 +23,12 @@ float unit_of(const vector_block& block, std::size_t row) {
   return block.measure == metric::cosine ? block.inverse_norms[row] : 1.0f;
 }
 
+/// Whether `encode` gives every row its squared norm as its number.
+bool numbers_are_norms(const vector_block& block) {
+  if (block.measure != metric::cosine) return block.measure == metric::euclidean;
+  return std::count(block.inverse_norms, block.inverse_norms + block.count, 0.0f) == 0;
+}
+
 /// The value that `share` of the others are below; changes their order.
 float value_at(std::vector<float>& values, double share) {
   const auto at = values.begin() + static_cast<std::ptrdiff_t>(static_cast<double>(values.size() - 1) * share);
@@ -50,6 +56,7 @@ vector_codes::vector_codes(const vector_block& block)
   std::vector<float> turned(block.dimension);
   measure(block, turned);
   row_numbers_.resize(count_);
+  recompute_norms_ = count_ >= recompute_norms_rows_min && block.dimension <= recompute_norms_dimension_max && numbers_are_norms(block);
   parallel_for(count_, rows_per_task, [&](std::size_t, std::size_t first, std::size_t end) {
     std::vector<float> values(block.dimension);
     for (std::size_t r = first; r < end; ++r) {
@@ -150,6 +157,8 @@ coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
   for (std::size_t i = 0; i < turned.size(); ++i) values_.set(i, static_cast<std::int16_t>(rounded(turned[i] * steps, most)));
   // Finite times any product: an infinite one would make NaN of a product that is 0.
   rows_.weight = std::min(2 * codes.steps_per_unit_ / steps, 1e28f);
+  walked_rows_ = rows_;
+  walked_rows_.recompute_norms = codes.recompute_norms_;
   static const kernels& k = best_kernels();
   const float squares = k.dot(turned.data(), turned.data(), turned.size());
   if (measure_ == metric::dot) {
@@ -192,11 +201,11 @@ void coded_query::prefetch(const std::uint32_t* rows, std::size_t count) const {
 }
 
 void coded_query::distances_to(const std::uint32_t* rows, std::size_t count, float* out) const {
-  distances_before(rows, count, {}, out);
+  measure_rows_(values_, rows_, {rows, count}, later_rows(values_, {rows, count}), out);
 }
 
 void coded_query::distances_before(const std::uint32_t* rows, std::size_t count, std::span<const std::uint32_t> next, float* out) const {
-  measure_rows_(values_, rows_, {rows, count}, next.empty() ? later_rows(values_, {rows, count}) : next, out);
+  measure_rows_(values_, walked_rows_, {rows, count}, next.empty() ? later_rows(values_, {rows, count}) : next, out);
 }
 
 }  // namespace waggle

@@ -31,6 +31,8 @@ class vector_codes final : public row_codes {
  public:
   /// Sums of longer rows would not fit an integer.
   static constexpr std::size_t dimension_max = 32768;
+  /// In a graph search of so many short rows, reading a row's norm misses the cache and takes longer than computing it.
+  static constexpr std::size_t recompute_norms_rows_min = 1 << 19, recompute_norms_dimension_max = 128;
 
   /// Reads all of `block`, whose dimension is at most `dimension_max`; keeps nothing of it.
   explicit vector_codes(const vector_block& block);
@@ -56,6 +58,7 @@ class vector_codes final : public row_codes {
 
   std::size_t count_, row_bytes_;  ///< of a row: its dimension, filled up with zeros to a multiple of `code_lanes`
   float steps_per_unit_ = 0;
+  bool recompute_norms_ = false;
   rotation rotation_;
   aligned_array<float> centre_;
   aligned_array<float> row_numbers_;  ///< dot: each row's step; else the sum of its codes' squares
@@ -82,7 +85,7 @@ class coded_query final : public row_distances {
   const vector_codes& codes_;
   const metric measure_;
   const kernels::code_fn measure_rows_ = best_kernels().code_distances;
-  code_rows rows_;
+  code_rows rows_, walked_rows_;
   std::optional<float> origin_;
   /// For dot: the distance of the centre, what 1 of a row's number adds to it, and the query's length.
   float at_centre_ = 0, unit_ = 0, length_ = 0;

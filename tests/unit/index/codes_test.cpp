@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cmath>
+#include <numeric>
 #include <random>
 
 #include "storage/index/kernels.hpp"
@@ -58,6 +59,11 @@ TEST_CASE("products of codes are the same integers on every instruction set") {
     const std::uint32_t order[count] = {6, 0, 3, 3, 5, 1, 2, 10, 9, 4, 7};
     float numbers[count];
     for (auto& number : numbers) number = static_cast<float>(random() % 100'000'000) / 7;
+    float norms[count];
+    for (std::size_t r = 0; r < count; ++r) {
+      const auto row = std::span(rows).subspan(r * lanes, lanes);
+      norms[r] = static_cast<float>(std::inner_product(row.begin(), row.end(), row.begin(), 0));
+    }
     for (const auto* k : all_kernels()) {
       CAPTURE(std::string(k->name));
       CAPTURE(lanes);
@@ -69,6 +75,7 @@ TEST_CASE("products of codes are the same integers on every instruction set") {
           return out;
         };
         const auto plain = distances({rows.data()}), added = distances({rows.data(), numbers, 0.3f}), scaled = distances({rows.data(), numbers, 1, true});
+        CHECK(distances({rows.data(), norms, 0.3f, false, true}) == distances({rows.data(), norms, 0.3f}));
         for (std::uint32_t i = 0; i < asked; ++i) {
           std::int64_t products = 0;
           for (std::size_t j = 0; j < lanes; ++j) products += query.values()[j] * rows[order[i] * lanes + j];
@@ -95,6 +102,23 @@ TEST_CASE("the rows that come next change no distance") {
         query.distances_before(rows.data(), count, std::span(rows).last(next), before.data());
         REQUIRE(before == alone);
       }
+    }
+  }
+}
+
+TEST_CASE("recomputed norms change no distance, also beside a zero vector") {
+  auto set = clustered(vector_codes::recompute_norms_rows_min, 4, 5, 5);
+  const auto rows = std::to_array<std::uint32_t>({7, 99, 0, 3, 42, 5});
+  for (const float first_row : {1.0f, 0.0f}) {
+    std::fill_n(set.values.begin(), set.dimension, first_row);
+    set.finish();
+    for (const metric measure : all_metrics) {
+      const vector_codes codes(set.block(measure));
+      const coded_query query(codes, prepared_query(measure, set.at(1)));
+      std::vector<float> scanned(rows.size()), walked(rows.size());
+      query.distances_to(rows.data(), rows.size(), scanned.data());
+      query.distances_before(rows.data(), rows.size(), rows, walked.data());
+      CHECK(walked == scanned);
     }
   }
 }

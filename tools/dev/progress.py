@@ -5,7 +5,7 @@ import time
 from collections.abc import Iterable
 from typing import TextIO
 
-# Mean compile times on a 2.0 GHz Xeon (docs/benchmarks.md).
+# Mean compile times on a 2.0 GHz Xeon (docs/internals/build.md).
 UNITY_FILE_SECONDS = 17
 SINGLE_FILE_SECONDS = 3
 

@@ -22,6 +22,7 @@ BUILD = os.environ.get("WAGGLE_BUILD", os.path.join(ROOT, "build", "release"))
 SECONDS = float(os.environ.get("BENCH_SECONDS", "5"))
 # Whoever ends a bench ends its servers, too.
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+sys.excepthook = lambda kind, *rest: None if kind is KeyboardInterrupt else sys.__excepthook__(kind, *rest)
 
 
 def free_port():

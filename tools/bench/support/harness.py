@@ -41,7 +41,12 @@ def program(path):
 
 
 def data_directory():
-    return tempfile.TemporaryDirectory(dir=os.environ.get("BENCH_DIR", ROOT), prefix=".bench-")
+    parent = os.environ.get("BENCH_DIR") or ROOT
+    try:
+        os.makedirs(parent, exist_ok=True)
+        return tempfile.TemporaryDirectory(dir=parent, prefix=".bench-")
+    except OSError as error:
+        sys.exit(f"BENCH_DIR: cannot use {parent}: {error.strerror}")
 
 
 @contextlib.contextmanager

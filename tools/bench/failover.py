@@ -70,9 +70,12 @@ def measure(data: Any) -> dict[str, Any]:
         wait_until(lambda: any(node.leads() for node in others))
         elected_s = time.monotonic() - killed
         leader = next(node for node in others if node.leads())
+        first_round: dict[str, float] = {}
         while True:
-            recall, p50 = search_round(leader, data, killed + PATIENCE)
+            # With its own deadline: the recall of a round that is cut short is that of other queries.
+            recall, p50 = search_round(leader, data, time.monotonic() + PATIENCE)
             seconds = time.monotonic() - killed
+            first_round = first_round or {"first_round_s": seconds, "first_recall": recall, "first_p50_ms": p50}
             recovered = recall >= RECALL_MIN and p50 <= SLOWDOWN_MAX * p50_before
             if recovered or seconds > PATIENCE:
                 break
@@ -81,6 +84,7 @@ def measure(data: Any) -> dict[str, Any]:
             "recall_before": recall_before,
             "p50_before_ms": p50_before,
             "elected_s": elected_s,
+            **first_round,
             "recovered": "yes" if recovered else "no",
             "after_s": seconds,
             "recall_at_10": recall,

@@ -16,24 +16,31 @@ write_outcome refused_by_quota() {
   outcome.quota = {quota_type::vector_count, 10, 11, 12, 13, 14, 15, 16, false, true};
   return outcome;
 }
-}  // namespace
 
-TEST_CASE("proposal reply: version 3 has the golden bytes, and malformed ones are refused") {
-  std::ifstream file("tests/golden/proposal_reply_v3.bin", std::ios::binary);
+void check_golden_reply(const char* path, std::uint32_t speaks) {
+  CAPTURE(speaks);
+  std::ifstream file(path, std::ios::binary);
   const std::string golden(std::istreambuf_iterator<char>(file), {});
-  REQUIRE(peer_wire::write_proposal_reply(refused_by_quota(), peer_wire::speaks) == golden);
+  REQUIRE(peer_wire::write_proposal_reply(refused_by_quota(), speaks) == golden);
   const auto read = peer_wire::read_outcome(golden);
   CHECK(read.value().code == ec::quota_exceeded);
-  CHECK(peer_wire::write_proposal_reply(read, peer_wire::speaks) == golden);
+  CHECK(peer_wire::write_proposal_reply(read, speaks) == golden);
   auto unknown_quota = golden;
   unknown_quota[golden.size() - 10] = 99;
   for (const auto& bad : {golden + "x", golden.substr(0, golden.size() - 1), unknown_quota})
     CHECK(peer_wire::read_outcome(bad).has_error());
 }
+}  // namespace
+
+TEST_CASE("proposal reply: versions 3 and 4 have the golden bytes, and malformed ones are refused") {
+  check_golden_reply("tests/golden/proposal_reply_v3.bin", 16);
+  check_golden_reply("tests/golden/proposal_reply_v4.bin", 17);
+}
 
 TEST_CASE("proposal reply: an older node gets version 2") {
-  const auto reply = peer_wire::write_proposal_reply(refused_by_quota(), peer_wire::whole_outcomes_since - 1);
+  const auto reply = peer_wire::write_proposal_reply(refused_by_quota(), peer_wire::quota_refusals_since - 1);
   CHECK(reply.front() == 2);
+  CHECK(peer_wire::write_proposal_reply(write_outcome(), peer_wire::whole_outcomes_since - 1).front() == 2);
   CHECK(peer_wire::read_outcome(reply).value().code == ec::quota_exceeded);
 }
 

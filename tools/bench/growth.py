@@ -19,6 +19,8 @@ from support.report import Report
 
 ROWS = int(os.environ.get("BENCH_ROWS") or 1_000_000)
 DIMENSION, PAGE, QUERIES, GROWTH_MAX = 32, 1000, 100, 12
+# The compaction that stores vectors once (ADR 0084) starts some seconds after the last build. It counts for the import.
+STORED_ONCE_BYTES_MIN, STORED_ONCE_SECONDS = 8 << 20, 10
 NATIVE, QDRANT = "/collections/c", "/qdrant/collections/c/points"
 
 
@@ -61,6 +63,9 @@ class Workload:
             points = [{"id": n, "vector": vector, "payload": self.payload(n)} for n, vector in vectors]
             self.node.call("PUT", f"{NATIVE}/points", {"points": points})
         self.settle()
+        if 4 * DIMENSION * self.rows >= STORED_ONCE_BYTES_MIN:
+            time.sleep(STORED_ONCE_SECONDS)
+            self.settle()
 
     def search(self, query: Any) -> list[int]:
         answer = self.node.call("POST", f"{NATIVE}/search", {"vector": query.tolist(), "limit": 10})

@@ -91,6 +91,22 @@ def test_a_wrong_variable_is_refused_at_once(tmp_path, name, value):
     assert done.returncode == 1 and done.stdout.startswith(f"{name}: ")
 
 
+@pytest.mark.parametrize(
+    ("peers", "servers", "complaint"), [("1", "Redis,Oracle", "no server Oracle"), ("", "Redis", "only with --peers")]
+)
+def test_a_server_that_would_not_run_is_refused(tmp_path, peers, servers, complaint):
+    variables = write_file(tmp_path, "ip") | {"BENCH_PEERS": peers, "BENCH_SERVERS": servers}
+    done = run(tmp_path, "import rivals; rivals.main()", **variables)
+    assert done.returncode == 1 and done.stdout.startswith("BENCH_SERVERS: ") and complaint in done.stdout
+
+
+def test_only_the_chosen_servers_run(tmp_path):
+    variables = write_file(tmp_path, "angular") | {"BENCH_PEERS": "1", "BENCH_SERVERS": "Redis", "BENCH_LIBRARIES": ""}
+    rows = rows_of(tmp_path, "rivals", {"KS": (10,), "CURVE": (1,)}, **variables)
+    is_missing = "left out: Redis" in (tmp_path / "rivals.json").read_text("utf-8")
+    assert {row["engine"] for row in rows if "curve" in row} == WAGGLE | (set() if is_missing else {"Redis"})
+
+
 def test_a_library_that_refuses_is_left_out(tmp_path):
     variables = write_file(tmp_path, "angular") | {"BENCH_LIBRARIES": "SymphonyQG,hnswlib", "BENCH_LINKS": "24"}
     rows = rows_of(tmp_path, "rivals", {"KS": (10,), "CURVE": (1,)}, **variables)

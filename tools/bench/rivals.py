@@ -20,6 +20,7 @@ KS, TARGET_K = (10, 100), 10
 CURVE = (0.25, 0.5, 1, 2)
 LINKS = variables.whole_numbers("BENCH_LINKS", "16,32", least=2)
 CHOSEN = [name for name in os.environ.get("BENCH_LIBRARIES", ",".join(LIBRARIES)).split(",") if name]
+SERVERS = [server.name for server in (peers.Pgvector, peers.Redis, rival_engines.Chroma)]
 INDEX, JSON = "Waggle in process", "Waggle, JSON"
 
 
@@ -29,6 +30,18 @@ def graphs(choice: str) -> list[tuple[str, int]]:
     if name not in LIBRARIES:
         sys.exit(f"BENCH_LIBRARIES: no library {name}; there are {', '.join(LIBRARIES)}")
     return [(name, m) for m in ([variables.checked("BENCH_LIBRARIES", links, least=2)] if colon else LINKS)]
+
+
+def chosen_servers() -> list[str]:
+    if os.environ.get("BENCH_PEERS") != "1":
+        if os.environ.get("BENCH_SERVERS"):
+            sys.exit("BENCH_SERVERS: other servers are measured only with --peers")
+        return []
+    names = [name for name in os.environ.get("BENCH_SERVERS", ",".join(SERVERS)).split(",") if name]
+    for name in names:
+        if name not in SERVERS:
+            sys.exit(f"BENCH_SERVERS: no server {name}; there are {', '.join(SERVERS)}")
+    return names
 
 
 def family(setting: Setting) -> str:
@@ -66,16 +79,15 @@ def report_curves(report: Report, data: Any, settings: Sequence[Setting]) -> Non
         report.row(curve=panel, engine=family(one), ef=one.ef, recall=one.recall, queries_per_s=1e6 / one.median_us)
 
 
-def measure(report: Report, data: Any, root: str, chosen: Sequence[tuple[str, int]]) -> None:
+def measure(report: Report, data: Any, root: str, chosen: Sequence[tuple[str, int]], served: Sequence[str]) -> None:
     def folder() -> str:
         return tempfile.mkdtemp(dir=root)
 
     grpc_port = harness.free_port()
     node = engines.Waggle(folder(), JSON, settings=[f"qdrant.grpc_listen=127.0.0.1:{grpc_port}"])
     libraries = [rival_engines.PythonLibrary(folder(), name, links) for name, links in chosen]
-    servers = peers.installed(report, folder(), data.metric)
-    if os.environ.get("BENCH_PEERS") == "1":
-        servers.append(rival_engines.Chroma(folder()))
+    available = [*peers.installed(report, folder(), data.metric), rival_engines.Chroma(folder())]
+    servers = [server for server in available if server.name in served]
     others: list[Any] = [node, engines.Library(folder(), "ours", INDEX), *servers]
     with rival_engines.filled(report, others, libraries, data) as built:
         protocols = [rival_engines.with_packed_vectors(node), rival_engines.OverGrpc(node, grpc_port)]
@@ -95,10 +107,11 @@ def measure(report: Report, data: Any, root: str, chosen: Sequence[tuple[str, in
 
 def main() -> None:
     chosen = list(dict.fromkeys(graph for choice in CHOSEN for graph in graphs(choice)))
+    served = chosen_servers()
     report = Report("rivals", "Recall against queries a second of one core")
     for data in datasets.chosen(SETS):
         with harness.data_directory() as root:
-            measure(report, data, root, chosen)
+            measure(report, data, root, chosen, served)
         report.write(x="recall", y="queries_per_s", line="engine", panel="curve")
 
 

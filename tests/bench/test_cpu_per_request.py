@@ -1,4 +1,4 @@
-"""The CPU time of a request does not depend on how long its round took."""
+"""The CPU time of a request does not depend on how long its round took, or on work before it."""
 
 import subprocess
 import sys
@@ -27,6 +27,17 @@ class Slow(peers.Redis):
 
 print(Slow("", "").load(10)[1])
 """
+LATE_WORK = """
+from types import SimpleNamespace
+import regression
+
+slept = []
+regression.time = SimpleNamespace(sleep=slept.append)
+idle = SimpleNamespace(cpu_seconds=lambda: 0.01 * sum(slept))
+migrating = SimpleNamespace(cpu_seconds=lambda: min(max(sum(slept) - 6, 0), 20))
+regression.wait_until_idle([idle, migrating])
+print(migrating.cpu_seconds())
+"""
 
 
 def number_printed_by(code):
@@ -39,3 +50,7 @@ def test_wrk_runs_longer_than_asked():
 
 def test_the_queries_take_longer_than_a_round():
     assert number_printed_by(SLOW_SERVER) == 2000
+
+
+def test_background_work_that_starts_late_is_waited_for():
+    assert number_printed_by(LATE_WORK) == 20

@@ -29,13 +29,13 @@ print(Slow("", "").load(10)[1])
 """
 LATE_WORK = """
 from types import SimpleNamespace
-import regression
+from support import idle
 
 slept = []
-regression.time = SimpleNamespace(sleep=slept.append)
-idle = SimpleNamespace(cpu_seconds=lambda: 0.01 * sum(slept))
-migrating = SimpleNamespace(cpu_seconds=lambda: min(max(sum(slept) - 6, 0), 20))
-regression.wait_until_idle([idle, migrating])
+idle.time = SimpleNamespace(sleep=slept.append)
+quiet = SimpleNamespace(cpu_seconds=lambda: 0.01 * sum(slept))
+migrating = SimpleNamespace(cpu_seconds=lambda: min(max(sum(slept) - 6, 0), {seconds}))
+idle.wait_until_idle([quiet, migrating])
 print(migrating.cpu_seconds())
 """
 
@@ -53,4 +53,10 @@ def test_the_queries_take_longer_than_a_round():
 
 
 def test_background_work_that_starts_late_is_waited_for():
-    assert number_printed_by(LATE_WORK) == 20
+    assert number_printed_by(LATE_WORK.format(seconds=20)) == 20
+
+
+def test_a_node_that_stays_busy_ends_the_run():
+    command = [sys.executable, "-c", LATE_WORK.format(seconds=100_000)]
+    done = subprocess.run(command, cwd=REPOSITORY / "tools/bench", capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and "still busy" in done.stderr

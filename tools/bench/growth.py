@@ -15,12 +15,13 @@ from unittest.mock import patch
 import numpy
 from support import harness
 from support.datasets import DataSet
+from support.idle import wait_until_idle
 from support.report import Report
 
 ROWS = int(os.environ.get("BENCH_ROWS") or 1_000_000)
 DIMENSION, PAGE, QUERIES, GROWTH_MAX = 32, 1000, 100, 12
 # The compaction that stores vectors once (ADR 0084) starts some seconds after the last build. It counts for the import.
-STORED_ONCE_BYTES_MIN, STORED_ONCE_SECONDS = 8 << 20, 10
+STORED_ONCE_BYTES_MIN = 8 << 20
 NATIVE, QDRANT = "/collections/c", "/qdrant/collections/c/points"
 
 
@@ -64,8 +65,7 @@ class Workload:
             self.node.call("PUT", f"{NATIVE}/points", {"points": points})
         self.settle()
         if 4 * DIMENSION * self.rows >= STORED_ONCE_BYTES_MIN:
-            time.sleep(STORED_ONCE_SECONDS)
-            self.settle()
+            wait_until_idle([self.node])
 
     def search(self, query: Any) -> list[int]:
         answer = self.node.call("POST", f"{NATIVE}/search", {"vector": query.tolist(), "limit": 10})

@@ -9,7 +9,6 @@ import itertools
 import os
 import shutil
 import statistics
-import time
 from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
@@ -18,11 +17,10 @@ from unittest.mock import patch
 
 from support import datasets, harness, turns
 from support.engines import Waggle, filled, ids
+from support.idle import wait_until_idle
 
 ROUNDS, EF, WRITE_DIMENSION = 7, 96, 64
 SEARCH = "/collections/c/search"
-#: Longer than the 5 s after which a node compacts an idle shard, and so migrates its data (ADR 0084).
-IDLE_SECONDS, IDLE_CPU_SHARE = 7, 0.05
 
 
 def upserts(batch: int) -> Iterator[bytes]:
@@ -42,16 +40,6 @@ def node_of(build: str, data_dir: str) -> Iterator[Any]:
         with node:
             node.call("POST", "/collections", {"name": "w", "dimension": WRITE_DIMENSION})
             yield node
-
-
-def wait_until_idle(nodes: list[Any]) -> None:
-    """Background work after a start would otherwise count as the CPU time of the first workload."""
-    idle_seconds = 0
-    while idle_seconds < IDLE_SECONDS:
-        before = [node.cpu_seconds() for node in nodes]
-        time.sleep(1)
-        busiest = max(node.cpu_seconds() - cpu for node, cpu in zip(nodes, before, strict=True))
-        idle_seconds = idle_seconds + 1 if busiest < IDLE_CPU_SHARE else 0
 
 
 def measure(nodes: list[Any], searches: dict[str, list[Any]]) -> Iterator[tuple[str, list[float]]]:

@@ -19,7 +19,7 @@ inline constexpr std::uint32_t text_analysis_since = 14, models_since = 14;
 inline constexpr std::uint32_t graph_since = 15;
 inline constexpr std::uint32_t quota_refusals_since = 16;
 inline constexpr std::uint32_t whole_outcomes_since = 17;
-inline constexpr std::uint32_t speaks = 17;
+inline constexpr std::uint32_t speaks = 18;
 
 // From a client they are nothing, and are not passed on.
 /// raft | raft-chunk | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | segments | yield | moved | removed; none: a client's request

@@ -15,6 +15,7 @@ from pathlib import Path
 import npm_packages
 import python_clients
 from node import REPOSITORY
+from tools.dev.version import project_version
 from tools.lint import toolchains
 
 SOURCES = REPOSITORY / "tools" / "sdk"
@@ -106,7 +107,7 @@ def install_typescript(directory):
 
 def install_go(directory):
     """The package is a module zip in a folder that serves as the module proxy."""
-    module, version = "waggle.example/waggle", "v0.1.0"
+    module, version = "waggle.example/waggle", f"v{project_version()}"
 
     def build(sources):
         files = [*sources.glob("*.go"), sources / "go.mod", sources / "README.md"]
@@ -178,7 +179,7 @@ def install_csharp(directory):
         (user / "Program.cs").write_text(source)
         program = "<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>"
         (user / f"{name}.csproj").write_text(f'<Project Sdk="Microsoft.NET.Sdk">{program}</Project>')
-        add = ["add", "package", "Waggle.Client", "--version", "0.1.0", "--source", package / "feed"]
+        add = ["add", "package", "Waggle.Client", "--version", project_version(), "--source", package / "feed"]
         run(user, "dotnet", *add, **environment)
         run(user, "dotnet", "build", "--output=out", **environment)
         return ["dotnet", f"{name}/out/{name}.dll"]

@@ -109,6 +109,8 @@ reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, req
 
 http_response refusal(const failure& why, const http_request& request) {
   auto response = error_response(why, request.correlation_id);
+  // Qdrant's uploaders take a 429 with this header for a rate limit, and repeat the request for ever.
+  if (why.code == ec::quota_exceeded) std::erase_if(response.headers, [](const auto& header) { return header.name == "Retry-After"; });
   const auto told = sentence(why, request);
   // Qdrant has three statuses for a request that can never succeed.
   if (why.code == ec::validation_error && !told.starts_with("Wrong input")) {

@@ -47,7 +47,8 @@ usage_report report_of(const ledger_identity& ledger, const tenant_id& tenant, c
   const auto time = [](std::int64_t unix_ms) { return format_rfc3339(unix_ms); };
   json_writer w(out.body);
   w.begin_object().member("idempotency_key", out.idempotency_key).member("service", ledger.service);
-  w.member("node_id", ledger.node_id).member("cluster_id", ledger.cluster_id).member("tenant_id", who);
+  w.member("node_id", ledger.node_id_is_stable ? ledger.node_id : ledger.cluster_id);
+  w.member("cluster_id", ledger.cluster_id).member("tenant_id", who);
   w.member("user_id", who).member("ledger_epoch", ledger_epoch).member("from", from.position).member("to", to.position);
   w.member("period_start", time(from.time_ms)).member("period_end", time(end_ms)).member("timestamp", time(end_ms));
   w.member("is_test", false).member("vector_count", to.points).member("storage_bytes", to.bytes);

@@ -13,6 +13,8 @@ struct ledger_identity {
   std::string cluster_id;
   std::string node_id;
   std::string service;
+  /// False if a report may be resent under another `node_id`. It then names the cluster, so that its bytes stay the same.
+  bool node_id_is_stable = true;
 };
 struct usage_report {
   std::string idempotency_key;

@@ -221,7 +221,8 @@ result<std::unique_ptr<authenticator>> node::hub_door() {
     const auto state = known_.standings.state_of(tenant);
     return state == tenant_state::deleting ? erasure::going_on : state == tenant_state::deleted ? erasure::done : erasure::none;
   };
-  data_->usage->connect(*access_->hub, {*cluster_id, state_.node_id, config_.hub.service_name}, erased);
+  const bool stable_name = !card_ && !config_.cluster.node_id.empty();  // a container's host name changes
+  data_->usage->connect(*access_->hub, {*cluster_id, state_.node_id, config_.hub.service_name, stable_name}, erased);
   return std::unique_ptr<authenticator>(std::move(*door));
 }
 

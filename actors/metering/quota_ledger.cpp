@@ -81,6 +81,7 @@ class quota_ledger final : public quota_ledger_actor::base, public answers_now<l
     // Every response shows the storage used, so the account is needed without a limit too.
     if (!m.written && (outdated || !with_.accounts.bytes_of(tenant))) return ledger_decision::needs_account;
     if (outdated) counts_.month.load(month, leadership, *m.written, with_.meter.unwritten_requests(tenant));
+    if (!m.metered) return ledger_decision::admitted;
     if (!counts_.month.admit(month, limit)) return ledger_decision::month_used_up;
     with_.meter.count_request(tenant);
     return ledger_decision::admitted;

@@ -21,6 +21,7 @@ struct admit_request {
   std::optional<rate_limits> rates;     ///< as in `admission_options`
   std::optional<tenant_limits> limits;  ///< these two answer an earlier `needs_limits` or `needs_account`
   std::optional<month_count> written;
+  bool metered = true;  ///< as in `admission_options`
 };
 struct ledger_decision {
   /// Nothing was counted for `needs_limits`, and only the rate for `needs_account`.

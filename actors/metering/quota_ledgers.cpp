@@ -71,7 +71,7 @@ in_flight_permit quota_ledgers::enter(const tenant_id& tenant, activity kind, qu
 boost::asio::awaitable<result<void>> quota_ledgers::admit(call_context& call, admission_options options,
                                                           admission_ticket& out) {
   const auto& tenant = call.who().tenant();
-  admit_request request{call.who(), options.kind, options.rates};
+  admit_request request{.who = call.who(), .kind = options.kind, .rates = options.rates, .metered = options.metered};
   for (int attempt = 0; attempt < ledger_attempts_max; ++attempt) {
     quota_ledger_actor ledger;
     if (auto permit = enter(tenant, options.kind, options.limited ? &ledger : nullptr); !out.permit.held) {
@@ -97,10 +97,11 @@ boost::asio::awaitable<result<void>> quota_ledgers::admit(call_context& call, ad
     }
     out.limits = decided.limits;
     if (request.rates) out.rate = decided.rate;
+    if (decided.verdict == ledger_decision::admitted && !options.metered) co_return result<void>();
     if (decided.verdict != ledger_decision::needs_account) co_return conclude(with_, call, decided);
     const auto written = co_await load_account(tenant);
     if (!written && out.limits.quota.requests_per_month) co_return written.error();
-    request = {call.who(), options.kind, std::nullopt, out.limits, written ? *written : month_count()};
+    request = {call.who(), options.kind, std::nullopt, out.limits, written ? *written : month_count(), options.metered};
   }
   co_return failure(ec::not_ready);
 }

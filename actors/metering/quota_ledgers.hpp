@@ -22,6 +22,7 @@ struct admission_options {
   /// The key's limits, which apply besides the tenant's; those of tool calls. None: it uses up no rate.
   std::optional<rate_limits> rates;
   std::optional<tenant_id> unless_moving;  ///< NOT_READY while this tenant moves to another group
+  bool metered = true;                     ///< false: it is not billed, and the monthly quota does not apply
 };
 
 /// What is known of a request, admitted or not.

@@ -36,6 +36,11 @@ inline bool is_operator_for_tenant(const principal& who) {
   return who.on_behalf && who.kind != principal_kind::service;
 }
 
+/// A tenant does not pay for the requests of an operator who acts for it.
+inline bool is_metered(const principal& who, const settings& config) {
+  return !config.cluster.enabled || (who.tenant && !is_operator_for_tenant(who));
+}
+
 /// What the check needs to know of the node's authenticator.
 struct authentication_mode {
   bool mandatory = true;

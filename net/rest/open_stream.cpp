@@ -1,5 +1,6 @@
 #include "net/rest/open_stream.hpp"
 
+#include "actors/operations/admission.hpp"
 #include "net/rest/route_caller.hpp"
 #include "net/rest/tenant_services.hpp"
 
@@ -47,7 +48,7 @@ void open_stream::send(std::string_view piece) {
 }
 
 void open_stream::meter(std::size_t bytes) {
-  if (c_.config.cluster.enabled && !c_.who->tenant) return;
+  if (!ops::is_metered(*c_.who, c_.config)) return;
   const auto& tenant = c_.scope.who().tenant();
   c_.routes.accounting().meter.count_bytes(tenant, 0, bytes);
   c_.routes.accounting().metrics.bytes(tenant, 0, bytes);

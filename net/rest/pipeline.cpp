@@ -309,7 +309,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const bool counts = is_billed(*who, *match.found);
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
-  const admission_options options{activity::request, counts, rates_of(*who), waits_for};
+  const admission_options options{activity::request, counts, rates_of(*who), waits_for, ops::is_metered(*who, config_)};
   admission_ticket mine;
   const auto admitted = co_await tenants_.ledgers.admit(scope, options, mine);
   outcome.was_in_doubt = mine.moving;
@@ -320,10 +320,10 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   if (!mine.rate.admitted) tenants_.metrics.rate_limited(tenant);
   if (counts && mine.rate.admitted && !mine.moving) {
     if (quota_seconds_) quota_seconds_->observe(static_cast<double>(system_clock().steady_us() - began_us) / 1e6);
-    if (admitted)
-      outcome.billed = tenant;
-    else
+    if (!admitted)
       note_quotas(tenant, scope.seen().quotas, mine.limits.origin);
+    else if (options.metered)
+      outcome.billed = tenant;
   }
   if (!admitted) co_return admitted.error();
   // Who only waits for news is no work.
@@ -365,7 +365,7 @@ boost::asio::awaitable<result<void>> pipeline::count_another(handler_context& ou
   if (who.own_rate)
     if (const auto own = who.own_rate->admit(system_clock().unix_ms()); !own.admitted) co_return refusal_of(own);
   if (!config_.cluster.enabled || !who.tenant) co_return result<void>();
-  const admission_options options{.rates = rates_of(who)};
+  const admission_options options{.rates = rates_of(who), .metered = ops::is_metered(who, config_)};
   admission_ticket mine;
   co_return co_await tenants_.ledgers.admit(outer.scope, options, mine);
 }
@@ -419,11 +419,11 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
           !there)
         answer = there.error();
   }
-  if (limits) {
+  if (limits && ops::is_metered(*context.who, config_)) {
     tenants_.meter.count_searches(tenant, scope.seen().searches);
     if (scope.seen().models.any() && db_.all_speak(peer_wire::models_since)) tenants_.meter.count_models(tenant, scope.seen().models);
-    note_quotas(tenant, scope.seen().quotas, limits->origin);
   }
+  if (limits) note_quotas(tenant, scope.seen().quotas, limits->origin);
   co_return answer;
 }
 

@@ -35,9 +35,10 @@ backup_reply<std::string> backup_service::answer(std::uint64_t from, std::string
   co_return co_await with_.others->answer(from, std::move(question));
 }
 
-backup_reply<std::shared_ptr<void>> backup_service::end_all(tenant_context who, bool delete_them) {
+backup_reply<std::shared_ptr<void>> backup_service::end_all(tenant_context who, bool delete_them,
+                                                            const backup_upkeep::count_recorder& record) {
   if (const auto gone = co_await schedules.remove(who.tenant()); !gone) co_return gone.error();
-  co_return co_await upkeep.end_all(who, delete_them);
+  co_return co_await upkeep.end_all(who, delete_them, record);
 }
 
 }  // namespace waggle

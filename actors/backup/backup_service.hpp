@@ -20,7 +20,8 @@ class backup_service {
   /// Serves the peer call "backup".
   backup_reply<std::string> answer(std::uint64_t from, std::string question);
   /// `backup_upkeep::end_all`, after deleting the tenant's schedule so that it starts nothing new.
-  backup_reply<std::shared_ptr<void>> end_all(tenant_context who, bool delete_them);
+  backup_reply<std::shared_ptr<void>> end_all(tenant_context who, bool delete_them,
+                                              const backup_upkeep::count_recorder& record);
 
   backup_catalog catalog{with_};
   backup_jobs journal{with_};

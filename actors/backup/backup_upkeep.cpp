@@ -164,7 +164,7 @@ boost::asio::awaitable<result<void>> backup_upkeep::sweep(tenant_id user, std::i
   co_return result<void>();
 }
 
-backup_reply<std::shared_ptr<void>> backup_upkeep::end_all(tenant_context who, bool delete_them) {
+backup_reply<std::shared_ptr<void>> backup_upkeep::end_all(tenant_context who, bool delete_them, const count_recorder& record) {
   const auto user = who.tenant();
   // Nothing can be done to a database that is damaged, and nothing need be: it goes as a whole.
   const auto done = [](const result<void>& what) { return what || what.error().code == ec::tenant_unavailable; };
@@ -181,6 +181,8 @@ backup_reply<std::shared_ptr<void>> backup_upkeep::end_all(tenant_context who, b
   if (!delete_them) co_return mine;
   const auto all = co_await catalog_.list(user);
   if (!all) co_return all.error();
+  if (!all->empty())
+    if (const auto recorded = co_await record(all->size()); !recorded) co_return recorded.error();
   if (const bool leads = co_await journal_.still_leads(user); !leads) co_return another_leads();  // else these may have been made since
   for (const auto& one : *all)
     if (const auto gone = co_await retention_.forget(one); !gone) co_return gone.error();

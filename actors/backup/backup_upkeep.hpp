@@ -11,10 +11,13 @@ class backup_upkeep {
                 backup_retention& retention, backup_uploads& uploads)
       : with_(with), catalog_(catalog), files_(files), journal_(journal), retention_(retention), uploads_(uploads) {}
 
+  /// Gets the number of backups before the first is deleted. If it fails, none is.
+  using count_recorder = std::function<backup_reply<void>(std::size_t)>;
+
   void start();
   /// Ends what is at work for a user who is being erased, and deletes all backups if they go, too. Nothing else begins
   /// while what is given back lives. CONFLICT: it did not end in time.
-  backup_reply<std::shared_ptr<void>> end_all(tenant_context who, bool delete_them);
+  backup_reply<std::shared_ptr<void>> end_all(tenant_context who, bool delete_them, const count_recorder& record);
   /// Deletes the user's files here that have no record and were written before that moment: this node was away when
   /// they were deleted.
   boost::asio::awaitable<result<void>> sweep(tenant_id user, std::int64_t unix_ms);

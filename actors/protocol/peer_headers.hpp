@@ -19,6 +19,7 @@ inline constexpr std::uint32_t text_analysis_since = 14, models_since = 14;
 inline constexpr std::uint32_t graph_since = 15;
 inline constexpr std::uint32_t quota_refusals_since = 16;
 inline constexpr std::uint32_t whole_outcomes_since = 17;
+inline constexpr std::uint32_t graph_overrides_since = 18, erased_backups_since = 18;
 inline constexpr std::uint32_t speaks = 18;
 
 // From a client they are nothing, and are not passed on.

@@ -218,8 +218,9 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job,
   std::shared_ptr<void> no_backups;  // a restore would bring back what goes now
   bool done_with_backups = !end_backups_ || standing->delete_backups;
   if (end_backups_) {
-    auto ended = co_await end_backups_(who, standing->delete_backups);
-    while (!ended && ended.error().code == ec::conflict && !job.stopped()) ended = co_await end_backups_(who, standing->delete_backups);
+    const backup_count record = std::bind_front(&tenant_keeper::record_erased_backups, this, tenant, before);
+    auto ended = co_await end_backups_(who, standing->delete_backups, record);
+    while (!ended && ended.error().code == ec::conflict && !job.stopped()) ended = co_await end_backups_(who, standing->delete_backups, record);
     if (!ended) co_return ended.error();
     no_backups = std::move(*ended);
   }
@@ -230,7 +231,7 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::carry_out(durable_job& job,
   // On record before it happens: a second attempt finds nothing to count. Once that is written, the account is known to be of this erasure.
   const auto held = account->value_or(tenant_record{});
   auto note = [&held, before](tenant_standing& s) {
-    if (held.now.has_data()) s.erased = {held.now.collections, held.now.points, held.now.bytes - held.backup_bytes};
+    if (held.now.has_data()) s.erased = {held.now.collections, held.now.points, held.now.bytes - held.backup_bytes, s.erased.backups};
     return unless_over(s, before);
   };
   if (standing = co_await change(tenant, std::move(note)); !standing) co_return standing.error();
@@ -278,6 +279,16 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::finish_erasure(tenant_id te
              {"vectors", standing->erased.vectors}, {"receipt", standing->receipt}});
   tell_(tenant, *standing);
   co_return standing;
+}
+
+tenant_keeper::reply<void> tenant_keeper::record_erased_backups(tenant_id tenant, std::uint64_t before, std::size_t count) {
+  auto note = [before, count](tenant_standing& s) {
+    s.erased.backups = std::max<std::uint64_t>(s.erased.backups, count);  // a second attempt finds only the rest
+    return unless_over(s, before);
+  };
+  const auto changed = co_await change(tenant, std::move(note));
+  if (!changed) co_return changed.error();
+  co_return result<void>();
 }
 
 tenant_keeper::reply<void> tenant_keeper::erase_annexes(tenant_context who, std::uint64_t in_groups) {

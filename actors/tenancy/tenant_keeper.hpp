@@ -81,8 +81,9 @@ class tenant_keeper {
   /// Deletes the keys and users that the node itself has given a tenant. Before `start`.
   void end_access_by(std::function<reply<void>(tenant_id)> how) { end_access_ = std::move(how); }
   /// Ends what is at work on a tenant's backups, and deletes them if they go with it: nothing else begins while what is given back lives.
-  /// Before `start`.
-  using backup_end = std::function<reply<std::shared_ptr<void>>(tenant_context, bool delete_them)>;
+  /// Before `start`. `record_count` gets their number before the first is deleted.
+  using backup_count = std::function<reply<void>(std::size_t)>;
+  using backup_end = std::function<reply<std::shared_ptr<void>>(tenant_context, bool delete_them, const backup_count& record_count)>;
   void end_backups_by(backup_end how) { end_backups_ = std::move(how); }
   /// Deletes this node's files of backups that are not on record, and were written before that moment. Before `start`.
   using backup_sweep = std::function<reply<void>(tenant_id, std::int64_t unix_ms)>;
@@ -106,6 +107,7 @@ class tenant_keeper {
   reply<void> run_erasure(durable_job& job);
   /// `before`: how many erasures the tenant has had. TENANT_NOT_FOUND: the next one is not due, or over. CONFLICT: begin again.
   reply<tenant_standing> carry_out(durable_job& job, tenant_context who, std::uint64_t before);
+  reply<void> record_erased_backups(tenant_id tenant, std::uint64_t before, std::size_t count);
   reply<void> erase_annexes(tenant_context who, std::uint64_t in_groups);
   reply<write_outcome> enter_erasure(tenant_id tenant, collection_id last);
   reply<tenant_standing> finish_erasure(tenant_id tenant, std::uint64_t before, bool done_with_backups);

@@ -33,7 +33,9 @@ std::string encode_standing(const tenant_standing& s) {
     w.member("requests_per_day", rates.per_day).member("expires_ms", expires_ms).end_object();
   }
   w.member("deletions", s.deletions).key("erased").begin_object().member("collections", s.erased.collections);
-  w.member("vectors", s.erased.vectors).member("bytes", s.erased.bytes).end_object();
+  w.member("vectors", s.erased.vectors).member("bytes", s.erased.bytes);
+  if (s.erased.backups > 0) w.member("backups", s.erased.backups);
+  w.end_object();
   if (!s.receipt.empty()) w.member("receipt", s.receipt);
   if (!s.certificate.empty()) w.member("certificate", s.certificate);
   if (!s.request.empty()) w.member("request", s.request);
@@ -65,7 +67,7 @@ result<tenant_standing> decode_standing(std::string_view json) {
   if (!in["erased"].missing()) {
     record_reader erased(in["erased"]);
     out.erased = {erased.number<std::uint64_t>("collections"), erased.number<std::uint64_t>("vectors"),
-                  erased.number<std::uint64_t>("bytes")};
+                  erased.number<std::uint64_t>("bytes"), erased.number<std::uint64_t>("backups")};
     if (!erased.ok()) in.fail();
   }
   out.receipt = in.text_or_none("receipt");

@@ -21,6 +21,7 @@ struct erased_amounts {
   std::uint64_t collections = 0;
   std::uint64_t vectors = 0;
   std::uint64_t bytes = 0;  ///< logical
+  std::uint64_t backups = 0;
 };
 
 struct tenant_standing {

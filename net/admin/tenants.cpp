@@ -3,6 +3,7 @@
 
 #include "actors/client/tenant_roll.hpp"
 #include "actors/metering/limits_source.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "actors/tenancy/hub_events.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "base/clock.hpp"
@@ -151,8 +152,9 @@ answer tenant_cleanup(tenant_admin_context& c) {
   if (d.failed()) co_return d.fault();
   const auto tenant = read_tenant_id(text);
   if (!tenant) co_return tenant.error();
-  std::size_t backups = 0;
-  if (backups_too) {
+  std::uint64_t backups = 0;
+  // The erasure records their number, unless a node of an earlier version carries it out.
+  if (backups_too && !c.db.all_speak(peer_wire::erased_backups_since)) {
     const auto there = co_await count_backups(c, *tenant);
     if (!there) co_return there.error();
     backups = *there;
@@ -169,7 +171,8 @@ answer tenant_cleanup(tenant_admin_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object().member("tenant_id", to_string(*tenant)).member("collections_deleted", done->erased.collections);
-  w.member("vectors_deleted", done->erased.vectors).member("bytes_freed", done->erased.bytes).member("backups_deleted", backups);
+  w.member("vectors_deleted", done->erased.vectors).member("bytes_freed", done->erased.bytes);
+  w.member("backups_deleted", std::max(backups, done->erased.backups));
   w.member("erase_mode", shreds ? "crypto_shred" : "erase").key("nodes").value(place_of(c.node, *tenant).replicas);
   w.member("certificate", done->certificate);
   if (*key) w.member("signature", (*key)->sign(done->certificate)).member("signed_by", c.node.node_id);

@@ -127,6 +127,7 @@ outcome<exit_code> run_tenant_cleanup(command_context& context, const std::strin
                                  {"collections erased", shown(t["collections_deleted"])},
                                  {"vectors erased", shown(t["vectors_deleted"])},
                                  {"bytes freed", shown_bytes(t["bytes_freed"])},
+                                 {"backups erased", shown(t["backups_deleted"])},
                                  {"receipt", shown(t["receipt"])},
                                  {"certificate", shown(t["certificate"])},
                                  {"signature", shown(t["signature"])}});

@@ -57,6 +57,8 @@ tenant_limits limits_source::lowered(const tenant_id& tenant, tenant_limits limi
   if (!set) return limits;
   for (const auto limit : {&quota_limits::collections, &quota_limits::points, &quota_limits::bytes, &quota_limits::requests_per_month})
     if (const auto& to = set->quota.*limit) limits.quota.*limit = std::min((limits.quota.*limit).value_or(*to), *to);
+  for (const auto limit : {&graph_limits::nodes, &graph_limits::relationships, &graph_limits::bytes})
+    if (const auto& to = set->quota.graph.*limit) limits.quota.graph.*limit = std::min((limits.quota.graph.*limit).value_or(*to), *to);
   limits.rates = lower_of(limits.rates, set->rates);
   if (set->expires_ms > 0) limits.valid_until_ms = std::min(limits.valid_until_ms, set->expires_ms);
   return limits;

@@ -28,6 +28,9 @@ std::string encode_standing(const tenant_standing& s) {
     write_limit(w, "collection_count", quota.collections);
     write_limit(w, "vector_count", quota.points);
     write_limit(w, "storage_bytes", quota.bytes);
+    write_limit(w, "node_count", quota.graph.nodes);
+    write_limit(w, "relationship_count", quota.graph.relationships);
+    write_limit(w, "graph_storage_bytes", quota.graph.bytes);
     write_limit(w, "requests_per_month", quota.requests_per_month);
     w.member("requests_per_minute", rates.per_minute).member("requests_per_hour", rates.per_hour);
     w.member("requests_per_day", rates.per_day).member("expires_ms", expires_ms).end_object();
@@ -56,6 +59,9 @@ result<tenant_standing> decode_standing(std::string_view json) {
     quota.collections = limits.number_or_none<std::uint64_t>("collection_count");
     quota.points = limits.number_or_none<std::uint64_t>("vector_count");
     quota.bytes = limits.number_or_none<std::uint64_t>("storage_bytes");
+    quota.graph.nodes = limits.number_or_none<std::uint64_t>("node_count");
+    quota.graph.relationships = limits.number_or_none<std::uint64_t>("relationship_count");
+    quota.graph.bytes = limits.number_or_none<std::uint64_t>("graph_storage_bytes");
     quota.requests_per_month = limits.number_or_none<std::uint64_t>("requests_per_month");
     rates.per_minute = limits.number<std::uint64_t>("requests_per_minute");
     rates.per_hour = limits.number<std::uint64_t>("requests_per_hour");

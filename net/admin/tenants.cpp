@@ -9,13 +9,13 @@
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
 #include "net/admin/handlers.hpp"
+#include "net/admin/quota_override.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/http/target.hpp"
 #include "net/http/types.hpp"
 #include "net/rest/node_lines.hpp"
 #include "net/rest/node_state.hpp"
 #include "storage/audit/audit_key.hpp"
-#include "storage/payload/datetime.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -102,31 +102,11 @@ answer tenant_set_quota(tenant_admin_context& c) {
   if (!tenant) co_return tenant.error();
   auto body = co_await read_body(c);
   if (!body) co_return body.error();
-  decoder d(body->root());
-  const auto given = d.object({"limits"});
-  if (!given.present()) d.refuse("limits", "is required and must be an object; {} removes all overrides");
-  if (d.failed()) co_return d.fault();
-  decoder in(given);
-  limits_override set;
-  set.quota.collections = in.optional_integer({"collection_count", "CollectionCount"});
-  set.quota.points = in.optional_integer({"vector_count", "VectorCount"});
-  set.quota.bytes = in.optional_integer({"storage", "storage_bytes", "StorageBytes"});
-  set.quota.requests_per_month = in.optional_integer({"requests_per_month"});
-  // 0 would be "not limited" to the windows: who shall ask for nothing is suspended.
-  set.rates.per_minute = in.optional_integer({"requests_per_minute"}, 1).value_or(0);
-  set.rates.per_hour = in.optional_integer({"requests_per_hour"}, 1).value_or(0);
-  set.rates.per_day = in.optional_integer({"requests_per_day"}, 1).value_or(0);
-  if (in.failed()) co_return in.fault();
-  if (const auto until = d.optional_text({"expires_at"})) {
-    const auto at = parse_instant(*until);
-    if (at) set.expires_ms = at->unix_seconds * 1000;
-    if (!at || set.expires_ms <= system_clock().unix_ms()) d.refuse("expires_at", "must be an RFC 3339 time in the future");
-  }
-  if (d.failed()) co_return d.fault();
-  const auto& q = set.quota;
-  const auto& r = set.rates;
-  const bool none = !q.collections && !q.points && !q.bytes && !q.requests_per_month && r.per_minute + r.per_hour + r.per_day == 0;
-  const auto wanted = none ? std::nullopt : std::optional(set);
+  const auto read = read_quota_override(body->root(), system_clock().unix_ms());
+  if (!read) co_return read.error();
+  const auto& wanted = *read;
+  if (wanted && wanted->quota.graph != graph_limits() && !c.db.all_speak(peer_wire::graph_overrides_since))
+    co_return failure(ec::conflict, "A node runs an earlier version that ignores overrides of the graph's quotas; upgrade all nodes first");
   if (const auto done = co_await c.keeper.limit(*tenant, wanted); !done) co_return done.error();
   const auto account = co_await c.roll.account(*tenant);
   if (!account) co_return account.error();

@@ -69,7 +69,11 @@ void write_quota(json_writer& w, const tenant_id& tenant, const tenant_limits& l
   write_limit(w, quota.points, now.points);
   w.member("can_insert", !quota.no_growth && has_room(quota.points, now.points)).end_object().key("collections").begin_object();
   write_limit(w, quota.collections, now.collections);
-  w.member("can_create", !quota.no_growth && has_room(quota.collections, now.collections)).end_object().key("rate_limits").begin_object();
+  w.member("can_create", !quota.no_growth && has_room(quota.collections, now.collections)).end_object();
+  write_limit(w.key("graph").begin_object().key("nodes").begin_object(), quota.graph.nodes, now.graph.nodes);
+  write_limit(w.end_object().key("relationships").begin_object(), quota.graph.relationships, now.graph.relationships);
+  write_limit(w.end_object().key("storage").begin_object(), quota.graph.bytes, now.graph.bytes);
+  w.end_object().end_object().key("rate_limits").begin_object();
   write_rate(w, "requests_per_minute", limits.rates.per_minute);
   write_rate(w, "requests_per_hour", limits.rates.per_hour);
   write_rate(w, "requests_per_day", limits.rates.per_day);

@@ -71,7 +71,8 @@ declare namespace Api {
   }
 
   type Limit = { limit: number | null; used: number };
-  type Quota = Record<"storage" | "vectors" | "collections", Limit> & { monthly: Limit & { period_end: string } };
+  type GraphQuota = Record<"nodes" | "relationships" | "storage", Limit>;
+  type Quota = Record<"storage" | "vectors" | "collections", Limit> & { monthly: Limit & { period_end: string }; graph?: GraphQuota };
   type Rates = Record<"requests_per_minute" | "requests_per_hour" | "requests_per_day", Limit>;
   type Statistics = Record<"api_requests" | "search_count" | "vectors_inserted" | "vectors_deleted" | "bytes_in" | "bytes_out", number> & {
     collections: { name: string; vectors: number; storage: number }[];

@@ -83,7 +83,8 @@ constexpr named_schema named[] = {
     {"OneJob", "{success: boolean, message: string, job: BackupJob}"},
     // tenants
     {"Limit", "{limit: integer | null, used: integer, remaining: integer | null}"},
-    {"Quota", "{tenant_id: string, storage: Limit, vectors: Limit, collections: Limit, rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
+    {"Quota", "{tenant_id: string, storage: Limit, vectors: Limit, collections: Limit, graph: {nodes: Limit, relationships: Limit, storage: Limit},"
+              " rate_limits: object, monthly: Limit, source: string, updated_at: string | null}"},
     {"TenantState", "{tenant_id: string, state: string}"},
     {"IpLists", "{tenant_id?: string, allowlist?: [string], blocklist?: [string]}"},
     {"Migration", "{plan_id: string, phase: string, total: integer, succeeded: integer, failed: integer, skipped: integer, stopped: boolean}"},
@@ -285,7 +286,8 @@ constexpr route_schema schemas[] = {
     {"POST /hub/tenant/{id}/hibernate", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/wake", "TenantState", "", ""},
     {"PUT /hub/tenant/{id}/quota", "Quota", "{limits: {vector_count|VectorCount?: integer, collection_count|CollectionCount?: integer, storage_bytes|storage|StorageBytes?: integer, requests_per_month?: integer, requests_per_minute?: integer,"
-     " requests_per_hour?: integer, requests_per_day?: integer}, expires_at?: string}", ""},
+     " requests_per_hour?: integer, requests_per_day?: integer, node_count|max_nodes?: integer, relationship_count|max_relationships?: integer,"
+     " graph_storage_bytes|graph_storage?: integer}, expires_at?: string}", ""},
     {"GET /hub/tenant/{id}/ip_lists", "IpLists", "", ""},
     {"PUT /hub/tenant/{id}/ip_lists", "IpLists", "IpLists", ""},
     {"GET /hub/migration", "{collections: [object], total: integer, plan_id: string | null}", "", ""},

@@ -287,7 +287,7 @@ struct command_line {
     auto* q = tenant_quota = tenant->add_subcommand("quota", "Show or lower a tenant's limits");
     q->add_option("tenant", quota.tenant, "UUID of the tenant")->required();
     for (const char* name : {"collection_count", "vector_count", "storage_bytes", "requests_per_month", "requests_per_minute",
-                             "requests_per_hour", "requests_per_day"}) {
+                             "requests_per_hour", "requests_per_day", "node_count", "relationship_count", "graph_storage_bytes"}) {
       std::string option = "--" + std::string(name);
       std::replace(option.begin(), option.end(), '_', '-');
       std::string help = "Maximum " + std::string(name);

@@ -27,6 +27,16 @@ function quotaTile(name, { used, limit }, format) {
   return [name, format(used), [quotaBar(name, used, limit), `of ${format(limit)}${used >= limit ? ": limit reached" : ""}`]];
 }
 
+/** @param {Api.GraphQuota} graph */
+function graphTiles({ nodes, relationships, storage }) {
+  const relevant = [nodes, relationships, storage].some(({ used, limit }) => used > 0 || limit !== null);
+  return relevant && tiles([
+    quotaTile("Graph nodes", nodes, count),
+    quotaTile("Graph relationships", relationships, count),
+    quotaTile("Graph storage", storage, bytes),
+  ]);
+}
+
 /** @param {Api.Rates} rates */
 function rateLimits(rates) {
   /** @type {[string, Api.Limit][]} */
@@ -68,6 +78,7 @@ function render({ quota, stats, rates }) {
       quotaTile("Collections", quota.collections, count),
       quotaTile("Requests this month", quota.monthly, count),
     ]),
+    quota.graph && graphTiles(quota.graph),
     h("div", { class: "columns" }, rates && rateLimits(rates), stats && totals(stats)),
     stats && byCollection(stats),
   ];

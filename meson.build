@@ -4,7 +4,7 @@ project('waggle', 'cpp', 'c',
   license: 'Apache-2.0',
   default_options: [
     'cpp_std=c++20', 'debug=false', 'optimization=2', 'warning_level=2',
-    'b_ndebug=false', 'b_pch=true', 'b_staticpic=false', 'b_pie=false', 'default_library=static',
+    'b_ndebug=false', 'b_pch=true', 'b_staticpic=false', 'b_pie=true', 'default_library=static',
   ])
 
 # The index of the house. Directions: base <- storage, cluster <- actors <- net <- tools (checked by tests/tidy).
@@ -14,6 +14,11 @@ add_project_arguments(cpp.get_supported_arguments(
   '-Wno-unused-parameter', '-Wno-missing-field-initializers', '-Wnon-virtual-dtor', '-fno-omit-frame-pointer'),
   language: 'cpp')
 add_project_arguments('-pthread', '-DBOOST_ASIO_SEPARATE_COMPILATION', language: 'cpp')
+# Debian's hardening (dpkg-buildflags), with b_pie above. The sanitizers do not intercept the fortified functions.
+add_global_arguments('-fstack-protector-strong', '-Wformat', '-Werror=format-security', language: 'cpp')
+if get_option('optimization') != '0' and get_option('b_sanitize') == 'none'
+  add_global_arguments('-D_FORTIFY_SOURCE=2', language: 'cpp')
+endif
 add_project_link_arguments('-Wl,-z,relro', '-Wl,-z,now', language: 'cpp')
 if cpp.get_id() == 'gcc'
   # False positives of GCC 12, in std::string (GCC bug 105329) and in Asio's coroutine frames (GCC bug 104475).

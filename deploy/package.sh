@@ -11,7 +11,7 @@ BUILD=build/package-release
 OUTPUT=build/package
 STAGING=$OUTPUT/staging
 
-# This runs outside debhelper, which would add --buildtype=plain and the flags of dpkg-buildflags.
+# This runs outside debhelper, which would add --buildtype=plain. meson.build has the hardening of dpkg-buildflags.
 compile() {
   # shellcheck source=/dev/null
   source tools/dev/ccache.env

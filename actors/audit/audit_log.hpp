@@ -22,19 +22,31 @@
 #include "metrics/metrics.hpp"
 #include "storage/audit/audit_batch.hpp"
 #include "storage/audit/audit_file.hpp"
+#include "storage/kv/write_journal.hpp"
 
 namespace waggle {
 
+struct journaled_intent {
+  std::uint64_t number = 0;
+  journal_page_ptr page;  ///< null: there is no intent
+};
+
 class audit_log {
  public:
-  /// Continues the chain in the directory. IO_ERROR: see audit_file::open.
-  static result<std::unique_ptr<audit_log>> open(audit_file_options options, const clock& time, metric_registry& metrics);
+  /// Continues the chain in the directory, and recovers the intents in the store. IO_ERROR: see audit_file::open.
+  static result<std::unique_ptr<audit_log>> open(audit_file_options options, kv_store& store, const clock& time, metric_registry& metrics);
   ~audit_log();
 
   /// Returns when the record is on disk; AUDIT_UNAVAILABLE when that failed. Await it at once: the record owns nothing.
-  boost::asio::awaitable<result<void>> append_durably(const audit_record& record);
+  boost::asio::awaitable<result<void>> append_durably(const audit_record& record, journal_page_ptr page);
   /// The record is on disk within a second.
   void append(const audit_record& record);
+  /// Adds a request's intent to the store's next log write. Pass its page with the request's record.
+  journaled_intent journal(audit_record record);
+  /// For a record whose intent is durable; it is written within 50 ms. False when the queue is full.
+  bool append_journaled(const audit_record& record, journal_page_ptr page) { return enqueue(record, nullptr, std::move(page)); }
+  /// Returns when those records are in the file, or cannot be written.
+  boost::asio::awaitable<void> flush_journaled();
   /// The last attempt to write failed.
   bool failing() const { return failing_.load(std::memory_order_relaxed); }
   /// The last record that is on disk.
@@ -45,10 +57,12 @@ class audit_log {
   struct batch {
     audit_batch records;
     std::vector<waiter> waiting;
+    std::vector<journal_page_ptr> pages;  ///< held until the records are synced
   };
 
   audit_log(audit_file_options options, const clock& time, metric_registry& metrics);
-  bool enqueue(const audit_record& record, std::shared_ptr<answers<std::monostate>> waiting);
+  bool enqueue(const audit_record& record, std::shared_ptr<answers<std::monostate>> waiting, journal_page_ptr page);
+  result<void> recover(kv_store& store, const std::filesystem::path& directory);
   void serve();
   void take();
   void write();
@@ -58,11 +72,14 @@ class audit_log {
   counter_cell& failures_;
   gauge_cell& seq_;
   std::atomic<bool> failing_{false};
+  std::shared_ptr<write_journal> journal_;
+  std::atomic<std::size_t> unwritten_pages_{0};  ///< in `queue_` and `batch_`
 
   mutable std::mutex mutex_;
   chain_mark last_;
   std::condition_variable came_;
   batch queue_;
+  std::uint64_t last_intent_ = 0;
   std::uint64_t lost_ = 0;  ///< records that found the queue full
   bool stopped_ = false;
   std::atomic<std::size_t> held_{0};  ///< records in `batch_`

@@ -301,6 +301,7 @@ database::reply<write_outcome> database::submit(call_context& scope, std::string
 database::reply<write_outcome> database::send_write(call_context& scope, std::string name, std::shared_ptr<write_command> command) {
   if (is_bulk(*command)) co_await wait_for_builds(scope, name);
   command->deadline_us = scope.deadline_us();
+  scope.before_write();
   write_collection message{scope.who(), std::move(name), std::move(command)};
   co_return co_await ask_tenant<write_outcome>(scope, std::move(message));
 }

@@ -1,5 +1,6 @@
 #include "actors/cluster/cluster_audit.hpp"
 
+#include "actors/audit/audit_log.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/clock.hpp"
 #include "base/limits.hpp"
@@ -16,6 +17,7 @@ std::int64_t now_us() { return system_clock().steady_us(); }
 }  // namespace
 
 cluster_audit::reply<audit_page> cluster_audit::read_here(audit_question question, std::int64_t until_us) {
+  co_await log_.flush_journaled();
   audit_reader records(directory_, std::move(question.query), std::move(question.from));
   audit_page page{.more = true};
   for (std::size_t looked_at = 0; page.more && looked_at < bytes_looked_at_max && records.entries().size() < question.most; looked_at += piece_bytes) {

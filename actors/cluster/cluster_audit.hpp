@@ -9,14 +9,16 @@
 
 namespace waggle {
 
+class audit_log;
+
 class cluster_audit {
  public:
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
 
   /// `lines`: null when this node is alone. `directory`: of its own records.
-  cluster_audit(runtime& rt, const group_set& groups, peer_rpc* lines, std::string directory)
-      : rt_(rt), groups_(groups), lines_(lines), directory_(std::move(directory)) {}
+  cluster_audit(runtime& rt, const group_set& groups, peer_rpc* lines, audit_log& log, std::string directory)
+      : rt_(rt), groups_(groups), lines_(lines), log_(log), directory_(std::move(directory)) {}
 
   struct answer {
     merged_audit found;
@@ -34,6 +36,7 @@ class cluster_audit {
   runtime& rt_;
   const group_set& groups_;
   peer_rpc* const lines_;
+  audit_log& log_;
   const std::string directory_;
 };
 

@@ -1,4 +1,4 @@
-cluster_deps = [audit_chain_dep, client_dep, control_dep, replication_dep]
+cluster_deps = [audit_dep, client_dep, control_dep, replication_dep]
 cluster_lib = static_library('waggle_cluster',
   custom_target(kwargs: async_unit, output: 'placement.unity.cpp', input: [
     'audit_witness.cpp', 'cluster_audit.cpp', 'cluster_roll.cpp', 'move_book.cpp', 'move_witness.cpp', 'placer.cpp',

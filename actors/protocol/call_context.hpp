@@ -83,6 +83,8 @@ class call_context {
   }
   /// The same, in bytes of memory.
   virtual boost::asio::awaitable<result<void>> reserve_input(std::size_t bytes);
+  /// Call it before proposing a log entry, whose sync then covers the request's audit record (ADR 0088).
+  virtual void before_write() {}
   /// W3C Trace Context, for calls to other services; "" when absent.
   virtual std::string_view traceparent() const { return {}; }
   /// How stale a read may be; none: it must be linearizable. VALIDATION_ERROR for a malformed option, as in the next

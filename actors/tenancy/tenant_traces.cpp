@@ -10,6 +10,7 @@
 #include "storage/apply/keyspace.hpp"
 #include "storage/kv/directory.hpp"
 #include "storage/kv/tenant_route.hpp"
+#include "storage/kv/write_journal.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -44,6 +45,8 @@ std::vector<std::filesystem::path> contents_of(const std::filesystem::path& dire
 }
 
 result<void> purge(kv_store& kv, const tenant_context& who) {
+  // The audit intents of its last writes name collections.
+  if (auto drained = kv.journal().drain(kv, std::chrono::seconds(2)); !drained) return drained;
   // What HiveHub was told has lost the collections' names; what it was before is still on the disk. So are records of keys, users and backups.
   for (const auto& [begin, end] : {tenant_route::reported(who.tenant()), tenant_keyspace::node_records_range(""), tenant_keyspace(who).owner_range()})
     if (auto purged = kv.purge(begin, end); !purged) return purged;

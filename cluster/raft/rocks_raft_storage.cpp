@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cluster/raft/log_codec.hpp"
+#include "storage/kv/write_journal.hpp"
 
 namespace waggle {
 
@@ -170,7 +171,8 @@ void rocks_raft_storage::start_commit() {
        under_way = std::make_shared<commits_under_way>(commits_under_way::log{&kv_, group_})]() -> result<void> {
         if (prepare && now->trimmed_state > 0)
           if (auto ready = prepare(now->trimmed_state); !ready) return ready;
-        return kv.write(now->batch, now->sync, life);
+        if (now->sync == kv_sync::yes) return kv.journal().commit(kv, now->batch, life);
+        return kv.write(now->batch, kv_sync::no, life);
       },
       [self = std::weak_ptr(self_), now](result<void> outcome) {
         if (const auto alive = self.lock()) (*alive)->finish_commit(*now, outcome);

@@ -154,9 +154,16 @@ void audit_trail::record_retirement(const tenant_id& tenant, const std::string& 
 
 void audit_trail::record_later(const audited_request& what) { log_.append(audit_record_of(what, time_.unix_ms(), time_.steady_us())); }
 
-boost::asio::awaitable<result<void>> audit_trail::record(audited_request what) {
-  const auto record = audit_record_of(what, time_.unix_ms(), time_.steady_us());
-  const auto recorded = co_await log_.append_durably(record);
+boost::asio::awaitable<result<void>> audit_trail::record(audited_request what, const write_intent& intent) {
+  auto record = audit_record_of(what, time_.unix_ms(), time_.steady_us());
+  record.intent = intent.journaled().number;
+  result<void> recorded;
+  if (!intent.covers(what)) {
+    auto appending = log_.append_durably(record, intent.journaled().page);
+    recorded = co_await std::move(appending);
+  } else if (!log_.append_journaled(record, intent.journaled().page)) {
+    recorded = failure(ec::audit_unavailable);
+  }
   if (recorded || !blocks_) co_return result<void>();
   co_return recorded.error();
 }

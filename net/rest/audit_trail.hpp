@@ -8,6 +8,7 @@
 #include "base/crypto.hpp"
 #include "net/http/types.hpp"
 #include "net/rest/routes.hpp"
+#include "net/rest/write_intent.hpp"
 
 namespace waggle::rest {
 
@@ -39,7 +40,8 @@ class audit_trail {
   /// Of what is not `is_recorded_first`.
   void record_later(const audited_request& what);
   /// Of the rest. AUDIT_UNAVAILABLE when that has to be the answer instead.
-  boost::asio::awaitable<result<void>> record(audited_request what);
+  boost::asio::awaitable<result<void>> record(audited_request what, const write_intent& intent);
+  journaled_intent journal(const audited_request& what) { return log_.journal(audit_record_of(what, time_.unix_ms(), time_.steady_us())); }
   /// One record for each connection at most, for these answers end it (but a CORS preflight): no flood of them writes more
   /// than as many refused requests on kept connections would.
   void record_answer_of_server(const http_request& request, int status, ec why);

@@ -131,7 +131,7 @@ boost::asio::awaitable<http_response> pipeline::serve(http_request& request, enc
   const auto audited = to_record(request, ran, outcome, response.status);
   const bool first = audited && is_recorded_first(*audited);
   if (first)
-    if (const auto recorded = co_await audit_->record(*audited); !recorded) response = refuse(recorded.error(), request, match, outcome);
+    if (const auto recorded = co_await audit_->record(*audited, outcome.intent); !recorded) response = refuse(recorded.error(), request, match, outcome);
   in_flight_.add(-1);
   if (outcome.billed) {
     tenants_.meter.count_bytes(*outcome.billed, outcome.body_bytes, response.body.size());
@@ -345,6 +345,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (const auto room = co_await request.memory->reserve_decoding(needed); !room) co_return room.error();
   }
   handler_context context{{scope, db_, config_, std::move(who), admission_}, scope, *this};
+  journal_writes(scope, match, outcome);
   auto running = run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome);
   if (may_stream(*match.found)) co_return co_await std::move(running);
   const handler_ticket ticket(db_.rt(), tenant, match.found->function, outcome.body_bytes);

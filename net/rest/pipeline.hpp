@@ -67,6 +67,7 @@ class pipeline final : public http_handler, public codec_handler, public route_c
     ec code = ec::internal_error;  ///< why it failed, if it did
     principal_ptr who;             ///< none when nobody was identified
     request_scope::observations seen;
+    write_intent intent;
     rate_verdict rate;
     quota_limits limits;
     std::optional<tenant_id> billed;  ///< whose request it counts as
@@ -102,6 +103,8 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   boost::asio::awaitable<result<void>> record_call(const http_request& request, const route_match& match, const request_outcome& outcome, int status);
   /// The match with the class that the request turned out to need. It may point to `raised`.
   static const route_match& as_it_ran(const route_match& match, const request_outcome& outcome, std::unique_ptr<std::pair<route, route_match>>& raised);
+  /// Has the request's first log entry carry its audit intent.
+  void journal_writes(request_scope& scope, const route_match& match, request_outcome& outcome) const;
   /// None: it gets no record.
   std::optional<audited_request> to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const;
   http_response refuse(const failure& why, const http_request& request, const route_match& match,

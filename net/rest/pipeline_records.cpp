@@ -90,6 +90,15 @@ std::optional<audited_request> pipeline::to_record(const http_request& request, 
   return audited_request{request, match, outcome.who.get(), open, status, outcome.code, outcome.seen.named};
 }
 
+void pipeline::journal_writes(request_scope& scope, const route_match& match, request_outcome& outcome) const {
+  if (!audit_ || !config_.cluster.enabled) return;
+  scope.observe_writes([this, &scope, &match, &outcome] {
+    outcome.seen.permission_class = scope.seen().permission_class;
+    std::unique_ptr<std::pair<route, route_match>> raised;
+    outcome.intent.announce(*audit_, {scope.http(), as_it_ran(match, outcome, raised), outcome.who.get(), false, 0, ec::ok, scope.seen().named});
+  });
+}
+
 /// Of what a tenant asked for, or somebody for it.
 void pipeline::tell_hub(const http_request& request, const route_match& match, int status, const request_outcome& outcome) const {
   if (outcome.elsewhere || outcome.seen.calls > 0) return;

@@ -1,6 +1,8 @@
 #pragma once
 // The call context of an HTTP request: its options come from headers and query parameters. Lives in the session's
 // coroutine; the handler's executor.
+#include <functional>
+
 #include "actors/protocol/call_context.hpp"
 #include "net/http/types.hpp"
 
@@ -34,11 +36,16 @@ class request_scope : public call_context {
   std::string_view traceparent() const override;
   result<std::optional<std::int64_t>> max_staleness_ms() const override;
   result<write_concern> requested_write_concern() const override;
+  void before_write() override {
+    if (write_observer_) write_observer_();
+  }
+  void observe_writes(std::function<void()> observer) { write_observer_ = std::move(observer); }
 
  private:
   http_request& http_;
   std::vector<std::string> path_values_;
   mutable std::optional<std::uint64_t> fingerprint_;
+  std::function<void()> write_observer_;
 };
 
 }  // namespace waggle

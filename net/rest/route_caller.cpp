@@ -88,7 +88,7 @@ boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const rou
 
 boost::asio::awaitable<result<void>> pipeline::record_call(const http_request& request, const route_match& match, const request_outcome& outcome, int status) {
   const auto what = to_record(request, match, outcome, status);
-  if (what && is_recorded_first(*what)) co_return co_await audit_->record(*what);
+  if (what && is_recorded_first(*what)) co_return co_await audit_->record(*what, outcome.intent);
   if (what) audit_->record_later(*what);
   co_return result<void>();
 }
@@ -109,6 +109,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run_called(handler_conte
   std::optional<tenant_limits> limits;
   if (is_billed(who, to)) limits = co_await limits_of(scope.who().tenant(), request);
   handler_context context{{scope, db_, config_, outer.who, admission_}, scope, *this};
+  journal_writes(scope, match, outcome);
   co_return co_await run(to, context, *copies, limits ? &*limits : nullptr, outcome);
 }
 

@@ -143,6 +143,7 @@ void append_audit_line(std::string& out, const audit_record& record, std::string
   if (r) w.raw(R"(,"function":")").raw(r->function).raw("\"");
   const auto place_of_hash = w.written().size();
   if_any(R"(,"head":")", record.head);
+  if (record.intent != 0) w.raw(R"(,"intent":)").number(record.intent);
   if (r) w.raw(R"(,"method":")").visible(r->method).raw("\"");
   w.raw(R"(,"node_id":")").text(node_id);
   if (r && r->on_behalf && r->tenant) w.raw(R"(","on_behalf_of":")").raw(tenant);

@@ -32,6 +32,7 @@ struct audit_record {
   // Of the chain's own records.
   std::optional<std::string_view> previous_file, previous_hash, head, signature;
   std::optional<std::uint64_t> count;
+  std::uint64_t intent = 0;  ///< the number of the request's intent (audit_intent.hpp); 0: it has none
 };
 
 /// So many records of requests stand between two checkpoints at most.

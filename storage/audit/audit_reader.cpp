@@ -60,7 +60,10 @@ result<bool> audit_reader::find_file() {
   if (at_.offset > 0) return !is_too_old(at_.file);
   const auto files = list_audit_files(directory_);
   if (!files) return files.error();
-  const auto last_day = query_.to.empty() ? std::string() : last_day_for(query_.to);
+  auto last_day = query_.to.empty() ? std::string() : last_day_for(query_.to);
+  // A record that was recovered after a crash is in the next file, however long the node was down.
+  const auto next = std::ranges::find_if(*files, [&](const fs::path& file) { return day_of(file.filename().string()) >= last_day; });
+  if (!last_day.empty() && next != files->end()) last_day = day_of(next->filename().string());
   const auto found = std::find_if(files->rbegin(), files->rend(), [&](const fs::path& file) {
     const auto name = file.filename().string();
     const bool regular = name.size() == name_begin.size() + day_bytes + name_end.size();

@@ -182,6 +182,8 @@ result<void> kv_store::write_parts(const kv_batch& batch, kv_sync sync) {
   return impl_->sync(*shared.base);
 }
 
+write_journal& kv_store::journal() { return *impl_->journal; }
+
 result<void> kv_store::sync_wal() {
   const auto base = impl_->use();
   if (!base) return store_is_closed();

@@ -32,6 +32,8 @@
 
 namespace waggle {
 
+class write_journal;
+
 /// `yes`: the WAL is fdatasync'ed before the call returns.
 enum class kv_sync : std::uint8_t { no, yes };
 
@@ -101,6 +103,7 @@ class kv_store {
   result<void> write(const kv_batch& batch, kv_sync sync, std::uint64_t life = 0);
   /// Counts how often the store was opened, from 1: `resume` begins another life, in which what was not synced may be missing.
   std::uint64_t life() const;
+  write_journal& journal();
 
   /// False: no such key (then `value` is empty).
   result<bool> get(kv_family family, std::string_view key, std::string& value,

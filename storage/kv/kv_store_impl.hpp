@@ -9,6 +9,7 @@
 #include "storage/kv/tenant_databases.hpp"
 #include "storage/kv/tenant_route.hpp"
 #include "storage/kv/tenant_values.hpp"
+#include "storage/kv/write_journal.hpp"
 
 namespace waggle {
 
@@ -24,6 +25,7 @@ struct kv_snapshot::impl {
 /// Each call holds its database while it runs, so that resume() can take it away, see the last call end, and reopen.
 struct kv_store::impl {
   options opts;
+  const std::shared_ptr<write_journal> journal = std::make_shared<write_journal>();
   rocks_database::shared_parts parts;
   std::unique_ptr<tenant_databases> tenants;  ///< none: all in one
   std::shared_ptr<tenant_values> values;      ///< none: they are as they were written

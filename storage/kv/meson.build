@@ -2,7 +2,7 @@ kv_lib = static_library('waggle_kv',
   custom_target(kwargs: core_unit, output: 'kv.unity.cpp', input: [
     'directory.cpp', 'encrypt_database.cpp', 'encrypted_env.cpp', 'kv_batch.cpp', 'kv_resume.cpp', 'kv_store.cpp',
     'missing_wals.cpp', 'rocks_database.cpp', 'tenant_databases.cpp', 'tenant_route.cpp', 'tenant_values.cpp',
-    'erased_ranges.cpp', 'kv_compaction.cpp', 'wal_gate.cpp']),
+    'erased_ranges.cpp', 'kv_compaction.cpp', 'wal_gate.cpp', 'write_journal.cpp']),
   custom_target(kwargs: core_unit, output: 'sharing.unity.cpp', input: [
     'file_parity.cpp', 'linked_files.cpp', 'reference_reader.cpp', 'value_reference.cpp', 'value_sharing.cpp']),
   include_directories: root_inc, dependencies: [base_dep, seal_dep, rocksdb_dep])

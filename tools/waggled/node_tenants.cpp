@@ -28,12 +28,12 @@ result<void> node::open_audit() {
     if (!key) return key.error();
     options.key = std::move(*key);
   }
-  auto log = audit_log::open(std::move(options), clock_, metrics_);
+  auto log = audit_log::open(std::move(options), *kv_, clock_, metrics_);
   if (!log) return log.error();
   access_->log = std::move(*log);
   const bool blocks = config_.cluster.enabled && config_.audit.on_failure == "block";
   access_->audit = std::make_unique<rest::audit_trail>(*access_->log, clock_, blocks);
-  access_->audit_records = std::make_unique<cluster_audit>(*runtime_, *groups_, cluster_->rpc.get(), config_.audit.dir);
+  access_->audit_records = std::make_unique<cluster_audit>(*runtime_, *groups_, cluster_->rpc.get(), *access_->log, config_.audit.dir);
   if (card_)
     access_->witness.reset(new audit_witness({*runtime_, *data_->records, known_.audit_ends, clock_, card_->member, config_.audit.dir,
                                               config_.audit.retain_days, [log = access_->log.get()] { return log->last(); }}, metrics_));

@@ -32,7 +32,7 @@ async function loadEntries(api, query, withPublic, cursor) {
 
 /** @param {Api.AuditEntry} entry */
 function outcome({ status, result }) {
-  return h("span", { class: `badge ${status >= 500 ? "bad" : status >= 400 ? "warn" : "good"}` }, [status, result].filter(Boolean).join(" "));
+  return h("span", { class: `badge ${status >= 500 ? "bad" : status >= 400 || !status ? "warn" : "good"}` }, [status, result].filter(Boolean).join(" "));
 }
 
 /** @param {import("./pages.js").Context} context */

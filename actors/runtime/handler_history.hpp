@@ -21,8 +21,11 @@ enum class handler_place : std::uint8_t {
 
 class handler_history {
  public:
-  static std::size_t slot_of(const tenant_id& tenant, std::string_view function) {
-    return (std::hash<tenant_id>()(tenant) ^ std::hash<std::string_view>()(function)) % slot_count;
+  /// Bulk requests have a history of their own, so that an import does not slow down the look-ups after it.
+  static std::size_t slot_of(const tenant_id& tenant, std::string_view function, std::size_t input_bytes = 0) {
+    constexpr std::size_t bulk_bytes = std::size_t{32} << 10;
+    const auto hash = std::hash<tenant_id>()(tenant) ^ std::hash<std::string_view>()(function);
+    return (hash + (input_bytes > bulk_bytes ? 1 : 0)) % slot_count;
   }
 
   handler_place place(std::size_t slot, std::int64_t now_us) const;

@@ -18,7 +18,7 @@ class handler_ticket {
   handler_ticket(runtime& rt, const tenant_id& tenant, std::string_view function, std::size_t input_bytes)
       : rt_(rt), options_{tenant, 0, input_bytes > large_input_bytes}, queued_(options_.large_input) {
     if (queued_ || (tenant.is_nil() && !rt.handlers().has_tenants())) return;
-    options_.slot = handler_history::slot_of(tenant, function);
+    options_.slot = handler_history::slot_of(tenant, function, input_bytes);
     began_us_ = system_clock().steady_us();
     queued_ = rt.handlers().place(options_.slot, began_us_) != handler_place::session;
   }

@@ -54,6 +54,14 @@ TEST_CASE("handler history: only a tenant that is busy beside others is queued, 
   CHECK((history.place(1, now_us + 61'000'000) == handler_place::session));
 }
 
+TEST_CASE("handler history: bulk requests do not move small ones of the same function") {
+  handler_history history;
+  const auto slot = [](std::size_t bytes) { return handler_history::slot_of(tenant(1), "execute_cypher", bytes); };
+  history.record_turn(slot(500'000), 20'000, 1);
+  CHECK((history.place(slot(400'000), 2) == handler_place::pool));
+  CHECK((history.place(slot(100), 2) == handler_place::session));
+}
+
 TEST_CASE("handler history: a stall is soon forgotten if the tenant has no neighbour") {
   handler_history history;
   for (int i = 0; i < 64; ++i) history.record_request(tenant(1), 1, 20'000, start_us);

@@ -283,7 +283,7 @@ rest::answer mcp_message(endpoint_context& c) {
   if (c.http().body.size() > body_bytes_max) co_return failure(ec::payload_too_large, "The message exceeds 4 MiB");
   if (c.http().parameter("error_codes") && !wants_unreserved_codes(c.http())) co_return failure::validation("error_codes", "must be unreserved, or left out");
   c.http().protocol = "mcp";
-  c.who = with_rights_of_mcp(c.who);
+  c.who = with_rights_of_mcp(c.who, c.config.mcp);
   set_deadline(c);
   const auto body = co_await rest::read_body(c);
   if (!body) co_return body.error();
@@ -297,7 +297,7 @@ rest::answer mcp_message(endpoint_context& c) {
 
 rest::answer mcp_events(endpoint_context& c) {
   if (!c.config.mcp.enabled) co_return failure(ec::route_not_found);
-  c.who = with_rights_of_mcp(c.who);
+  c.who = with_rights_of_mcp(c.who, c.config.mcp);
   const auto id = c.http().header(session_header);
   if (!id || seems_stateless(c.http())) co_return failure(ec::method_not_allowed);
   if (!accepted_by(c.http()).events) co_return failure(ec::not_acceptable, "Accept must allow text/event-stream");

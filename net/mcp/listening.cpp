@@ -50,7 +50,7 @@ class patience {
 /// The tools that the sender may call now; nothing when it may no longer be here.
 boost::asio::awaitable<std::optional<std::uint64_t>> tools_now(endpoint_context& c, std::uint64_t before) {
   const auto who = co_await c.routes.who_now(c);
-  if (who) co_return digest_of_tools(c, *with_rights_of_mcp(*who));
+  if (who) co_return digest_of_tools(c, *with_rights_of_mcp(*who, c.config.mcp));
   // That it can't be known now is no refusal.
   if (info(who.error().code).http_status >= 500) co_return before;
   co_return std::nullopt;

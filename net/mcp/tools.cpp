@@ -75,10 +75,10 @@ std::string_view collection_of(const tool& t, const json_value& arguments) {
   return {};
 }
 
-function_list functions_of_mcp(const function_list& besides) {
+function_list functions_of_mcp(const function_list& besides, bool graph_writes) {
   auto names = besides.names();
   for (const auto& t : tool_table())
-    if ((t.permission == 'R' || t.permission == 'W') && !raises_class(t)) names.emplace_back(t.name);
+    if ((t.permission == 'R' || (t.permission == 'W' && (graph_writes || !t.uses_graph))) && !raises_class(t)) names.emplace_back(t.name);
   return function_list(std::move(names));
 }
 
@@ -103,12 +103,12 @@ boost::asio::awaitable<result<std::string>> run_operation(rest::handler_context&
   co_return answer_of(t, arguments, *json);
 }
 
-principal_ptr with_rights_of_mcp(principal_ptr who) {
+principal_ptr with_rights_of_mcp(principal_ptr who, const mcp_settings& config) {
   if (!who || !who->may.permissions.has(permission::mcp)) return who;
   auto more = std::make_shared<principal>(*who);
-  more->may.granted = functions_of_mcp(who->may.granted);
+  more->may.granted = functions_of_mcp(who->may.granted, config.graph_writes);
   // A granted function is allowed in every class, so with a grant of execute_cypher the key could delete.
-  more->may.classes += "RW";
+  more->may.classes += config.graph_writes ? "RW" : "R";
   return more;
 }
 

@@ -36,7 +36,7 @@ rpc_answer call_tool(const turn& t);
 /// The tool's answer to arguments that were checked. It is authorized and audited as `function`.
 boost::asio::awaitable<result<std::string>> run_operation(rest::handler_context& c, const tool& t, json_value arguments, std::string_view function);
 /// Also what MCP keys may do, which is nothing elsewhere (contract mcp.md §4).
-principal_ptr with_rights_of_mcp(principal_ptr who);
+principal_ptr with_rights_of_mcp(principal_ptr who, const mcp_settings& config);
 /// One number for the tools that `who` may call; never 0.
 std::uint64_t digest_of_tools(const endpoint_context& c, const principal& who);
 

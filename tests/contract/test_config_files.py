@@ -70,7 +70,7 @@ def test_a_key_without_effect_says_so(check):
     assert "hub.retry_delay_ms: is accepted, but has no effect" in check("hub.retry_delay_ms: 5")
 
 
-@pytest.mark.parametrize("key", ["hub.entitlement.public_key", "hub.sign_outbound"])
+@pytest.mark.parametrize("key", ["hub.sign_outbound"])
 def test_protection_that_is_not_given_is_named(check, key):
     (warning,) = (line for line in check(f"{HUB}{key}: true").splitlines() if line.startswith("warning:"))
     assert key in warning

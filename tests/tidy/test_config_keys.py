@@ -77,8 +77,6 @@ HARMLESS = {
     # It would admit more callers; without it they get 401.
     "hub.inbound.client_sans",
 }
-# This would be refused, but release 0.1.0 started with it. Its warning names the missing protection.
-RELEASED = {"hub.entitlement.public_key"}
 # Their whole effect is to allow or to prevent a start.
 STARTUP_CHECKS = {"auth.require_authentication", "hub.allow_no_isolation", "hub.allow_plain_http", "mcp.multi_tenant", "mcp.require_auth"}
 
@@ -89,7 +87,7 @@ def table_rows():
 
 def test_only_harmless_keys_are_ignored():
     ignored = {key: row for key, row in table_rows().items() if ".effect = stored" in row}
-    assert set(ignored) == HARMLESS | RELEASED
+    assert set(ignored) == HARMLESS
     assert not [key for key, row in ignored.items() if ".instead" not in row], "the warning must say what the node does instead"
 
 

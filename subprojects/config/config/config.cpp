@@ -234,6 +234,7 @@ settings config::settings() const {
   s.server.keepalive_seconds = whole("server.keepalive_seconds");
   s.server.threads = size("server.threads");
   if (s.server.threads == 0) s.server.threads = std::max(1u, std::thread::hardware_concurrency());
+  s.server.console = flag("console.enabled");
   s.server.tls_enabled = flag("server.tls.enabled");
   s.server.tls_cert_path = text("server.tls.cert_path");
   s.server.tls_key_path = text("server.tls.key_path");
@@ -311,6 +312,7 @@ settings config::settings() const {
   s.hub.manage_keys_path = text("hub.paths.manage_keys");
   s.hub.usage_gauge_interval_seconds = number("hub.usage.gauge_interval_seconds");
   s.hub.usage_per_collection = text("hub.usage.style") == "per_collection";
+  s.hub.entitlement.public_key = text("hub.entitlement.public_key");
   s.hub.entitlement.max_stale_seconds = number("hub.entitlement.max_stale_seconds");
   const auto expired = text("hub.entitlement.on_expiry");
   s.hub.entitlement.when_expired = expired == "defaults"      ? expired_entitlement::defaults
@@ -336,6 +338,7 @@ settings config::settings() const {
   s.inbound.allowed_peers = networks_of(list("hub.inbound.allowed_peers"));
   s.inbound.signing_secrets = list("hub.signing.secrets");
   s.inbound.every_request_signed = text("hub.signing.required") == "all";
+  s.inbound.accept_unsigned = flag("hub.signing.accept_unsigned");
   s.inbound.accept_v1 = flag("hub.signing.accept_v1");
   s.inbound.max_skew_seconds = whole("hub.signing.max_skew_seconds");
   s.inbound.nonce_ttl_seconds = whole("hub.signing.nonce_ttl_seconds");
@@ -405,6 +408,7 @@ settings config::settings() const {
   s.audit.on_failure = text("audit.on_failure");
   s.audit.signing_key_file = text("audit.signing_key_file");
   s.mcp.enabled = flag("mcp.enabled") && flag("mcp.http.enabled") && flag("api.mcp.enabled");
+  s.mcp.graph_writes = flag("mcp.graph_writes");
   s.mcp.require_session = flag("mcp.require_session");
   s.mcp.session_idle_seconds = number("mcp.session_idle_seconds");
   s.mcp.sessions_per_tenant_max = size("mcp.max_sessions_per_tenant");

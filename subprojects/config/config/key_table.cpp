@@ -107,6 +107,7 @@ constexpr std::array table{
              .secret_bytes_min = 24},  // 16 bytes in base64
     key_spec{.path = "hub.signing.required", .kind = choice, .fallback = "service", .choices = "none|service|all"},
     key_spec{.path = "hub.signing.accept_v1", .kind = boolean, .fallback = "true"},
+    key_spec{.path = "hub.signing.accept_unsigned", .kind = boolean, .fallback = "true"},
     key_spec{.path = "hub.signing.max_skew_seconds", .kind = duration, .fallback = "300", .unit = "s", .min = 1,
              .max = 3600},
     key_spec{.path = "hub.signing.nonce_ttl_seconds", .kind = duration, .fallback = "600", .unit = "s", .min = 1,
@@ -119,8 +120,7 @@ constexpr std::array table{
              .max = year_s},
     key_spec{.path = "hub.entitlement.on_expiry", .kind = choice, .fallback = "enforce_last",
              .choices = "enforce_last|defaults|deny_growth"},
-    key_spec{.path = "hub.entitlement.public_key", .effect = stored, .nullable = true,
-             .instead = "signatures on leases are NOT verified; only TLS authenticates HiveHub"},
+    key_spec{.path = "hub.entitlement.public_key", .nullable = true},
     key_spec{.path = "hub.usage.gauge_interval_seconds", .kind = duration, .fallback = "3600", .unit = "s", .min = 10,
              .max = 86400},
     key_spec{.path = "hub.usage.style", .kind = choice, .fallback = "per_tenant",
@@ -275,7 +275,9 @@ constexpr std::array table{
     key_spec{.path = "backup.pitr.window_hours", .kind = duration, .fallback = "24", .unit = "h", .min = 1, .max = 87600},
     key_spec{.path = "backup.pitr.max_mb_per_user", .kind = size, .fallback = "10240", .unit = "MiB", .max = 1 << 30},
 
+    key_spec{.path = "console.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "mcp.enabled", .kind = boolean, .fallback = "true"},
+    key_spec{.path = "mcp.graph_writes", .kind = boolean, .fallback = "true"},
     key_spec{.path = "api.mcp.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "mcp.multi_tenant", .kind = boolean, .nullable = true},
     key_spec{.path = "mcp.require_auth", .kind = boolean, .nullable = true},

@@ -23,6 +23,7 @@ struct server_settings {
   std::size_t max_connections = 0;
   int keepalive_seconds = 0;
   std::size_t threads = 0;  ///< never 0: the number of cores where the key says 0
+  bool console = true;
   bool tls_enabled = false;
   std::string tls_cert_path, tls_key_path, tls_client_ca_path;
   std::vector<std::string> cors_allowed_origins;
@@ -77,6 +78,7 @@ enum class expired_entitlement : std::uint8_t { enforce_last, defaults, deny_gro
 struct entitlement_settings {
   std::int64_t max_stale_seconds = 0;  ///< of a word without a lease
   expired_entitlement when_expired = expired_entitlement::enforce_last;
+  std::string public_key;  ///< verifies leases; "" = none
 };
 
 /// Who may ask is HiveHub's word.
@@ -112,7 +114,7 @@ struct inbound_settings {
   ip_networks allowed_peers;  ///< empty: any peer
   std::vector<std::string> signing_secrets;  ///< base64
   bool every_request_signed = false;
-  bool accept_v1 = true;
+  bool accept_v1 = true, accept_unsigned = true;
   int max_skew_seconds = 0;
   int nonce_ttl_seconds = 0;
   std::size_t nonces_max = 0;

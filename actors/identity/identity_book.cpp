@@ -19,6 +19,11 @@ void unreadable(const record_change& change, const failure& why) {
             {{"space", change.space}, {"why", why.log_text}});
 }
 
+failure locked_account(const std::string& account) {
+  return failure(ec::forbidden, "This account is from single-tenant mode and has no tenant; an operator must run "
+                                "`wagglectl accounts settle " + account + "`");
+}
+
 /// True when the record is decoded; else it is erased or unreadable, and must go.
 template <class Record>
 bool read(const record_change& change, result<Record> (*decode)(std::string_view), Record& out) {
@@ -41,6 +46,14 @@ void identity_book::take(const std::vector<record_change>& changes) {
   }
 }
 
+void identity_book::amend(const std::vector<record_change>& changes) {
+  const std::unique_lock lock(mutex_);
+  for (const auto& change : changes) {
+    if (change.space == keys_space && keys_.contains(change.key)) take_key(change);
+    if (change.space == users_space && users_.contains(change.key)) take_user(change);
+  }
+}
+
 void identity_book::take_key(const record_change& change) {
   const auto known = keys_.find(change.key);
   if (known != keys_.end() && known->second->version > change.version) return;
@@ -49,6 +62,8 @@ void identity_book::take_key(const record_change& change) {
     keys_.erase(change.key);
     return;
   }
+  // No release has made a key without a tenant under local trust, so this one is from before the switch.
+  if (policy_.local_trust && fresh->record.scope == account_scope::unconfirmed) fresh->record.scope = account_scope::tenant;
   fresh->id = change.key;
   fresh->version = change.version;
   fresh->who = principal_of(change.key, fresh->record);
@@ -116,7 +131,7 @@ principal_ptr identity_book::principal_of(const std::string& id, const key_recor
     }
   }
   who->may = rights_of_words(words);
-  who->may.operator_scope = !record.tenant;
+  who->may.operator_scope = operates(record.tenant, record.scope);
   if (record.grant.functions) who->may.functions = function_list(*record.grant.functions);
   who->tenant = home_of(record.tenant);
   who->key_id = id;
@@ -143,6 +158,7 @@ result<principal_ptr> identity_book::check_key(const local_key_text& key, std::i
   const bool expired = record.expires_at > 0 && now_unix_s >= record.expires_at;
   const bool replaced = !record.rotated_to.empty() && now_unix_s >= record.grace_until;
   if (expired || replaced) return failure(ec::auth_key_expired);
+  if (!record.tenant && !found->who->may.operator_scope) return locked_account("key " + found->id);
   if (counts) found->usage->used(now_unix_s);
   return found->who;
 }
@@ -159,7 +175,8 @@ result<principal_ptr> identity_book::check_token(const jwt_claims& claims) const
   auto who = std::make_shared<principal>();
   who->kind = principal_kind::jwt;
   who->may = rights_of_roles(user->record.roles);
-  who->may.operator_scope = !user->record.tenant;
+  who->may.operator_scope = operates(user->record.tenant, user->record.scope);
+  if (!user->record.tenant && !who->may.operator_scope) return locked_account("user " + user->name);
   who->tenant = home_of(user->record.tenant);
   who->key_id = claims.user_id;
   who->user_id = claims.user_id;

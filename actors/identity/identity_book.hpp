@@ -24,6 +24,7 @@ struct local_identity_policy {
   bool may_bind_tenants = false;  ///< keys and users of tenants: where no hub vouches for them
   rate_limits key_limits;     ///< of keys that have none of their own
   bool read_write_manages_collections = true;
+  bool local_trust = false;  ///< `cluster.trust: local`, under which every new key has a tenant
 };
 
 struct live_key {
@@ -56,6 +57,12 @@ class identity_book {
 
   /// Changes from the log, or what was read at start; each twice does no harm, an older one than known is ignored.
   void take(const std::vector<record_change>& changes);
+  /// Changes keys and users in memory only, unless they have been changed or removed since they were read.
+  void amend(const std::vector<record_change>& changes);
+  /// Whether such an account has operator scope in the node's present mode.
+  bool operates(const std::optional<tenant_id>& tenant, account_scope scope) const {
+    return !tenant && (!policy_.cluster_mode || scope != account_scope::tenant);
+  }
 
   /// Whose key it is. Unknown and wrong cost the same and are one answer, AUTH_INVALID_KEY; AUTH_KEY_EXPIRED.
   /// `known_only`: AUTH_RATE_LIMIT for a key that has not been right since the start.

@@ -8,7 +8,17 @@
 namespace waggle {
 namespace {
 
-void write_tenant(json_writer& w, const std::optional<tenant_id>& tenant) {
+constexpr std::uint64_t account_version = 2;
+constexpr std::array<std::string_view, 3> account_scope_names{"tenant", "operator", "unconfirmed"};
+
+account_scope read_account_scope(record_reader& r, const std::optional<tenant_id>& tenant) {
+  if (tenant) return account_scope::tenant;
+  if (r["version"].missing()) return account_scope::unconfirmed;
+  return r.one_of<account_scope>("scope", account_scope_names);
+}
+
+void write_owner(json_writer& w, const std::optional<tenant_id>& tenant, account_scope scope) {
+  w.member("version", account_version).member("scope", account_scope_names[static_cast<std::size_t>(scope)]);
   if (tenant) w.member("tenant_id", to_string(*tenant));
 }
 
@@ -43,7 +53,7 @@ std::string encode_key(const key_record& k) {
     w.end_array();
   }
   w.member("user_id", k.user_id);
-  write_tenant(w, k.tenant);
+  write_owner(w, k.tenant, k.scope);
   w.member("per_minute", k.own_limits.per_minute).member("per_hour", k.own_limits.per_hour);
   w.member("created_at", k.created_at).member("expires_at", k.expires_at);
   if (!k.rotated_to.empty()) w.member("rotated_to", k.rotated_to).member("grace_until", k.grace_until);
@@ -62,6 +72,7 @@ result<key_record> decode_key(std::string_view json) {
   if (!r["scopes"].missing()) k.grant.scopes = read_scopes(r);
   k.user_id = r.text("user_id");
   k.tenant = r.tenant_or_none("tenant_id");
+  k.scope = read_account_scope(r, k.tenant);
   k.own_limits.per_minute = r.number<std::uint64_t>("per_minute");
   k.own_limits.per_hour = r.number<std::uint64_t>("per_hour");
   k.created_at = r.number<std::int64_t>("created_at");
@@ -76,7 +87,7 @@ std::string encode_user(const user_record& u) {
   json_writer w(out);
   w.begin_object().member("user_id", u.user_id).member("password", u.password);
   w.member("roles", u.roles);
-  write_tenant(w, u.tenant);
+  write_owner(w, u.tenant, u.scope);
   w.member("created_at", u.created_at).member("generation", u.generation).end_object();
   return out;
 }
@@ -88,6 +99,7 @@ result<user_record> decode_user(std::string_view json) {
   u.password = r.text("password");
   u.roles = r.texts(r["roles"]);
   u.tenant = r.tenant_or_none("tenant_id");
+  u.scope = read_account_scope(r, u.tenant);
   u.created_at = r.number<std::int64_t>("created_at");
   u.generation = r.number<std::uint64_t>("generation");
   return r.finish(std::move(u), "user");

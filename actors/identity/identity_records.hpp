@@ -19,6 +19,13 @@ inline constexpr std::string_view revoked_tokens_space = "revoked_tokens";  ///<
 
 inline constexpr std::string_view addresses_space = "addresses";            ///< by tenant
 
+/// Whom an account acts for in multi-tenant mode.
+enum class account_scope : std::uint8_t {
+  tenant,         ///< Its own tenant. An account from single-tenant mode has none, and is refused.
+  node_operator,  ///< Every tenant.
+  unconfirmed,    ///< Every tenant, until an operator settles it: a version 1 record may be either of the above.
+};
+
 struct key_record {
   std::string name;
   std::string digest;  ///< of the secret
@@ -31,6 +38,7 @@ struct key_record {
   std::int64_t expires_at = 0;   ///< 0 = never
   std::string rotated_to;        ///< id of the key that replaces it; "" = none
   std::int64_t grace_until = 0;  ///< with `rotated_to`
+  account_scope scope = account_scope::tenant;
 };
 std::string encode_key(const key_record& record);
 result<key_record> decode_key(std::string_view json);
@@ -42,6 +50,7 @@ struct user_record {
   std::optional<tenant_id> tenant;
   std::int64_t created_at = 0;
   std::uint64_t generation = 0;  ///< grows with each new password: tokens of an earlier one are void
+  account_scope scope = account_scope::tenant;
 };
 std::string encode_user(const user_record& record);
 result<user_record> decode_user(std::string_view json);

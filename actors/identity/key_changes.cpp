@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/identity/account_scopes.hpp"
 #include "base/limits.hpp"
 
 namespace waggle {
@@ -25,7 +26,7 @@ bool is_within(const std::vector<collection_scope>& own, const wanted_grant& gra
 
 bool key_changes::sees(const principal& by, const key_record& key) const {
   if (by.scopes && !is_within(*by.scopes, key.grant)) return false;
-  if (!book_.policy().cluster_mode || (by.may.operator_scope && !by.tenant)) return true;
+  if (by.may.operator_scope && (!book_.policy().cluster_mode || !by.tenant)) return true;
   return by.tenant && key.tenant == by.tenant;
 }
 
@@ -47,7 +48,8 @@ result<std::optional<tenant_id>> key_changes::tenant_for(const principal& by,
   const auto& policy = book_.policy();
   if (!policy.cluster_mode) {
     if (wanted) return failure::validation("tenant_id", "is accepted only in multi-tenant mode (cluster.enabled)");
-    return std::optional<tenant_id>();
+    // A tenant's account stays within its tenant after a switch back to single-tenant mode.
+    return by.may.operator_scope ? std::nullopt : by.tenant;
   }
   if (by.tenant && wanted && wanted != by.tenant) return failure(ec::forbidden);
   const auto tenant = by.tenant ? by.tenant : wanted;
@@ -83,6 +85,7 @@ boost::asio::awaitable<result<made_key>> key_changes::create(const principal& by
   record.grant = std::move(wanted.grant);
   record.user_id = by.user_id.empty() ? by.key_id : by.user_id;
   record.tenant = *tenant;
+  record.scope = scope_of_new_account(book_, by, *tenant);
   record.own_limits = wanted.own_limits;
   record.created_at = now_s();
   if (wanted.expires_in_s > 0) record.expires_at = record.created_at + wanted.expires_in_s;
@@ -116,6 +119,7 @@ boost::asio::awaitable<result<rotated_key>> key_changes::rotate(const principal&
   const auto fresh = make_local_key();
   auto record = old;
   record.digest = fresh.digest;
+  if (old.scope == account_scope::node_operator) record.scope = scope_of_new_account(book_, by, old.tenant);
   record.created_at = now_s();
   old.rotated_to = fresh.id;
   old.grace_until = record.created_at + rotation_grace_s_;

@@ -38,6 +38,7 @@ local_identity_policy local_policy_of(const settings& config) {
   local_identity_policy policy;
   policy.cluster_mode = config.cluster.enabled;
   policy.may_bind_tenants = config.cluster.enabled && !config.hub.enabled;
+  policy.local_trust = config.cluster.enabled && !config.hub.enabled;
   policy.key_limits = config.auth.key_limits;
   policy.read_write_manages_collections = config.auth.read_write_manages_collections;
   return policy;
@@ -51,7 +52,8 @@ local_identity::local_identity(identity_book& book, node_records records, runtim
       failures_(config.auth.failures),
       guard_(failures_, config.auth.failures),
       keys_(book_, records_, time, config.auth.rotation_grace_seconds),
-      users_(book_, records_, hasher_, time) {}
+      users_(book_, records_, hasher_, time),
+      scopes_(book_, records_, time) {}
 
 result<std::unique_ptr<local_identity>> local_identity::open(identity_book& book, node_records records, runtime& rt,
                                                              const settings& config, const clock& time,

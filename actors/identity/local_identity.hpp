@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/identity/account_scopes.hpp"
 #include "actors/identity/identity_book.hpp"
 #include "actors/identity/key_changes.hpp"
 #include "actors/identity/sessions.hpp"
@@ -32,6 +33,7 @@ class local_identity {
   sessions& log_ins() { return *sessions_; }
   key_changes& keys() { return keys_; }
   user_changes& users() { return users_; }
+  account_scopes& scopes() { return scopes_; }
   /// From where the tenant's own clients may come, effective when answered; empty lists: from anywhere. VALIDATION_ERROR names
   /// the list that holds something else.
   boost::asio::awaitable<result<void>> set_addresses(tenant_id tenant, addresses_record wanted);
@@ -54,6 +56,7 @@ class local_identity {
   login_guard guard_;
   key_changes keys_;
   user_changes users_;
+  account_scopes scopes_;
   std::unique_ptr<sessions> sessions_;
 };
 

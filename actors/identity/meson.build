@@ -5,6 +5,6 @@ local_identity_lib = static_library('waggle_local_identity',
     'login_guard.cpp', 'password.cpp']),
   custom_target(kwargs: async_unit, output: 'local_identity.unity.cpp', input: [
     'first_start.cpp', 'key_changes.cpp', 'local_identity.cpp', 'password_hasher.cpp', 'sessions.cpp',
-    'user_changes.cpp']),
+    'user_changes.cpp', 'account_scopes.cpp']),
   include_directories: root_inc, dependencies: local_identity_deps)
 local_identity_dep = declare_dependency(link_with: local_identity_lib, dependencies: local_identity_deps)

@@ -45,6 +45,7 @@ result<session_token> sessions::token_for(const live_user& user) const {
   claims.expires_at = claims.issued_at + config_.lifetime_s;
   claims.id = new_uuid_v4();
   auto who = book_.check_token(claims);
+  if (!who && who.error().code == ec::forbidden) return who.error();
   if (!who) return failure(ec::invalid_credentials);  // deleted, or changed, meanwhile
   return session_token{issue_jwt(claims, config_.secret), config_.lifetime_s, record.user_id, user.name, record.roles,
                        std::move(*who)};

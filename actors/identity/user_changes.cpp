@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/identity/account_scopes.hpp"
 #include "actors/identity/password.hpp"
 #include "base/limits.hpp"
 #include "base/uuid.hpp"
@@ -45,7 +46,7 @@ boost::asio::awaitable<result<live_user_ptr>> user_changes::create(const princip
   auto password = co_await hasher_.hash(std::move(wanted.password));
   if (!password) co_return password.error();
   user_record record{new_uuid_v4(), std::move(*password), std::move(wanted.roles), wanted.tenant,
-                     time_.unix_ms() / 1000, 1};
+                     time_.unix_ms() / 1000, 1, scope_of_new_account(book_, by, wanted.tenant)};
   std::vector<operation> changes;
   changes.push_back(put_user(wanted.username, record, 0));
   if (auto done = co_await records_.write(std::move(changes), true); !done) {
@@ -61,11 +62,7 @@ boost::asio::awaitable<result<void>> user_changes::erase(const principal& by, st
   const auto user = book_.find_user(username);
   if (!user) co_return failure(ec::user_not_found);
   if (auto may = may_grant_roles(by, user->record.roles); !may) co_return may.error();
-  const auto all = book_.users();
-  const bool last = is_administrator(user->record) && std::count_if(all.begin(), all.end(), [](const auto& other) {
-                      return is_administrator(other->record);
-                    }) == 1;
-  if (last) co_return failure(ec::conflict, "The last administrator can't be deleted");
+  if (is_last_administrator(book_, user->record)) co_return failure(ec::conflict, "The last administrator can't be deleted");
   std::vector<operation> changes;
   changes.push_back(erase_record_op{std::string(users_space), std::move(username)});
   constexpr bool grows = false;

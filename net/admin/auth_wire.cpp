@@ -171,6 +171,7 @@ void write_key(json_writer& w, const live_key& key, std::int64_t now_unix_s) {
   w.begin_object().member("id", key.id).member("name", record.name).member("kind", record.kind);
   w.member("user_id", record.user_id);
   write_tenant_id(w, record.tenant);
+  w.member("operator", record.scope == account_scope::node_operator);
   write_grant(w, record.grant);
   w.member("created_at", record.created_at);
   write_seconds(w, "last_used", key.usage->last_used());
@@ -185,6 +186,7 @@ void write_user(json_writer& w, const live_user& user) {
   w.begin_object().member("user_id", user.record.user_id).member("username", user.name);
   w.member("roles", user.record.roles);
   write_tenant_id(w, user.record.tenant);
+  w.member("operator", user.record.scope == account_scope::node_operator);
   w.member("created_at", user.record.created_at).end_object();
 }
 

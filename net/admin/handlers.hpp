@@ -12,6 +12,19 @@ answer auth_me(identity_context& c);
 answer auth_introspect(identity_context& c);
 answer auth_validate_password(identity_context& c);
 
+// accounts.cpp
+answer auth_unsettled_accounts(identity_context& c);
+answer auth_settle_key(identity_context& c);
+answer auth_settle_user(identity_context& c);
+
+// unsafe_settings.cpp
+answer unsafe_settings(identity_context& c);
+
+// tenant_lookup.cpp
+answer tenant_existence(tenant_admin_context& c);
+/// Whether the cluster has any record or backup of the tenant, or HiveHub knows it.
+boost::asio::awaitable<result<bool>> is_known_tenant(tenant_admin_context& c, tenant_id tenant);
+
 // auth_keys.cpp
 answer auth_create_key(identity_context& c);
 answer auth_list_keys(identity_context& c);

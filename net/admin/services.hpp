@@ -12,6 +12,7 @@ class cluster_keeper;
 class cluster_roll;
 class disk_reclaimer;
 class hub_events;
+class identity_book;
 class limits_source;
 class local_identity;
 class membership;
@@ -68,6 +69,8 @@ struct tenant_admin_route_services {
   quota_ledgers& ledgers;
   hub_events* events;       ///< null without HiveHub
   backup_service* backups;  ///< null without backup.enabled
+  const standing_book& standings;
+  const identity_book* identities;  ///< null without auth.enabled
 };
 using tenant_admin_context = context_with<tenant_admin_route_services>;
 extern const route_group<tenant_admin_context> tenant_admin_routes;

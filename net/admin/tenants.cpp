@@ -35,6 +35,16 @@ boost::asio::awaitable<result<tenant_id>> known_tenant_of_path(tenant_admin_cont
   co_return tenant;
 }
 
+/// HiveHub's services vouch for the users that they name; a person can mistype one.
+boost::asio::awaitable<result<tenant_id>> existing_tenant_of_path(tenant_admin_context& c) {
+  const auto tenant = tenant_of_path(c);
+  if (!tenant || c.who->kind == principal_kind::service) co_return tenant;
+  const auto known = co_await is_known_tenant(c, *tenant);
+  if (!known) co_return known.error();
+  if (!*known) co_return failure(ec::tenant_not_found, "Tenant " + to_string(*tenant) + " is unknown; check the ID");
+  co_return tenant;
+}
+
 http_response state_answer(const tenant_id& tenant, std::string_view state) {
   std::string out;
   json_writer(out).begin_object().member("tenant_id", to_string(tenant)).member("state", state).end_object();
@@ -62,14 +72,14 @@ std::optional<hub_event> read_event(decoder& d, const json_value& in) {
 }  // namespace
 
 answer tenant_suspend(tenant_admin_context& c) {
-  const auto tenant = tenant_of_path(c);
+  const auto tenant = co_await existing_tenant_of_path(c);
   if (!tenant) co_return tenant.error();
   if (const auto done = co_await c.keeper.suspend(*tenant); !done) co_return done.error();
   co_return state_answer(*tenant, "suspended");
 }
 
 answer tenant_resume(tenant_admin_context& c) {
-  const auto tenant = tenant_of_path(c);
+  const auto tenant = co_await existing_tenant_of_path(c);
   if (!tenant) co_return tenant.error();
   if (const auto done = co_await c.keeper.resume(*tenant); !done) co_return done.error();
   const auto state = co_await state_of_tenant(c, *tenant);

@@ -59,6 +59,8 @@ result<principal_ptr> local_authenticator::look(http_request& request, bool bloc
     who = identity_.book().check_key(*key, time_.unix_ms() / 1000, blocked, !request.identified_before);
   else if (is_bearer(request) && has_jwt_shape(**shown))
     who = identity_.log_ins().check(**shown);
+  if (!who && who.error().code == ec::forbidden)
+    if (const auto locked = identity_.book().find_key(std::string(key_id_shown(request, query_key_)))) request.refused_as = locked->who;
   if (!who || !cluster_mode_) return who;
   const auto user = user_of(request);
   if (!user) return user.error();
@@ -77,7 +79,7 @@ boost::asio::awaitable<result<principal_ptr>> local_authenticator::check_key(con
   result<principal_ptr> who = failure(ec::auth_invalid_format);
   if (const auto parsed = parse_local_key(key))
     who = identity_.book().check_key(*parsed, time_.unix_ms() / 1000, wait_s > 0);
-  if (who && !may_learn_of(asker, **who)) who = failure(ec::auth_invalid_key);
+  if (who ? !may_learn_of(asker, **who) : who.error().code == ec::forbidden) who = failure(ec::auth_invalid_key);
   if (who) co_return who;
   auto why = who.error();
   if (is_guess(why.code)) guesses_.failed(from, now_us);

@@ -56,7 +56,7 @@ std::string_view named_target(const route_match& match) {
 /// Who wants to be rid of a key may name it by its text, which is longer than any id.
 bool may_be_a_key(const audited_request& what) {
   constexpr std::size_t id_bytes_max = 36;
-  return what.match.found && what.match.found->function.starts_with("auth.keys.") && named_target(what.match).size() > id_bytes_max;
+  return what.match.found && what.match.found->path.starts_with("/auth/keys") && named_target(what.match).size() > id_bytes_max;
 }
 
 /// What is known of every request, whoever answered it.

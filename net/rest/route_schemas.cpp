@@ -61,8 +61,8 @@ constexpr named_schema named[] = {
     // identity
     {"Session", "{access_token: string, token_type: string, expires_in: integer, user: {user_id: string, username: string, roles: [string]}}"},
     {"Key", "{id: string, name: string, kind: string, user_id: string, tenant_id: string | null, permissions: [string], scopes: any, allowed_functions: [string] | null, created_at: integer,"
-     " last_used: integer | null, expires_at: integer | null, active: boolean, usage_count: integer, usage_24h: integer, rotation_status: string}"},
-    {"User", "{user_id: string, username: string, roles: [string], tenant_id: string | null, created_at: integer}"},
+     " last_used: integer | null, expires_at: integer | null, active: boolean, usage_count: integer, usage_24h: integer, rotation_status: string, operator: boolean}"},
+    {"User", "{user_id: string, username: string, roles: [string], tenant_id: string | null, created_at: integer, operator: boolean}"},
     {"AuditEntry", "{at: string, actor: {kind: string, id: string, key_prefix: string}, action: string, event: string, function: string, status: integer, result: string, correlation_id: string}"},
     {"Backup", "{id: string, user_id: string, name: string, description: string | null, created_at: string, collections: [string], vector_count: integer, size_bytes: integer, size: integer,"
      " format_version: integer, checksum: string | null, compressed: boolean, status: \"active\" | \"creating\" | \"failed\" | \"corrupt\", format: \"json\" | \"native\", kind: \"full\" | \"incremental\", lsn: integer,"
@@ -240,6 +240,10 @@ constexpr route_schema schemas[] = {
     {"PUT /auth/keys/{id}/permissions", "Key", "{permissions?: [string], allowed_functions?: [string] | null, scopes?: [{collection: string, permissions?: [string]}] | null}", ""},
     {"DELETE /auth/keys/{id}", "Done", "", ""},
     {"POST /auth/keys/{id}/rotate", "{old_key_id: string, new_key_id: string, new_token: string, grace_until: integer}", "", ""},
+    {"GET /auth/unsettled", "{accounts: [{kind: string, id: string, name: string, permissions: [string], created_at: integer, state: string}]}", "", ""},
+    {"PUT /auth/keys/{id}/owner", "{operator: boolean, tenant_id: string | null}", "{operator?: boolean, tenant_id?: string}", ""},
+    {"PUT /auth/users/{name}/owner", "{operator: boolean, tenant_id: string | null}", "{operator?: boolean, tenant_id?: string}", ""},
+    {"GET /cluster/security", "{unsafe_settings: [{key: string, risk: string, remedy: string}]}", "", ""},
     {"POST /auth/users", "User", "{username: string, password: string, roles?: [string], tenant_id?: string}", ""},
     {"GET /auth/users", "{users: [User]}", "", ""},
     {"DELETE /auth/users/{name}", "Done", "", ""},
@@ -281,6 +285,7 @@ constexpr route_schema schemas[] = {
      " vectors_migrated: integer, message: string, dry_run: boolean, job_id: string, collections: [{name: string, status: string, vectors: integer, error: string | null}]}",
      "{migration_type: \"clone\" | \"transfer_ownership\" | \"export\", target_tenant_id?: string, delete_source?: boolean, format?: \"backup\" | \"jsonl\" | \"npy\" | \"fvecs\","
      " export_path?: string, dry_run?: boolean}", ""},
+    {"GET /hub/tenant/{id}/exists", "{tenant_id: string, exists: boolean}", "", ""},
     {"POST /hub/tenant/{id}/suspend", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/resume", "TenantState", "", ""},
     {"POST /hub/tenant/{id}/hibernate", "TenantState", "", ""},

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "base/limits.hpp"
+#include "tools/wagglectl/accounts.hpp"
 #include "tools/wagglectl/backups.hpp"
 #include "tools/wagglectl/cluster.hpp"
 #include "tools/wagglectl/commands.hpp"
@@ -20,6 +21,7 @@
 #include "tools/wagglectl/migrate.hpp"
 #include "tools/wagglectl/moves.hpp"
 #include "tools/wagglectl/tenancy.hpp"
+#include "tools/wagglectl/tenant_arguments.hpp"
 #include "tools/wagglectl/tenant_copies.hpp"
 
 namespace waggle::ctl {
@@ -85,6 +87,8 @@ struct command_line {
   CLI::App* migrate_plan = nullptr;
   CLI::App* migrate_status = nullptr;
   std::vector<CLI::App*> migrate_acts;
+  bool new_tenant = false;
+  std::optional<account_commands> accounts;
   std::optional<cluster_commands> cluster;
   std::optional<move_commands> moves;
   std::optional<graph_commands> graph;
@@ -120,6 +124,7 @@ struct command_line {
         ->check(CLI::Range(10, 100000));
     add_audit();
     add_keys();
+    accounts.emplace(app);
     add_hub();
     add_tenant();
     add_migrate();
@@ -153,6 +158,7 @@ struct command_line {
     app.add_option("--timeout", global.timeout_seconds, "Time to wait for a response: seconds, or a duration such as 5m (default 30)")
         ->transform(as_seconds())->check(CLI::Range(1, 3600));
     app.add_flag("--yes", global.yes, "Skip confirmation prompts");
+    app.add_flag("--new-tenant", new_tenant, "Accept a tenant UUID that the node does not know yet");
     app.add_flag("--dry-run", global.dry_run, "Preview changes without making them; a command that cannot do so is refused");
   }
   void add_collections() {
@@ -398,6 +404,9 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   }
   auto context = make_context(line, io, env);
   if (!context) return context.error();
+  if (!line.new_tenant)
+    if (auto known = check_tenant_arguments(line.app, *context); !known) return known.error();
+  if (line.accounts->parsed()) return line.accounts->run(*context);
   if (line.cluster->parsed()) return line.cluster->run(*context);
   if (line.graph->parsed()) return line.graph->run(*context, policy);
   if (line.moves->parsed()) return line.moves->run(*context);

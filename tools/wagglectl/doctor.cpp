@@ -6,6 +6,7 @@
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
+#include "tools/wagglectl/doctor_security.hpp"
 #include "tools/wagglectl/json_access.hpp"
 
 namespace waggle::ctl {
@@ -76,6 +77,7 @@ void examine_node(command_context& context, std::vector<finding>& out) {
     out.push_back(judge_exposure(context.where, open->status == 200));
   else
     out.push_back({"listener", verdict::skipped, "the node is not serving data requests", ""});
+  examine_security(api, out);
   auto list = api.get("/collections");
   out.push_back(judge_collections(list ? (*list)["collections"] : json_value()));
   auto nodes = api.get("/cluster/nodes");

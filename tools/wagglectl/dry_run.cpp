@@ -8,7 +8,8 @@ namespace waggle::ctl {
 namespace {
 /// Whether the command changes nothing under --dry-run. A new command is refused until it is listed here.
 bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
-  static const std::set<std::string_view> read_only = {"audit tail",
+  static const std::set<std::string_view> read_only = {"accounts list",
+                                                       "audit tail",
                                                        "audit verify",
                                                        "backup jobs",
                                                        "backup list",
@@ -38,7 +39,8 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                        "usage",
                                                        "version"};
   static const std::set<std::string_view> read_only_without_options = {"backup job", "backup schedule"};
-  static const std::set<std::string_view> with_preview = {"cluster backup create",
+  static const std::set<std::string_view> with_preview = {"accounts settle",
+                                                          "cluster backup create",
                                                           "cluster backup delete",
                                                           "cluster backup verify",
                                                           "cluster restore",

@@ -201,7 +201,7 @@ int main(int argc, char** argv) {
       std::cerr << "waggled: " << providers.error().message << '\n';
       return config_exit_code;
     }
-    if (const auto usable = check_tls_files(loaded->settings()); !usable) {
+    if (const auto usable = check_key_material(loaded->settings()); !usable) {
       std::cerr << "waggled: " << (usable.error().log_text.empty() ? usable.error().message : usable.error().log_text) << '\n';
       return config_exit_code;
     }

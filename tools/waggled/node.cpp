@@ -120,7 +120,7 @@ result<void> node::start() {
     return result<void>();
   };
   return supervisor_.start({
-      {"tls_files", [this] { return check_tls_files(config_); }},  // first: a node that fails after its join costs the cluster a voter
+      {"key_material", [this] { return check_key_material(config_); }},  // first: a node that fails after its join costs the cluster a voter
       {"node_identity", by(&node::find_company)},
       {"store", by(&node::open_store), by(&node::close_store)},
       {"actors", by(&node::start_actors), by(&node::stop_actors)},
@@ -134,6 +134,7 @@ result<void> node::start() {
       {"audit", by(&node::open_audit)},
       {"tenancy", by(&node::open_tenants)},
       {"backup_services", by(&node::open_backups)},
+      {"account_scopes", [this] { return check_accounts(access_->identity.get(), *data_->roll, *runtime_, config_); }},
       {"routes", by(&node::open_front)},
       children::service("metering", data_->usage),
       children::service("point_expiry", tenancy_->expiry),
@@ -178,7 +179,6 @@ result<void> node::open_identity() {
   auto identity = local_identity::open(*known_.identities, *data_->records, *runtime_, config_, clock_, metrics_);
   if (!identity) return identity.error();
   access_->identity = std::move(*identity);
-  if (config_.cluster.enabled) report_operator_accounts(*known_.identities);
   return {};
 }
 
@@ -381,7 +381,7 @@ rest::route_table node::routes() {
   table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});
   table.add(rest::usage_routes, {usage.limits, usage.writer});
   table.add(rest::tenant_admin_routes, {state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,
-                                        tenancy_->events.get(), tenancy_->backups.get()});
+                                        tenancy_->events.get(), tenancy_->backups.get(), known_.standings, known_.identities.get()});
   table.add(rest::transfer_routes, {state_, door, known_.standings, roll, *tenancy_->migration, tenancy_->copies.get()});
   table.add(rest::backup_routes, {tenancy_->backups.get()});
   table.add(rest::cluster_backup_routes, {tenancy_->cluster_backups.get()});
@@ -398,7 +398,7 @@ rest::route_table node::routes() {
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
   rest::add_graphql_routes(table);
   graph_front::add_routes(table, state_.version);
-  console::add_routes(table);
+  if (config_.server.console) console::add_routes(table);
   return table;
 }
 

@@ -1,16 +1,19 @@
 #pragma once
 // Mistakes of an operator that a starting node looks for, beyond those in the configuration's text.
-#include "actors/identity/identity_book.hpp"
 #include "base/error.hpp"
 #include "config/settings.hpp"
 
 namespace waggle {
 
-/// Whether the certificate, key and CA of `server.tls` can be used.
-result<void> check_tls_files(const settings& config);
+class local_identity;
+class runtime;
+class tenant_roll;
 
-/// Warns of the accounts without a tenant, administrators' logins aside. An application's key from before the switch to
-/// multi-tenant mode is stored like an operator's, so a person must tell them apart.
-void report_operator_accounts(const identity_book& book);
+/// Whether the files of `server.tls` and the public key for leases can be used.
+result<void> check_key_material(const settings& config);
+
+/// Settles the accounts whose origin the store shows, and warns of the others. It blocks, and needs a log that accepts
+/// writes. `identity` is null without `auth.enabled`.
+result<void> check_accounts(local_identity* identity, tenant_roll& roll, runtime& rt, const settings& config);
 
 }  // namespace waggle

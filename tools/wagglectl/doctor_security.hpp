@@ -1,0 +1,13 @@
+#pragma once
+// The checks of `wagglectl doctor` for unsettled accounts and unsafe settings.
+#include <vector>
+
+#include "tools/wagglectl/api.hpp"
+#include "tools/wagglectl/doctor.hpp"
+
+namespace waggle::ctl {
+
+/// Appends a fault for each unsettled account and a warning for each unsafe setting.
+void examine_security(node_api& api, std::vector<finding>& out);
+
+}  // namespace waggle::ctl

@@ -13,7 +13,8 @@
 namespace waggle::graph_front {
 namespace {
 
-/// The members `expand`, `where`, `return` and `order_by` are Cypher.
+/// The members `expand`, `where`, `return` and `order_by` are Cypher. Whatever they turn a statement into, it is
+/// authorized by what it compiles to.
 struct traversal {
   std::string label;
   gq::value vector;
@@ -104,8 +105,9 @@ class stage_runner {
                gq::candidate_source nearest)
       : session_(session), procedures_(procedures), g_(g), nearest_(std::move(nearest)) {}
 
-  /// `input` becomes the parameter `__rows`.
-  result<stage> run(const std::string& text, gq::value_map parameters, const gq::value& input) const {
+  /// `input` becomes the parameter `__rows`. To read more than is connected to it, the statement needs `may_scan`.
+  result<stage> run(const std::string& text, gq::value_map parameters, const gq::value& input,
+                    const result<void>& may_scan) const {
     const auto began = std::chrono::steady_clock::now();
     const auto compiled = session_.guarded(text, ops::query_phase::compile, [&]() -> result<graph_plan_ptr> {
       return std::make_shared<const graph_plan>(text, g_, nullptr, procedures_, session_.limits());
@@ -113,6 +115,7 @@ class stage_runner {
     if (!compiled) return compiled.error();
     const auto& statement = (*compiled)->compiled;
     if (ops::changes_graph(statement.access())) return failure::validation("body", "must not change the graph");
+    if (statement.access().unanchored && !may_scan) return may_scan.error();
     return session_.guarded(text, ops::query_phase::runtime, [&]() -> result<stage> {
       parameters.emplace_back("__rows", input);
       gq::value_list rows;
@@ -159,16 +162,27 @@ std::string traversal_body(const gq::graph& g, const stage& hits, const stage& e
   return out;
 }
 
-result<std::string> traverse(const stage_runner& stages, const gq::graph& g, const traversal& wanted) {
+result<void> authorize_scan(const graph_context& c) {
+  const auto allowed = c.checks.authorize(*c.who, 'R', "execute_cypher");
+  if (allowed) return {};
+  auto why = allowed.error();
+  why.message =
+      "A pattern that does not start at a hit, or a procedure call, needs the function execute_cypher; connect each "
+      "pattern to n";
+  return why;
+}
+
+result<std::string> traverse(const stage_runner& stages, const gq::graph& g, const traversal& wanted,
+                             const result<void>& may_scan) {
   if (const auto indexed = check_vector_index(g, wanted); !indexed) return indexed.error();
   gq::value_map query{
       {"label", gq::value::string(wanted.label)}, {"vector", wanted.vector}, {"k", gq::value::integer(wanted.k)}};
   const auto hits =
-      stages.run("CALL vector.knn($label, $vector, $k) YIELD node, score RETURN node, score", std::move(query), {});
+      stages.run("CALL vector.knn($label, $vector, $k) YIELD node, score RETURN node, score", std::move(query), {}, {});
   if (!hits) return hits.error();
-  const auto expanded = stages.run(expansion_text(wanted), wanted.parameters, hits->rows);
+  const auto expanded = stages.run(expansion_text(wanted), wanted.parameters, hits->rows, may_scan);
   if (!expanded) return expanded.error();
-  const auto filtered = stages.run(filter_text(wanted, expanded->columns), wanted.parameters, expanded->rows);
+  const auto filtered = stages.run(filter_text(wanted, expanded->columns), wanted.parameters, expanded->rows, may_scan);
   if (!filtered) return filtered.error();
   return traversal_body(g, *hits, *expanded, *filtered);
 }
@@ -184,6 +198,7 @@ answer knn_traverse(graph_context& c) {
   if (!version) co_return version.error();
   const auto points = co_await ops::open_vector_indexes(*session, **version);
   if (!points) co_return points.error();
+  const auto may_scan = authorize_scan(c);
   const auto work = [&]() -> result<std::string> {
     const auto wanted = read_traversal(body->root(), c.config.limits.search_limit_max);
     if (!wanted) return wanted.error();
@@ -191,7 +206,7 @@ answer knn_traverse(graph_context& c) {
     const gq::graph_changes unchanged;
     gq::candidate_source nearest;
     if (*points) nearest = ops::vector_candidates{**points, **version, unchanged};
-    return traverse(stage_runner(*session, c.procedures, *g, std::move(nearest)), *g, *wanted);
+    return traverse(stage_runner(*session, c.procedures, *g, std::move(nearest)), *g, *wanted, may_scan);
   };
   auto response = co_await session->compute({}, ops::query_phase::runtime, work);
   if (!response) co_return response.error();

@@ -30,7 +30,7 @@ graph_query_lib = static_library('waggle_graph_query',
     'graph_query/syntax/cursor.cpp', 'graph_query/syntax/expression.cpp', 'graph_query/syntax/lexer.cpp',
     'graph_query/syntax/parse_atoms.cpp', 'graph_query/syntax/parse_clauses.cpp',
     'graph_query/syntax/parse_operators.cpp', 'graph_query/syntax/parse_patterns.cpp',
-    'graph_query/syntax/parse_schema.cpp', 'graph_query/semantics/analysis.cpp',
+    'graph_query/syntax/parse_schema.cpp', 'graph_query/semantics/analysis.cpp', 'graph_query/semantics/anchors.cpp',
     'graph_query/semantics/bind_clauses.cpp', 'graph_query/semantics/bind_expressions.cpp',
     'graph_query/semantics/bind_patterns.cpp', 'graph_query/semantics/bind_projection.cpp']),
   custom_target(command: unity, output: 'planner.unity.cpp', input: [

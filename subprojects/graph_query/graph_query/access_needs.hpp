@@ -12,6 +12,8 @@ struct access_needs {
   bool batches = false;
   /// It calls a procedure that searches a vector index.
   bool vector_search = false;
+  /// It can read entities that no path connects to those in its parameters: by a scan, an index or a procedure.
+  bool unanchored = false;
 };
 
 }  // namespace waggle::graph_query

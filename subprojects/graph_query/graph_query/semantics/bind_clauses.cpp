@@ -158,6 +158,7 @@ class clause_binder {
     call.callee = a_.procedures.find(call.name);
     if (!call.callee) fail_at(at, errors::unknown_procedure, "Unknown procedure {}", call.name);
     bind_procedure_arguments(a_, names_, call, at, is_alone_);
+    a_.access.unanchored = true;
     if (call.callee->writes) begin_write();
     if (call.callee->deletes) a_.access.deletes = true;
     if (call.callee->searches_vectors) a_.access.vector_search = true;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "graph_query/limits.hpp"
+#include "graph_query/semantics/anchors.hpp"
 #include "graph_query/semantics/binder.hpp"
 #include "graph_query/syntax/parser.hpp"
 
@@ -189,6 +190,7 @@ std::vector<slot> bind_match(analysis& a, scope& names, match_clause& match) {
     bind_condition(a, names, *match.where);
     add_conjuncts(match.where, match.predicates);
   }
+  if (!is_anchored(match, introduced)) a.access.unanchored = true;
   return introduced;
 }
 

@@ -63,6 +63,9 @@ outcome<json_value> node_api::del(const std::string& target) {
 }
 
 outcome<json_value> node_api::call(const http_request& request) {
+  // The node drops a trailing slash, so an empty name would lead to the route above the intended one.
+  if (const auto path = request.target.substr(0, request.target.find('?')); path.size() > 1 && path.ends_with('/'))
+    return command_failure(exit_code::usage, "A name or id is empty");
   auto response = client_.send(request);
   if (!response) return response.error();
   if (response->status < 200 || response->status > 299) return failure_of(*response);

@@ -99,7 +99,9 @@ backup_commands::backup_commands(CLI::App& app) {
     c->fallthrough();
     return c;
   };
-  const auto with_id = [this](CLI::App* c) { c->add_option("id", id_, "UUID of the backup")->required(); };
+  // In a path, this word names the schedule and not a backup.
+  const auto names_backup = [](const std::string& id) { return std::string(id == "schedule" ? "is not a backup; use `backup schedule`" : ""); };
+  const auto with_id = [this, names_backup](CLI::App* c) { c->add_option("id", id_, "UUID of the backup")->required()->check(names_backup); };
   const auto with_collections = [this](CLI::App* c) {
     c->add_option("--collections", collections_, "Include only these comma-separated collections")->delimiter(',');
   };

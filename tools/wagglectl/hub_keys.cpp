@@ -60,6 +60,7 @@ command_failure refusal(const http_response& response) {
 
 /// The body of a 2xx answer.
 outcome<std::string> ask(hub_link& link, const std::string& method, const std::string& below, std::string body = {}) {
+  if (below == "/" || below == "/." || below == "/..") return command_failure(exit_code::usage, "'" + below.substr(1) + "' is not the id of a key");
   http_request request;
   request.method = method;
   request.target = link.keys_path + below;

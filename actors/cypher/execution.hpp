@@ -30,6 +30,8 @@ struct statement_request {
   bool read_only = false;
   result_format format;
   const graph_query::procedure_catalog* procedures = nullptr;
+  /// For an explicit transaction.
+  revocation_check is_revoked = nullptr;
 };
 
 /// Checks the request under the permission class W or D.

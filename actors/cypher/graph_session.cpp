@@ -109,6 +109,7 @@ reply<void> graph_session::wait_until_committed(const tenant_graph::newest& head
 
 reply<write_turn> graph_session::begin_write(bool settled) {
   if (auto known = all_know_newest_operations(*call_, peer_wire::graph_since); !known) co_return known.error();
+  if (!graph_->transactions.empty()) co_await graph_->transactions.end_revoked(true);
   write_turn turn;
   turn.lock = co_await graph_->writers.acquire(call_->scope.deadline_ms());
   if (!turn.lock) co_return waited_too_long();
@@ -263,6 +264,7 @@ boost::asio::awaitable<void> graph_session::finish_rewrite() {
 }
 
 reply<void> graph_session::erase_graph() {
+  co_await graph_->transactions.end_revoked(true);
   const auto lock = co_await graph_->writers.acquire(call_->scope.deadline_ms());
   if (!lock) co_return waited_too_long();
   auto command = command_of(*call_, delete_collection_op{});

@@ -96,6 +96,7 @@ result<void> add_changes(const graph_session& session, open_transaction& tx, con
 
 reply<std::string> run_in(graph_session& session, open_transaction& tx, const statement_request& request,
                           const class_check& may) {
+  tx.is_revoked = request.is_revoked;
   const auto schema = [&tx] { return tx.changes.indexes ? nullptr : tx.base->schema; };
   const auto plan = co_await prepare(session, request, *tx.data, schema());
   if (!plan) co_return plan.error();
@@ -154,8 +155,12 @@ reply<std::string> begin_transaction(graph_session& session, const statement_req
   tx->idle_us_max = std::int64_t{1'000'000} * session.call().config.graph.transaction_idle_seconds;
   tx->base = std::move(*version);
   tx->data = tx->base->data;
-  if (const auto room = session.graph().transactions.open(tx->id); !room) co_return room.error();
-  borrowed_transaction borrowed(session.graph().transactions, std::move(tx));
+  auto& table = session.graph().transactions;
+  if (!table.open(tx->id)) {
+    co_await table.end_revoked(false);
+    if (const auto room = table.open(tx->id); !room) co_return room.error();
+  }
+  borrowed_transaction borrowed(table, std::move(tx));
   auto response = co_await run_in(session, borrowed.get(), first, may);
   if (response) borrowed.keep();
   co_return response;

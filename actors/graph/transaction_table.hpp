@@ -15,9 +15,13 @@
 
 namespace waggle {
 
+/// Whether a request's credential has been revoked since. Keep the function until it has answered.
+using revocation_check = std::function<boost::asio::awaitable<bool>()>;
+
 struct open_transaction {
   std::string id;
-  std::string key_id;  ///< of whoever began it; no other key finds it
+  std::string key_id;           ///< of whoever began it; no other key finds it
+  revocation_check is_revoked;  ///< of its last request; may be null
   bool read_only = false;
   std::int64_t began_ns = 0;  ///< since 1970
   /// On the steady clock.
@@ -54,6 +58,8 @@ class transaction_table {
 
   /// Rolls back those that no request has, and for which `is_due` holds.
   void expire(const std::function<bool(const open_transaction&)>& is_due);
+  /// Rolls back those whose credential has been revoked: among all, or only the one that holds the writer lock.
+  boost::asio::awaitable<void> end_revoked(bool only_writer);
   bool empty() const;
 
  private:

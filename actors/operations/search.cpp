@@ -387,6 +387,7 @@ reply<void> search_batch(context& c, const std::string& name, std::vector<batch_
                               : search_by_text(c, *reader, *q.text, q.options);
       q.hits = co_await std::move(alone);
     }
+    c.scope.saw_batch_item(*q.hits ? ec::ok : q.hits->error().code);
     // A small body can ask for hundreds of megabytes, before anything says that this handler is costly.
     constexpr std::size_t floats_on_worker_max = 1u << 16, floats_per_job_min = 1u << 12;
     const std::size_t floats = *q.hits && q.options.show.vectors ? floats_in(**q.hits, record.config) : 0;

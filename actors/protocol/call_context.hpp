@@ -132,10 +132,17 @@ class call_context {
     std::uint32_t calls = 0;                   ///< of other routes: they have records of their own
     std::optional<std::int64_t> staleness_ms;  ///< of the oldest shard that answered without leading
     char permission_class = 0;                 ///< if it turned out to need more than its route's
+    bool call_failed = false;                  ///< one of `calls` is recorded as a failure
+    std::optional<ec> batch_outcome;           ///< `ok` if any item succeeded, else why the first one failed
   };
   const observations& seen() const { return seen_; }
   void needs_class(char permission_class) { seen_.permission_class = permission_class; }
   void calls_route() { ++seen_.calls; }
+  void saw_failed_call() { seen_.call_failed = true; }
+  /// For a batch that answers 200 and gives each item a status.
+  void saw_batch_item(ec outcome) {
+    if (!seen_.batch_outcome || outcome == ec::ok) seen_.batch_outcome = outcome;
+  }
   /// How often this request has called the same before, and that it does so now.
   std::size_t called_before(std::uint64_t fingerprint) {
     const auto before = static_cast<std::size_t>(std::count(called_.begin(), called_.end(), fingerprint));

@@ -48,19 +48,20 @@ std::string address_text(const asio::ip::tcp::endpoint& at) {
 
 class bolt_connection final : public connection, private exchange, private http_body_source {
  public:
-  bolt_connection(std::shared_ptr<shard> home, tcp_socket socket, std::shared_ptr<asio::ssl::context> tls,
-                  session_options options)
+  bolt_connection(std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
+                  std::shared_ptr<asio::ssl::context> tls, session_options options)
       : exchange(std::move(home), tls != nullptr),
         tls_context_(std::move(tls)),
         socket_(std::move(socket)),
         session_(std::move(options)) {
+    know_peer(peer);
     if (tls_context_) tls_stream_.emplace(socket_, *tls_context_);
   }
   ~bolt_connection() override { home_->gate->open.fetch_sub(1, std::memory_order_relaxed); }
 
   asio::awaitable<void> serve() {
     if (home_->stopped) co_return;
-    const registration registered(*this);
+    const shard_registration registered(*home_, *this);
     if (!co_await open()) co_return;
     for (;;) {
       if (broken_) session_.close();
@@ -82,6 +83,7 @@ class bolt_connection final : public connection, private exchange, private http_
       } else {
         co_await receive(read_deadline_us());
       }
+      if (!broken_ && !session_.results().empty()) co_await recheck_key();
     }
     if (!broken_) co_await linger();
   }
@@ -111,25 +113,12 @@ class bolt_connection final : public connection, private exchange, private http_
   }
 
  private:
-  class registration {
-   public:
-    explicit registration(bolt_connection& owner) : owner_(owner) { owner_.home_->add(owner_); }
-    ~registration() { owner_.home_->remove(owner_); }
-    registration(const registration&) = delete;
-    registration& operator=(const registration&) = delete;
-
-   private:
-    bolt_connection& owner_;
-  };
-
   // ---- the socket
 
   asio::awaitable<bool> open() {
     error_code failed;
-    const auto peer = socket_.remote_endpoint(failed).address();
-    if (failed || socket_.set_option(asio::ip::tcp::no_delay(true), failed) || socket_.non_blocking(true, failed))
+    if (socket_.set_option(asio::ip::tcp::no_delay(true), failed) || socket_.non_blocking(true, failed))
       co_return false;
-    know_peer(peer);
     if (!tls_stream_) co_return true;
     deadline_us = read_deadline_us();
     waits_for_client_ = true;
@@ -265,6 +254,14 @@ class bolt_connection final : public connection, private exchange, private http_
     if (session_.is_authenticated()) logon_due_us_ = no_deadline;
   }
 
+  /// Rows leave without a request. While a result is open, `request_` is the last RUN.
+  asio::awaitable<void> recheck_key() {
+    const auto valid = co_await home_->handler.recheck_credential(request_);
+    if (valid) co_return;
+    auto response = error_response(valid.error(), request_.correlation_id);
+    session_.revoke({response.status, std::move(response.body)});
+  }
+
   /// A connection may hold one small response without a reservation. A transaction can have many open.
   void reserve_further_result(http_response& response) {
     if (response.body.size() > request_memory::free_bytes) return;
@@ -331,7 +328,8 @@ listener_protocol protocol_for(std::string agent, std::string advertised_address
   common.agent = std::move(agent);
   common.advertised_address = std::move(advertised_address);
   common.small_message_bytes_max = request_memory::free_bytes;
-  return [common](std::shared_ptr<shard> home, tcp_socket socket, std::shared_ptr<asio::ssl::context> tls) {
+  return [common](std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
+                  std::shared_ptr<asio::ssl::context> tls) {
     auto options = common;
     error_code ignored;
     options.connection_id = "bolt-" + new_uuid_v4();
@@ -340,7 +338,7 @@ listener_protocol protocol_for(std::string agent, std::string advertised_address
     options.run_bytes_max = home->options.body_bytes_max;
     auto& context = home->context;
     const auto made =
-        std::make_shared<bolt_connection>(std::move(home), std::move(socket), std::move(tls), std::move(options));
+        std::make_shared<bolt_connection>(std::move(home), std::move(socket), peer, std::move(tls), std::move(options));
     // An exception closes this connection, and no other.
     asio::co_spawn(context, made->serve(), [made](const std::exception_ptr& thrown) {
       if (thrown) log_event(log_level::error, "bolt", "a connection failed");

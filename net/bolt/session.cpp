@@ -272,6 +272,7 @@ void session::write_body() {
 }
 
 void session::open_result(route_response response) {
+  revoked_.reset();
   const auto qid = ++transaction_.last_qid;
   const auto& summary = results_.emplace_back(qid, std::move(response.body), std::move(response.memory)).summary();
   transaction_.has_written |= summary.type != "r";
@@ -286,6 +287,7 @@ void session::open_result(route_response response) {
 }
 
 void session::start_pull(std::string_view fields, bool discards) {
+  if (revoked_) return fail(*revoked_);
   const auto wanted = read_row_request(fields);
   const auto qid = wanted.qid == -1 ? transaction_.last_qid : wanted.qid;
   const auto from = std::find_if(results_.begin(), results_.end(), [&](const auto& r) { return r.qid() == qid; });
@@ -335,6 +337,12 @@ void session::roll_back() {
   if (!transaction_.id.empty()) start(call::rollback, "DELETE", "/cypher/transactions", false);
   transaction_ = {};
   if (call_ == call::none && state_ != state::closed) succeed();
+}
+
+void session::revoke(const route_response& why) {
+  revoked_ = refusal_of(why.status, why.body);
+  // The output may end inside a row, where no FAILURE can follow.
+  if (pull_) close();
 }
 
 void session::close() {

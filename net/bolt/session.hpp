@@ -73,6 +73,8 @@ class session {
   body_step read_body(std::string_view& input, std::int64_t now_ms);
   void complete(route_response response, std::int64_t now_ms);
 
+  /// The key has been revoked: open results give no further row. Not during a call.
+  void revoke(const route_response& why);
   /// No more input is read. `advance` still asks for the rollback of an open transaction. Not during a call.
   void close();
 
@@ -139,6 +141,7 @@ class session {
   bool skips_message_ = false;
   std::optional<run_message> run_;
   std::optional<refusal> refused_body_;
+  std::optional<refusal> revoked_;  ///< until a statement is admitted again
 
   call call_ = call::none;
   route_request request_;

@@ -106,7 +106,7 @@ answer run_request(graph_context& c, statement_in where) {
   if (!session) co_return session.error();
   const auto decode = [&c] { return decode_statement(c); };
   auto decoding = c.db.take_in(c.scope, [&] { return session->guarded({}, ops::query_phase::compile, decode); });
-  const auto decoded = co_await std::move(decoding);
+  auto decoded = co_await std::move(decoding);
   if (!decoded) {
     if (where == statement_in::open_transaction)
       static_cast<void>(ops::roll_back_transaction(*session, c.scope.path_value(0)));
@@ -118,7 +118,8 @@ answer run_request(graph_context& c, statement_in where) {
         std::min(http.deadline_steady_us, system_clock().steady_us() + 1000 * *decoded->timeout_ms);
 
   const auto may = class_check_of(c);
-  const auto& request = decoded->request;
+  auto& request = decoded->request;
+  if (where != statement_in::own_transaction) request.is_revoked = c.routes.revocation_check(c);
   result<std::string> body = failure(ec::internal_error);
   if (where == statement_in::own_transaction) {
     body = co_await ops::run_statement(*session, request, may);

@@ -194,9 +194,7 @@ constexpr field_resolver resolvers[] = {
 /// Of `{name}` and `{id}`: wherever the arguments have it.
 std::string path_value(const input& arguments, std::string_view part) {
   if (part == "{id}") return text_of(*arguments.member("id"));
-  if (const auto* name = arguments.member("name")) return text_of(*name);
-  const auto* collection = arguments.member("collection");
-  return text_of(collection ? *collection : *arguments.member("input")->member("collection"));
+  return collection_named_by(arguments);
 }
 
 bool asks_for_encryption(const input& in) {
@@ -206,6 +204,13 @@ bool asks_for_encryption(const input& in) {
 }  // namespace
 
 const field_resolver& resolver_of(std::string_view field) { return *std::ranges::find(resolvers, field, &field_resolver::field); }
+
+std::string collection_named_by(const graphql::input& arguments) {
+  for (const auto* member : {"name", "collection"})
+    if (const auto* name = arguments.member(member)) return text_of(*name);
+  const auto* nested = arguments.member("input");
+  return nested ? collection_named_by(*nested) : std::string();
+}
 
 result<route_call> call_of(const route_table& table, const field_resolver& resolver, const graphql::input& arguments) {
   if (asks_for_encryption(arguments)) return failure(ec::not_implemented, "publicKey: payloads can't be encrypted yet");

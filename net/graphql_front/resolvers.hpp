@@ -26,4 +26,7 @@ const field_resolver& resolver_of(std::string_view field);
 /// The call that a field stands for, or why it can't be made: names that mean another route, or what is not there yet. Refers to `arguments`.
 result<route_call> call_of(const route_table& table, const field_resolver& resolver, const graphql::input& arguments);
 
+/// Empty if a field's arguments name none.
+std::string collection_named_by(const graphql::input& arguments);
+
 }  // namespace waggle::rest

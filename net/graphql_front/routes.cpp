@@ -7,6 +7,7 @@
 #include "net/http/error_body.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/shapes.hpp"
+#include "net/rest/step_rights.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -47,8 +48,8 @@ boost::asio::awaitable<bool> may_do_all(handler_context& c, const graphql::plan&
     const auto call = call_of(c.routes.table(), resolver, field.arguments);
     if (!call) continue;  // it fails when its turn comes
     const auto& to = *c.routes.table().match(call->method, call->segments).found;
-    if (const auto admitted = c.routes.admit(*c.who, to); !admitted) {
-      const auto collection = to.path.starts_with("/collections/{name}") ? std::string_view(call->segments[1]) : std::string_view();
+    const auto collection = c.scope.bare_name(collection_named_by(field.arguments));
+    if (const auto admitted = co_await authorize_step(c, to, collection); !admitted) {
       co_await c.routes.refused(c, to, admitted.error().code, collection);
       out.add(field, told(c, admitted.error()));
       may = false;

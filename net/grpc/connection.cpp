@@ -40,13 +40,14 @@ class grpc_connection final : public connection,
                               private call_channel,
                               public std::enable_shared_from_this<grpc_connection> {
  public:
-  grpc_connection(std::shared_ptr<shard> home, tcp_socket socket, std::shared_ptr<asio::ssl::context> tls,
-                  codec_handler& routes)
+  grpc_connection(std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
+                  std::shared_ptr<asio::ssl::context> tls, codec_handler& routes)
       : home_(std::move(home)),
         routes_(routes),
         tls_context_(std::move(tls)),
         socket_(std::move(socket)),
         session_(*this, home_->options.header_bytes_max) {
+    client_.address = peer;
     if (tls_context_) tls_.emplace(socket_, *tls_context_);
   }
   ~grpc_connection() override {
@@ -68,8 +69,6 @@ class grpc_connection final : public connection,
     if (home_->stopped) co_return;
     const registration registered(*this);
     error_code failed;
-    client_.address = socket_.remote_endpoint(failed).address();
-    if (failed) co_return;
     if (socket_.set_option(asio::ip::tcp::no_delay(true), failed) || socket_.non_blocking(true, failed)) co_return;
     deadline_us = after_ms(steady_now_us(), home_->options.header_read_timeout_ms);
     if (tls_) {
@@ -283,8 +282,10 @@ class grpc_connection final : public connection,
 
 listener_protocol protocol_for(codec_handler& routes) {
   static_cast<void>(all_methods());  // no call shall wait for the tables
-  return [&routes](std::shared_ptr<shard> home, tcp_socket socket, std::shared_ptr<asio::ssl::context> tls) {
-    const auto made = std::make_shared<grpc_connection>(std::move(home), std::move(socket), std::move(tls), routes);
+  return [&routes](std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer,
+                   std::shared_ptr<asio::ssl::context> tls) {
+    const auto made =
+        std::make_shared<grpc_connection>(std::move(home), std::move(socket), peer, std::move(tls), routes);
     made->spawn(made->serve());
   };
 }

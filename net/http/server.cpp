@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "net/http/error_body.hpp"
+#include "net/http/proxied_connection.hpp"
 #include "net/http/session.hpp"
 #include "net/http/shard.hpp"
 
@@ -50,6 +51,15 @@ void stop_shard(shard& s) {
   s.ticker.cancel();
   const auto all = s.connections;
   for (auto* c : all) c->abort();
+}
+
+void start_protocol(std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer, std::shared_ptr<asio::ssl::context> tls) {
+  if (home->options.protocol)
+    home->options.protocol(home, std::move(socket), peer, std::move(tls));
+  else if (tls)
+    start_tls_session(std::move(home), std::move(socket), peer, std::move(tls));
+  else
+    start_session(std::move(home), std::move(socket), peer);
 }
 
 result<tcp::endpoint> find_endpoint(const http_options& options, asio::io_context& context) {
@@ -148,6 +158,9 @@ void http_server::core::accept_next() {
 }
 
 void http_server::core::admit(tcp_socket socket, const std::shared_ptr<shard>& home) {
+  error_code gone;
+  const auto peer = socket.remote_endpoint(gone).address();
+  if (gone) return;
   const auto open_before = gate->open.fetch_add(1, std::memory_order_relaxed);
   if (open_before >= options.connections_max) {
     gate->open.fetch_sub(1, std::memory_order_relaxed);
@@ -155,12 +168,10 @@ void http_server::core::admit(tcp_socket socket, const std::shared_ptr<shard>& h
     return turn_away(socket);
   }
   gate->accepted.fetch_add(1, std::memory_order_relaxed);
-  if (options.protocol)
-    options.protocol(home, std::move(socket), current_tls());
-  else if (auto secure = current_tls())
-    start_tls_session(home, std::move(socket), std::move(secure));
+  if (options.proxy_protocol)
+    start_proxied(home, std::move(socket), peer, current_tls(), start_protocol);
   else
-    start_session(home, std::move(socket));
+    start_protocol(home, std::move(socket), peer, current_tls());
 }
 
 /// Best effort, without waiting: 503 into the empty send buffer of a fresh connection. A TLS or HTTP/2 client just sees it close.

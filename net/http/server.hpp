@@ -26,7 +26,7 @@ namespace waggle {
 struct shard;
 using tcp_socket = boost::asio::basic_stream_socket<boost::asio::ip::tcp, boost::asio::io_context::executor_type>;
 /// Starts a connection as those of session.hpp do. The TLS context is null for a plain one.
-using listener_protocol = std::function<void(std::shared_ptr<shard>, tcp_socket, std::shared_ptr<boost::asio::ssl::context>)>;
+using listener_protocol = std::function<void(std::shared_ptr<shard>, tcp_socket, const boost::asio::ip::address& peer, std::shared_ptr<boost::asio::ssl::context>)>;
 
 struct http_options {
   std::string host = "127.0.0.1";  ///< address or name; the first address of a name is used
@@ -34,6 +34,7 @@ struct http_options {
   http_tls_options tls;
   std::shared_ptr<boost::asio::ssl::context> tls_context;  ///< made by the owner, instead of `tls`
   listener_protocol protocol;  ///< serves HTTP/2 in place of HTTP/1.1, if it is set
+  bool proxy_protocol = false;  ///< connections of trusted proxies begin with a PROXY header
   /// Open loopback mode checks Host, and refuses to listen anywhere but on loopback.
   site_policy site;
   std::size_t header_bytes_max = limits::header_bytes_max;

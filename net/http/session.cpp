@@ -37,9 +37,11 @@ class session final : public connection,
 
  public:
   template <class... Args>
-  session(std::shared_ptr<shard> home, Args&&... args)
+  session(std::shared_ptr<shard> home, const asio::ip::address& peer, Args&&... args)
       : exchange(std::move(home), tls), stream_(std::forward<Args>(args)...), in_(resting_buffer_bytes),
-        early_done_(home_->context, asio::steady_timer::time_point::max()) {}
+        early_done_(home_->context, asio::steady_timer::time_point::max()) {
+    know_peer(peer);
+  }
   ~session() override { home_->gate->open.fetch_sub(1, std::memory_order_relaxed); }
 
   std::shared_ptr<asio::ssl::context> keep_tls;  ///< the stream refers to it
@@ -399,10 +401,6 @@ awaitable<bool> session<Stream>::handshake() {
 
 template <class Stream>
 awaitable<void> session<Stream>::serve() {
-  error_code gone;
-  const auto peer = socket().remote_endpoint(gone).address();
-  if (gone) co_return;
-  know_peer(peer);
   for (;;) {
     const outcome read = co_await read_request();
     if (read == outcome::gone) co_return;
@@ -483,16 +481,16 @@ awaitable<void> session<Stream>::run(std::shared_ptr<session> self) {
 }
 }  // namespace
 
-void start_session(std::shared_ptr<shard> home, tcp_socket socket) {
+void start_session(std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer) {
   auto& context = home->context;
-  auto made = std::make_shared<session<tcp_socket>>(std::move(home), std::move(socket));
+  auto made = std::make_shared<session<tcp_socket>>(std::move(home), peer, std::move(socket));
   asio::co_spawn(context, session<tcp_socket>::run(std::move(made)), asio::detached);
 }
 
-void start_tls_session(std::shared_ptr<shard> home, tcp_socket socket, std::shared_ptr<asio::ssl::context> tls) {
+void start_tls_session(std::shared_ptr<shard> home, tcp_socket socket, const asio::ip::address& peer, std::shared_ptr<asio::ssl::context> tls) {
   using tls_session = session<asio::ssl::stream<tcp_socket>>;
   auto& context = home->context;
-  auto made = std::make_shared<tls_session>(std::move(home), std::move(socket), *tls);
+  auto made = std::make_shared<tls_session>(std::move(home), peer, std::move(socket), *tls);
   made->keep_tls = std::move(tls);
   asio::co_spawn(context, tls_session::run(std::move(made)), asio::detached);
 }

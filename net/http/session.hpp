@@ -9,7 +9,7 @@ namespace waggle {
 
 /// Serve requests on `socket`, which belongs to the shard's context. The gate has counted the connection; the session
 /// counts it out. Any thread.
-void start_session(std::shared_ptr<shard> home, tcp_socket socket);
-void start_tls_session(std::shared_ptr<shard> home, tcp_socket socket, std::shared_ptr<boost::asio::ssl::context> tls);
+void start_session(std::shared_ptr<shard> home, tcp_socket socket, const boost::asio::ip::address& peer);
+void start_tls_session(std::shared_ptr<shard> home, tcp_socket socket, const boost::asio::ip::address& peer, std::shared_ptr<boost::asio::ssl::context> tls);
 
 }  // namespace waggle

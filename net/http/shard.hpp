@@ -92,6 +92,19 @@ struct shard {
   }
 };
 
+/// Keeps a connection in its shard's list.
+class shard_registration {
+ public:
+  shard_registration(shard& home, connection& member) : home_(home), member_(member) { home_.add(member_); }
+  ~shard_registration() { home_.remove(member_); }
+  shard_registration(const shard_registration&) = delete;
+  shard_registration& operator=(const shard_registration&) = delete;
+
+ private:
+  shard& home_;
+  connection& member_;
+};
+
 inline std::int64_t steady_now_us() { return system_clock().steady_us(); }
 
 }  // namespace waggle

@@ -146,6 +146,8 @@ class http_handler {
   virtual void answered_by_server(const http_request&, int /*status*/, ec /*why*/) {}
   /// A body is no longer needed. Freeing a large one takes milliseconds, which the handler may spend on another thread.
   virtual void discard(std::string /*body*/) {}
+  /// Fails if the credential that this request was served with has been revoked since. It counts as no request.
+  virtual boost::asio::awaitable<result<void>> recheck_credential(http_request&) { co_return result<void>(); }
 };
 
 /// Header names and Host values compare without regard to ASCII case.

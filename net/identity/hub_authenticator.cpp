@@ -96,7 +96,9 @@ boost::asio::awaitable<result<principal_ptr>> hub_authenticator::identify(http_r
     turn = std::move(*taken);
   }
   const auto now_us = time_.steady_us();
-  const int wait_seconds = spared ? 0 : std::max(failures_.retry_after_seconds(from, now_us), prefixes_.retry_after_seconds(prefix, now_us));
+  // A key that was valid a while ago is no guess, whoever else has failed at its address.
+  const bool proven = request.identified_before || (!prefix.empty() && hub_.was_valid(**find_key(request, query_key_)));
+  const int wait_seconds = spared || proven ? 0 : std::max(failures_.retry_after_seconds(from, now_us), prefixes_.retry_after_seconds(prefix, now_us));
   auto who = co_await look(request, wait_seconds > 0);
   if (who) {
     failures_.succeeded(from, now_us);

@@ -30,7 +30,7 @@ boost::asio::awaitable<result<principal_ptr>> local_authenticator::identify(http
   const auto now_us = time_.steady_us();
   auto& failures = identity_.failures();
   const auto id = key_id_shown(request, query_key_);
-  const int wait_s = std::max(failures.retry_after_seconds(from, now_us), prefixes_.retry_after_seconds(id, now_us));
+  const int wait_s = request.identified_before ? 0 : std::max(failures.retry_after_seconds(from, now_us), prefixes_.retry_after_seconds(id, now_us));
   auto who = look(request, wait_s > 0);
   if (who) {
     failures.succeeded(from, now_us);

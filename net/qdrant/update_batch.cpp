@@ -6,6 +6,7 @@
 #include "net/qdrant/strict_mode.hpp"
 #include "net/qdrant/write_bodies.hpp"
 #include "net/rest/route_caller.hpp"
+#include "net/rest/step_rights.hpp"
 
 namespace waggle::qdrant {
 namespace {
@@ -107,8 +108,12 @@ answer update_batch(handler_context& c) {
     return segments;
   };
   // Nothing is done of what the key may not do whole.
-  for (const auto& one : operations)
-    if (auto may = c.routes.admit(*c.who, *c.routes.table().match(one.to->method, segments_of(one)).found); !may) co_return may.error();
+  for (const auto& one : operations) {
+    const auto& to = *c.routes.table().match(one.to->method, segments_of(one)).found;
+    auto may = co_await rest::authorize_step(c, to, c.scope.path_value(0));
+    if (may && one.to->kind == request_kind::delete_points) may = authorize_deletion(c, one.body);
+    if (!may) co_return may.error();
+  }
   if (const auto rate = strict ? strict->rate_for(request_kind::upsert) : std::nullopt) {
     // Each operation takes its own tokens, but none should start unless there are enough for all.
     std::uint64_t cost = 0;

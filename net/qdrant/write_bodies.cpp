@@ -99,6 +99,10 @@ result<target> read_target(const handler_context& c, const json_value& body, con
   return t;
 }
 
+result<void> authorize_deletion(const handler_context& c, const json_value& body) {
+  return body["filter"].missing() ? result<void>() : c.checks.authorize(*c.who, 'D', "delete_by_filter");
+}
+
 result<payload_part> read_payload_part(const json_value& body) {
   rest::decoder fields(body);
   payload_part part{fields.object({"payload"}), std::nullopt};

@@ -30,4 +30,7 @@ result<payload_part> read_payload_part(const json_value& body);
 /// Compact.
 result<std::string> read_whole_payload(const handler_context& c, const json_value& body);
 
+/// Deleting by a filter needs a function besides the route's.
+result<void> authorize_deletion(const handler_context& c, const json_value& body);
+
 }  // namespace waggle::qdrant

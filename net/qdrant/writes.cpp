@@ -40,8 +40,7 @@ answer delete_points(handler_context& c) {
   if (!body) co_return body.error();
   if (auto taken = take_options(c, request_kind::delete_points, body->root()); !taken) co_return taken.error();
   const bool by_filter = !body->root()["filter"].missing();
-  if (by_filter)
-    if (auto may = c.checks.authorize(*c.who, 'D', "delete_by_filter"); !may) co_return may.error();
+  if (auto may = authorize_deletion(c, body->root()); !may) co_return may.error();
   auto in = co_await open(c, request_kind::delete_points, body->root(), by_filter);
   if (!in) co_return in.error();
   auto wanted = read_target(c, body->root(), *in);

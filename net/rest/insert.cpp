@@ -86,7 +86,7 @@ answer batch_insert_texts(handler_context& c) {
   if (const auto prepared = co_await prepare_texts(c, items); !prepared) co_return prepared.error();
   const auto done = co_await ops::insert_texts(c, *name, items, *atomic);
   if (!done) co_return done.error();
-  co_return json_response(write_batch(*done, *name, "insert", "inserted", watch.ms(), "client_id"));
+  co_return json_response(write_batch(c.scope, *done, *name, "insert", "inserted", watch.ms(), "client_id"));
 }
 
 namespace {
@@ -126,7 +126,7 @@ answer insert_vector_batch(handler_context& c, bool named) {
   if (!batch) co_return batch.error();
   const auto done = co_await ops::insert_vectors(c, batch->collection, batch->points, batch->atomic);
   if (!done) co_return done.error();
-  co_return json_response(write_batch(*done, batch->collection, "insert", "inserted", watch.ms()));
+  co_return json_response(write_batch(c.scope, *done, batch->collection, "insert", "inserted", watch.ms()));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "net/http/error_body.hpp"
+#include "net/http/protocol_header.hpp"
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
 #include "net/peers/request_forwarder.hpp"
@@ -50,6 +51,11 @@ boost::asio::awaitable<result<principal_ptr>> acting_by_body(principal_ptr who, 
   if (text && (!parse_uuid(*text, user.bytes) || user.is_nil())) co_return failure(ec::invalid_user_id);
   if (!text) co_return who;
   co_return acting_for(std::move(who), user);
+}
+
+/// Drivers wrap even one statement in a transaction. Its end is no request of its own, and can only follow a counted statement.
+bool ends_bolt_transaction(const http_request& request, const route& to) {
+  return request.protocol == bolt_protocol && (to.method == "DELETE" || to.path.ends_with("/commit"));
 }
 
 answer answer_not_implemented() { co_return failure(ec::not_implemented); }
@@ -304,12 +310,14 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const auto copies = copies_wanted(*match.found, request, subject_of(match, *who, request));
   if (!copies) co_return copies.error();
   request_scope scope(request, context_of(*who), match.values, access);
-  if (who->own_rate)
+  const bool is_free = ends_bolt_transaction(request, *match.found);
+  if (who->own_rate && !is_free)
     if (const auto own = who->own_rate->admit(system_clock().unix_ms()); !own.admitted) co_return refusal_of(own);
   const bool counts = is_billed(*who, *match.found);
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
-  const admission_options options{activity::request, counts, rates_of(*who), waits_for, ops::is_metered(*who, config_)};
+  const admission_options options{activity::request, counts, is_free ? std::nullopt : rates_of(*who), waits_for,
+                                  !is_free && ops::is_metered(*who, config_)};
   admission_ticket mine;
   const auto admitted = co_await tenants_.ledgers.admit(scope, options, mine);
   outcome.was_in_doubt = mine.moving;

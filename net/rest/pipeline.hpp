@@ -48,6 +48,8 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why, std::string_view collection) override;
   boost::asio::awaitable<result<void>> count_another(handler_context& outer) override;
   boost::asio::awaitable<result<principal_ptr>> who_now(handler_context& outer) override;
+  boost::asio::awaitable<result<void>> recheck_credential(http_request& request) override;
+  std::function<boost::asio::awaitable<bool>()> revocation_check(handler_context& outer) override;
   void tell_tenant(const handler_context& outer, http_response& head) const override;
   result<void> admit(const principal& who, const route& to) const override { return admission_.authorize(who, to.permission, to.function); }
   result<void> raise_class(handler_context& c, char permission_class) const override;

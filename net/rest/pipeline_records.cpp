@@ -41,6 +41,16 @@ bool is_recorded_standalone(const route_match& match, int status) {
   return (ops::is_about_identity(to.function) && to.method != "GET") || to.function == "delete_collection" || to.function == "delete_graph" ||
          to.function == "cleanup_empty_collections" || (to.permission == 'O' && to.method != "GET");
 }
+
+/// The routes that it called have records, and these show its failure if it had one.
+bool is_told_by_calls(const call_context::observations& seen, int status) { return seen.calls > 0 && (status < 400 || seen.call_failed); }
+
+/// Status and reason for a record. A batch answers 200 even if every item has failed.
+std::pair<int, ec> recorded_outcome(const call_context::observations& seen, int status, ec code) {
+  const auto of_items = seen.batch_outcome.value_or(ec::ok);
+  if (status >= 400 || of_items == ec::ok) return {status, code};
+  return {info(of_items).http_status, of_items};
+}
 }  // namespace
 
 void pipeline::tell_tenant(const request_outcome& outcome, http_response& response) const {
@@ -84,10 +94,11 @@ void pipeline::tell_tenant(const handler_context& outer, http_response& head) co
 
 /// What called other routes is recorded as these; what another node has answered, there.
 std::optional<audited_request> pipeline::to_record(const http_request& request, const route_match& match, const request_outcome& outcome, int status) const {
-  if (!audit_ || outcome.elsewhere || outcome.seen.calls > 0) return std::nullopt;
+  if (!audit_ || outcome.elsewhere || is_told_by_calls(outcome.seen, status)) return std::nullopt;
   if (!config_.cluster.enabled && !is_recorded_standalone(match, status)) return std::nullopt;
   const bool open = is_open(match) && !(match.found && ops::is_log_in(match.found->function));
-  return audited_request{request, match, outcome.who.get(), open, status, outcome.code, outcome.seen.named};
+  const auto [recorded, why] = recorded_outcome(outcome.seen, status, outcome.code);
+  return audited_request{request, match, outcome.who.get(), open, recorded, why, outcome.seen.named};
 }
 
 void pipeline::journal_writes(request_scope& scope, const route_match& match, request_outcome& outcome) const {
@@ -101,7 +112,7 @@ void pipeline::journal_writes(request_scope& scope, const route_match& match, re
 
 /// Of what a tenant asked for, or somebody for it.
 void pipeline::tell_hub(const http_request& request, const route_match& match, int status, const request_outcome& outcome) const {
-  if (outcome.elsewhere || outcome.seen.calls > 0) return;
+  if (outcome.elsewhere || is_told_by_calls(outcome.seen, status)) return;
   if (!tenants_.operations || !match.found || !outcome.who || !outcome.who->tenant) return;
   operation_record record;
   record.tenant = *outcome.who->tenant;
@@ -112,7 +123,7 @@ void pipeline::tell_hub(const http_request& request, const route_match& match, i
   record.collection = seen.collection.empty() && status < 400 ? seen.named : seen.collection;
   record.unix_ms = system_clock().unix_ms();
   record.duration_ms = (system_clock().steady_us() - request.arrived_steady_us) / 1000;
-  if (status >= 400) record.error = info(outcome.code).name;
+  if (const auto [recorded, why] = recorded_outcome(seen, status, outcome.code); recorded >= 400) record.error = info(why).name;
   tenants_.operations->add(std::move(record));
 }
 

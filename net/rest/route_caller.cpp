@@ -48,6 +48,7 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   outcome.who = outer.who;
   auto answer = co_await run_called(outer, request, known_as, outcome);
   if (!answer) outcome.code = answer.error().code;
+  if (!answer) outer.scope.saw_failed_call();
   const int status = answer ? answer->status : info(outcome.code).http_status;
   std::unique_ptr<std::pair<route, route_match>> raised;
   const auto& ran = as_it_ran(known_as, outcome, raised);
@@ -76,6 +77,7 @@ const route_match& pipeline::as_it_ran(const route_match& match, const request_o
 
 boost::asio::awaitable<void> pipeline::refused(handler_context& outer, const route& to, ec why, std::string_view collection) {
   outer.scope.calls_route();  // what it was part of is recorded as this
+  outer.scope.saw_failed_call();
   route_match match;
   match.found = &to;
   request_outcome outcome;

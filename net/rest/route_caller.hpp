@@ -36,6 +36,8 @@ class route_caller {
   virtual boost::asio::awaitable<result<void>> count_another(handler_context& outer) = 0;
   /// Who sent the request, and may still do so: for answers that go on for long.
   virtual boost::asio::awaitable<result<principal_ptr>> who_now(handler_context& outer) = 0;
+  /// For what outlives the request: a function that tells whether its credential has been revoked since.
+  virtual std::function<boost::asio::awaitable<bool>()> revocation_check(handler_context& outer) = 0;
   /// Adds what every answer tells a tenant.
   virtual void tell_tenant(const handler_context& outer, http_response& head) const = 0;
   /// Whether `who` may call the route at all: class, list of functions, tenant.

@@ -141,7 +141,7 @@ answer batch_update(handler_context& c) {
   }
   const auto done = co_await ops::update_points(c, *name, **reader, items);
   if (!done) co_return done.error();
-  co_return json_response(write_batch(*done, *name, "update", "updated", watch.ms()));
+  co_return json_response(write_batch(c.scope, *done, *name, "update", "updated", watch.ms()));
 }
 
 answer batch_delete(handler_context& c) {
@@ -160,7 +160,7 @@ answer batch_delete(handler_context& c) {
   if (!atomic) co_return atomic.error();
   const auto done = co_await ops::delete_points(c, *name, items, *atomic);
   if (!done) co_return done.error();
-  co_return json_response(write_batch(*done, *name, "delete", "deleted", watch.ms()));
+  co_return json_response(write_batch(c.scope, *done, *name, "delete", "deleted", watch.ms()));
 }
 
 namespace {
@@ -213,6 +213,7 @@ answer transfer(handler_context& c, bool remove) {
   w.begin_array();
   for (std::size_t i = 0; i < ids->size() && i < done->size(); ++i) {
     const auto code = (*done)[i];
+    c.scope.saw_batch_item(code);
     moved += code == ec::ok;
     w.begin_object().member("id", (*ids)[i]);
     w.member("status", code == ec::ok                  ? "ok"

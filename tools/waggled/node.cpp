@@ -38,7 +38,7 @@ std::string host_name() {
   return gethostname(name, sizeof name - 1) == 0 ? name : "node";
 }
 
-http_options http_options_of(const settings& config) {
+http_options http_options_of(const settings& config, std::string_view listener = "http") {
   http_options options;
   const auto& server = config.server;
   options.host = server.host;
@@ -50,6 +50,7 @@ http_options http_options_of(const settings& config) {
   options.site.allowed_origins = server.cors_allowed_origins;
   options.site.mcp_origins = config.mcp.allowed_origins;
   options.site.forwarding = config.security.forwarding;
+  options.proxy_protocol = std::ranges::count(config.security.proxy_protocol, listener) > 0;
   options.site.ip = config.security.ip;
   options.body_bytes_max = server.body_bytes_max;
   options.unproven_body_bytes_max = std::max(options.unproven_body_bytes_max, server.body_bytes_max);
@@ -61,8 +62,8 @@ http_options http_options_of(const settings& config) {
 }
 
 /// The same door at another address.
-http_options http_options_at(const std::string& listen, const settings& config) {
-  auto options = http_options_of(config);
+http_options http_options_at(const std::string& listen, const settings& config, std::string_view listener) {
+  auto options = http_options_of(config, listener);
   const auto colon = listen.rfind(':');
   options.host = listen.substr(0, colon);
   if (options.host.starts_with('[')) options.host = options.host.substr(1, options.host.size() - 2);
@@ -424,19 +425,19 @@ result<void> node::listen() {
   if (auto listening = front_->server->start(); !listening) return listening;
   if (!config_.qdrant.listen.empty()) {
     front_->qdrant = std::make_unique<rest::mount>(*front_->pipeline, "qdrant");
-    front_->qdrant_server = std::make_unique<http_server>(http_options_at(config_.qdrant.listen, config_), contexts(), *front_->qdrant);
+    front_->qdrant_server = std::make_unique<http_server>(http_options_at(config_.qdrant.listen, config_, "qdrant"), contexts(), *front_->qdrant);
     if (auto listening = front_->qdrant_server->start(); !listening) return listening;
     log_event(log_level::info, "http", "Qdrant's routes have a listener", {{"port", front_->qdrant_server->port()}});
   }
   if (!grpc_listen_.empty()) {
-    auto options = http_options_at(grpc_listen_, config_);
+    auto options = http_options_at(grpc_listen_, config_, "grpc");
     options.protocol = grpc::protocol_for(*front_->pipeline);
     front_->grpc_server = std::make_unique<http_server>(std::move(options), contexts(), *front_->pipeline);
     if (auto listening = front_->grpc_server->start(); !listening) return listening;
     log_event(log_level::info, "grpc", "Qdrant's gRPC services have a listener", {{"port", front_->grpc_server->port()}});
   }
   if (const auto& [address, advertise, agent] = config_.bolt; !address.empty()) {
-    auto options = http_options_at(address, config_);
+    auto options = http_options_at(address, config_, "bolt");
     options.protocol = bolt::protocol_for(agent.empty() ? std::string("Waggle/") + waggle_version : agent, advertise);
     front_->bolt_server = std::make_unique<http_server>(std::move(options), contexts(), *front_->pipeline);
     if (auto listening = front_->bolt_server->start(); !listening) return listening;

@@ -396,6 +396,7 @@ settings config::settings() const {
   s.security.ip.allowlist = networks_of(list("security.ip.global_allowlist"));
   s.security.ip.blocklist = networks_of(list("security.ip.global_blocklist"));
   s.security.forwarding = {networks_of(list("security.trusted_proxies")), text("security.forwarded_header")};
+  s.security.proxy_protocol = list("security.proxy_protocol");
   s.graphql.enabled = flag("graphql.enabled");
   s.graphql.graphiql = flag("graphql.graphiql");
   s.graphql.introspection = text("graphql.introspection") != "false";

@@ -182,6 +182,7 @@ constexpr std::array table{
     key_spec{.path = "security.ip.allow_private", .kind = boolean, .fallback = "true", .reload = true},
     key_spec{.path = "security.ip.allow_localhost", .kind = boolean, .fallback = "true", .reload = true},
     key_spec{.path = "security.trusted_proxies", .kind = text_list, .reload = true},
+    key_spec{.path = "security.proxy_protocol", .kind = text_list},
     key_spec{.path = "security.forwarded_header", .fallback = "X-Forwarded-For", .reload = true},
 
     key_spec{.path = "rate_limiting.default_requests_per_minute", .kind = integer, .fallback = "1000", .min = 1,

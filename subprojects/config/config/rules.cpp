@@ -35,6 +35,7 @@ class rule_checker {
     check_numbers();
     check_lists();
     check_forwarding();
+    check_proxy_protocol();
     check_mcp();
     check_audit();
     check_bucket();
@@ -289,6 +290,15 @@ class rule_checker {
     for (const auto& item : c_.list("server.allowed_hosts"))
       if (item.find_first_of("/@ *") != std::string::npos)
         refuse("server.allowed_hosts", "'" + item + "' is not a host name");
+  }
+
+  void check_proxy_protocol() {
+    const auto& listeners = c_.list("security.proxy_protocol");
+    for (const auto& name : listeners)
+      if (name != "http" && name != "qdrant" && name != "grpc" && name != "bolt")
+        return refuse("security.proxy_protocol", "'" + name + "' is not a listener; use http, qdrant, grpc or bolt");
+    if (!listeners.empty() && c_.list("security.trusted_proxies").empty())
+      refuse("security.proxy_protocol", "needs security.trusted_proxies, the peers that send the header");
   }
 
   void check_forwarding() {

@@ -164,6 +164,7 @@ struct auth_settings {
 struct security_settings {
   ip_rules ip;
   forwarding_policy forwarding;
+  std::vector<std::string> proxy_protocol;  ///< listeners: http, qdrant, grpc, bolt
 };
 
 /// Of tenants for whom nobody says anything else; none = unlimited.

@@ -20,6 +20,7 @@ std::string sample_of(const key_spec& key, const scratch& dir) {
   if (path == "server.liveness.listen" || path == "cluster.listen" || path == "qdrant.listen" || path == "qdrant.grpc_listen")
     return "127.0.0.1:15099";
   if (path == "bolt.listen" || path == "bolt.advertise") return "127.0.0.1:15098";
+  if (path == "security.proxy_protocol") return "grpc,bolt";
   if (path == "qdrant.compat_version") return "1.17.0";
   if (path == "hub.api_url") return "https://other.example";
   if (path == "mcp.allowed_origins" || path == "server.cors.allowed_origins")
@@ -177,7 +178,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "auth.brute_force.window_seconds auth.brute_force.block_seconds auth.root_user auth.root_password "
       "security.ip.enabled "
       "security.ip.default_policy security.ip.global_allowlist security.ip.global_blocklist security.ip.allow_private "
-      "security.ip.allow_localhost security.trusted_proxies security.forwarded_header "
+      "security.ip.allow_localhost security.trusted_proxies security.proxy_protocol security.forwarded_header "
       "rate_limiting.default_requests_per_minute rate_limiting.default_requests_per_hour "
       "rate_limiting.default_requests_per_day rate_limiting.standalone quotas.defaults.collection_count "
       "quotas.defaults.vector_count quotas.defaults.storage_bytes quotas.defaults.requests_per_month "

@@ -2,6 +2,7 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/client/spread_access.hpp"
+#include "actors/protocol/services.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/limits.hpp"
 #include "storage/log/entry_codec.hpp"
@@ -41,10 +42,13 @@ boost::asio::awaitable<result<write_outcome>> ledger::offer(log_entry entry, boo
 
 boost::asio::awaitable<result<write_outcome>> ledger::offer_in(const group_set::group& group, log_entry& entry, bool grows, int deadline_ms) {
   const auto until_us = time_.steady_us() + std::int64_t{1000} * deadline_ms;
+  // The retention also decides when the shards from before a resharding are forgotten.
+  const bool distributes = !entry.parts.empty() && std::ranges::any_of(entry.parts.front().ops, holds_one_of<spread_op>);
+  if (distributes || !entry.request.is_nil()) entry.retention = node_.retention_for_entries();
   while (true) {
     entry.time_ms = time_.unix_ms();
     propose message{entry.owner, std::make_shared<std::string>(encode_entry(entry)), grows};
-    auto done = co_await ask<write_outcome>(rt_, group.actor, std::move(message), deadline_ms);
+    auto done = co_await ask<write_outcome>(node_.rt, group.actor, std::move(message), deadline_ms);
     if (!done || !done->quota || !done->quota->leased || !spread_) co_return done;
     const auto recalled = co_await spread_->recall(entry.owner, until_us);
     if (!recalled) co_return recalled.error();

@@ -11,10 +11,11 @@
 namespace waggle {
 
 class spread_access;
+struct node_services;
 
 class ledger {
  public:
-  ledger(runtime& rt, const group_set& groups, const clock& time) : rt_(rt), groups_(groups), time_(time) {}
+  ledger(const node_services& node, const group_set& groups, const clock& time) : node_(node), groups_(groups), time_(time) {}
   /// In the home group of `owner`, durable and applied. A failure says nothing about whether it happened: repeat it with the same `id`.
   /// `grows`: refused while the disk is full.
   boost::asio::awaitable<result<write_outcome>> enter(tenant_id owner, std::vector<operation> what, request_id id,
@@ -34,7 +35,7 @@ class ledger {
 
  private:
   boost::asio::awaitable<result<write_outcome>> offer_in(const group_set::group& group, log_entry& entry, bool grows, int deadline_ms);
-  runtime& rt_;
+  const node_services& node_;
   const group_set& groups_;
   const clock& time_;
   spread_access* spread_ = nullptr;

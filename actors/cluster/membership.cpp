@@ -138,11 +138,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   co_return prove_answer(write_join_answer(answer), token->key, request.proof);
 }
 
-std::uint64_t membership::who_lacks(std::uint32_t speaks) const {
-  for (const auto& m : with_.book.all())
-    if (!m.removed && m.speaks < speaks) return m.id;
-  return 0;
-}
+std::uint64_t membership::who_lacks(std::uint32_t speaks) const { return with_.book.first_below(speaks); }
 
 void membership::make_room(std::uint64_t fresh, std::int64_t joined_ms, std::vector<operation>& changes) const {
   placement_rules rules{.factor = with_.replication_factor, .able = {fresh}, .leaving = {}, .gone = {}, .evenly = false};

@@ -236,7 +236,7 @@ tenant_packer::reply<void> tenant_packer::bring_usage(const std::string& backup,
   // The month's requests come last: until then all were made in a month that is over.
   const auto in_month = std::min(used.month_requests, used.requests);
   const one_moment before(0), month(first_ms_of(used.month));
-  ledger then(with_.node.rt, with_.book.groups(), before), later(with_.node.rt, with_.book.groups(), month);
+  ledger then(with_.node, with_.book.groups(), before), later(with_.node, with_.book.groups(), month);
   count_reads_op first{{{saved.tenant, used.searches, used.requests - in_month, used.cpu_us, used.bytes_in, used.bytes_out}}};
   if (with_.node.all_speak(peer_wire::models_since)) first.lines.front().models = used.models;
   const auto first_id = usage_entry(backup, saved.tenant, "before");

@@ -75,6 +75,13 @@ struct node_services : group_services {
   std::shared_ptr<segment_registry> segments = std::make_shared<segment_registry>();
   std::shared_ptr<loaded_shards> loaded = std::make_shared<loaded_shards>();
   std::shared_ptr<open_graphs> graphs = std::make_shared<open_graphs>();
+  request_retention request_ids = {};  ///< as configured
+
+  /// What an entry with a request id carries: nothing while a member could not read it.
+  request_retention retention_for_entries() const {
+    constexpr std::uint32_t retention_since = 18;  // peer_wire::speaks
+    return all_speak(retention_since) ? request_ids : request_retention{};
+  }
 };
 
 /// Null for one that is at home.

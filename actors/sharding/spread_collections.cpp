@@ -121,7 +121,7 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
   const std::uint64_t position = *account ? (*account)->now.position : 0;
   chores found{who, {}, {}, {}};
   for (const auto& state : *states)
-    if (!state.is_dropped || !state.answers_retries(*states, position)) found.states.push_back(state);
+    if (!state.is_dropped || !state.answers_retries(*states, position, with_.node.retention_for_entries(), with_.node.time.unix_ms())) found.states.push_back(state);
   for (auto& record : *records) {
     if (record.spread) {
       const auto state = std::ranges::find(found.states, record.spread->first, &spread_state::first);

@@ -312,6 +312,7 @@ class tenant_state final : public tenant_actor::base,
     log_entry e;
     e.owner = owner_;
     e.request = request_id_of(owner_, m.request_key);
+    if (!e.request.is_nil()) e.retention = node_.retention_for_entries();
     e.fingerprint = m.fingerprint;
     e.time_ms = node_.time.unix_ms();
     e.limits = m.limits;
@@ -329,13 +330,14 @@ class tenant_state final : public tenant_actor::base,
     log_entry e;
     e.owner = owner_;
     e.request = request_id_of(owner_, m.command->request_key);
+    e.retention = node_.retention_for_entries();
     e.fingerprint = m.command->fingerprint;
     e.time_ms = node_.time.unix_ms();
     ask_counted<write_outcome>(
         group_, propose{owner_, std::make_shared<std::string>(encode_entry(e)), false},
         [promise, name = m.name](write_outcome& outcome) mutable {
           // These say nothing about the request.
-          if (outcome.code == ec::not_ready || outcome.code == ec::tenant_unavailable)
+          if (outcome.code == ec::not_ready || outcome.code == ec::tenant_unavailable || outcome.code == ec::rate_limit_exceeded)
             return static_cast<void>(promise.deliver(result<write_outcome>(failure(outcome.code, outcome.message))));
           promise.deliver(outcome.code == ec::ok ? result<write_outcome>(std::move(outcome))
                                                  : result<write_outcome>(no_collection(name)));

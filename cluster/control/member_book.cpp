@@ -94,6 +94,13 @@ std::optional<member_book::entry> member_book::find(std::uint64_t id) const {
   return it == members_.end() ? std::nullopt : std::optional(it->second);
 }
 
+std::uint64_t member_book::first_below(std::uint32_t speaks) const {
+  const std::lock_guard guard(lock_);
+  for (const auto& [id, known] : members_)
+    if (!known.member.removed && known.member.speaks < speaks) return id;
+  return 0;
+}
+
 std::vector<cluster_member> member_book::all() const {
   const std::lock_guard guard(lock_);
   std::vector<cluster_member> list;

@@ -49,6 +49,8 @@ class member_book {
 
   std::optional<entry> find(std::uint64_t id) const;
   std::vector<cluster_member> all() const;  ///< by id, removed ones too
+  /// The first member whose protocol version is lower, or 0. Cheap enough for every write.
+  std::uint64_t first_below(std::uint32_t speaks) const;
   /// Whether a member that was not removed has the certificate with this digest.
   bool has_certificate(std::string_view digest) const;
   struct token {

@@ -64,7 +64,7 @@ result<void> state_machine::runner::operator()(const spread_op& op) {
   if (step->what == kind::forget) {
     const auto all = spread_states_of(tx_.overlay, entry_.owner);
     if (!all) return all.error();
-    if (!state.answers_retries(*all, tenant_->now.position)) {
+    if (!state.answers_retries(*all, tenant_->now.position, entry_.retention, entry_.time_ms)) {
       tx_.overlay.erase(meta, keys_.spread_record(state.first));
       return {};
     }

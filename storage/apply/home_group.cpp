@@ -13,7 +13,7 @@ key_place place_of_key(std::string_view key, std::uint32_t groups) {
   if (!std::all_of(owner.bytes.begin(), owner.bytes.end(), [](auto byte) { return byte == 0xff; }))
     return {home_group(owner, groups), tenant_keyspace::of_verified_owner(owner).behind_owner(), owner};
   const char kind = key.size() > head ? key[head] : '\0';
-  const bool of_group = std::string_view("ADEGMS").find(kind) != std::string_view::npos;
+  const bool of_group = std::string_view("ADEGIMS").find(kind) != std::string_view::npos;
   const auto length = head + 1 + (of_group ? group_bytes : sizeof(tenant_id));
   if (key.size() < length) return {group_id{}, std::string(key) + '\0'};  // how tenants lie on the disk
   const auto whose = key.substr(head + 1, length - head - 1);

@@ -48,6 +48,7 @@ class tenant_keyspace {
   std::string shard_account(collection_id shard) const { return key(collection_id{}, shard_id{}, 'w', be64(shard.value)); }
   std::string shard_fence(collection_id shard) const { return key(collection_id{}, shard_id{}, 'f', be64(shard.value)); }
   std::string request_record(const request_id& r) const;
+  std::string request_queue_record() const { return key(collection_id{}, shard_id{}, 'I', {}); }
   // In a tenant's own database only:
   /// Up to which log index it holds what the tenant's entries did.
   std::string applied_record() const { return key(collection_id{}, shard_id{}, 'A', {}); }

@@ -109,9 +109,11 @@ result<shard_fence> decode_shard_fence(std::string_view bytes) {
   });
 }
 
-bool spread_state::answers_retries(const std::vector<spread_state>& all, std::uint64_t position) const {
+bool spread_state::answers_retries(const std::vector<spread_state>& all, std::uint64_t position, request_retention retention, std::int64_t now_ms) const {
   const auto serves_it = [this](const spread_state& other) { return other.collection == collection && other.now == phase::serving; };
-  return position < kept_until && std::ranges::any_of(all, serves_it);
+  const auto serving = std::ranges::find_if(all, serves_it);
+  if (kept_until == 0 || serving == all.end()) return false;
+  return position < kept_until || (retention.by_time() && now_ms - serving->since_ms < retention.ms());
 }
 
 std::string encode_spread_state(const spread_state& s) {

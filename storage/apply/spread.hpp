@@ -74,7 +74,7 @@ struct spread_state {
   bool is_dropped = false;       ///< only the outcomes of their writes are left, in their annexes
 
   /// A retried write must still ask these shards what they applied. `all`: the tenant's states.
-  bool answers_retries(const std::vector<spread_state>& all, std::uint64_t position) const;
+  bool answers_retries(const std::vector<spread_state>& all, std::uint64_t position, request_retention retention = {}, std::int64_t now_ms = 0) const;
 };
 std::string encode_spread_state(const spread_state& state);
 result<spread_state> decode_spread_state(std::string_view bytes);

@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/apply/group_keys.hpp"
+#include "storage/apply/request_queue.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/log/entry_codec.hpp"
 
@@ -19,6 +20,11 @@ bool is_erasure(const log_entry& entry) {
   return std::any_of(entry.parts.begin(), entry.parts.end(), [](const shard_ops& part) {
     return std::any_of(part.ops.begin(), part.ops.end(), [](const operation& op) { return std::holds_alternative<erase_tenant_op>(op); });
   });
+}
+
+/// It accounts for what has happened already, so it needs no room for its request id.
+bool is_accounting(const log_entry& entry) {
+  return !entry.parts.empty() && std::ranges::any_of(entry.parts.front().ops, holds_one_of<count_reads_op, spread_op>);
 }
 }  // namespace
 
@@ -149,7 +155,7 @@ result<write_outcome> state_machine::apply_one(transaction& tx, log_index index,
   }
   if (residences_.is_away(entry.owner)) return refused_entry(ec::not_ready, "The tenant is being moved; retry");
   if (!entry.request.is_nil()) {
-    auto seen = tx.overlay.get(meta, request_key(entry));
+    auto seen = tx.overlay.get(meta, outcome_key(group_, entry.owner, entry.request));
     if (!seen) return seen.error();
     if (*seen) {
       auto before = decode_outcome(**seen);
@@ -164,41 +170,57 @@ result<write_outcome> state_machine::apply_one(transaction& tx, log_index index,
     }
   }
   tx.index = index;
+  const bool by_time = entry.retention.by_time() && !is_erasure(entry);  // an erasure deletes the queue
+  // Reads are counted again for the tenants' databases that lost them, though the shared one has queued their id.
+  const bool queued = by_time && entry.owner.is_nil() && index <= tx.shared_applied;
+  const bool remembers = !entry.request.is_nil() && !queued;
+  std::optional<request_queue> queue;
+  if (remembers && by_time) {
+    if (auto loaded = queue.emplace(tx.overlay, group_, entry, index).load(); !loaded) return loaded.error();
+    if (queue->is_full() && !is_accounting(entry)) {
+      queue->save();
+      return refused_entry(ec::rate_limit_exceeded, "Nothing was written: the tenant's recent request ids fill durability.request_ids_mb; retry when some have expired");
+    }
+  }
   auto outcome = runner(*this, tx, entry).run();
   if (!outcome) return outcome;
   outcome->index = index;
   // What had no room, or was in the wrong place, may pass when it is tried again.
-  if (entry.request.is_nil() || outcome->code == ec::quota_exceeded || outcome->code == ec::not_ready) return outcome;
+  if (!remembers || outcome->code == ec::quota_exceeded || outcome->code == ec::not_ready) return outcome;
   if (tx.remember_instead) tx.remember_instead->index = index;
-  if (auto kept = remember(tx, entry, tx.remember_instead ? *tx.remember_instead : *outcome); !kept) return kept.error();
+  auto encoded = encode_outcome(tx.remember_instead ? *tx.remember_instead : *outcome, entry.fingerprint);
+  constexpr std::size_t forget_per_entry = 4, drain_step = 1024;
+  result<void> slid;
+  if (queue) {
+    queue->push(std::move(encoded));
+    if (queue->is_mature_at_every(drain_step)) slid = slide_window(tx, entry.owner, drain_step);  // the ids from before the upgrade
+  } else {
+    const auto key = outcome_key(group_, entry.owner, entry.request);
+    tx.overlay.put(meta, key, std::move(encoded));
+    tx.overlay.put(meta, window_key(entry.owner, index), key);
+    slid = slide_window(tx, entry.owner, forget_per_entry);
+  }
+  if (!slid) return slid.error();
   return outcome;
 }
 
-std::string state_machine::request_key(const log_entry& entry) const {
-  if (entry.owner.is_nil() && group_ != group_id{}) return group_keys::request(group_, entry.request);
-  return tenant_keyspace::of_verified_owner(entry.owner).request_record(entry.request);
+std::string state_machine::window_key(const tenant_id& owner, log_index index) const {
+  const bool apart = kv_.has_tenant_databases() && !owner.is_nil();
+  return apart ? tenant_keyspace::of_verified_owner(owner).window_record(index) : group_keys::window(group_, index);
 }
 
-result<void> state_machine::remember(transaction& tx, const log_entry& entry, const write_outcome& outcome) {
-  const auto keys = tenant_keyspace::of_verified_owner(entry.owner);
-  const auto key = request_key(entry);
-  tx.overlay.put(meta, key, encode_outcome(outcome, entry.fingerprint));
-  const bool apart = kv_.has_tenant_databases() && !entry.owner.is_nil();
-  const auto window = [&](log_index i) { return apart ? keys.window_record(i) : group_keys::window(group_, i); };
-  tx.overlay.put(meta, window(outcome.index), key);
-  // The window slides with the log: each new record pushes out those that fell behind, a few at a time.
-  if (outcome.index.value <= limits::dedup_window_entries) return {};
-  constexpr std::size_t forget_per_entry = 4;
+result<void> state_machine::slide_window(transaction& tx, const tenant_id& owner, std::size_t forget_max) {
+  if (tx.index.value <= limits::dedup_window_entries) return {};
   std::vector<std::pair<std::string, std::string>> old;
-  const auto begin = window(log_index{});
-  const auto end = window(log_index(outcome.index.value - limits::dedup_window_entries));
+  const auto begin = window_key(owner, log_index{});
+  const auto end = window_key(owner, log_index(tx.index.value - limits::dedup_window_entries));
   result<void> bad;
   auto scanned = kv_.scan(meta, begin, end, [&](std::string_view k, std::string_view v) {
     // What this batch has pushed out is still in the store: all replicas forget alike, however the log was cut into batches.
     const auto still_there = tx.overlay.get(meta, std::string(k));
     if (!still_there) bad = still_there.error();
     if (still_there && *still_there) old.emplace_back(k, v);
-    return bad.has_value() && old.size() < forget_per_entry;
+    return bad.has_value() && old.size() < forget_max;
   });
   if (!scanned) return scanned.error();
   if (!bad) return bad;

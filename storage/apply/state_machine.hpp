@@ -104,8 +104,9 @@ class state_machine {
   struct transaction;
   class runner;
   result<write_outcome> apply_one(transaction& tx, log_index index, const log_entry& entry);
-  result<void> remember(transaction& tx, const log_entry& entry, const write_outcome& outcome);
-  std::string request_key(const log_entry& entry) const;
+  // For request ids of entries without a retention, which old logs and clusters with older members have.
+  std::string window_key(const tenant_id& owner, log_index index) const;
+  result<void> slide_window(transaction& tx, const tenant_id& owner, std::size_t forget_max);
   void keep_accounts(const std::vector<account_change>& written, bool of_readers);
   // apply_residence.cpp
   /// Null: the entry is no step of a tenant's move.

@@ -1,5 +1,5 @@
 #pragma once
-// Bytes of a log entry (docs/internals/formats/log-entry.md, golden files in tests/golden). Versions 1 to 6 are read; 4 is written where it will do:
+// Bytes of a log entry (docs/internals/formats/log-entry.md, golden files in tests/golden). Versions 1 to 8 are read; 4 is written where it will do:
 //   u8 version · u8 flags (bit 0: body is an LZ4 block) · u32 body size (uncompressed) · u32 crc32c of the body · body
 // Pure; any thread. Hostile bytes are refused with ec::corrupt_data, never read out of range.
 #include <string>

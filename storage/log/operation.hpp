@@ -222,6 +222,14 @@ struct shard_ops {
   std::vector<operation> ops;
 };
 
+/// How a tenant's request ids are kept (ADR 0087). Entries carry it, so replicas agree whatever their configuration.
+struct request_retention {
+  std::uint32_t seconds = 0;  ///< 0: for `dedup_window_entries`, the rule below peer protocol 18
+  std::uint64_t bytes_max = 0;
+  bool by_time() const { return seconds != 0; }
+  std::int64_t ms() const { return std::int64_t{1000} * seconds; }
+};
+
 /// One request: it happens whole or not at all.
 struct log_entry {
   tenant_id owner;
@@ -231,6 +239,7 @@ struct log_entry {
   std::int64_t time_ms = 0;  ///< the proposer's wall clock: apply never reads one
   quota_limits limits;       ///< the owner's; what grows beyond is refused
   std::vector<shard_ops> parts;
+  request_retention retention = {};
 };
 
 }  // namespace waggle

@@ -292,6 +292,7 @@ result<void> node::start_actors() {
       runtime_->stop_flag()});
   services_->recall = recall_.get();
   services_->memory = memory_;
+  services_->request_ids = {static_cast<std::uint32_t>(config_.durability.request_ids_seconds), config_.durability.request_ids_bytes};
   if (config_.auth.enabled) known_.identities = std::make_unique<identity_book>(local_policy_of(config_));
   services_->idle_hibernate_seconds = config_.tenancy.idle_hibernate_seconds;
   if (card_) {
@@ -304,7 +305,7 @@ result<void> node::start_actors() {
     services_->place.first_voters = [this](group_id id) { return groups_->first_voters(id); };
   }
   known_.moves = std::make_unique<move_book>(*groups_);
-  data_->entries = std::make_unique<ledger>(*runtime_, *groups_, clock_);
+  data_->entries = std::make_unique<ledger>(*services_, *groups_, clock_);
   data_->records = std::make_unique<node_records>(*data_->entries, *kv_);
   if (card_)
     data_->roll = std::make_unique<cluster_roll>(*runtime_, *kv_, clock_, *groups_, *cluster_->rpc);

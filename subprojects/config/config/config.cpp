@@ -262,6 +262,8 @@ settings config::settings() const {
   s.collections.recall_target = std::stof(text("search.recall_target"));
   s.durability.fsync = flag("durability.fsync");
   s.durability.store_vectors_once = flag("durability.store_vectors_once");
+  s.durability.request_ids_seconds = whole("durability.request_ids_seconds");
+  s.durability.request_ids_bytes = size("durability.request_ids_mb") << 20;
   s.durability.group_commit_us = whole("durability.group_commit_us");
   s.metrics.enabled = flag("metrics.enabled");
   s.metrics.collection_labels = flag("metrics.collection_labels");

@@ -62,6 +62,8 @@ struct durability_settings {
   bool fsync = true;
   int group_commit_us = 0;
   bool store_vectors_once = true;
+  int request_ids_seconds = 0;
+  std::size_t request_ids_bytes = 0;
 };
 
 struct metrics_settings {

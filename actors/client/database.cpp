@@ -354,21 +354,9 @@ database::reply<std::vector<std::vector<float>>> database::embed(call_context& s
     });
     co_return co_await std::move(work);
   }
-  // One call after the other: a request never takes more than one of the endpoint's connections.
-  vectors all;
-  while (all.size() < texts.size()) {
-    if (auto go_on = scope.reached(all.size(), texts.size()); !go_on) co_return go_on.error();
-    const embedder::caller who{scope.who().tenant(), scope.deadline_ms(), scope.traceparent()};
-    auto batch = co_await embeddings_.fetch(provider, std::span(texts).subspan(all.size()), who);
-    if (!batch) co_return batch.error();
-    auto work = compute(scope, std::move(*batch));
-    auto read = co_await std::move(work);
-    if (!read) co_return read.error();
-    for (auto& v : *read) {
-      scope.used_models({.embedded_texts = 1, .embedded_bytes = texts[all.size()].size()});
-      all.push_back(std::move(v));
-    }
-  }
+  auto all = co_await embed_remotely(scope, provider, texts, false);
+  if (all)
+    for (const auto& text : texts) scope.used_models({.embedded_texts = 1, .embedded_bytes = text.size()});
   co_return all;
 }
 

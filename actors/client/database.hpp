@@ -7,6 +7,7 @@
 #include <memory>
 #include <unordered_map>
 
+#include "actors/client/embedding_cache.hpp"
 #include "actors/client/spread_access.hpp"
 #include "actors/client/tenant_roll.hpp"
 #include "actors/client/write_pressure.hpp"
@@ -68,6 +69,11 @@ class database {
   /// One vector per text, of `dimension` floats: computed in the tenant's queue, or asked of an endpoint.
   reply<std::vector<std::vector<float>>> embed(call_context& scope, std::string provider,
                                                std::vector<std::string> texts, std::size_t dimension);
+  /// The same at an endpoint, unmetered. `keep`: a retry of the request finds the vectors, until `forget_embeddings`.
+  reply<embedder::vectors> embed_remotely(call_context& scope, const std::string& provider, std::span<const std::string> texts, bool keep);
+  void forget_embeddings(const call_context& scope) { kept_embeddings_.forget(scope.who().tenant(), scope.request_key()); }
+  /// Whether a write with the request's idempotency key has been applied or refused for good.
+  reply<bool> has_outcome(call_context& scope);
   /// One score per text. `reranker` is one that `providers().reranker` has returned.
   reply<std::vector<float>> rerank(call_context& scope, const std::string& reranker, std::string_view query,
                                    std::span<const std::string> texts);
@@ -161,6 +167,7 @@ class database {
   tenant_directory_actor directory_;
   tenant_roll& roll_;
   embedder& embeddings_;
+  embedding_cache kept_embeddings_{std::min<std::size_t>(limits::log_entry_bytes_max, node_.memory->limit() / 32)};
   std::shared_ptr<write_pressure> pressure_;
   spread_access* spread_ = nullptr;
 };

@@ -160,6 +160,7 @@ class collection_state final : public collection_actor::base, public tenanted {
       return;
     }
     restores_proposed_ += restores;
+    const bool replay_only = command->replay_only;
     const bool large = command->large && !restores;
     const auto on_proposed = std::move(command->on_proposed);
     auto split = split_write(std::move(*command), record_->config.shard_count);
@@ -167,7 +168,10 @@ class collection_state final : public collection_actor::base, public tenanted {
       promise.deliver(write_reply(write_outcome{}));
       return;
     }
-    entry.parts = std::move(split.parts);
+    if (replay_only)
+      entry.collection = {};  // should the id have expired by now, apply refuses the entry
+    else
+      entry.parts = std::move(split.parts);
     ++writing_;
     if (large) return encode_on_pool(std::move(entry), growing, std::move(split.places), std::move(promise));
     propose_entry(std::make_shared<std::string>(encode_entry(entry)), growing, restores, std::move(split.places), std::move(promise));

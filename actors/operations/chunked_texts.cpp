@@ -134,7 +134,8 @@ reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vect
 }
 
 reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,
-                                               const update_point_op& update, const std::optional<std::string>& text) {
+                                               const update_point_op& update, const std::optional<std::string>& text,
+                                               text_write& write, std::size_t place) {
   std::vector<std::string> contents;
   auto planning = c.db.read_disk(c.scope, [&]() -> result<std::vector<operation>> {
     const auto chunks = reader.chunks(update.id);
@@ -160,10 +161,13 @@ reply<std::vector<operation>> plan_text_update(context& c, const collection_read
   if (auto same = check_embedding_model(c, reader.record()); !same) co_return same.error();
   const auto vector_bytes = contents.size() * config.dimension * sizeof(float);
   if (const auto room = co_await c.scope.reserve_points(vector_bytes); !room) co_return room.error();
-  auto vectors = co_await c.db.embed(c.scope, config.embedding_provider, std::move(contents), config.dimension);
+  auto vectors = co_await write.embed(config, contents);
   if (!vectors) co_return vectors.error();
   auto& points = std::get<replace_text_op>(ops->front()).points;
-  for (std::size_t i = 0; i < points.size(); ++i) points[i].vector = std::move((*vectors)[i]);
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    points[i].vector = std::move((*vectors)[i]);
+    write.meter(place + i, contents[i].size());
+  }
   co_return ops;
 }
 

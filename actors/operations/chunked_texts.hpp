@@ -8,6 +8,7 @@
 
 #include "actors/operations/context.hpp"
 #include "actors/operations/text_chunks.hpp"
+#include "actors/operations/text_write.hpp"
 
 namespace waggle::ops {
 
@@ -24,8 +25,10 @@ result<std::optional<point_record>> get_point_or_text(const collection_reader& r
 /// Deletes points and chunked texts in one write. The outcome has one item per id.
 reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vector<std::string> ids);
 
-/// The operations that do to a chunked text what `update` and a new `text` would do to a point.
+/// The operations that do to a chunked text what `update` and a new `text` would do to a point. Their items will be
+/// those of `write` from `place` on.
 reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,
-                                               const update_point_op& update, const std::optional<std::string>& text);
+                                               const update_point_op& update, const std::optional<std::string>& text,
+                                               text_write& write, std::size_t place);
 
 }  // namespace waggle::ops

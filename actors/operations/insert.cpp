@@ -1,5 +1,6 @@
 // Inserting texts and vectors.
 #include "actors/operations/points.hpp"
+#include "actors/operations/text_write.hpp"
 #include "base/uuid.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/text/chunking.hpp"
@@ -33,8 +34,11 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
     }
     for (const auto chunk : chunk_text(item->text, item->chunk_size, item->chunk_overlap)) texts.emplace_back(chunk);
   }
-  auto vectors = co_await c.db.embed(c.scope, config->embedding_provider, std::move(texts), config->dimension);
+  text_write write(c);
+  auto vectors = co_await write.embed(*config, texts);
   if (!vectors) co_return vectors.error();
+  for (std::size_t i = 0; i < texts.size(); ++i) write.meter(i, texts[i].size());
+  texts.clear();
   std::vector<const point*> coming;
   for (auto* item : items)
     for (auto& p : item->points) {
@@ -43,7 +47,7 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
     }
   const auto reader = co_await open_or_create(c, name, std::move(coming));
   if (!reader) co_return reader.error();
-  auto command = command_of(c);
+  auto command = write.command({});
   for (auto* item : items) {
     ids.emplace_back();
     for (const auto& p : item->points) ids.back().push_back(p.id.str());
@@ -53,7 +57,9 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
     else
       command->ops.emplace_back(upsert_points_op{std::move(item->points)});
   }
-  co_return co_await insert_points(c, name, std::move(command));
+  auto done = co_await insert_points(c, name, std::move(command));
+  write.settle(done);
+  co_return done;
 }
 
 /// With nothing to write, the collection has to exist all the same.

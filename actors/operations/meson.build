@@ -13,6 +13,6 @@ operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [
     'chunked_texts.cpp', 'filter_writes.cpp', 'growth.cpp', 'match_queue.cpp',
     'insert.cpp', 'payload_writes.cpp', 'points.cpp', 'targets.cpp', 'transfer.cpp',
-    'uuid_ids.cpp', 'vector_writes.cpp', 'write_support.cpp']),
+    'text_write.cpp', 'uuid_ids.cpp', 'vector_writes.cpp', 'write_support.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: operations_deps)
 operations_dep = declare_dependency(link_with: operations_lib, dependencies: operations_deps)

@@ -1,6 +1,7 @@
 #include "actors/operations/points.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/search.hpp"
@@ -86,9 +87,66 @@ reply<write_outcome> write_updates(context& c, const std::string& name, std::sha
   return c.db.write(c.scope, name, std::move(command));
 }
 
-/// Consumes `update`.
+reply<embedder::vectors> embed_for_update(context& c, text_write& write, const collection_record& record,
+                                          const std::vector<std::string>& texts) {
+  if (auto same = check_embedding_model(c, record); !same) co_return same.error();
+  if (auto has = check_has_default_vector(record.config); !has) co_return has.error();
+  co_return co_await write.embed(record.config, texts);
+}
+
+/// Embeds the texts of a batch's points together, instead of with a call each. Returns a vector for each update, which
+/// is empty where `plan_update` has to do that.
+reply<embedder::vectors> embed_together(context& c, text_write& write, const collection_record& record,
+                                        std::vector<point_update>& updates, const chunks_by_text& chunked) {
+  embedder::vectors all(updates.size());
+  if (!c.db.providers().is_remote(record.config.embedding_provider)) co_return all;
+  std::vector<std::size_t> places;
+  std::vector<std::string> texts;
+  for (std::size_t i = 0; i < updates.size(); ++i) {
+    const auto& update = updates[i];
+    if (update.invalid || !update.text || update.op.vector || chunked.contains(update.op.id)) continue;
+    places.push_back(i);
+    texts.push_back(*update.text);
+  }
+  if (texts.size() < 2) co_return all;
+  const auto bytes = texts.size() * record.config.dimension * sizeof(float);
+  if (const auto room = co_await c.scope.reserve_points(bytes); !room) co_return room.error();
+  auto vectors = co_await embed_for_update(c, write, record, texts);
+  if (!vectors && vectors.error().code == ec::deadline_exceeded) co_return vectors;
+  if (!vectors && is_provider_rejection(vectors.error())) co_return all;  // only single calls tell which text it was
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    if (vectors)
+      all[places[i]] = std::move((*vectors)[i]);
+    else
+      updates[places[i]].invalid = vectors.error();
+  }
+  co_return all;
+}
+
+void append_item_ids(const std::vector<operation>& ops, std::vector<std::string>& ids) {
+  for (const auto& op : ops) {
+    if (const auto* update = std::get_if<update_point_op>(&op)) ids.push_back(update->id);
+    if (const auto* text = std::get_if<replace_text_op>(&op))
+      for (const auto& p : text->points) ids.push_back(p.id.str());
+  }
+}
+
+/// A replay may have other items than its first attempt, which left out those that the provider refused.
+void align_replayed_items(write_outcome& outcome, const std::vector<std::string>& ids) {
+  if (outcome.ids.size() != outcome.items.size()) return;
+  std::multimap<std::string_view, item_outcome> first;
+  for (std::size_t i = 0; i < outcome.ids.size(); ++i) first.emplace(outcome.ids[i], outcome.items[i]);
+  outcome.items.assign(ids.size(), item_outcome{ec::conflict, {}, false});
+  for (std::size_t i = 0; i < ids.size(); ++i)
+    if (const auto it = first.lower_bound(ids[i]); it != first.end() && it->first == ids[i])
+      outcome.items[i] = first.extract(it).mapped();
+}
+
+/// Consumes `update`, and `embedded`, the vector of its text if that is known. Its items will be those of `write` from
+/// `place` on.
 reply<std::vector<operation>> plan_update(context& c, const collection_reader& reader, point_update& update,
-                                          bool chunked) {
+                                          bool chunked, text_write& write, std::size_t place,
+                                          std::vector<float>& embedded) {
   auto& [op, text, sparse, keep_content, invalid] = update;
   if (invalid) co_return *invalid;
   const auto& config = reader.record().config;
@@ -102,7 +160,7 @@ reply<std::vector<operation>> plan_update(context& c, const collection_reader& r
     if (const auto same = co_await check_same_sparse(c, reader, op.id, sparse); !same) co_return same.error();
   if (chunked && op.vector)
     if (auto fine = check_vector(reader.record().config, *op.vector); !fine) co_return fine.error();
-  if (chunked) co_return co_await plan_text_update(c, reader, op, text);
+  if (chunked) co_return co_await plan_text_update(c, reader, op, text, write, place);
   if (!text && op.payload && keep_content) {
     const auto old = co_await payload_to_merge(c, reader, op);
     if (!old) co_return old.error();
@@ -112,6 +170,7 @@ reply<std::vector<operation>> plan_update(context& c, const collection_reader& r
       op.payload = std::move(*merged);
     }
   }
+  const bool embeds = text && !op.vector;
   if (text) {
     auto base = result<std::string>(op.payload.value_or(""));
     if (!op.payload) base = co_await payload_to_merge(c, reader, op);
@@ -119,14 +178,17 @@ reply<std::vector<operation>> plan_update(context& c, const collection_reader& r
     auto merged = with_text(*base, *text, payload_max);
     if (!merged) co_return merged.error();
     op.payload = std::move(*merged);
-    if (!op.vector) {
-      auto vector = co_await embed_one(c, reader.record(), *text);
-      if (!vector) co_return vector.error();
-      op.vector = std::move(*vector);
-    }
   }
+  if (embeds && embedded.empty()) {
+    const std::vector<std::string> one(1, *text);
+    auto vectors = co_await embed_for_update(c, write, reader.record(), one);
+    if (!vectors) co_return vectors.error();
+    embedded = std::move(vectors->front());
+  }
+  if (embeds) op.vector = std::move(embedded);
   if (op.vector && !(op.vector->empty() && config.may_lack_default_vector()))
     if (auto fine = check_vector(reader.record().config, *op.vector); !fine) co_return fine.error();
+  if (embeds) write.meter(place, text->size());
   std::vector<operation> ops;
   ops.emplace_back(std::move(op));
   co_return ops;
@@ -204,13 +266,15 @@ reply<void> update_point(context& c, const std::string& name, point_update& upda
   const std::vector<std::string> ids(1, update.op.id);
   const auto texts = co_await find_texts(c, **reader, ids);
   if (!texts) co_return texts.error();
-  auto planned = co_await plan_update(c, **reader, update, !texts->empty());
+  text_write write(c);
+  std::vector<float> embedded;
+  auto planned = co_await plan_update(c, **reader, update, !texts->empty(), write, 0, embedded);
   if (!planned) co_return planned.error();
   const auto bytes = size_of_update(*planned).bytes;
   if (const auto room = co_await c.scope.reserve_points(bytes); !room) co_return room.error();
-  auto command = command_of(c);
-  command->ops = std::move(*planned);
+  auto command = write.command(std::move(*planned));
   const auto done = co_await write_updates(c, name, std::move(command));
+  write.settle(done);
   co_return point_status(done, ids.front());
 }
 
@@ -221,12 +285,18 @@ reply<batch_result> update_points(context& c, const std::string& name, const col
     if (!update.op.id.empty()) ids.push_back(update.op.id);
   const auto texts = co_await find_texts(c, reader, ids);
   if (!texts) co_return texts.error();
+  text_write write(c);
+  auto embedded = co_await embed_together(c, write, reader.record(), updates, *texts);
+  if (!embedded) co_return embedded.error();
   batch_result batch;
-  auto command = command_of(c);
+  std::vector<operation> ops;
+  std::vector<std::string> item_ids;
   std::size_t bytes = 0;  // an update by text has all of the point's payload
   for (auto& update : updates) {
     auto id = update.op.id;
-    auto planned = co_await plan_update(c, reader, update, texts->contains(id));
+    auto& vector = (*embedded)[batch.items.size()];
+    auto planned = co_await plan_update(c, reader, update, texts->contains(id), write, batch.rows.size(), vector);
+    if (!planned && planned.error().code == ec::deadline_exceeded) co_return planned.error();
     if (!planned) {
       batch.reject(planned.error(), std::move(id));
       continue;
@@ -237,12 +307,20 @@ reply<batch_result> update_points(context& c, const std::string& name, const col
       co_return failure(ec::payload_too_large, "The write exceeds 256 MiB; send smaller batches");
     if (const auto room = co_await c.scope.reserve_points(bytes); !room) co_return room.error();
     batch.accept(std::move(id), size.items);
-    std::ranges::move(*planned, std::back_inserter(command->ops));
+    append_item_ids(*planned, item_ids);
+    std::ranges::move(*planned, std::back_inserter(ops));
   }
   if (batch.rows.empty()) co_return batch;
-  const auto done = co_await write_updates(c, name, std::move(command));
+  auto command = write.command(std::move(ops));
+  auto done = co_await write_updates(c, name, std::move(command));
+  write.settle(done);
   if (!done) co_return done.error();
+  const bool differs = done->repeated && done->items.size() != item_ids.size();
+  if (differs) align_replayed_items(*done, item_ids);
   batch.settle(*done);
+  for (auto& item : batch.items)
+    if (differs && item.code == ec::conflict)
+      item.error = "The first request with this id left the item out; send it under a new request id";
   co_return batch;
 }
 

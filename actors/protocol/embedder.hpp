@@ -27,6 +27,11 @@ class embedder {
     int deadline_ms = 0;
     std::string_view traceparent;
   };
+  struct call_plan {
+    std::vector<std::span<const std::string>> batches;  ///< the texts of each call
+    std::size_t concurrency = 1;
+    int timeout_ms = 0;  ///< of one call
+  };
 
   virtual std::vector<listed> list(std::size_t default_dimension) const = 0;
   /// UNSUPPORTED_PROVIDER with details{requested,available}, or INVALID_DIMENSION for an endpoint with another
@@ -41,14 +46,16 @@ class embedder {
   virtual std::size_t chunk_size(const std::string& provider) const = 0;
   /// UNSUPPORTED_MODEL if the provider's vectors cannot be compared with those of `model`.
   virtual result<void> check_model(const std::string& provider, std::string_view model) const = 0;
-  /// Sends a remote provider as many of `texts`, from the first, as fit into one call. NOT_READY when the provider
+  /// How a remote provider takes these texts.
+  virtual call_plan plan(const std::string& provider, std::span<const std::string> texts) const = 0;
+  /// Sends a remote provider one batch of a plan. NOT_READY when the provider
   /// fails, VALIDATION_ERROR when it rejects the texts, DEADLINE_EXCEEDED after the caller's deadline.
   virtual boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts,
                                                       const caller& who) = 0;
 
   /// The reranker of that name or, for "", the only one. Else UNSUPPORTED_PROVIDER with details{requested,available}.
   virtual result<std::string> reranker(const std::string& wanted) const = 0;
-  /// As `fetch`: the relevance to `query` of the first texts, higher for better ones.
+  /// As `fetch`: the relevance to `query` of as many texts as fit into one call, higher for better ones.
   virtual boost::asio::awaitable<result<std::vector<float>>> score(const std::string& reranker, std::string_view query,
                                                                    std::span<const std::string> texts,
                                                                    const caller& who) = 0;

@@ -34,6 +34,8 @@ struct write_command {
   std::int64_t deadline_us = 0;  ///< steady clock, 0 = none: a wait for memory ends before it
   /// Called by the collection's actor once no later write can overtake this one. Not called for every write that fails.
   std::function<void()> on_proposed = nullptr;
+  /// Only asks for the outcome that `request_key` has. `ops` give its items their order, and never reach the log.
+  bool replay_only = false;
 };
 
 // → tenant_directory

@@ -379,6 +379,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
     }
     co_return std::move(before->outcome);
   }
+  if (command->replay_only) co_return failure(ec::conflict, "The request id has just expired; its first outcome is no longer known");
   if (has_old_versions(split, home->state)) co_return stale_selection();
   std::vector<std::string> ids;
   if (!home->replaced.empty()) ids = item_ids(split);
@@ -427,6 +428,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   if (refusal) all.message = "The points of the collection's other shards are written; repeat the request for the rest";
   if (refusal && *refusal) all.quota = (*refusal)->quota;
   all.index = settled->index;
+  all.repeated = settled->repeated;
   if (!in_clients_order) restore_order(all, split.places);
   co_return all;
 }

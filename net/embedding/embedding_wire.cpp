@@ -4,6 +4,7 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
+#include "net/embedding/provider_error.hpp"
 
 namespace waggle {
 namespace {
@@ -18,22 +19,6 @@ std::size_t embedding_batch_size(const embedding_provider& p, std::span<const st
     ++count;
   }
   return count;
-}
-
-std::string embedding_error_text(const embedding_provider& p, std::string_view body) {
-  constexpr std::size_t bytes_max = 300;
-  json_parser parser;
-  const auto root = parser.parse(body);
-  // Of a JSON body only the message is taken, because other members may repeat the tenant's texts.
-  std::string text(root ? std::string_view() : body);
-  if (root)
-    for (const auto& message : {(*root)["error"]["message"], (*root)["error"], (*root)["message"], (*root)["detail"]})
-      if (text.empty() && message.is_string()) text = message.as_string();
-  if (!p.api_key.empty())
-    for (auto at = text.find(p.api_key); at < bytes_max; at = text.find(p.api_key, at + 3)) text.replace(at, p.api_key.size(), "***");
-  text.resize(std::min(text.size(), bytes_max));
-  std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
-  return text;
 }
 
 failure provider_rejected(const embedding_provider& p, int status, std::span<const std::string> texts) {
@@ -58,7 +43,11 @@ std::string embedding_request(const embedding_provider& p, std::span<const std::
   if (p.send_dimensions) w.member("dimensions", p.dimension);
   w.key("input").begin_array();
   for (const auto& text : texts) w.value(text);
-  w.end_array().member("encoding_format", "float").end_object();
+  w.end_array();
+  if (!p.extra_body.contains("encoding_format")) w.member("encoding_format", "float");
+  for (const auto& [name, json] : p.extra_body)
+    if (json != "null") w.member_raw(name, json);
+  w.end_object();
   return body;
 }
 
@@ -98,8 +87,8 @@ result<std::vector<std::vector<float>>> read_embedding_answer(const embedding_pr
     if (auto read = read_floats(item["embedding"], "embedding", v); !read)
       return provider_failed(p, "its answer has an embedding that is not a list of 32-bit floats");
     if (v.size() != p.dimension)
-      return provider_failed(p, "it answered dimension " + std::to_string(v.size()) + ", not " +
-                                    std::to_string(p.dimension));
+      return as_permanent(provider_failed(p, "it answered dimension " + std::to_string(v.size()) + ", not " +
+                                                 std::to_string(p.dimension)));
     if (std::all_of(v.begin(), v.end(), [](float x) { return x == 0; }))
       return provider_failed(p, "it answered a vector of zeros");
   }

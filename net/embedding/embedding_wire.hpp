@@ -13,8 +13,6 @@ namespace waggle {
 
 /// How many of `texts`, from the first, fit into one call. A text above the byte limit is sent alone.
 std::size_t embedding_batch_size(const embedding_provider& provider, std::span<const std::string> texts);
-/// The explanation in an error response, for the log: shortened, and without the API key.
-std::string embedding_error_text(const embedding_provider& provider, std::string_view body);
 /// 400 VALIDATION_ERROR with details{provider, reason}: sending these texts again would not help.
 failure provider_rejected(const embedding_provider& provider, int status, std::span<const std::string> texts);
 std::string embedding_request(const embedding_provider& provider, std::span<const std::string> texts);

@@ -9,6 +9,7 @@
 #include "base/text_out.hpp"
 #include "net/embedding/embedding_wire.hpp"
 #include "net/embedding/fair_semaphore.hpp"
+#include "net/embedding/provider_error.hpp"
 #include "net/embedding/rerank_wire.hpp"
 #include "net/http/retry_after.hpp"
 
@@ -112,12 +113,18 @@ result<std::string> embeddings::reranker(const std::string& wanted) const {
   return failure(ec::unsupported_provider, message, std::move(details));
 }
 
+embedder::call_plan embeddings::plan(const std::string& provider, std::span<const std::string> texts) const {
+  const auto& p = providers_.at(provider);
+  call_plan made{{}, p.concurrency, p.timeout_ms};
+  for (; !texts.empty(); texts = texts.subspan(made.batches.back().size())) made.batches.push_back(texts.first(embedding_batch_size(p, texts)));
+  return made;
+}
+
 boost::asio::awaitable<result<embedder::batch>> embeddings::fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) {
   const auto& p = providers_.at(provider);
-  texts = texts.first(embedding_batch_size(p, texts));
   auto request = embedding_http_request(p, embedding_request(p, texts), who.traceparent);
   request.answer_bytes_max = embedding_answer_bytes_max(p, texts.size());
-  auto answer = co_await post(p, request, texts, who);
+  auto answer = co_await post(p, request, "", texts, who);
   if (!answer) co_return answer.error();
   batch decode = [&p, body = std::move(*answer), count = texts.size()] { return read_embedding_answer(p, body, count); };
   co_return decode;
@@ -129,13 +136,13 @@ boost::asio::awaitable<result<std::vector<float>>> embeddings::score(const std::
   texts = texts.first(embedding_batch_size(p, texts));
   auto request = embedding_http_request(p, rerank_request_body(p, query, texts), who.traceparent);
   request.answer_bytes_max = rerank_answer_bytes_max(request.body.size(), texts.size());
-  const auto answer = co_await post(p, request, texts, who);
+  const auto answer = co_await post(p, request, query, texts, who);
   if (!answer) co_return answer.error();
   co_return read_rerank_answer(p, *answer, texts.size());
 }
 
 boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_provider& p, const http_client_request& request,
-                                                             std::span<const std::string> texts, const caller& who) {
+                                                             std::string_view query, std::span<const std::string> texts, const caller& who) {
   const auto now_ms = [] { return system_clock().steady_us() / 1000; };
   const auto until_ms = now_ms() + who.deadline_ms;
   for (int attempt = 1;; ++attempt) {
@@ -150,20 +157,25 @@ boost::asio::awaitable<result<std::string>> embeddings::post(const embedding_pro
     if (!reply) {
       const auto& why = reply.error();
       if (why.code == ec::deadline_exceeded && left_ms <= p.timeout_ms) co_return failure(ec::deadline_exceeded);
-      co_return provider_failed(p, why.message, why.log_text);
+      const int pause_ms = embedding_backoff_ms(attempt);
+      const bool connection_failed = why.code == ec::io_error && why.message != "the answer is too large";
+      if (!connection_failed || attempt == embedding_attempts_max || now_ms() + pause_ms >= until_ms) co_return provider_failed(p, why.message, why.log_text);
+      co_await sleep_for(std::chrono::milliseconds(pause_ms));
+      continue;
     }
     const int status = reply->status;
     if (status == 200) co_return std::move(reply->body);
     if (status == 400 || status == 413 || status == 422) {
       log_event(log_level::warn, "embeddings", "the provider rejected the input",
-                {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", embedding_error_text(p, reply->body)}});
+                {{"provider", p.name}, {"status", status}, {"texts", texts.size()}, {"why", loggable_reason(reply->body, p.api_key, query, texts)}});
       co_return provider_rejected(p, status, texts);
     }
     const int wait_seconds = parse_retry_after(find_header(reply->headers, "Retry-After"), system_clock().unix_ms() / 1000).value_or(0);
     const int pause_ms = 1000 * wait_seconds + embedding_backoff_ms(attempt);
-    const bool transient = status == 408 || status == 429 || status >= 500;
+    const bool transient = is_transient_refusal(status, reply->body);
     if (!transient || attempt == embedding_attempts_max || now_ms() + pause_ms >= until_ms) {
-      auto failed = provider_failed(p, "it answered status " + std::to_string(status), status == 404 ? embedding_error_text(p, reply->body) : "");
+      auto failed = provider_failed(p, "it answered status " + std::to_string(status), loggable_reason(reply->body, p.api_key, query, texts));
+      if (!transient) failed = as_permanent(std::move(failed));
       failed.retry_after_seconds = std::max(failed.retry_after_seconds, wait_seconds);
       co_return failed;
     }

@@ -35,6 +35,8 @@ struct embedding_provider {
   std::size_t concurrency = 64;            ///< calls in flight
   std::size_t chunk_size = 0;              ///< the default for texts that it embeds; 0: the node's
   std::vector<std::string> model_aliases;  ///< other names of the same model
+  /// Members of every request, as JSON. They replace the usual ones, and "null" omits one.
+  std::map<std::string, std::string> extra_body;
 
   bool reranks() const { return protocol != provider_protocol::openai; }
 };
@@ -50,6 +52,7 @@ class embeddings final : public embedder {
   std::string_view model(const std::string& provider) const override;
   std::size_t chunk_size(const std::string& provider) const override;
   result<void> check_model(const std::string& provider, std::string_view model) const override;
+  call_plan plan(const std::string& provider, std::span<const std::string> texts) const override;
   boost::asio::awaitable<result<batch>> fetch(const std::string& provider, std::span<const std::string> texts, const caller& who) override;
   result<std::string> reranker(const std::string& wanted) const override;
   boost::asio::awaitable<result<std::vector<float>>> score(const std::string& reranker, std::string_view query,
@@ -58,10 +61,10 @@ class embeddings final : public embedder {
   std::size_t calls_waiting() const;
 
  private:
-  /// The body of the answer to `request`, which is about `texts`. On the caller's context, in the tenant's turn, also within the
-  /// provider's own timeout. Statuses 408, 429 and 5xx are retried.
+  /// The body of the answer to `request`, which is about `query` and `texts`. On the caller's context, in the tenant's turn, also within the
+  /// provider's own timeout. Transient failures are retried.
   boost::asio::awaitable<result<std::string>> post(const embedding_provider& p, const http_client_request& request,
-                                                   std::span<const std::string> texts, const caller& who);
+                                                   std::string_view query, std::span<const std::string> texts, const caller& who);
 
   std::map<std::string, embedding_provider> providers_, rerankers_;
   std::map<std::string, std::shared_ptr<fair_semaphore>> turns_;  ///< of both

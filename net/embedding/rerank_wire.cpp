@@ -15,10 +15,10 @@ std::string rerank_request_body(const embedding_provider& provider, std::string_
   std::string body;
   json_writer w(body);
   w.begin_object();
-  if (tei)
-    w.member("truncate", true);
-  else if (!provider.model.empty())
-    w.member("model", provider.model);
+  if (tei && !provider.extra_body.contains("truncate")) w.member("truncate", true);
+  if (!tei && !provider.model.empty()) w.member("model", provider.model);
+  for (const auto& [name, json] : provider.extra_body)
+    if (json != "null") w.member_raw(name, json);
   w.member("query", query).key(tei ? "texts" : "documents").begin_array();
   for (const auto& text : texts) w.value(text);
   w.end_array().end_object();

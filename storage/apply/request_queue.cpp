@@ -26,8 +26,13 @@ std::string outcome_key(group_id group, const tenant_id& owner, const request_id
 }
 
 request_queue::request_queue(write_overlay& store, group_id group, const log_entry& entry, log_index index)
-    : store_(store), group_(group), entry_(entry), index_(index),
-      key_(uses_group_keys(group, entry.owner) ? group_keys::key('I', group) : tenant_keyspace::of_verified_owner(entry.owner).request_queue_record()) {}
+    : store_(store),
+      group_(group),
+      entry_(entry),
+      index_(index),
+      key_(uses_group_keys(group, entry.owner)
+               ? group_keys::key('I', group)
+               : tenant_keyspace::of_verified_owner(entry.owner).request_queue_record()) {}
 
 std::string request_queue::item_key(std::uint64_t number) const { return key_ + tenant_keyspace::be64(number); }
 

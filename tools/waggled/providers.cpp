@@ -67,6 +67,7 @@ class provider_reader {
     p.batch_max = number("batch_max", p.batch_max, 2048);
     p.batch_bytes_max = number("batch_bytes_max", p.batch_bytes_max, 1u << 30);
     p.send_dimensions = flag("send_dimensions");
+    p.extra_body = extra_body();
     p.api_key_header = key_header();
     if (const auto key_file = text("api_key_file"); !key_file.empty()) {
       const auto path = expand_home(key_file, system_environment());
@@ -102,12 +103,24 @@ class provider_reader {
     if (list.present() && (!list.is_array() || names.size() != list.size())) refuse("model_aliases must be an array of strings");
     return names;
   }
+  std::map<std::string, std::string> extra_body() {
+    const auto given = from_["extra_body"];
+    std::map<std::string, std::string> members;
+    if (given.present() && !given.is_object()) refuse("extra_body must be an object");
+    if (!given.is_object()) return members;
+    for (const auto member : given.as_object()) members.emplace(member.key, json_value(member.value).to_text());
+    for (const std::string name : {"model", "dimensions", "input", "query", "documents", "texts"})
+      if (members.contains(name)) refuse("extra_body must not have '" + name + "', which the node sets");
+    if (const auto format = given["encoding_format"]; !format.missing() && format.to_text() != R"("float")")
+      refuse(R"(extra_body.encoding_format must be "float" or null)");
+    return members;
+  }
   void refuse_unknown(bool reranks) {
     for (const auto* name : {"dimension", "send_dimensions", "model_aliases", "chunk_size"})
       if (reranks && from_[name].present()) refuse(std::string(name) + " does not apply to a reranker");
     static constexpr std::string_view known[] = {"name",         "url",        "model",    "dimension",
                                                  "api_key_file", "timeout_ms", "batch_max", "batch_bytes_max",
-                                                 "api_key_header", "send_dimensions", "type", "protocol", "concurrency", "model_aliases", "chunk_size"};
+                                                 "api_key_header", "send_dimensions", "type", "protocol", "concurrency", "model_aliases", "chunk_size", "extra_body"};
     for (const auto member : from_.as_object())
       if (std::find(std::begin(known), std::end(known), member.key) == std::end(known))
         refuse("unknown member '" + std::string(member.key) + "'");

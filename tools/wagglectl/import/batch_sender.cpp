@@ -13,9 +13,9 @@ bool worth_another_try(const outcome<http_response>& last) {
   switch (last->status) {
     // A used-up quota does not come back within seconds; every other 429 is about pace.
     case 429: return error_code_of(*last) != "QUOTA_EXCEEDED";
+    case 503: return last->body.find(R"("retryable":false)") == std::string::npos;
     case 408:
     case 502:
-    case 503:
     case 504: return true;
     default: return false;
   }

@@ -1,0 +1,44 @@
+#include "actors/operations/text_write.hpp"
+
+#include "actors/operations/write_support.hpp"
+
+namespace waggle::ops {
+
+reply<embedder::vectors> text_write::embed(const collection_config& config, const std::vector<std::string>& texts) {
+  const auto& provider = config.embedding_provider;
+  if (!c_.db.providers().is_remote(provider))
+    co_return co_await c_.db.embed(c_.scope, provider, texts, config.dimension);
+  if (auto fits = c_.db.providers().check(provider, config.dimension); !fits) co_return fits.error();
+  if (!is_replay_.has_value()) {
+    const auto known = co_await c_.db.has_outcome(c_.scope);
+    if (!known) co_return known.error();
+    is_replay_ = *known;
+  }
+  if (*is_replay_) co_return embedder::vectors(texts.size(), std::vector<float>(config.dimension, 1));
+  const bool may_be_retried = !c_.scope.request_key().empty();
+  co_return co_await c_.db.embed_remotely(c_.scope, provider, texts, may_be_retried);
+}
+
+void text_write::meter(std::size_t place, std::size_t text_bytes) {
+  if (is_replay_.has_value()) metered_.push_back({place, text_bytes});
+}
+
+std::shared_ptr<write_command> text_write::command(std::vector<operation> ops) const {
+  auto made = command_of(c_);
+  made->ops = std::move(ops);
+  made->replay_only = is_replay_.value_or(false);
+  return made;
+}
+
+void text_write::settle(const result<write_outcome>& done) {
+  if (!done || !is_replay_.has_value()) return;
+  // Some shards have refused their part. The retry that completes the write reports all items, and pays for them.
+  if (!c_.scope.request_key().empty() && first_refusal(*done)) return;
+  c_.db.forget_embeddings(c_.scope);
+  if (*is_replay_ || done->repeated) return;
+  for (const auto& [place, text_bytes] : metered_)
+    if (place < done->items.size() && done->items[place].code == ec::ok)
+      c_.scope.used_models({.embedded_texts = 1, .embedded_bytes = text_bytes});
+}
+
+}  // namespace waggle::ops

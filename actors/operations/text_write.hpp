@@ -1,0 +1,33 @@
+#pragma once
+// The embeddings of one write. A replayed request gets none, and the tenant is metered for those that the write has
+// stored (ADR 0087). Lives in the operation's coroutine.
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/operations/context.hpp"
+
+namespace waggle::ops {
+
+class text_write {
+ public:
+  explicit text_write(context& c) : c_(c) {}
+
+  /// One vector per text. A replay gets placeholders, so the write must use `command`.
+  reply<embedder::vectors> embed(const collection_config& config, const std::vector<std::string>& texts);
+  /// The write's item at `place` has the embedding of a text of so many bytes.
+  void meter(std::size_t place, std::size_t text_bytes);
+  /// Call it after the last `embed`.
+  std::shared_ptr<write_command> command(std::vector<operation> ops) const;
+  void settle(const result<write_outcome>& done);
+
+ private:
+  struct metered_item {
+    std::size_t place, text_bytes;
+  };
+  context& c_;
+  std::optional<bool> is_replay_;  ///< known once a remote provider is needed
+  std::vector<metered_item> metered_;
+};
+
+}  // namespace waggle::ops

@@ -130,7 +130,7 @@ class Accounts:
 
     @staticmethod
     def has(example):
-        return example.path.startswith("/auth/")
+        return example.path.startswith("/auth/") and not SwitchedAccounts.has(example)
 
     def ready(self, example):
         root, real = self.client, {}
@@ -143,6 +143,25 @@ class Accounts:
         if example.path in ("/auth/logout", "/auth/refresh"):
             root = self.world.client(self.world.token("annie", "a long password"))
         return root, real, {}
+
+
+class SwitchedAccounts(Accounts):
+    """A node with a key from single-tenant mode."""
+
+    def __init__(self, make_node, until_done):
+        super().__init__(make_node, until_done)
+        self.key = self.world.key()["id"]
+        self.world.user("annie")
+        self.world.node.settings |= {"cluster.enabled": "true", "cluster.trust": "local"}
+        self.world.node.restart()
+        self.client = self.world.root()
+
+    @staticmethod
+    def has(example):
+        return example.function.startswith("auth.accounts.")
+
+    def ready(self, _):
+        return self.client, {KEY: self.key}, {}
 
 
 class OwnTenants:
@@ -275,4 +294,4 @@ class Nodes:
         assert begun.status == 202, begun
 
 
-REALMS = [Alone, Graph, Accounts, OwnTenants, Encrypted, Tenants, Nodes]
+REALMS = [Alone, Graph, Accounts, SwitchedAccounts, OwnTenants, Encrypted, Tenants, Nodes]

@@ -139,6 +139,10 @@ TEST_CASE("book: whose a key is") {
   who = cluster.book.check_key(*parse_local_key(key.text), now, false);
   CHECK((*who)->tenant == tenant(1));
   CHECK_FALSE((*who)->may.operator_scope);
+  CHECK(cluster.ask(other) == ec::forbidden);
+  auto granted = record_of(other);
+  granted.scope = account_scope::node_operator;
+  cluster.book.take({put(other, granted, 2)});
   who = cluster.book.check_key(*parse_local_key(other.text), now, false);
   CHECK((*who)->tenant == std::nullopt);
   CHECK((*who)->may.operator_scope);

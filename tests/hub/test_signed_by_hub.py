@@ -1,0 +1,96 @@
+"""Signatures that a node can demand of HiveHub: on quota leases, and on every service request."""
+
+import base64
+import subprocess
+
+import pytest
+
+from cluster_nodes import Cluster
+from cluster_world import INBOUND_SECRET
+from node import NodeFailed
+from test_hub_quotas import DEFAULTS, FAST, quota
+from test_limits import SIGNING_ENVIRONMENT, signed
+
+EXPIRES, EXPIRES_UNIX = "2100-01-01T00:00:00Z", 4102444800
+LIMITS = {
+    "collection_count": 3,
+    "vector_count": 7,
+    "storage_bytes": 5000,
+    "requests_per_minute": None,
+    "requests_per_hour": None,
+    "requests_per_day": None,
+    "requests_per_month": None,
+}
+
+
+class Signer:
+    """Follows the manual, with OpenSSL's command line."""
+
+    def __init__(self, file):
+        self.file = file
+        subprocess.run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", file], check=True)
+        self.pem = subprocess.check_output(["openssl", "pkey", "-in", file, "-pubout"], text=True)
+        self.raw = base64.b64encode(base64.b64decode(self.pem.splitlines()[1])[-32:]).decode()
+
+    def lease(self, user):
+        limits = ["null" if limit is None else str(limit) for limit in LIMITS.values()]
+        text = self.file.with_suffix(".txt")
+        text.write_text("\n".join(["WAGGLE-LEASE-V1", user, str(EXPIRES_UNIX), *limits, "", "", ""]))
+        signature = subprocess.check_output(["openssl", "pkeyutl", "-sign", "-rawin", "-inkey", self.file, "-in", text])
+        return {"expires_at": EXPIRES, "signature": base64.b64encode(signature).decode()}
+
+
+@pytest.fixture
+def signer(tmp_path):
+    return Signer(tmp_path / "hub.pem")
+
+
+@pytest.mark.parametrize(("form", "nested"), [("pem", False), ("raw", True)])
+def test_only_a_signed_lease_sets_limits(start_world, hub, signer, tmp_path, form, nested):
+    settings = {"hub.entitlement.public_key": getattr(signer, form), "hub.circuit_breaker.failures": 1000}
+    world = start_world(**DEFAULTS, **settings)
+
+    def limit_with(lease_of, **changed):
+        user = hub.user("someone")
+        hub.control("POST", f"/quotas/{user}", {"limits": LIMITS | changed, "lease": lease_of(user), "nested": nested})
+        return quota(world.service(user))["vectors"]["limit"]
+
+    assert limit_with(signer.lease) == 7
+    for name in LIMITS:
+        assert limit_with(signer.lease, **{name: 999}) == 100000, name
+    for lease_of in (
+        Signer(tmp_path / "other.pem").lease,
+        lambda _: signer.lease(world.users["acme"]),
+        lambda user: signer.lease(user) | {"expires_at": "2101-01-01T00:00:00Z"},
+        lambda _: {"expires_at": EXPIRES, "signature": "AAAA"},
+        lambda _: {"expires_at": EXPIRES},
+        lambda _: {},
+    ):
+        assert limit_with(lease_of) == 100000
+
+
+def test_the_last_verified_lease_stays_in_force(start_world, hub, signer):
+    world = start_world(**DEFAULTS, **FAST, **{"hub.entitlement.public_key": signer.raw})
+    user = world.users["acme"]
+    hub.control("POST", f"/quotas/{user}", {"limits": LIMITS, "lease": signer.lease(user)})
+    world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    hub.control("POST", f"/quotas/{user}", {"limits": {"vector_count": None}})
+    world.node.restart()
+    assert quota(world.client("acme"))["vectors"]["limit"] == 7
+    Cluster.wait_until(lambda: "does not match its signature" in world.node.log_tail())
+
+
+def test_an_unusable_public_key_stops_the_start(start_world):
+    with pytest.raises(NodeFailed, match="must be an Ed25519 public key"):
+        start_world(**{"hub.entitlement.public_key": "AAAA"})
+
+
+def test_the_shared_secret_can_be_made_insufficient(start_world):
+    settings = {"hub.signing.accept_unsigned": "false"}
+    assert start_world(**settings).service().get("/health").status == 200, "there is no signing secret"
+    world = start_world(environment=SIGNING_ENVIRONMENT, **settings)
+    assert world.service().get("/health").code == "AUTH_SIGNATURE_INVALID"
+    for path, status in (("/health", 200), ("/other", 401)):
+        headers = signed("GET", path, **{"x-hivehub-service": INBOUND_SECRET})
+        assert world.node.client(headers=headers).get("/health").status == status
+    assert world.client("acme").get("/health").status == 200

@@ -28,6 +28,11 @@ tenant_roll::reply<std::vector<std::string>> tenant_roll::collections(tenant_con
   co_return co_await run_blocking(rt_, std::move(work));
 }
 
+tenant_roll::reply<std::map<std::string, std::uint32_t>> tenant_roll::dimensions(tenant_id tenant) {
+  auto work = [&kv = kv_, tenant] { return collection_dimensions(kv, tenant); };
+  co_return co_await run_blocking(rt_, std::move(work));
+}
+
 tenant_roll::reply<std::vector<tenant_roll::line>> tenant_roll::page(std::optional<tenant_id> after, std::size_t most) {
   return page_of({}, after, most);
 }

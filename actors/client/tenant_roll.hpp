@@ -3,6 +3,7 @@
 // wakes nobody. Coroutines; any worker's. One per node; in a cluster actors/cluster/cluster_roll also knows those of other nodes.
 #include <boost/asio/awaitable.hpp>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -61,6 +62,8 @@ class tenant_roll {
   virtual reply<std::optional<tenant_record>> account(tenant_id tenant);
   /// Names, sorted.
   reply<std::vector<std::string>> collections(tenant_context who);
+  /// By collection name; empty if this node has no replica of the tenant.
+  reply<std::map<std::string, std::uint32_t>> dimensions(tenant_id tenant);
   /// The next `most` by id, behind `after`.
   virtual reply<std::vector<line>> page(std::optional<tenant_id> after, std::size_t most);
   /// The same, of those whose data this node has.

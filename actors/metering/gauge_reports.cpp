@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/metering/totals_report.hpp"
 #include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
@@ -57,6 +58,7 @@ boost::asio::awaitable<void> gauge_reports::tell_next(std::shared_ptr<page> queu
 }
 
 boost::asio::awaitable<bool> gauge_reports::tell(const tenant_roll::idle& one) {
+  if (with_.config.sdk) co_return co_await report_idle_totals(with_, one);
   const auto gone = with_.erased(one.tenant);
   if (gone == erasure::going_on || (gone == erasure::done && one.at.collections == 0)) co_return true;
   auto reports = make_gauge_reports(with_.identity, one.tenant, one.at, one.held, place_.hour_ms, with_.config.usage_per_collection);

@@ -5,6 +5,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <map>
 
+#include "actors/metering/totals_report.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
@@ -37,7 +38,10 @@ boost::asio::awaitable<sent> report_once(const reporting_services& with, tenant_
   if (!held) co_return sent::failed;
   if (!groups.leads(tenant)) co_return sent::nothing;
   std::vector<usage_report> reports;
-  if (with.config.usage_per_collection)
+  if (with.config.sdk) {
+    const auto taken = co_await report_changed_totals(with, tenant, account, held->now);
+    if (!taken) co_return sent::failed;
+  } else if (with.config.usage_per_collection)
     reports = make_collection_reports(with.identity, tenant, account, held->before, held->now);
   else
     reports.push_back(*make_report(with.identity, tenant, account, held->now));

@@ -3,10 +3,13 @@
 // Any thread; coroutines run on the caller's executor. `trace` is the traceparent of the request that asks.
 #include <array>
 #include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 
 #include "actors/protocol/hub_quota.hpp"
+#include "actors/protocol/hub_totals.hpp"
 #include "base/error.hpp"
 #include "base/ids.hpp"
 
@@ -32,6 +35,13 @@ class hub_api {
   /// not have arrived. `collection`: of a per-collection report.
   virtual reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key,
                                    collection_uuid_bytes collection) = 0;
+  using dimension_map = std::map<std::string, std::uint32_t>;
+  struct totals_source {
+    std::function<reply<dimension_map>()> dimensions;  ///< by name; asked only if a collection has to be registered
+    std::function<bool()> is_current;                  ///< false ends the report: newer totals may be on their way
+  };
+  /// Replaces `report_usage` under hub.protocol: sdk. Makes HiveHub's figures equal these, whatever they were.
+  virtual reply<void> report_totals(const hub_totals& totals, const totals_source& source) = 0;
   virtual reply<void> ship_logs(std::string body) = 0;
   /// HiveHub's id for a new collection, if it gives one. FORBIDDEN: it refuses the collection.
   virtual reply<std::optional<collection_uuid_bytes>> create_collection(tenant_id user, const std::string& name,

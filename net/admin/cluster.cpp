@@ -90,6 +90,8 @@ answer cluster_health(tenant_admin_context& c) {
   json_writer w(out);
   w.begin_object().member("status", !ready ? "unhealthy" : degraded ? "degraded" : "healthy");
   w.member("cluster_mode", c.config.cluster.enabled).member("hivehub_connection", c.node.hub_connection());
+  if (c.config.hub.enabled && c.config.hub.sdk) w.member("hivehub_protocol", "sdk");
+  if (const auto fault = c.node.hub_fault(); !fault.empty()) w.member("hivehub_error", fault);
   w.member("tenant_count", totals ? totals->tenants : 0);
   w.member("total_storage_gb", totals ? static_cast<double>(totals->bytes) / 1e9 : 0.0);
   w.member("uptime_seconds", c.node.uptime_seconds()).member("version", c.node.version);

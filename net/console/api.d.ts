@@ -129,7 +129,7 @@ declare namespace Api {
     Record<"shards_to_move" | "shards_moved" | "tenants_to_move" | "tenants_moved", number>
   >;
 
-  type Health = { status: string; hivehub_connection: string; tenant_count: number; total_storage_gb: number };
+  type Health = { status: string; hivehub_connection: string; hivehub_protocol?: string; tenant_count: number; total_storage_gb: number };
   interface Node {
     id: string;
     name: string;

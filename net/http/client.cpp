@@ -340,7 +340,7 @@ struct http_client::core {
     if (list.empty()) return nullptr;
     auto newest = std::move(list.back());
     list.pop_back();
-    if (steady::now() - newest->idle_since > idle_connection_max) list.clear(), newest.reset();
+    if (steady::now() - newest->idle_since > idle_time_max) list.clear(), newest.reset();
     return newest;
   }
   void give(const origin& o, connection_ptr c) {
@@ -348,12 +348,23 @@ struct http_client::core {
     c->idle_since = steady::now();
     c->tcp().expires_never();
     auto& list = idle[o];
-    list.erase(list.begin(), std::ranges::find_if(list, [&](const auto& one) { return c->idle_since - one->idle_since <= idle_connection_max; }));
-    if (list.size() < idle_connections_max) list.push_back(std::move(c));
+    list.erase(list.begin(), std::ranges::find_if(list, [&](const auto& one) { return c->idle_since - one->idle_since <= idle_time_max; }));
+    if (list.size() < idle_connections_max && host_has_room(o, c->idle_since)) list.push_back(std::move(c));
+  }
+  /// Expired connections do not count: only their own context may close them.
+  bool host_has_room(const origin& o, steady::time_point now) const {
+    if (!idle_per_host_max) return true;
+    std::size_t kept = 0;
+    for (const auto& [other, list] : idle)
+      if (std::get<2>(other) == std::get<2>(o))
+        for (const auto& one : list) kept += now - one->idle_since <= idle_time_max;
+    return kept < *idle_per_host_max;
   }
 
   const std::shared_ptr<asio::ssl::context> tls;
   https_proxy proxy;
+  std::optional<std::size_t> idle_per_host_max;
+  std::chrono::seconds idle_time_max = idle_connection_max;
   std::mutex mutex;
   std::map<origin, std::vector<connection_ptr>> idle;
 };
@@ -377,6 +388,10 @@ asio::ssl::context* or_system_context(const std::shared_ptr<asio::ssl::context>&
 
 http_client::http_client() : http_client(std::shared_ptr<asio::ssl::context>()) { core_->proxy = https_proxy::from_environment(); }
 http_client::http_client(std::shared_ptr<asio::ssl::context> tls) : core_(std::make_unique<core>(std::move(tls))) {}
+http_client::http_client(std::size_t idle_max, int idle_seconds) : http_client() {
+  core_->idle_per_host_max = idle_max;
+  core_->idle_time_max = std::chrono::seconds(idle_seconds);
+}
 http_client::~http_client() = default;
 
 asio::awaitable<result<http_client_reply>> http_client::call(http_client_request request) {

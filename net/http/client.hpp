@@ -60,6 +60,8 @@ class http_client {
  public:
   /// For outside services: follows HTTPS_PROXY and NO_PROXY.
   http_client();
+  /// The same, keeping at most `idle_max` connections per host for reuse, each for `idle_seconds`.
+  http_client(std::size_t idle_max, int idle_seconds);
   /// With certificates of its own, and its own idea of whom to trust (null: the system's). Uses no proxy.
   explicit http_client(std::shared_ptr<boost::asio::ssl::context> tls);
   ~http_client();

@@ -29,13 +29,14 @@ std::vector<std::string> texts_of(const json_value& list) {
 
 result<hub_access_key> read_key(const json_value& from) {
   hub_access_key key;
-  key.id = first_text(from, {"id", "key_id"});
+  key.id = first_text(from, {"id", "key_id", "access_key_id"});
   if (key.id.empty()) return not_understood("a key has no id");
   key.name = first_text(from, {"name"});
   key.user = first_text(from, {"user_id", "tenant_id"});
   key.permissions = texts_of(from["permissions"]);
   if (const auto functions = from["allowed_functions"]; functions.is_array()) key.functions = texts_of(functions);
   key.status = first_text(from, {"rotation_status", "status"});
+  if (const auto active = from["active"]; key.status.empty() && active.is_bool()) key.status = active.as_bool() ? "active" : "inactive";
   key.created_at = first_text(from, {"created_at"});
   key.expires_at = first_text(from, {"expires_at"});
   key.secret = first_text(from, {"key", "access_key"});

@@ -29,6 +29,7 @@ constexpr std::int64_t for_ever_ms = std::int64_t{1000} * 3600 * 24 * 3650;
 
 /// A hub that hangs shall not hold up what the limits known here allow.
 constexpr int quota_wait_ms = 250;
+constexpr int sdk_quota_wait_ms = 4 * quota_wait_ms;  ///< It takes up to four calls.
 
 /// How long past its TTL a key that has become invalid is taken for an outdated credential rather than a guess.
 constexpr std::int64_t once_valid_ms = 3'600'000;
@@ -63,13 +64,15 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
       reports_(metrics.family(metric_kind::counter, "vectorizer_hub_usage_reports_total", "Usage reports to HiveHub, by outcome",
                               {"status"})),
       joined_(metrics.counter("waggle_hub_singleflight_joined_total", "Requests that shared another request's call to HiveHub")),
-      key_line_("validate_key", config_, time, metrics),
-      user_line_("get_user", config_, time, metrics),
-      quota_line_("get_quota", config_, time, metrics),
-      check_line_("check_quota", config_, time, metrics),
-      report_line_("report_usage", config_, time, metrics),
-      log_line_("ship_logs", config_, time, metrics),
-      collection_line_("register_collection", config_, time, metrics),
+      http_(config.pool_idle_max, config.pool_idle_seconds),
+      key_line_("validate_key", http_, config_, time, metrics),
+      user_line_("get_user", http_, config_, time, metrics),
+      quota_line_("get_quota", http_, config_, time, metrics),
+      check_line_("check_quota", http_, config_, time, metrics),
+      report_line_("report_usage", http_, config_, time, metrics),
+      log_line_("ship_logs", http_, config_, time, metrics),
+      collection_line_("register_collection", http_, config_, time, metrics),
+      sdk_(config.api_url, {user_line_, quota_line_, check_line_, report_line_, collection_line_}),
       keys_({ms(config.key_ttl_seconds), ms(config.stale_max_seconds), config.cache_entries_max}, key_line_, time,
             config.inline_deadline_ms,
             metrics.counter("waggle_hub_stale_keys_served_total",
@@ -81,7 +84,7 @@ hub_client::hub_client(const hub_settings& config, const clock& time, status_mem
                              "Service requests checked against a stale user status while HiveHub was unreachable"),
              joined_),
       quotas_({ms(config.quota_ttl_seconds), for_ever_ms, config.cache_entries_max}, quota_line_, time,
-              std::min(quota_wait_ms, config.inline_deadline_ms),
+              std::min(config.sdk ? sdk_quota_wait_ms : quota_wait_ms, config.inline_deadline_ms),
               metrics.counter("waggle_hub_stale_quotas_served_total",
                               "Requests checked against stale quotas while HiveHub was unreachable"),
               joined_),
@@ -179,6 +182,7 @@ boost::asio::awaitable<result<principal_ptr>> hub_client::identify(std::string_v
   auto known = keys_.known(id);
   if (known.age == freshness::absent) {
     if (known_only) co_return failure(ec::auth_rate_limit);
+    if (config_.sdk) co_return failure(ec::auth_invalid_key, std::string(hub_keys_unsupported));
     const auto fits = [key](const std::regex& p) { return std::regex_match(key.begin(), key.end(), p); };
     if (std::none_of(patterns_.begin(), patterns_.end(), fits)) co_return failure(ec::auth_invalid_format);
   }
@@ -279,6 +283,14 @@ void hub_client::learn_status(const tenant_id& user, bool active) {
 }
 
 boost::asio::awaitable<result<hub_verdict<bool>>> hub_client::look_up(const tenant_id& user, const std::string& trace) {
+  if (config_.sdk) {
+    const auto exists = co_await sdk_.user_exists(user, trace);
+    if (!exists) co_return exists.error();
+    // The SDK has no user status: only events suspend and resume.
+    hub_verdict<bool> status{*exists && !statuses_.is_inactive(user) && !is_announced_inactive(user), std::nullopt};
+    if (!*exists) status.refusal = failure(ec::tenant_suspended);
+    co_return status;
+  }
   auto url = url_of(with_user(get_user_path_, user));
   if (!url) co_return url.error();
   http_client_request request;
@@ -320,6 +332,13 @@ boost::asio::awaitable<result<hub_quota>> hub_client::quota(tenant_id user, std:
 
 boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota(const tenant_id& user,
                                                                                 const std::string& trace) {
+  if (config_.sdk) {
+    auto given = co_await sdk_.quota(user, trace);
+    if (!given) co_return given.error();
+    given->said_ms = time_.unix_ms();
+    given->refresh_ms = given->said_ms + cache_ages{ms(config_.quota_ttl_seconds)}.refresh_ms();
+    co_return hub_verdict<hub_quota>{*given, std::nullopt};
+  }
   auto url = url_of(with_user(get_quota_path_, user));
   if (!url) co_return url.error();
   http_client_request request;
@@ -342,7 +361,10 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
 boost::asio::awaitable<std::optional<growth_opinion>> hub_client::check_quota(tenant_id user, std::string_view operation,
                                                                               std::uint64_t size, std::string trace) {
   std::optional<growth_opinion> said;
-  if (auto url = url_of(with_user(check_quota_path_, user))) {
+  if (config_.sdk) {
+    const auto opinion = co_await sdk_.may_grow(user, operation, size, trace);
+    if (opinion) said = *opinion;
+  } else if (auto url = url_of(with_user(check_quota_path_, user))) {
     http_client_request request;
     request.url = std::move(*url);
     request.body = check_quota_request(user, operation, size);
@@ -387,6 +409,14 @@ boost::asio::awaitable<result<void>> hub_client::report_usage(tenant_id user, st
   // Its answer, and about one user only: others' reports go on.
   if (called && unknown) co_return failure(ec::tenant_not_found, "HiveHub does not know the user");
   co_return called;
+}
+
+boost::asio::awaitable<result<void>> hub_client::report_totals(const hub_totals& totals, const totals_source& source) {
+  const auto complete = co_await sdk_.report(totals, source);
+  const std::string_view status = complete && *complete ? "success" : "failure";
+  reports_.counter({status}).add();
+  if (!complete) co_return complete.error();
+  co_return result<void>();
 }
 
 boost::asio::awaitable<result<void>> hub_client::ship_logs(std::string body) {

@@ -13,6 +13,7 @@
 #include "actors/protocol/hub_api.hpp"
 #include "net/hub/hub_line.hpp"
 #include "net/hub/hub_question.hpp"
+#include "net/hub/sdk_client.hpp"
 
 namespace waggle {
 
@@ -42,6 +43,8 @@ class hub_client final : public hub_api {
     const auto known = users_.known(user);
     return known.age != freshness::absent && !known.value;
   }
+  /// HiveHub lacks a route that the configured protocol cannot do without.
+  bool routes_missing() const { return (config_.sdk ? user_line_ : key_line_).route_missing(); }
   /// False while calls are held back.
   bool reachable() { return !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open(); }
 
@@ -50,6 +53,7 @@ class hub_client final : public hub_api {
   boost::asio::awaitable<std::optional<growth_opinion>> check_quota(tenant_id user, std::string_view operation,
                                                                     std::uint64_t size, std::string trace) override;
   reply<void> report_usage(tenant_id user, std::string body, std::string idempotency_key, collection_uuid_bytes collection) override;
+  reply<void> report_totals(const hub_totals& totals, const totals_source& source) override;
   reply<void> ship_logs(std::string body) override;
   reply<std::optional<collection_uuid_bytes>> create_collection(tenant_id user, const std::string& name, std::uint32_t dimension) override;
   reply<void> delete_collection(tenant_id user, collection_uuid_bytes id) override;
@@ -94,7 +98,9 @@ class hub_client final : public hub_api {
   counter_cell& unchecked_growth_;
   metric_family& reports_;
   counter_cell& joined_;
+  http_client http_;
   hub_line key_line_, user_line_, quota_line_, check_line_, report_line_, log_line_, collection_line_;
+  hub_sdk::client sdk_;
   hub_question<digest, principal_ptr, digest_hash> keys_;
   hub_question<tenant_id, bool> users_;
   hub_question<tenant_id, hub_quota> quotas_;

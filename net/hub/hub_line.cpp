@@ -8,12 +8,14 @@
 #include "net/http/retry_after.hpp"
 #include "net/hub/hub_wire.hpp"
 #include "net/hub/outbound_signature.hpp"
+#include "net/hub/sdk_wire.hpp"
 
 namespace waggle {
 namespace {
 constexpr std::int64_t backoff_first_ms = 100;
 constexpr std::int64_t backoff_max_ms = 10'000;
 constexpr std::size_t answer_bytes_max = 64 * 1024;
+constexpr std::size_t sdk_answer_bytes_max = 8 << 20;  ///< It lists all of a user's collections.
 constexpr std::int64_t quiet_ms = 5'000;
 constexpr int hold_seconds_max = 300;  ///< One absurd Retry-After must not outlast the cached keys.
 
@@ -23,12 +25,19 @@ std::int64_t backoff_ms(int attempt) {
   const auto most = std::min(backoff_first_ms << std::min(attempt, 10), backoff_max_ms);
   return std::uniform_int_distribution<std::int64_t>(0, most)(chance);
 }
+
+/// In the SDK, 429 means an exceeded quota. With Retry-After it is a rate limit.
+bool is_sdk_rejection(const http_client_reply& reply) {
+  if (reply.status == 429) return find_header(reply.headers, "Retry-After").empty();
+  return reply.status == 400 || reply.status == 403 || reply.status == 422;
+}
 }  // namespace
 
-hub_line::hub_line(std::string_view operation, const hub_settings& config, const clock& time, metric_registry& metrics)
+hub_line::hub_line(std::string_view operation, http_client& http, const hub_settings& config, const clock& time, metric_registry& metrics)
     : operation_(operation),
       config_(config),
       time_(time),
+      http_(http),
       calls_(metrics.family(metric_kind::counter, "waggle_hub_client_requests_total", "Calls to HiveHub by outcome",
                             {"operation", "outcome"})),
       seconds_(metrics.family(metric_kind::histogram, "vectorizer_hub_api_latency_seconds", "Latency of calls to HiveHub, per attempt",
@@ -66,7 +75,7 @@ void hub_line::log_missing_route(const http_client_request& request) {
     if (now_ms() - missing_route_logged_ms_ < quiet_ms) return;
     missing_route_logged_ms_ = now_ms();
   }
-  log_event(log_level::error, "hub", "HiveHub or a proxy in front of it has no such route (404); check hub.api_url and hub.paths",
+  log_event(log_level::error, "hub", "HiveHub or a proxy in front of it has no such route (404); check hub.protocol, hub.api_url and hub.paths",
             {{"operation", operation_}, {"method", request.method}, {"path", request.url.target}});
 }
 
@@ -94,10 +103,12 @@ void hub_line::called(bool hub_well) {
 
 boost::asio::awaitable<result<void>> hub_line::call(http_client_request request, reader read, std::string trace, bool* refused) {
   const bool own_key = !request.headers.empty();
-  for (auto& [name, value] : hub_headers(config_.service_api_key, config_.service_name, request.method == "POST" && !own_key))
+  auto headers = config_.sdk ? hub_sdk::headers(config_.service_api_key)
+                             : hub_headers(config_.service_api_key, config_.service_name, request.method == "POST" && !own_key);
+  for (auto& [name, value] : headers)
     request.headers.push_back({std::move(name), std::move(value)});
   if (!trace.empty()) request.headers.push_back({"traceparent", std::move(trace)});
-  request.answer_bytes_max = answer_bytes_max;
+  request.answer_bytes_max = config_.sdk ? sdk_answer_bytes_max : answer_bytes_max;
   const auto until_ms = now_ms() + config_.inline_deadline_ms;
   attempt made;
   for (int n = 0; n <= config_.retries; ++n) {
@@ -138,7 +149,11 @@ hub_line::attempt hub_line::judge(const http_client_request& request, const http
   calls_.counter({std::string(operation_), std::to_string(reply.status)}).add();
   attempt made;
   const bool no_route = reply.status == 404 && !is_hub_not_found(reply.body);
-  if ((reply.status == 404 && !no_route) || reply.status == 409 || (reply.status >= 200 && reply.status < 300)) {
+  route_missing_ = no_route;
+  const bool rejected = config_.sdk && is_sdk_rejection(reply);
+  if (rejected && reply.status == 403 && may_warn())
+    log_event(log_level::warn, "hub", "HiveHub denies the service key this call (403)", {{"path", request.url.target}});
+  if (rejected || (reply.status == 404 && !no_route) || reply.status == 409 || (reply.status >= 200 && reply.status < 300)) {
     made.outcome = read(reply);
     made.worth_repeating = true;
     made.hub_well = made.outcome.has_value();
@@ -166,6 +181,7 @@ failure hub_line::unavailable(std::string log_text) {
   if (may_warn())
     log_event(log_level::warn, "hub", "HiveHub does not answer", {{"operation", operation_}, {"why", log_text}});
   failure f(ec::hub_unavailable);
+  if (route_missing_) f.message = hub_routes_missing;
   f.log_text = std::move(log_text);
   const std::lock_guard lock(mutex_);
   const auto wait_ms = std::max(breaker_.retry_ms(now_ms()), held_until_ms_ - now_ms());

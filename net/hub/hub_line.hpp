@@ -18,9 +18,10 @@ namespace waggle {
 class hub_line {
  public:
   /// `operation`: static storage; its name in metrics and the log.
-  hub_line(std::string_view operation, const hub_settings& config, const clock& time, metric_registry& metrics);
+  hub_line(std::string_view operation, http_client& http, const hub_settings& config, const clock& time, metric_registry& metrics);
 
   /// Reads an answer of status 2xx or 409, or a 404 of HiveHub's own, and keeps what it says. IO_ERROR when it is not what the contract says.
+  /// Under hub.protocol: sdk it also gets the SDK's rejections: 400, 403, 422, and 429 without Retry-After.
   using reader = std::function<result<void>(const http_client_reply&)>;
   /// Tries until HiveHub has spoken, the time is over or the breaker opens: then HUB_UNAVAILABLE with Retry-After. The request may
   /// bring an Idempotency-Key of its own. `trace`: the traceparent of the request that it is for. `refused`: set when HiveHub has
@@ -31,6 +32,8 @@ class hub_line {
 
   /// Calls are held back.
   bool open();
+  /// The last response said that there is no such route.
+  bool route_missing() const { return route_missing_; }
   /// Requests sent, repeated ones too.
   std::uint64_t attempts() const { return attempts_; }
   /// Says that what is known serves on.
@@ -58,10 +61,11 @@ class hub_line {
   const std::string_view operation_;
   const hub_settings& config_;
   const clock& time_;
-  http_client http_;
+  http_client& http_;
   metric_family& calls_;
   histogram_cell& seconds_;
   std::atomic<std::uint64_t> attempts_{0};
+  std::atomic<bool> route_missing_{false};
 
   std::mutex mutex_;
   circuit_breaker breaker_;

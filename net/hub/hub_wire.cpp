@@ -118,12 +118,13 @@ bool is_hub_not_found(std::string_view body) {
   json_parser parser;
   const auto root = parser.parse(body);
   if (!root || text_of(*root, "error").empty()) return false;
-  auto text = std::string(text_of(*root, "error")).append(" ").append(text_of(*root, "message"));
+  auto text = std::string(text_of(*root, "error")).append(" ").append(text_of(*root, "message")).append(" ").append(text_of(*root, "details"));
   for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  // Web frameworks and gateways use the same shape for a route that they lack, but they speak of the route.
-  if (text == "not found " && (*root)["path"].present()) return false;
-  constexpr std::string_view routing_words[] = {"route", "path", "endpoint", " /"};
-  return std::ranges::none_of(routing_words, [&](std::string_view word) { return text.find(word) != text.npos; });
+  // Web frameworks and gateways use the same shape for a route that they lack, but they name the route, or nothing.
+  constexpr std::string_view routing_words[] = {"route", "path", "endpoint", " /", "://"};
+  constexpr std::string_view subjects[] = {"key", "token", "user", "tenant", "account", "project", "collection", "database", "quota"};
+  const auto named = [&](std::string_view word) { return text.find(word) != text.npos; };
+  return std::ranges::any_of(subjects, named) && std::ranges::none_of(routing_words, named);
 }
 
 result<void> read_logs_answer(int status, std::string_view body) {

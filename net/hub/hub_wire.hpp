@@ -12,6 +12,10 @@
 
 namespace waggle {
 
+/// Messages of the node that `wagglectl doctor` recognises.
+inline constexpr std::string_view hub_routes_missing = "HiveHub lacks a route that this node calls; check hub.protocol and hub.api_url";
+inline constexpr std::string_view hub_keys_unsupported = "This node cannot validate HiveHub keys; go through the HiveHub gateway, or use a key that Waggle issued";
+
 std::string validate_key_request(std::string_view key);
 
 /// HiveHub's word on something: a value, or a refusal. A refusal is not remembered.

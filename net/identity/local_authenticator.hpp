@@ -42,7 +42,7 @@ class local_authenticator final : public authenticator {
 };
 
 /// Cluster mode with `auth.enabled`: HiveHub vouches for tenants, local accounts operate the node.
-class local_beside_hub final : public authenticator {
+class local_beside_hub : public authenticator {
  public:
   local_beside_hub(std::unique_ptr<local_authenticator> local, std::unique_ptr<authenticator> hub)
       : local_(std::move(local)), hub_(std::move(hub)) {}
@@ -57,7 +57,7 @@ class local_beside_hub final : public authenticator {
   door_counts counts() const override;
   bool mandatory() const override { return true; }
 
- private:
+ protected:
   const std::unique_ptr<local_authenticator> local_;
   const std::unique_ptr<authenticator> hub_;
 };

@@ -34,6 +34,8 @@ class node_state {
 
   /// connected, disconnected, or disabled in standalone mode.
   std::function<std::string()> hub_connection = [] { return std::string("disabled"); };
+  /// "" unless HiveHub seems to speak another protocol.
+  std::function<std::string()> hub_fault = [] { return std::string(); };
 
   const membership* members = nullptr;  ///< none on a single node
 

@@ -302,7 +302,7 @@ constexpr route_schema schemas[] = {
     {"POST /hub/migration/finish", "Migration", "{plan_id: string}", ""},
     {"GET /hub/migration/{plan_id}", "object", "", ""},
     // nodes
-    {"GET /cluster/health", "{status: string, cluster_mode: boolean, hivehub_connection: string, uptime_seconds: integer, version: string, nodes_total: integer, nodes_healthy: integer}", "", ""},
+    {"GET /cluster/health", "{status: string, cluster_mode: boolean, hivehub_connection: string, hivehub_protocol?: string, hivehub_error?: string, uptime_seconds: integer, version: string, nodes_total: integer, nodes_healthy: integer}", "", ""},
     {"GET /cluster/tenants", "{tenants: [{tenant_id: string, storage_used_bytes: integer, collections: integer, vectors: integer, active: boolean, state: string, leader: string}], total: integer, next_cursor?: string}", "",
      "limit?: integer, cursor?: string"},
     {"GET /cluster/usage", "{tenant_id: string, storage: object, rate_limits: object, collections: integer, vectors: integer, period_start: string, period_end: string}", "", "tenant_id?: string"},

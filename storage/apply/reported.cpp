@@ -105,4 +105,12 @@ result<std::map<std::string, std::string>> nameless_reported(const write_overlay
   return all;
 }
 
+result<std::map<std::string, std::uint32_t>> collection_dimensions(const kv_store& kv, const tenant_id& owner) {
+  const auto catalog = collections_of(write_overlay(kv), tenant_keyspace::of_verified_owner(owner));
+  if (!catalog) return catalog.error();
+  std::map<std::string, std::uint32_t> dimensions;
+  for (const auto& one : *catalog) dimensions.emplace(one.config.name, one.config.dimension);
+  return dimensions;
+}
+
 }  // namespace waggle

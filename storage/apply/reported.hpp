@@ -35,4 +35,7 @@ result<void> forget_reported(write_overlay& store, const tenant_id& owner, std::
 /// All lists by key, without the names of collections: HiveHub has to hear that they hold nothing when their tenant is erased.
 result<std::map<std::string, std::string>> nameless_reported(const write_overlay& store, const tenant_id& owner);
 
+/// By collection name, for registering collections with HiveHub.
+result<std::map<std::string, std::uint32_t>> collection_dimensions(const kv_store& kv, const tenant_id& owner);
+
 }  // namespace waggle

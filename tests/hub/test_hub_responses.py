@@ -142,6 +142,8 @@ def test_only_hivehubs_own_404_is_a_verdict(hub, start):
     for body in (
         b"",
         {"message": "Not Found"},
+        {"error": "Not Found"},
+        {"error": "404 page not found", "status": 404},
         {"error": "there is no such path"},
         {"error": "Not Found", "message": "Cannot POST /api/v1/access-keys/validate"},
         {"error": "Not Found", "status": 404, "path": "/api/v1/access-keys/validate"},
@@ -150,7 +152,7 @@ def test_only_hivehubs_own_404_is_a_verdict(hub, start):
         assert tenant_of_new_key(world, "acme") == 503, body
         hub.answer = hub.as_usual
         assert tenant_of_new_key(world, "acme") == "acme"
-    hub.script("/", response({"error": "not found"}, 404))
+    hub.script("/", response({"error": "User not found"}, 404))
     assert tenant_of_new_key(world, "acme") == 401
     assert world.service(world.users["birch"]).get("/collections").code == "TENANT_SUSPENDED"
 

@@ -70,8 +70,7 @@ def test_every_key_in_effect_is_read():
 # Ignoring one of these changes no data and removes no protection. Any other key must work or be `refused`.
 HARMLESS = {
     # Tuning hints.
-    "hub.retry_delay_ms", "hub.cache.negative_ttl_seconds", "hub.connection_pool.max_idle_per_host",
-    "hub.connection_pool.pool_timeout_seconds",
+    "hub.retry_delay_ms", "hub.cache.negative_ttl_seconds",
     # Addresses of calls that are never made, and the retention of an archive that is not kept.
     "hub.paths.list_collections", "hub.paths.validate_collection", "hub.paths.ping", "hub.usage.retain_days",
     # It would admit more callers; without it they get 401.

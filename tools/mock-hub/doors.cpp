@@ -25,6 +25,7 @@ std::optional<reply> end_by(const std::optional<fault>& what, bool after) {
     case fault_kind::reject_key:
       r = reply_of(error_answer(what->status,
                                 what->kind == fault_kind::status ? "injected fault" : "the service key is refused"));
+      if (what->status == 404) r = reply_of(error_answer(404, "injected fault: no such user or key"));  // not a gateway's
       r.retry_after_seconds = what->retry_after_seconds;
       return r;
     case fault_kind::reset: r.end = reply::ending::reset; return r;

@@ -4,6 +4,7 @@
 
 #include "base/text_out.hpp"
 #include "tools/mock-hub/control_api.hpp"
+#include "tools/mock-hub/sdk_operations.hpp"
 #include "tools/mock-hub/shapes.hpp"
 
 namespace waggle::mock {
@@ -23,7 +24,7 @@ json::value shown_body(const std::string& body) {
 json::object shown_headers(const request& call) {
   json::object out;
   for (const auto& [name, value] : call.headers)
-    if (name != "authorization") out[name] = value;
+    if (name != "authorization" && name != "x-service-key") out[name] = value;
   return out;
 }
 
@@ -46,6 +47,11 @@ json::value logged_body(const std::string& body) {
 
 bool changes_records(const std::string& control_path) {
   return !control_path.starts_with("/__mock/faults") && !control_path.starts_with("/__mock/journal");
+}
+
+bool has_service_key(const request& call, const hub_options& options) {
+  const auto key = call.headers.find(options.sdk ? "x-service-key" : "authorization");
+  return key != call.headers.end() && key->second == (options.sdk ? "" : "Bearer ") + options.service_key;
 }
 }  // namespace
 
@@ -94,12 +100,11 @@ void hub::start_over(unix_ms at) {
 
 arrival hub::arrive(const request& call) {
   arrival a;
-  a.route = find_route(call.method, call.path);
+  a.route = options_.sdk ? sdk::find_route(call.method, call.path) : find_route(call.method, call.path);
   a.number = ++arrived_;
   const std::string operation = a.route ? a.route->operation : "unknown";
   ++arrived_of_[operation];
   if (a.route) a.plan = faults_.plan(operation);
-  const auto key = call.headers.find("authorization");
   journal_.push_back(
       {{"number", a.number},
        {"at", format_rfc3339(now())},
@@ -107,7 +112,8 @@ arrival hub::arrive(const request& call) {
        {"method", call.method},
        {"target", call.target},
        {"headers", shown_headers(call)},
-       {"service_key_right", key != call.headers.end() && key->second == "Bearer " + options_.service_key},
+       {"service_key_right", has_service_key(call, options_)},
+       {"has_authorization", call.headers.contains("authorization")},
        {"body", shown_body(call.body)},
        {"faults", a.plan.rules},
        {"carried_out", 0},
@@ -118,8 +124,7 @@ arrival hub::arrive(const request& call) {
 
 answer hub::carry_out(const arrival& from, const request& call) {
   if (!from.route) return error_answer(404, "there is no such path");
-  const auto key = call.headers.find("authorization");
-  if (from.route->needs_service_key && (key == call.headers.end() || key->second != "Bearer " + options_.service_key))
+  if (from.route->needs_service_key && !has_service_key(call, options_))
     return error_answer(401, "the service key is refused");
   if (auto* entry = journal_entry(from.number)) (*entry)["carried_out"] = (*entry)["carried_out"].as_int64() + 1;
   const auto at = now();
@@ -151,7 +156,9 @@ answer hub::control(const request& call) {
 answer hub::change(const std::string& door, const request& call, unix_ms at) {
   try {
     if (door == "control") return control_api(*this, call, at).serve();
-    return serve_operation(records_, *find_route(call.method, call.path), call, at);
+    if (options_.sdk) return sdk::serve(records_, call, at);
+    const auto route = find_route(call.method, call.path);  // a change log may be of the other protocol
+    return route ? serve_operation(records_, *route, call, at) : error_answer(404, "there is no such path");
   } catch (const refusal& why) {
     return error_answer(why.status, why.what());
   }

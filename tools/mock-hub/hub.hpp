@@ -16,6 +16,7 @@ struct hub_options {
   std::uint64_t rng_seed = 0;
   json::object seed;      ///< see seed_file.hpp
   std::string state_dir;  ///< empty: the state ends with the process
+  bool sdk = false;       ///< serves the routes of HiveHub's SDK instead of the path sets
 };
 
 /// A request that arrived: its place in the journal, where it goes, and what will go wrong.

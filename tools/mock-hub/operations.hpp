@@ -14,6 +14,7 @@ struct hub_records {
   explicit hub_records(std::uint64_t rng_seed) : state(rng_seed) {}
   hub_state state;
   usage_book usage;
+  std::map<std::string, json::object> sdk_keys;  ///< by id; the SDK's access keys belong to no user
   std::deque<json::value> logs;  ///< the last `logs_max` entries
   std::int64_t logs_received = 0;
 };

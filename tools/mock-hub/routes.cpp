@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "tools/mock-hub/sdk_operations.hpp"
 #include "tools/mock-hub/types.hpp"
 
 namespace waggle::mock {
@@ -84,7 +85,7 @@ std::optional<route_match> find_route(std::string_view method, std::string_view 
 }
 
 bool is_operation(std::string_view name) {
-  return std::ranges::any_of(table, [name](const route& r) { return r.operation == name; });
+  return sdk::is_operation(name) || std::ranges::any_of(table, [name](const route& r) { return r.operation == name; });
 }
 
 }  // namespace waggle::mock

@@ -120,6 +120,7 @@ struct command_line {
     graph.emplace(app);
     doctor_command = app.add_subcommand("doctor", "Check the node and this machine, and suggest fixes");
     doctor_command->add_option("--data-dir", doctor.data_dir, "Check the disk that holds this directory")->type_name("FILE");
+    doctor_command->add_option("--config", doctor.config_file, "The node's configuration file, to probe HiveHub (default ./config.yml if present)")->type_name("FILE");
     doctor_command->add_option("--fsync-samples", doctor.fsync_samples, "Number of writes used to measure fsync latency (default 200)")
         ->check(CLI::Range(10, 100000));
     add_audit();
@@ -254,7 +255,7 @@ struct command_line {
     hub_keys_create = keys->add_subcommand("create", "Create an API key and print its secret once");
     auto* c = hub_keys_create;
     c->add_option("name", hub_key.name, "Name of the key")->required();
-    c->add_option("--tenant", hub_key.tenant, "Tenant that owns the key")->required()->type_name("UUID");
+    c->add_option("--tenant", hub_key.tenant, "Tenant that owns the key; required unless hub.protocol is sdk")->type_name("UUID");
     c->add_option("--permission", hub_key.permissions, "Comma-separated HiveHub permissions (default READ_WRITE)")->delimiter(',');
     c->add_option("--function", hub_key.functions, "Restrict the key to these comma-separated functions")->delimiter(',');
     c->add_option("--expires-in", hub_key.expires_in_seconds, "Lifetime of the key: seconds, or a duration such as 30d (default: never expires)")

@@ -7,6 +7,7 @@
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
 #include "tools/wagglectl/doctor_security.hpp"
+#include "tools/wagglectl/doctor_hub.hpp"
 #include "tools/wagglectl/json_access.hpp"
 
 namespace waggle::ctl {
@@ -122,6 +123,7 @@ void print_findings_json(std::ostream& out, const std::vector<finding>& findings
 outcome<exit_code> run_doctor(command_context& context, const doctor_options& options) {
   std::vector<finding> findings;
   examine_node(context, findings);
+  examine_hub(context, options.config_file, findings);
   examine_machine(options, findings);
   const bool healthy =
       std::none_of(findings.begin(), findings.end(), [](const finding& f) { return f.result == verdict::fault; });

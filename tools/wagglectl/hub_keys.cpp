@@ -7,8 +7,9 @@
 #include "base/uuid.hpp"
 #include "net/hub/hub_access_keys.hpp"
 #include "net/hub/hub_wire.hpp"
-#include "net/hub/outbound_signature.hpp"
+#include "net/hub/sdk_wire.hpp"
 #include "tools/wagglectl/commands.hpp"
+#include "tools/wagglectl/hub_connection.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/node_settings.hpp"
 
@@ -33,14 +34,10 @@ outcome<hub_link> connect(const command_context& context, const std::string& con
     return command_failure(exit_code::usage, "hub.paths.manage_keys is empty: managing keys is switched off");
   auto path = read_hub_path("manage_keys", hub.manage_keys_path, "POST", hub.service_name);
   if (!path) return command_failure(exit_code::usage, path.error().message);
-  auto where = parse_endpoint(hub.api_url);
-  if (!where) return command_failure(exit_code::usage, "hub.api_url: " + where.error().message);
-  // The default port of an endpoint is a node's.
-  if (!where->tls && hub.api_url.find(":" + where->port) == hub.api_url.npos) where->port = "80";
-  client_options options;
-  options.outside_service = true;
-  options.timeout_ms = context.client.timeout_ms;
-  return hub_link{hub, node->inbound.secrets, std::move(*path), http_client(*where, options)};
+  if (hub.sdk) *path = hub_sdk::access_keys_path;
+  auto client = connect_to_hub(hub, context.client.timeout_ms);
+  if (!client) return client.error();
+  return hub_link{hub, node->inbound.secrets, std::move(*path), std::move(*client)};
 }
 
 command_failure refusal(const http_response& response) {
@@ -52,7 +49,7 @@ command_failure refusal(const http_response& response) {
     case 401: return {exit_code::auth, text, "check the service key (HIVEHUB_SERVICE_API_KEY)"};
     case 402:
     case 403: return {exit_code::auth, text};
-    case 404: return {exit_code::not_found, text};
+    case 404: return {exit_code::not_found, text, is_hub_not_found(response.body) ? "" : "check hub.protocol and hub.api_url"};
     case 409: return {exit_code::conflict, text};
     default: return {exit_code::failed, text};
   }
@@ -61,20 +58,8 @@ command_failure refusal(const http_response& response) {
 /// The body of a 2xx answer.
 outcome<std::string> ask(hub_link& link, const std::string& method, const std::string& below, std::string body = {}) {
   if (below == "/" || below == "/." || below == "/..") return command_failure(exit_code::usage, "'" + below.substr(1) + "' is not the id of a key");
-  http_request request;
-  request.method = method;
-  request.target = link.keys_path + below;
-  request.body = std::move(body);
-  request.headers = hub_headers(link.hub.service_api_key, link.hub.service_name, method == "POST");
-  for (auto& header : outbound_signature(link.hub.signing_secret, method, link.client.where().base_path + request.target, request.body))
-    request.headers.push_back(std::move(header));
-  request.repeatable = method != "POST";
-  auto response = link.client.send(request);
-  if (!response) {
-    auto why = response.error();
-    if (why.code == exit_code::unreachable) why.remedy = "check hub.api_url (HIVEHUB_API_URL)";
-    return why;
-  }
+  auto response = send_to_hub(link.client, link.hub, method, link.keys_path + below, std::move(body));
+  if (!response) return response.error();
   if (response->status < 200 || response->status > 299) return refusal(*response);
   return std::move(response->body);
 }
@@ -156,12 +141,16 @@ outcome<exit_code> run_hub_keys_create(command_context& context, const hub_key_o
   if (!options.functions.empty()) wanted.functions = options.functions;
   if (options.expires_in_seconds > 0)
     wanted.expires_at = format_rfc3339(system_clock().unix_ms() + 1000 * options.expires_in_seconds);
-  auto body = create_key_request(wanted);
+  const bool sdk = link->hub.sdk;
+  if (!sdk && wanted.user.empty()) return command_failure(exit_code::usage, "--tenant is required");
+  auto body = sdk ? hub_sdk::generate_key_body(wanted, link->hub.service_name) : result<std::string>(create_key_request(wanted));
+  if (!body) return command_failure(exit_code::usage, printable(body.error().message), "`wagglectl keys create` issues a tenant's key");
+  const std::string below = sdk ? "/generate" : "";
   if (context.global.dry_run) {
-    context.io.out << "would send POST " << link->keys_path << ' ' << body << '\n';
+    context.io.out << "would send POST " << link->keys_path << below << ' ' << *body << '\n';
     return exit_code::ok;
   }
-  const auto answer = ask(*link, "POST", "", std::move(body));
+  const auto answer = ask(*link, "POST", below, std::move(*body));
   if (!answer) return answer.error();
   const auto key = read_access_key(*answer);
   if (!key) return not_understood(key.error());
@@ -174,7 +163,10 @@ outcome<exit_code> run_hub_keys_create(command_context& context, const hub_key_o
 outcome<exit_code> run_hub_keys_list(command_context& context, const hub_key_options& options) {
   auto link = connect(context, options.config_file);
   if (!link) return link.error();
-  const auto answer = ask(*link, "GET", options.tenant.empty() ? "" : "?user_id=" + encode_segment(options.tenant));
+  if (link->hub.sdk && !options.tenant.empty())
+    return command_failure(exit_code::usage, "With hub.protocol: sdk, HiveHub's keys have no tenant", "omit --tenant");
+  const auto of_tenant = options.tenant.empty() ? "" : "?user_id=" + encode_segment(options.tenant);
+  const auto answer = ask(*link, "GET", link->hub.sdk ? "?service=" + encode_segment(link->hub.service_name) : of_tenant);
   if (!answer) return answer.error();
   auto list = read_access_keys(*answer);
   if (!list) return not_understood(list.error());
@@ -211,7 +203,8 @@ outcome<exit_code> run_hub_keys_revoke(command_context& context, const hub_key_o
   auto link = connect(context, options.config_file);
   if (!link) return link.error();
   const auto stake = "key '" + printable(options.id) + "'";
-  if (link->node_secrets.empty())
+  const bool sdk = link->hub.sdk;  // the node then caches none of HiveHub's keys
+  if (!sdk && link->node_secrets.empty())
     return command_failure(exit_code::usage, "The node could not be told that the key is revoked: there is no inbound secret",
                            "set HIVEHUB_INBOUND_SERVICE_SECRET to the node's inbound secret");
   if (context.global.dry_run) {
@@ -219,12 +212,14 @@ outcome<exit_code> run_hub_keys_revoke(command_context& context, const hub_key_o
     return exit_code::ok;
   }
   if (auto agreed = confirm(context.io, "Revoke " + stake, context.global.yes); !agreed) return agreed.error();
-  if (!context.where.tls && !context.where.loopback())
+  if (!sdk && !context.where.tls && !context.where.loopback())
     context.io.err << "warning: the inbound secret goes to " << context.where.text() << " unencrypted; use https\n";
   const auto answer = ask(*link, "DELETE", "/" + encode_segment(options.id));
   if (!answer) return answer.error();
   const auto key = read_access_key(*answer);  // an empty answer says as much
-  const auto told = tell_node(context, *link, key ? key->id : options.id);
+  if (const auto revoked = hub_sdk::read_success(*answer); sdk && !(revoked && *revoked))
+    return command_failure(exit_code::failed, "HiveHub did not confirm that it revoked " + stake);
+  const auto told = sdk ? outcome<void>() : tell_node(context, *link, key ? key->id : options.id);
   if (!told)
     return command_failure(told.error().code,
                            "HiveHub has revoked " + stake + ", but the node does not know yet: " + told.error().message,

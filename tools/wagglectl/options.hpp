@@ -50,6 +50,7 @@ struct search_options {
 };
 
 struct doctor_options {
+  std::string config_file;  ///< the node's; "" = config.yml if it is there
   std::string data_dir;  ///< empty = the disk is not checked
   int fsync_samples = 200;
 };

@@ -20,6 +20,7 @@
 #include "net/grpc/connection.hpp"
 #include "net/identity/hub_authenticator.hpp"
 #include "net/identity/local_authenticator.hpp"
+#include "net/identity/sdk_authenticator.hpp"
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/handlers.hpp"
@@ -197,7 +198,9 @@ result<void> node::open_door() {
   }
   auto hub = hub_door();
   if (!hub) return hub.error();
-  if (local)
+  if (local && config_.hub.sdk)
+    access_->door = std::make_unique<sdk_authenticator>(std::move(local), std::move(*hub), *access_->hub);
+  else if (local)
     access_->door = std::make_unique<local_beside_hub>(std::move(local), std::move(*hub));
   else
     access_->door = std::move(*hub);
@@ -211,6 +214,7 @@ result<std::unique_ptr<authenticator>> node::hub_door() {
   access_->hub = std::move(*hub);
   auto door = hub_authenticator::make(*access_->hub, config_, clock_, metrics_);
   if (!door) return door.error();
+  state_.hub_fault = [this] { return std::string(access_->hub->routes_missing() ? hub_routes_missing : ""); };
   state_.hub_connection = [this] { return std::string(access_->hub->reachable() ? "connected" : "disconnected"); };
   log_event(log_level::info, "hub", "HiveHub integration initialized", {{"url", config_.hub.api_url}});
   log_event(log_level::warn, "hub",

@@ -87,7 +87,7 @@ export async function identify(api, session) {
   if (me && !who.hubIssuesKeys && who.may("O", "cluster.health")) {
     /** @type {Api.Health | undefined} */
     const health = await api.send("GET", "/cluster/health", options).catch(unknown);
-    who.hubIssuesKeys = health !== undefined && health.hivehub_connection !== "disabled";
+    who.hubIssuesKeys = health !== undefined && health.hivehub_connection !== "disabled" && health.hivehub_protocol !== "sdk";
   }
   return who;
 }

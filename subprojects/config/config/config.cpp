@@ -294,6 +294,9 @@ settings config::settings() const {
   s.tenancy.memory_budget_bytes = size("tenancy.memory_budget_mb") << 20;
   s.tenancy.open_stores_max = size("tenancy.open_stores_max");
   s.hub.enabled = s.cluster.enabled && text("cluster.trust") == "hub";
+  s.hub.sdk = text("hub.protocol") == "sdk";
+  s.hub.pool_idle_max = size("hub.connection_pool.max_idle_per_host");
+  s.hub.pool_idle_seconds = whole("hub.connection_pool.pool_timeout_seconds");
   s.hub.api_url = text("hub.api_url");
   s.hub.service_api_key = text("hub.service_api_key");
   s.hub.service_name = text("hub.service_name");

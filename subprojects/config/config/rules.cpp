@@ -30,6 +30,7 @@ class rule_checker {
     check_trust();
     check_cluster_mode();
     check_hub_trust();
+    check_hub_protocol();
     check_tls();
     check_data_dir();
     check_numbers();
@@ -196,6 +197,18 @@ class rule_checker {
          {"quotas.defaults.collection_count", "quotas.defaults.vector_count", "quotas.defaults.storage_bytes"})
       if (!c_.get(key).set && c_.origin(key).layer != config_layer::standard)
         refuse(key, "can't be unlimited in multi-tenant mode");
+  }
+
+  void check_hub_protocol() {
+    if (c_.text("hub.protocol") != "sdk") return;
+    for (const std::string_view key :
+         {"hub.path_set", "hub.paths.validate_key", "hub.paths.get_user", "hub.paths.get_quota", "hub.paths.check_quota",
+          "hub.paths.create_collection", "hub.paths.delete_collection", "hub.paths.report_usage", "hub.paths.manage_keys",
+          "hub.usage.style", "hub.entitlement.public_key"})
+      if (c_.text(key) != find_config_key(key)->fallback) refuse(key, "does not apply to hub.protocol: sdk; remove it");
+    if (c_.flag("hub.logs.enabled")) refuse("hub.logs.enabled", "can't be true with hub.protocol: sdk, which has no operation log");
+    if (c_.text("hub.service_name") != "vectorizer" && c_.text("hub.service_name") != "nexus")
+      refuse("hub.service_name", "must be vectorizer or nexus with hub.protocol: sdk");
   }
 
   void check_hub_trust() {

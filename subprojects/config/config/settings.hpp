@@ -86,6 +86,9 @@ struct entitlement_settings {
 /// Who may ask is HiveHub's word.
 struct hub_settings {
   bool enabled = false;
+  bool sdk = false;  ///< hub.protocol: the routes of HiveHub's SDK; a path below then only says whether its call is made
+  std::size_t pool_idle_max = 0;
+  int pool_idle_seconds = 0;
   std::string api_url, service_api_key, service_name, signing_secret;  ///< the secret is base64; "": calls are not signed
   std::string validate_key_path;  ///< "METHOD /path"
   std::string get_user_path;      ///< likewise; "": not asked

@@ -157,7 +157,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "server.max_connections server.keepalive_seconds server.threads server.tls.enabled server.tls.cert_path "
       "server.tls.key_path server.tls.client_ca_path server.cors.allowed_origins server.liveness.listen "
       "api.rest.max_request_size_mb logging.level logging.format hub.enabled hub.api_url cluster.hivehub_api_url "
-      "hub.service_api_key cluster.hivehub_api_key hub.service_name hub.path_set hub.paths.validate_key hub.paths.ping "
+      "hub.service_api_key cluster.hivehub_api_key hub.service_name hub.protocol hub.path_set hub.paths.validate_key hub.paths.ping "
       "hub.timeout_seconds hub.retries hub.retry_delay_ms hub.inline_deadline_ms hub.usage_report_interval "
       "cluster.usage_report_interval hub.tenant_isolation hub.allow_no_isolation hub.cache.enabled "
       "hub.cache.max_entries "

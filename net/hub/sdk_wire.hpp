@@ -1,0 +1,52 @@
+#pragma once
+// The requests and responses of HiveHub's SDK, the crate hivehub-internal-sdk 1.0.0. Pure; any thread.
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "actors/protocol/hub_quota.hpp"
+#include "actors/protocol/hub_totals.hpp"
+#include "net/hub/hub_access_keys.hpp"
+
+namespace waggle::hub_sdk {
+
+using uuid = std::array<std::uint8_t, 16>;
+inline constexpr std::string_view access_keys_path = "/api/internal/access-keys";
+
+struct request {
+  std::string_view method;
+  std::string target, body;
+};
+
+/// HiveHub's record of a collection. It outlives the collection, because the SDK cannot delete it.
+struct registration {
+  uuid id{}, project{};
+  std::string name;
+  std::uint64_t vectors = 0;
+};
+
+struct collection_list {
+  std::vector<registration> collections;  ///< sorted by ID
+  std::uint64_t limit = 0;
+};
+
+std::vector<std::pair<std::string, std::string>> headers(std::string_view service_key);
+
+request list_collections(const tenant_id& user);
+request validate_collection(const uuid& collection, const tenant_id& user);
+request create_collection(const tenant_id& user, const uuid& project, std::string_view name, std::uint32_t dimension);
+request update_usage(const uuid& collection, const vector_totals& totals);
+request check_quota(const tenant_id& user, std::string_view operation, std::uint64_t size);
+request get_database(const tenant_id& user);
+request update_graph_usage(const tenant_id& user, const graph_totals& totals);
+/// VALIDATION_ERROR for what the SDK's keys cannot have: a user, a function list, or an unknown permission.
+result<std::string> generate_key_body(const hub_access_key& wanted, std::string_view service);
+
+// These read the body of a 2xx response. IO_ERROR if it is malformed or about another user.
+result<collection_list> read_collections(std::string_view body, const tenant_id& user);
+result<said_limit> read_vector_limit(std::string_view body, const tenant_id& user);
+result<uuid> read_created(std::string_view body);
+result<bool> read_success(std::string_view body);
+result<graph_totals> read_graph_limits(std::string_view body);
+
+}  // namespace waggle::hub_sdk

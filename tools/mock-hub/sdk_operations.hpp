@@ -1,0 +1,12 @@
+#pragma once
+// The routes of HiveHub's SDK (--protocol sdk), with the types of the crate hivehub-internal-sdk 1.0.0. Pure.
+#include "tools/mock-hub/operations.hpp"
+
+namespace waggle::mock::sdk {
+
+std::optional<route_match> find_route(std::string_view method, std::string_view path);
+bool is_operation(std::string_view name);
+/// `call` has a route and the right service key. Throws `refusal`.
+answer serve(hub_records& records, const request& call, unix_ms now);
+
+}  // namespace waggle::mock::sdk

@@ -1,0 +1,39 @@
+#include "tools/wagglectl/hub_connection.hpp"
+
+#include "net/hub/hub_wire.hpp"
+#include "net/hub/outbound_signature.hpp"
+#include "net/hub/sdk_wire.hpp"
+
+namespace waggle::ctl {
+
+outcome<http_client> connect_to_hub(const hub_settings& hub, int timeout_ms) {
+  auto where = parse_endpoint(hub.api_url);
+  if (!where) return command_failure(exit_code::usage, "hub.api_url: " + where.error().message);
+  // The default port of an endpoint is a node's.
+  if (!where->tls && hub.api_url.find(":" + where->port) == std::string::npos) where->port = "80";
+  client_options options;
+  options.outside_service = true;
+  options.timeout_ms = timeout_ms;
+  return http_client(*where, options);
+}
+
+outcome<http_response> send_to_hub(http_client& client, const hub_settings& hub, std::string_view method,
+                                   std::string target, std::string body) {
+  http_request request;
+  request.method = method;
+  request.target = std::move(target);
+  request.body = std::move(body);
+  request.headers = hub.sdk ? hub_sdk::headers(hub.service_api_key)
+                            : hub_headers(hub.service_api_key, hub.service_name, method == "POST");
+  for (auto& header :
+       outbound_signature(hub.signing_secret, method, client.where().base_path + request.target, request.body))
+    request.headers.push_back(std::move(header));
+  request.repeatable = method != "POST";
+  auto response = client.send(request);
+  if (response) return response;
+  auto why = response.error();
+  if (why.code == exit_code::unreachable) why.remedy = "check hub.api_url (HIVEHUB_API_URL)";
+  return why;
+}
+
+}  // namespace waggle::ctl

@@ -27,7 +27,7 @@ auto risks_of(const settings& config) {
       {hub && other_proof && !signs, "hub.signing.secrets",
        "it is unset, so hub.signing.required: service requires no signature",
        "if HiveHub can sign, set it and hub.signing.accept_unsigned: false"},
-      {hub && !config.hub.get_quota_path.empty() && config.hub.entitlement.public_key.empty(),
+      {hub && !config.hub.sdk && !config.hub.get_quota_path.empty() && config.hub.entitlement.public_key.empty(),
        "hub.entitlement.public_key", "it is unset, so quota leases are not verified",
        "set it if HiveHub signs its leases"},
       {(hub || config.auth.enabled) && config.mcp.enabled && config.mcp.graph_writes, "mcp.graph_writes",

@@ -5,7 +5,9 @@ import json
 from identity_world import new_tenant
 from operator_commands import wagglectl
 
-BACKUP = {"collections": [{"name": "docs", "dimension": 2, "metric": "Cosine", "vectors": [{"id": "v", "data": [1, 2]}]}]}
+BACKUP = {
+    "collections": [{"name": "docs", "dimension": 2, "metric": "Cosine", "vectors": [{"id": "v", "data": [1, 2]}]}]
+}
 
 
 def test_commands_refuse_an_unknown_tenant_and_leave_no_trace(tenants, tmp_path):

@@ -31,7 +31,9 @@ def test_doctor_names_unsafe_defaults(make_world, hub):
     assert named() == set()
 
 
-@pytest.mark.parametrize("file", ["config/waggled.yml", "config/local-auth.yml", "container/waggled.yml", "kubernetes/waggle.yaml"])
+@pytest.mark.parametrize(
+    "file", ["config/waggled.yml", "config/local-auth.yml", "container/waggled.yml", "kubernetes/waggle.yaml"]
+)
 def test_shipped_configurations_are_safe(file):
     documents = list(yaml.safe_load_all((REPOSITORY / "deploy" / file).read_text()))
     embedded = [yaml.safe_load(one["data"]["waggled.yml"]) for one in documents if one.get("kind") == "ConfigMap"]

@@ -9,7 +9,9 @@ LOCAL_TRUST = {"hub.enabled": "false", "cluster.enabled": "true", "cluster.trust
 
 
 def archives(mode):
-    return pytest.mark.parametrize("unpacked", [f"{release}/{mode}" for release in ("8520bde", "595121a")], indirect=True)
+    return pytest.mark.parametrize(
+        "unpacked", [f"{release}/{mode}" for release in ("8520bde", "595121a")], indirect=True
+    )
 
 
 def unsettled(deployment):
@@ -35,7 +37,10 @@ def test_a_switch_locks_them(unpacked, mode, upgrade_first):
 
 @archives("multi-tenant")
 def test_possible_operators_keep_working_and_fail_doctor(upgraded):
-    credentials, listing = upgraded.manifest["credentials"], f"/collections?user_id={upgraded.manifest['hub_users'][0]['id']}"
+    credentials, listing = (
+        upgraded.manifest["credentials"],
+        f"/collections?user_id={upgraded.manifest['hub_users'][0]['id']}",
+    )
     readers = [upgraded.client(credentials["reader_key"]), upgraded.log_in(**credentials["user"])]
     assert all(reader.ok("GET", listing)["collections"] for reader in readers)
     assert unsettled(upgraded) == {"reader": "unconfirmed", "annie": "unconfirmed"}

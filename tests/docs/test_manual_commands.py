@@ -119,6 +119,22 @@ def test_commands_of_the_manual(tmp_path):
         terminal.run("./waggle down")
 
 
+@pytest.mark.full
+def test_up_shows_the_sdk_protocol(tmp_path):
+    write_small_sample(tmp_path / ".waggle" / "sample")
+    verbs = (tmp_path / ".waggle/sample/glosses_verbs.jsonl").read_text().count("\n")
+    terminal = Terminal(tmp_path)
+    try:
+        for _ in range(2):
+            requests, usage = terminal.run("./waggle up --hub sdk").split("/__mock/usage/")
+            assert "error_type" not in requests
+            assert f'"vector_count":{verbs}' in usage
+            assert '"node_count":2' in usage
+        assert "the other hub protocol" in terminal.run("./waggle up --hub 2>&1 || true")
+    finally:
+        terminal.run("./waggle down")
+
+
 @pytest.mark.parametrize("actual", [{}, {"scores": []}, {"scores": [0.6]}, {"scores": [0.5, 0.5]}, {"scores": None}])
 def test_wrong_output_is_noticed(actual):
     assert not abridges({"scores": [0.5]}, actual)

@@ -233,3 +233,14 @@ def test_usage_is_reported_at_the_path_of_each_collection(hub, start, answer):
 def test_a_collection_in_the_usage_path_needs_reports_per_collection(start):
     node = start({"hub.paths.report_usage": "POST /usage/{collection_id}"}).node
     assert node.logged("set hub.usage.style to per_collection")
+
+
+@pytest.mark.parametrize(
+    "pool, connections", [({}, 1), ({"max_idle_per_host": 0}, 2), ({"pool_timeout_seconds": 1}, 2)]
+)
+def test_all_operations_share_the_configured_pool(hub, start, pool, connections):
+    world = start({f"hub.connection_pool.{key}": value for key, value in pool.items()})
+    world.client("acme").ok("GET", "/collections")
+    time.sleep(1.1)
+    world.service(world.users["birch"]).ok("GET", "/collections")
+    assert (len(hub.requests), len({request.socket for request in hub.requests})) == (2, connections)

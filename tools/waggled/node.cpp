@@ -18,9 +18,6 @@
 #include "net/graph/routes.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/grpc/connection.hpp"
-#include "net/identity/hub_authenticator.hpp"
-#include "net/identity/local_authenticator.hpp"
-#include "net/identity/sdk_authenticator.hpp"
 #include "net/qdrant/handlers.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/handlers.hpp"
@@ -70,23 +67,6 @@ http_options http_options_at(const std::string& listen, const settings& config, 
   if (options.host.starts_with('[')) options.host = options.host.substr(1, options.host.size() - 2);
   options.port = static_cast<std::uint16_t>(std::strtoul(listen.c_str() + colon + 1, nullptr, 10));
   return options;
-}
-
-/// Names this data in usage reports, for as long as it lives.
-result<std::string> cluster_id_of(const std::string& data_dir) {
-  const auto path = std::filesystem::path(data_dir) / "_node" / "cluster_id";
-  std::string id;
-  std::ifstream(path) >> id;
-  std::array<std::uint8_t, 16> bytes;
-  if (parse_uuid(id, bytes)) return id;
-  id = new_uuid_v4();
-  std::ofstream out(path);
-  out << id << '\n';
-  out.close();
-  if (out) return id;
-  failure f(ec::io_error, path.string() + " can't be written");
-  f.log_text = f.message;
-  return f;
 }
 
 /// RocksDB has no code of its own for a lock that another process holds; this is how its text begins and ends.
@@ -182,53 +162,6 @@ result<void> node::open_identity() {
   if (!identity) return identity.error();
   access_->identity = std::move(*identity);
   return {};
-}
-
-/// Who is let in.
-result<void> node::open_door() {
-  std::unique_ptr<local_authenticator> local;
-  if (access_->identity) local = std::make_unique<local_authenticator>(*access_->identity, config_, clock_);
-  if (!config_.hub.enabled) {
-    if (local)
-      access_->door = std::move(local);
-    else
-      access_->door = std::make_unique<open_loopback>();
-    log_event(log_level::info, "hub", "Hub integration disabled");
-    return {};
-  }
-  auto hub = hub_door();
-  if (!hub) return hub.error();
-  if (local && config_.hub.sdk)
-    access_->door = std::make_unique<sdk_authenticator>(std::move(local), std::move(*hub), *access_->hub);
-  else if (local)
-    access_->door = std::make_unique<local_beside_hub>(std::move(local), std::move(*hub));
-  else
-    access_->door = std::move(*hub);
-  return {};
-}
-
-result<std::unique_ptr<authenticator>> node::hub_door() {
-  if (auto opened = known_.inactive.open(*runtime_, *data_->records); !opened) return opened.error();
-  auto hub = hub_client::make(config_.hub, clock_, known_.inactive, metrics_);
-  if (!hub) return hub.error();
-  access_->hub = std::move(*hub);
-  auto door = hub_authenticator::make(*access_->hub, config_, clock_, metrics_);
-  if (!door) return door.error();
-  state_.hub_fault = [this] { return std::string(access_->hub->routes_missing() ? hub_routes_missing : ""); };
-  state_.hub_connection = [this] { return std::string(access_->hub->reachable() ? "connected" : "disconnected"); };
-  log_event(log_level::info, "hub", "HiveHub integration initialized", {{"url", config_.hub.api_url}});
-  log_event(log_level::warn, "hub",
-            "compatibility with the live HiveHub is unproven: all of it is tested against mock-hub");
-  auto cluster_id = cluster_id_of(config_.data_dir);
-  if (!cluster_id) return cluster_id.error();
-  auto erased = [this](const tenant_id& tenant) {
-    if (known_.restoring.on()) return erasure::going_on;  // HiveHub was told all that comes back
-    const auto state = known_.standings.state_of(tenant);
-    return state == tenant_state::deleting ? erasure::going_on : state == tenant_state::deleted ? erasure::done : erasure::none;
-  };
-  const bool stable_name = !card_ && !config_.cluster.node_id.empty();  // a container's host name changes
-  data_->usage->connect(*access_->hub, {*cluster_id, state_.node_id, config_.hub.service_name, stable_name}, erased);
-  return std::unique_ptr<authenticator>(std::move(*door));
 }
 
 result<void> node::open_store() {

@@ -43,10 +43,15 @@ class Project:
 
     def configure(self, flags=""):
         """Imitates a unity build in which src/new.cpp has `flags`, and its neighbour does not."""
+        self.configure_units({("old",): "", ("new",): flags})
+
+    def configure_units(self, units):
+        """`units` maps the stems of each unity file's sources to its flags."""
         entries = []
-        for name, own_flags in {"old": "", "new": flags}.items():
+        for stems, own_flags in units.items():
+            name = stems[0]
             unit = f"lib{name}.a.p/{name}-unity0.cpp"
-            self.write(f"build/release/{unit}", f"#include<{self.root}/src/{name}.cpp>\n")
+            self.write(f"build/release/{unit}", "".join(f"#include<{self.root}/src/{stem}.cpp>\n" for stem in stems))
             command = f"ccache c++ -I../.. -std=c++20 -Werror {own_flags} -MD -MF unit.d -o unit.o -c {unit}"
             entries.append({"directory": str(self.root / "build/release"), "file": unit, "command": command})
         self.write("build/release/compile_commands.json", json.dumps(entries))

@@ -22,6 +22,9 @@ def run(arguments: list[str]) -> int:
         case ["build", *targets]:
             RELEASE.build(targets)
             return 0
+        case ["generate"]:
+            RELEASE.build(RELEASE.generated_sources())
+            return 0
         case ["test", cwd, *wanted]:
             tally = commands.test(wanted, Path(cwd))
         case ["check"] | ["check", "--full"]:

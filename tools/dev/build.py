@@ -77,6 +77,12 @@ class BuildTree:
         if child.returncode != 0:
             raise CommandError(f"the build failed (log: {log.name}):\n{''.join(messages[:80])}")
 
+    def generated_sources(self) -> list[str]:
+        """The targets that write unity files and other C++ text."""
+        self.configure()
+        files = (file for target in self.introspect("targets") for file in target["filename"])
+        return [os.path.relpath(file, self.path) for file in files if file.endswith((".cpp", ".inc"))]
+
     def introspect(self, topic: str) -> list[dict[str, Any]]:
         return list(json.loads((self.path / "meson-info" / f"intro-{topic}.json").read_text()))
 

@@ -26,6 +26,7 @@ TSAN_SUITES = ("runtime", "auth")
 TSAN_PROGRAMS = TSAN.path / "programs"
 
 LINT = Suite("linters", [sys.executable, "-m", "tools.lint"], seconds_max=3600)
+THOROUGH_LINT = replace(LINT, command=[*LINT.command, "--thorough"], seconds_max=7200)
 
 
 def native_suites(tree: BuildTree, full: bool = True) -> list[Suite]:

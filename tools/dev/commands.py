@@ -44,7 +44,8 @@ def test(arguments: Sequence[str], cwd: Path) -> Tally:
 
 def check(full: bool) -> Tally:
     RELEASE.build()
-    tally = run_suites([catalog.LINT, *catalog.native_suites(RELEASE, full)], LOGS, CORES)
+    lint = catalog.THOROUGH_LINT if full else catalog.LINT
+    tally = run_suites([lint, *catalog.native_suites(RELEASE, full)], LOGS, CORES)
     tests = ["tests", f"--ignore={UPGRADE_TESTS}", "--durations=30"]
     if not catalog.TCK_FOLDER.is_dir():
         print(f"The openCypher TCK is not run: {catalog.TCK_FOLDER} does not exist. Set OPENCYPHER_TCK to its folder.")

@@ -30,11 +30,12 @@ def report(linter: str, pending: Iterable[Result]) -> list[Result]:
     return results
 
 
-def lint(scope: list[Path], build_dir: Path, fix: bool) -> list[Result]:
+def lint(scope: list[Path], build_dir: Path, fix: bool, thorough: bool) -> list[Result]:
     os.chdir(output_of("git", "rev-parse", "--show-toplevel").strip())
     sources = find_sources()
     exempt, list_result = exempt_files(sources, fix)
     new = [path for path in sources if path not in exempt]
+    not_exempt = set(new)
     if scope:
         new = [path for path in new if any(map(Path(path).resolve().is_relative_to, scope))]
     files = {language: [path for path in new if sources[path] is language] for language in Language}
@@ -49,7 +50,7 @@ def lint(scope: list[Path], build_dir: Path, fix: bool) -> list[Result]:
         *report("mypy", linters.mypy([path for path in python if not is_test(path)])),
         *report("shellcheck", linters.shellcheck(files[Language.SHELL])),
         *report("clang-format", linters.clang_format(files[Language.CPP], fix)),
-        *report("clang-tidy", clang_tidy(files[Language.CPP], build_dir)),
+        *report("clang-tidy", clang_tidy(files[Language.CPP], not_exempt, build_dir, thorough)),
         *(
             result
             for linter in PROJECT_LINTERS
@@ -68,10 +69,11 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./waggle lint", description=__doc__)
     parser.add_argument("paths", nargs="*", type=existing_path, metavar="PATH", help="only these files and folders")
     parser.add_argument("--fix", action="store_true", help="format, apply ruff's safe fixes and update the list")
+    parser.add_argument("--thorough", action="store_true", help="run clang-tidy on each file alone: much slower")
     parser.add_argument("--build-dir", type=Path, default="build/release", help="a Meson build (default: %(default)s)")
     options = parser.parse_args()
     try:
-        results = lint(options.paths, options.build_dir.resolve(), options.fix)
+        results = lint(options.paths, options.build_dir.resolve(), options.fix, options.thorough)
     except LintError as error:
         results = report("setup", [Result("(not run)", str(error))])
     failed = sum(bool(result.findings) for result in results)

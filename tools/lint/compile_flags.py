@@ -28,6 +28,11 @@ def portable_flags(command: str, directory: Path) -> list[str]:
     return flags
 
 
+def macros_of(flags: list[str]) -> frozenset[str]:
+    """The flags on which two files must agree in order to share parsed headers."""
+    return frozenset(flag for flag in flags if not INCLUDE_FLAG.match(flag) and not flag.startswith("-x"))
+
+
 def unity_members(unit: Path, flags: list[str]) -> list[Path]:
     folders = [unit.parent, *(Path(flag[2:]) for flag in flags if flag.startswith("-I"))]
     members = []
@@ -42,14 +47,21 @@ class CompileFlags:
         if not database.exists():
             raise LintError(f"{database} is missing; configure that build, or name another one with --build-dir")
         self._by_source: dict[Path, list[str]] = {}
+        self._places: dict[Path, tuple[Path, int]] = {}
         for entry in json.loads(database.read_text()):
             unit = Path(entry["directory"], entry["file"]).resolve()
             if unit.suffix == ".cpp" and unit.exists():
                 flags = portable_flags(entry["command"], Path(entry["directory"]).resolve())
-                for source in [unit, *unity_members(unit, flags)]:
+                for position, source in enumerate([unit, *unity_members(unit, flags)]):
                     self._by_source.setdefault(source, flags)
+                    self._places.setdefault(source, (unit, position))
         if not self._by_source:
             raise LintError(f"{database} names no C++ source that exists; configure that build again")
+
+    def place_of(self, path: str) -> tuple[Path, int]:
+        """The translation unit that compiles a source, and the source's position in it."""
+        file = Path(path).resolve()
+        return self._places.get(file, (file, 0))
 
     def of(self, path: str) -> list[str]:
         """A header, or a source that this build leaves out, borrows the flags of the nearest source."""

@@ -8,7 +8,13 @@ import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 
+from .header_tree import in_project
 from .process import locate, run
+
+
+@functools.cache
+def path_of(name: str) -> Path:
+    return Path(os.path.abspath(name))
 
 
 @functools.cache
@@ -25,7 +31,7 @@ def scan_inputs(flags: Mapping[str, list[str]]) -> dict[str, list[Path]]:
         database.flush()
         scan = run("clang-scan-deps-22", "-format=experimental-full", f"-compilation-database={database.name}")
     return {
-        os.path.relpath(command["input-file"]): [Path(os.path.abspath(name)) for name in command["file-deps"]]
+        os.path.relpath(command["input-file"]): list(map(path_of, command["file-deps"]))
         for unit in json.loads(scan.stdout or "{}").get("translation-units", [])
         for command in unit["commands"]
     }
@@ -33,7 +39,7 @@ def scan_inputs(flags: Mapping[str, list[str]]) -> dict[str, list[Path]]:
 
 class CacheEntry:
     def __init__(self, command: list[str], inputs: list[Path], build_dir: Path) -> None:
-        self._inputs = inputs
+        self._editable = [path for path in inputs if not str(path).startswith("/usr/") or in_project(path)]
         described = "\0".join([*command, *(f"{path} {digest_of(path)}" for path in inputs)])
         portable = described.replace(str(build_dir), "<build>").replace(os.getcwd(), "<root>")
         home = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
@@ -44,7 +50,7 @@ class CacheEntry:
 
     def store(self, output: str) -> None:
         # If a file was saved while clang-tidy ran, the output may not belong to this key.
-        if any(not path.exists() or digest_of.__wrapped__(path) != digest_of(path) for path in self._inputs):
+        if any(not path.exists() or digest_of.__wrapped__(path) != digest_of(path) for path in self._editable):
             return
         self._file.parent.mkdir(parents=True, exist_ok=True)
         partial = self._file.with_suffix(f".{os.getpid()}")

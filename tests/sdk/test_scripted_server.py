@@ -144,6 +144,17 @@ def test_a_redirect_is_not_followed(sdk, serve):
     assert not unlisted.requests
 
 
+def test_the_quota_has_the_graph_if_the_server_sends_it(sdk, serve):
+    def limits(*names):
+        return {name: {"limit": 9, "used": used, "remaining": 9 - used} for used, name in enumerate(names, 1)}
+
+    older = {"tenant_id": "t", "rate_limits": {}, **limits("collections", "vectors", "storage", "monthly")}
+    graph = limits("nodes", "relationships", "storage")
+    sdk.connect(serve(response({"quota": {**older, "graph": graph}}), response({"quota": older})).url)
+    assert sdk.ok("quota")["graph"] == graph
+    assert sdk.ok("quota").get("graph") is None
+
+
 def test_failed_items_survive_the_failure_of_a_later_batch(sdk, serve):
     rows = [{"status": "ok", "id": "a"}, {"status": "error", "error": "Too short", "error_type": "dimension_mismatch"}]
     server = serve(response({"results": rows}), refusal(429, "QUOTA_EXCEEDED", 60))

@@ -24,6 +24,13 @@ type Limit struct {
 	Remaining *uint64 `json:"remaining"`
 }
 
+// GraphQuota has the limits of a tenant's property graph.
+type GraphQuota struct {
+	Nodes         Limit `json:"nodes"`
+	Relationships Limit `json:"relationships"`
+	Storage       Limit `json:"storage"`
+}
+
 // Quota has a tenant's limits.
 type Quota struct {
 	TenantID    string             `json:"tenant_id"`
@@ -32,6 +39,8 @@ type Quota struct {
 	Storage     Limit              `json:"storage"`
 	Monthly     Limit              `json:"monthly"`
 	RateLimits  map[string]*uint64 `json:"rate_limits"`
+	// Graph is nil if the server is older than 0.3.0.
+	Graph *GraphQuota `json:"graph"`
 }
 
 type usageReply struct{ Stats *Usage }

@@ -29,6 +29,6 @@ pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};
 pub use request::Request;
 pub use search::{Algorithm, Hit, HybridQuery, Query, SearchOptions, SearchParams, SearchResult};
 pub use serde_json::{self, Value, json};
-pub use usage::{Limit, Quota, Usage};
+pub use usage::{GraphQuota, Limit, Quota, Usage};
 pub use values::{Id, Sparse, Vector};
 pub use wire::{Response, path_segment};

@@ -34,11 +34,21 @@ pub struct Limit {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub struct GraphQuota {
+    pub nodes: Limit,
+    pub relationships: Limit,
+    pub storage: Limit,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Quota {
     pub tenant_id: String,
     pub collections: Limit,
     pub vectors: Limit,
     pub storage: Limit,
+    /// `None` if the server is older than 0.3.0.
+    pub graph: Option<GraphQuota>,
     pub monthly: Limit,
     pub rate_limits: BTreeMap<String, Option<u64>>,
 }

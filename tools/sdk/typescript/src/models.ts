@@ -234,6 +234,8 @@ export interface Quota {
   collections: Limit;
   vectors: Limit;
   storage: Limit;
+  /** Absent if the server is older than 0.3.0. */
+  graph?: { nodes: Limit; relationships: Limit; storage: Limit };
   monthly: Limit;
   rateLimits: { requestsPerMinute: number | null; requestsPerHour: number | null; requestsPerDay: number | null };
 }

@@ -326,10 +326,18 @@ class Limit(TypedDict):
     remaining: int | None
 
 
+class GraphQuota(TypedDict):
+    nodes: Limit
+    relationships: Limit
+    storage: Limit
+
+
 class Quota(TypedDict):
     tenant_id: str
     collections: Limit
     vectors: Limit
     storage: Limit
+    #: Absent if the server is older than 0.3.0.
+    graph: NotRequired[GraphQuota]
     monthly: Limit
     rate_limits: dict[str, int | None]

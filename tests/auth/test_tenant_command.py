@@ -47,6 +47,13 @@ def test_every_act(tenants, acme):
     assert run(tenants, "hibernate", new_tenant())[0] == 5
 
 
+def test_limits_of_the_graph(tenants, acme):
+    tenant, client = acme
+    code, quota = run(tenants, "quota", tenant, "--node-count", "1", "--relationship-count", "2", "--graph-storage-bytes", "3000")
+    assert code == 0 and {name: one["limit"] for name, one in quota["graph"].items()} == {"nodes": 1, "relationships": 2, "storage": 3000}
+    assert client.post("/cypher", {"query": "CREATE (), ()"}).code == "QUOTA_EXCEEDED"
+
+
 def test_limits(tenants, acme):
     tenant, client = acme
     code, quota = run(tenants, "quota", tenant, "--vector-count", "3", "--requests-per-minute", "500")

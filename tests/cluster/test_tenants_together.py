@@ -62,6 +62,30 @@ def test_quotas_and_usage_are_exact_while_leaders_die(company):
     assert told() == QUOTA
 
 
+def test_a_new_leader_resends_a_report_unchanged(company):
+    world = company(**FAST, **{"cluster.groups": 1})
+    cluster, acme = world.cluster, world.users["acme"]
+
+    def reports():
+        return world.hub.control("GET", f"/usage/{acme}")
+
+    world.hub.fault("status", operation="report_usage", status=400, when="after")  # taken, but never acknowledged
+    world.client("acme").ok("POST", "/collections", {"name": "docs", "dimension": 2})
+    cluster.wait_until(lambda: reports()["totals"].get("api_requests") or reports()["totals"].get("collections_created"))
+    cluster.leader_of(acme).kill9()
+    cluster.leader_of(acme)
+    cluster.wait_until(lambda before=reports()["duplicates"]: reports()["duplicates"] > before)
+    assert reports()["altered"] == 0
+
+
+def test_graph_overrides_hold_on_every_node(company):
+    world = company(**FAST)
+    world.service().ok("PUT", f"/hub/tenant/{world.users['acme']}/quota", {"limits": {"node_count": 1}})
+    clients = [node.client(headers=bearer(world.keys["acme"])) for node in world.cluster.nodes]
+    world.cluster.wait_until(lambda: clients[0].ok("GET", "/hub/usage/quota")["quota"]["graph"]["nodes"]["limit"] == 1)
+    assert [client.post("/cypher", {"query": "CREATE ()"}).status for client in clients] == [200, 429, 429]
+
+
 def test_no_node_shows_a_tenant_another_one(company):
     world = company()
     world.client("acme").ok("POST", "/collections", {"name": "secret", "dimension": 2})

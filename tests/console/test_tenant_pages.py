@@ -129,7 +129,8 @@ def test_keys(world):
 
 @pytest.mark.full
 def test_usage_and_backups(make_node, tmp_path):
-    world = IdentityWorld(make_node(settings={**MULTI_TENANT, "quotas.defaults.vector_count": 200})).start()
+    quotas = {"quotas.defaults.vector_count": 200, "quotas.defaults.node_count": 70}
+    world = IdentityWorld(make_node(settings={**MULTI_TENANT, **quotas})).start()
     key = admin_key(world)
     client = world.client(key)
     add_articles(client, 50)

@@ -150,6 +150,23 @@ def test_an_operator_saves_a_suspended_tenant(world):
     operator.ok("DELETE", f"/hub/backups/{made['id']}?user_id={user}")
 
 
+def test_a_repeated_erasure_reports_the_backups_that_it_deleted(world):
+    def erase(request_id):
+        body = {"tenant_id": world.users["acme"], "confirm": True, "delete_backups": True}
+        return world.service().ok("POST", "/hub/tenant/cleanup", body, headers={"X-Waggle-Request-Id": request_id})
+
+    fill(world.client("acme"))
+    for _ in range(2):
+        create(world.client("acme"))
+    first = erase("first")
+    assert first["backups_deleted"] == 2 and erase("first") == first
+    world.node.restart()
+    fill(world.client("acme"))
+    create(world.client("acme"))
+    assert erase("first") == first
+    assert erase("second")["backups_deleted"] == 1
+
+
 def test_backups_outlive_their_tenant_or_go_with_it(world):
     service, user = world.service(), world.users["acme"]
     acme = world.client("acme")

@@ -59,7 +59,7 @@ def test_quotas_and_rate_limits_speak_qdrant(make_node, world):
     acme = Qdrant(node.client(headers={"api-key": world.keys["acme"]["key"]}))
     acme.collection()
     answer = acme.request("PUT", "/collections/more", {"vectors": {"size": 2, "distance": "Dot"}})
-    assert (answer.status, answer.code) == (429, "QUOTA_EXCEEDED") and int(answer.headers["Retry-After"]) > 0
+    assert (answer.status, answer.code) == (429, "QUOTA_EXCEEDED") and answer.headers.get("Retry-After") is None
     while answer.code != "RATE_LIMIT_EXCEEDED":
         answer = acme.request("GET", "/collections")
         assert answer.status in (200, 429)

@@ -19,6 +19,8 @@ from grpc_nodes import (
     grpc_listener,
     grpc_port,
     models,
+    qdrant_client,
+    rest_client,
 )
 from grpc_wire import FIRST_WINDOW, Connection, framed
 from mock_hub import MockHub
@@ -153,13 +155,27 @@ def test_each_call_on_a_connection_has_its_own_tenant(start_world):
         assert shared.call(COUNT, example(COUNT)).status == UNAUTHENTICATED
 
 
+# The uploader warns each time that it waits without counting an attempt. As an error, that ends its loop.
+@pytest.mark.filterwarnings("error:.*rate limit", "ignore:Batch upload failed [0-9]")
+@pytest.mark.parametrize("make_client", [rest_client, grpc_client])
+@pytest.mark.parametrize(("quota", "limit"), [("vector_count", 10), ("requests_per_month", 1)])
+def test_the_uploader_gives_up_at_a_full_quota(start_world, make_client, quota, limit):
+    world = start_world(**{f"quotas.defaults.{quota}": limit})
+    client = make_client(world.node, api_key=world.keys["acme"]["key"])
+    client.create_collection("docs", models.VectorParams(size=2, distance="Dot"))
+    points = [models.PointStruct(id=n, vector=[n, 1]) for n in range(20)]
+    with pytest.raises((qdrant_client.http.exceptions.UnexpectedResponse, grpc.RpcError), match="quota exceeded"):
+        client.upload_points("docs", points, max_retries=1)
+
+
 def test_quotas_rate_limits_and_audit(start_world):
     world = start_world(**{"quotas.defaults.vector_count": 3, "rate_limiting.default_requests_per_minute": 8})
     batch = "/qdrant.Points/UpdateBatch"
     with connect(world.node, world.keys["acme"]) as acme:
         assert [acme.call(path, example(path)).status for path in (CREATE, UPSERT, batch)] == 3 * [OK]
         over = acme.call(UPSERT, example(UPSERT, size=4))
-        assert (over.status, over.code) == (RESOURCE_EXHAUSTED, "QUOTA_EXCEEDED") and int(over.metadata["retry-after"])
+        assert (over.status, over.code) == (RESOURCE_EXHAUSTED, "QUOTA_EXCEEDED")
+        assert "retry-after" not in over.metadata
         limited = [acme.call(COUNT, example(COUNT)) for _ in range(20)][-1]
         assert limited.code == "RATE_LIMIT_EXCEEDED" and limited.status == RESOURCE_EXHAUSTED
         assert int(limited.metadata["retry-after"]) > 0

@@ -56,6 +56,7 @@ export async function usageAndBackups(ui, { key, download }) {
   await ui.signIn(key);
   await ui.follow("Usage");
   await ui.showsText(/Points 49 of 200 Collections 1 of 10 .* 50 inserted, 1 deleted/);
+  await ui.showsText(/Graph nodes 0 of 70 Graph relationships 0 No limit/);
   assert.equal(await page.getByRole("meter", { name: "Points" }).getAttribute("aria-valuenow"), "25");
 
   await ui.follow("Backups");

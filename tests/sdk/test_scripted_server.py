@@ -155,6 +155,14 @@ def test_the_quota_has_the_graph_if_the_server_sends_it(sdk, serve):
     assert sdk.ok("quota").get("graph") is None
 
 
+def test_no_cookie_is_kept(sdk, serve):
+    server = serve(response({"stats": {"total_vectors": 3}}, 200, "Set-Cookie: session=acme; Path=/\r\n"))
+    sdk.connect(server.url, api_key=KEY)
+    sdk.ok("usage")
+    sdk.ok("usage")
+    assert [request.headers.get("Cookie") for request in server.requests] == [None, None]
+
+
 def test_failed_items_survive_the_failure_of_a_later_batch(sdk, serve):
     rows = [{"status": "ok", "id": "a"}, {"status": "error", "error": "Too short", "error_type": "dimension_mismatch"}]
     server = serve(response({"results": rows}), refusal(429, "QUOTA_EXCEEDED", 60))

@@ -6,6 +6,7 @@ import ssl
 import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
 from dataclasses import replace
+from http.cookiejar import CookieJar, DefaultCookiePolicy
 from typing import Any, Concatenate, ParamSpec, Self, TypedDict, TypeVar, Unpack, cast
 
 import httpx
@@ -61,8 +62,15 @@ class _Base:
 
 
 def _pool_arguments(tls: ssl.SSLContext | None) -> dict[str, Any]:
+    # Clients with different keys share a pool, so a cookie that a proxy set for one would go out with all.
+    no_cookies = CookieJar(DefaultCookiePolicy(allowed_domains=()))
     # A redirect, or a proxy named in the environment, would take the key to a host that the user did not list.
-    return {"verify": tls or ssl.create_default_context(), "follow_redirects": False, "trust_env": False}
+    return {
+        "verify": tls or ssl.create_default_context(),
+        "follow_redirects": False,
+        "trust_env": False,
+        "cookies": no_cookies,
+    }
 
 
 def _describe(method: Callable[..., object], operation: Callable[..., object]) -> None:

@@ -222,3 +222,14 @@ def test_the_embedder_gets_the_revision_and_the_nodes_the_name(render):
 def test_each_installation_gets_secrets_of_its_own(render):
     values = [value for _ in range(2) for value in render({})["Secret/waggle"]["data"].values()]
     assert len(set(values)) == 8
+
+
+def test_the_service_can_keep_client_addresses(render, template):
+    def policy(**service):
+        return render({"service": service})["Service/waggle"]["spec"].get("externalTrafficPolicy")
+
+    assert policy(type="LoadBalancer") is None
+    assert policy(type="LoadBalancer", externalTrafficPolicy="Local") == "Local"
+    for wrong in ({"externalTrafficPolicy": "Local"}, {"type": "NodePort", "externalTrafficPolicy": "local"}):
+        refused = template({"service": wrong})
+        assert refused.returncode != 0 and "externalTrafficPolicy" in refused.stderr

@@ -117,6 +117,8 @@ minReadySeconds: 15
 
 service:
   type: ClusterIP
+  # Cluster or Local, for a NodePort or LoadBalancer. Local keeps the clients' addresses.
+  externalTrafficPolicy: ""
   annotations: {}
 
 # Part of the nodes' addresses.

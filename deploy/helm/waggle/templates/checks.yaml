@@ -8,6 +8,10 @@
   {{- fail "localTenants and hivehub.enabled exclude each other" -}}
 {{- end -}}
 
+{{- if and .Values.service.externalTrafficPolicy (eq .Values.service.type "ClusterIP") -}}
+  {{- fail "service.externalTrafficPolicy needs service.type NodePort or LoadBalancer" -}}
+{{- end -}}
+
 {{- with .Values.backup.s3 -}}
   {{- if and .endpoint (not .bucket) }}{{ fail "backup.s3.endpoint needs backup.s3.bucket" }}{{ end -}}
   {{- if and (not .endpoint) (or .bucket .existingSecret) }}{{ fail "backup.s3 needs backup.s3.endpoint" }}{{ end -}}

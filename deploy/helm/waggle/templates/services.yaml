@@ -9,6 +9,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ toJson .Values.service.type }}
+  {{- with .Values.service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ toJson . }}
+  {{- end }}
   selector: {{ include "waggle.selector" . }}
   ports:
     {{- range $port, $number := include "waggle.clientPorts" . | fromJson }}

@@ -89,5 +89,8 @@ def test_the_command_line(client, ctl):
     assert "incremental" in ctl("backup", "schedule", "--every-hours", "24", "--incremental", "--keep", "14")
     assert json.loads(ctl("backup", "schedule", "--output", "json"))["schedule"]["keep"] == 14
     ctl("backup", "schedule", "--incremental", code=2)
+    for no_backup in ("schedule", ""):
+        ctl("backup", "delete", no_backup, "--yes", code=2)
+    assert schedule(client)["keep"] == 14
     ctl("backup", "schedule", "--off")
     assert schedule(client) is None

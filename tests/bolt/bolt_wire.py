@@ -58,8 +58,8 @@ def statement(text, **parameters):
 
 
 class Wire:
-    def __init__(self, node):
-        self.socket = socket.create_connection(("127.0.0.1", bolt_port(node)), 120)
+    def __init__(self, node, connected=None):
+        self.socket = connected or socket.create_connection(("127.0.0.1", bolt_port(node)), 120)
         self.file = self.socket.makefile("rb")
         self.send = self.socket.sendall
 

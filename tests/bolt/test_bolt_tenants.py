@@ -5,7 +5,7 @@ import json
 import pytest
 
 from bolt_nodes import bolt_driver, bolt_listener, neo4j
-from bolt_wire import HELLO, IGNORED, LOGON, RESET, SUCCESS, Wire, message, statement
+from bolt_wire import BEGIN, COMMIT, HELLO, IGNORED, LOGON, PULL, RECORD, RESET, RUN, SUCCESS, Wire, message, statement
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET, World
 from identity_world import IdentityWorld
@@ -110,6 +110,30 @@ def test_a_quota_is_final_and_a_rate_limit_is_transient(start_world):
                 session.run("RETURN 1").consume()
     with bolt_driver(world.node, world.keys["birch"]["key"]) as other:
         assert names(other) == []
+
+
+def test_the_end_of_a_transaction_is_no_request(start_world):
+    world = start_world(**{"quotas.defaults.requests_per_month": 6, "rate_limiting.default_requests_per_day": 6})
+    with Wire(world.node).log_on(world.keys["acme"]["key"]) as wire:
+        for end in (COMMIT, RESET, COMMIT, RESET, COMMIT):
+            wire.send(message(BEGIN, {}) + statement("CREATE ()") + message(end))
+            assert wire.tags(4) == 4 * [SUCCESS]
+        wire.send(statement("RETURN 1"))
+        assert wire.failure()["waggle_code"] in ("RATE_LIMIT_EXCEEDED", "QUOTA_EXCEEDED")
+
+
+def test_a_result_ends_with_its_hivehub_key_but_not_with_an_outage(start_world, hub):
+    world = start_world(**{"hub.cache.api_key_ttl_seconds": 0, "hub.cache.stale_max_seconds": 0})
+    with Wire(world.node) as revoked, Wire(world.node) as valid:
+        for wire, tenant in ((revoked, "acme"), (valid, "birch")):
+            wire.log_on(world.keys[tenant]["key"]).send(message(RUN, "RETURN 1", {}, {}))
+            assert wire.tags(1) == [SUCCESS]
+        hub.act("keys", world.keys["acme"]["id"], "revoke")
+        revoked.send(message(PULL, {"n": -1}))
+        assert revoked.failure()["waggle_code"] == "AUTH_INVALID_KEY"
+        hub.stop()
+        valid.send(message(PULL, {"n": -1}))
+        assert valid.tags(2) == [RECORD, SUCCESS]
 
 
 def test_any_of_three_nodes_serves_a_tenant(hub, make_node):

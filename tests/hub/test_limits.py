@@ -79,6 +79,15 @@ def test_brute_force(start_world):
     assert world.client("birch").get("/collections").status == 200
 
 
+def test_a_block_spares_a_key_that_has_left_the_cache(start_world):
+    world = start_world(**{"auth.brute_force.failures": "2", "hub.cache.api_key_ttl_seconds": "0", "hub.cache.stale_max_seconds": "0"})
+    assert world.client("acme").get("/collections").status == 200
+    assert [world.client({"key": f"hh_live_{n:032}"}).get("/collections").status for n in range(3)] == [401, 401, 429]
+    assert world.client("acme").get("/collections").status == 200
+    world.hub.act("keys", world.keys["acme"]["id"], "revoke")
+    assert world.client("acme").get("/collections").status == 401
+
+
 def test_guesses_at_one_key_from_many_addresses(start_world):
     world = start_world(**{"auth.brute_force.failures": "2", "security.trusted_proxies": "127.0.0.1"})
     key = world.keys["acme"]["key"]

@@ -61,8 +61,9 @@ class Connection:
         metadata: Mapping[str, str] | None = None,
         window: int = WIDE_WINDOW,
         read_metadata: bool = True,
+        connected: socket.socket | None = None,
     ) -> None:
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=120)
+        self.socket = connected or socket.create_connection(("127.0.0.1", port), timeout=120)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input = self.socket.makefile("rb")
         self.headers = {

@@ -46,7 +46,7 @@ function explanation(trace) {
  */
 function asCurl(route, body, { api, actingFor }) {
   const quoted = (/** @type {string} */ text) => `'${text.replaceAll("'", "'\\''")}'`;
-  const url = new URL("." + route + (actingFor ? `?user_id=${actingFor}` : ""), root);
+  const url = new URL("." + route + (actingFor ? `?user_id=${encodeURIComponent(actingFor)}` : ""), root);
   const lines = [`curl ${quoted(url.href)}`, api.settings.token && '-H "Authorization: Bearer $WAGGLE_TOKEN"', `--json ${quoted(JSON.stringify(body))}`];
   const command = lines.filter(Boolean).join(" \\\n  ");
   return h("details", { class: "card padded" }, h("summary", {}, "This request with curl"), h("pre", { tabindex: 0 }, command), copyButton(command));

@@ -63,8 +63,9 @@ reply<write_outcome> write_texts(context& c, const std::string& name, const std:
 }
 
 /// With nothing to write, the collection has to exist all the same.
-reply<reader_ptr> open_for(context& c, const std::string& name, std::vector<const point*> coming) {
-  return coming.empty() ? c.db.open(c.scope, name, false) : open_or_create(c, name, std::move(coming));
+reply<reader_ptr> open_for(context& c, const std::string& name, std::vector<const point*> coming,
+                           const creation_check& check) {
+  return coming.empty() ? c.db.open(c.scope, name, false) : open_or_create(c, name, std::move(coming), check);
 }
 
 }  // namespace
@@ -132,7 +133,13 @@ reply<batch_result> insert_vectors(context& c, const std::string& name, std::vec
   std::vector<const point*> coming;
   for (const auto& p : points)
     if (p) coming.push_back(&*p);
-  const auto reader = co_await open_for(c, name, std::move(coming));
+  const creation_check check = [&points, atomic](const collection_config& config) -> result<void> {
+    for (std::size_t i = 0; atomic && i < points.size(); ++i)
+      if (const auto fine = points[i] ? check_vector(config, points[i]->vector) : points[i].error(); !fine)
+        return atomic_refusal(i, fine.error().message);
+    return {};
+  };
+  const auto reader = co_await open_for(c, name, std::move(coming), check);
   if (!reader) co_return reader.error();
   batch_result batch;
   upsert_points_op op;
@@ -160,11 +167,14 @@ reply<write_outcome> upsert(context& c, const std::string& name, std::vector<poi
   std::vector<const point*> coming;
   if (create)
     for (const auto& p : points) coming.push_back(&p);
-  const auto reader = co_await open_for(c, name, std::move(coming));
+  const creation_check fit_all = [&points](const collection_config& config) -> result<void> {
+    for (std::size_t i = 0; i < points.size(); ++i)
+      if (auto fine = fit_point(config, points[i]); !fine) return rest::about_point(fine.error(), i, points.size());
+    return {};
+  };
+  const auto reader = co_await open_for(c, name, std::move(coming), fit_all);
   if (!reader) co_return reader.error();
-  for (std::size_t i = 0; i < points.size(); ++i)
-    if (auto fine = fit_point((*reader)->record().config, points[i]); !fine)
-      co_return rest::about_point(fine.error(), i, points.size());
+  if (const auto fine = fit_all((*reader)->record().config); !fine) co_return fine.error();
   if (points.empty()) co_return write_outcome();
   auto command = command_of(c, upsert_points_op{std::move(points)});
   auto done = co_await insert_points(c, name, std::move(command));

@@ -31,13 +31,14 @@ result<collection_config> default_config(context& c, const std::string& name, st
 bool may_create(context& c) { return c.checks.authorize(*c.who, 'C', "create_collection").has_value(); }
 }  // namespace
 
-reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming) {
+reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming, creation_check check) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (reader || reader.error().code != ec::collection_not_found || !may_create(c)) co_return reader;
   auto valid = collection_name::parse(name);
   if (!valid || std::ranges::any_of(coming, [](const point* p) { return !p->named.empty(); })) co_return reader;  // they have to be declared
   auto config = default_config(c, valid->str(), coming.empty() ? c.config.collections.dimension : coming.front()->vector.size());
   if (!config) co_return config.error();
+  if (const auto accepted = check ? check(*config) : result<void>(); !accepted) co_return accepted.error();
   std::erase_if(coming, [&config](const point* p) { return !check_vector(*config, p->vector); });
   if (const auto room = co_await check_room_for(c, std::move(coming), nullptr); !room) co_return room.error();
   collection_notes notes;
@@ -84,9 +85,13 @@ result<void> check_vector(const collection_config& config, const std::vector<flo
   return {};
 }
 
+failure atomic_refusal(std::size_t item, const std::string& reason) {
+  return failure::validation("config.atomic", "nothing was written, because item " + std::to_string(item) + " is invalid: " + reason);
+}
+
 reply<void> check_atomic(context& c, const std::string& name, const batch_result& batch) {
   for (const auto& item : batch.items)
-    if (item.code != ec::ok) co_return failure::validation("config.atomic", "nothing was written, because item " + std::to_string(&item - batch.items.data()) + " is invalid: " + item.error);
+    if (item.code != ec::ok) co_return atomic_refusal(static_cast<std::size_t>(&item - batch.items.data()), item.error);
   const auto reader = co_await c.db.open(c.scope, name, false);
   if (batch.items.size() > 1 && reader && (*reader)->record().spread)
     co_return failure(ec::not_implemented, "config.atomic: the shards of distributed collection '" + name + "' commit separately; remove it and check each item's status");

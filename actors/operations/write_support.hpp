@@ -35,9 +35,11 @@ reply<write_outcome> insert_points(context& c, std::string name, std::shared_ptr
 /// Before the first entry of a request that has several: QUOTA_EXCEEDED if these points would not fit now. `into`: null for a new collection.
 reply<void> check_room_for(context& c, std::vector<const point*> points, reader_ptr into);
 
+/// Whether a write would be accepted by a collection that does not exist yet.
+using creation_check = std::function<result<void>(const collection_config&)>;
 /// Opens the collection. If it is missing, and the tenant has room for the points that are `coming`, it is made with the configured defaults and
-/// the dimension of the first of them.
-reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming);
+/// the dimension of the first of them, unless `check` fails.
+reply<reader_ptr> open_or_create(context& c, std::string name, std::vector<const point*> coming, creation_check check = nullptr);
 /// The configuration of the collection, or the one that `open_or_create` would give it, for embedding texts: see `check_embedding_model`.
 reply<collection_config> embedding_config(context& c, std::string name);
 /// Dimension (400 DIMENSION_MISMATCH with details{expected,actual}) and, for cosine, a length that is not zero.
@@ -48,6 +50,7 @@ result<void> fit_point(const collection_config& config, point& p);
 result<void> check_has_default_vector(const collection_config& config);
 /// Before an atomic batch is written: refuses it if an item is invalid, or if the write could reach only some shards.
 reply<void> check_atomic(context& c, const std::string& name, const batch_result& batch);
+failure atomic_refusal(std::size_t item, const std::string& reason);
 
 /// UNSUPPORTED_MODEL if the collection's provider has another model than it had when the collection was created.
 result<void> check_embedding_model(const context& c, const collection_record& record);

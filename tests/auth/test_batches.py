@@ -85,6 +85,17 @@ def test_graphql_checks_the_scope_of_every_mutation_first(tenants, owner):
     assert ids(owner) == []
 
 
+def test_a_refused_write_creates_no_collection(owner):
+    points = [{"id": "a", "vector": [1, 2]}, {"id": "b", "vector": [1]}]
+    for path, body in (
+        ("/collections/new/points", {"points": points}),
+        ("/insert_vectors", {"collection": "new", "vectors": points, "config": {"atomic": True}}),
+    ):
+        assert owner.post(path, body).status == 400
+        assert owner.get("/collections/new").status == 404, path
+    assert owner.ok("POST", "/insert_vectors", {"collection": "new", "vectors": points})["inserted"] == 1
+
+
 def test_a_batch_whose_items_all_fail_is_audited_as_failed(tenants, owner):
     short, fine = {"id": "1", "vector": [1]}, {"id": "1", "vector": [1, 1]}
     mismatch, missing = (400, "error", "DIMENSION_MISMATCH"), (404, "error", "VECTOR_NOT_FOUND")

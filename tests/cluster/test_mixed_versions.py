@@ -1,6 +1,7 @@
 """A node and a cluster of an earlier build go on with this one. `./waggle upgrade REVISION` builds that one and runs this; the check doesn't."""
 import os
 import pathlib
+import subprocess
 import time
 
 import pytest
@@ -12,9 +13,18 @@ from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_placement import SHARDS, Writers
 from test_shards import spread
+from tools.dev.version import project_version
 
 BEFORE = os.environ.pop("WAGGLE_BEFORE", None)  # its waggled; no node would know the name
 pytestmark = pytest.mark.skipif(not BEFORE, reason="./waggle upgrade REVISION runs it")
+
+
+@pytest.fixture
+def from_first_release():
+    """For tests of what waits for a node of 0.1.0. Release 0.2.0 reports the same version, but knows more keys."""
+    probe = [BEFORE, "--check-config", "--set", "durability.store_vectors_once=false"]
+    if subprocess.run(probe, env={}, capture_output=True).returncode == 0:
+        pytest.skip("the earlier build has this feature already")
 
 
 def replace(node, **more):
@@ -95,7 +105,7 @@ def test_a_large_snapshot_of_the_earlier_build_is_restored_in_steps_and_deleted(
     assert client.ok("POST", f"/qdrant{docs}/points/count", most)["result"]["count"] == 11_500
 
 
-def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(company):
+def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(from_first_release, company):
     world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": SHARDS})
     cluster, points = world.cluster, "/qdrant/collections/docs/points"
     make_spread(cluster, world.client("acme"), "docs", 5, dimension=2)
@@ -114,7 +124,7 @@ def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(com
     cluster.wait_until(lambda: all(count(one) == 50 for one in cluster.nodes))
 
 
-def test_added_groups_and_resharding_wait_for_the_last_old_node(company):
+def test_added_groups_and_resharding_wait_for_the_last_old_node(from_first_release, company):
     world = company(program=pathlib.Path(BEFORE), **{"cluster.groups": 3, "limits.shard_split_points": 1000, "quotas.defaults.vector_count": 10000,
                                                      **{f"rate_limiting.default_requests_per_{t}": "1000000" for t in ("minute", "hour", "day")}})
     cluster = world.cluster
@@ -140,7 +150,7 @@ def test_added_groups_and_resharding_wait_for_the_last_old_node(company):
     assert len(points_of(client)) == 2100
 
 
-def test_named_vectors_wait_for_the_last_old_node(company):
+def test_named_vectors_wait_for_the_last_old_node(from_first_release, company):
     world = company(program=pathlib.Path(BEFORE))
     cluster = world.cluster
     cluster.rebalance()
@@ -182,6 +192,7 @@ def test_a_cluster_is_upgraded_and_nobody_notices(company):
         cluster.wait_until(lambda: len(cluster.voters()) == 3)
         writers.nodes = cluster.nodes
         writers.check()
+    cluster.wait_until(lambda: {n["metadata"]["version"] for n in cluster.any().ok("GET", "/cluster/nodes")["nodes"]} == {project_version()})
     # What the two builds made of the same writes is the same.
     lines = []
     cluster.wait_until(lambda: all(line["compared_at"] for line in lines) and lines or lines.clear() or lines.extend(

@@ -10,11 +10,15 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 
 from deployment import Deployment
 
-pytest.register_assert_rewrite("released_checks")
+pytest.register_assert_rewrite("released_checks", "named_vector_sample", "property_graph_sample")
 
 FIXTURES = Path(__file__).resolve().parents[1] / "fixtures" / "released"
 # They are named, not searched for, so that a missing archive fails.
-ARCHIVES = ["8520bde/standalone", "8520bde/multi-tenant", "8520bde/tenant-databases", "8520bde/encrypted"]
+ARCHIVES = [
+    f"{revision}/{mode}"
+    for revision in ("8520bde", "595121a")
+    for mode in ("standalone", "multi-tenant", "tenant-databases", "encrypted")
+]
 
 
 @pytest.fixture(params=ARCHIVES)

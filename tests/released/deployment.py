@@ -67,6 +67,14 @@ class Deployment:
             for tenant in self.manifest["tenants"]
         ]
 
+    def compact(self):
+        operator = self.operator()
+        operator.ok("POST", "/cluster/compaction")
+        wait_for(lambda: not operator.ok("GET", "/cluster/compaction")["running"], "the compaction")
+
+    def shared_vector_files(self):
+        return list(self.node.data_dir.glob("*/kv/*.vectors"))
+
     def run_cluster_job(self, kind, path):
         operator = self.operator()
         started = operator.post(path)

@@ -75,6 +75,7 @@ def populate(deployment, quantization):
     for writer, (tenant, client) in zip(writers, deployment.tenants(), strict=True):
         writer.client = client
         writer.fill(quantization if writer is writers[0] else None)
+        deployment.compact()
         tenant["expected"]["sealed"] = copy.deepcopy(writer.collections)
         tenant["snapshot"] = client.ok("POST", "/collections/docs/snapshot")["id"]
         back_up(deployment.directory, tenant, client, "native", "sealed")
@@ -90,6 +91,7 @@ def populate(deployment, quantization):
         writer.change(2)
         tenant["expected"]["final"] = writer.collections
     deployment.node.kill9()
+    assert deployment.shared_vector_files() or not quantization, "no vectors are stored once"
 
 
 def pack(directory, target):

@@ -7,6 +7,9 @@ from urllib.parse import quote
 
 import pytest
 
+from named_vector_sample import check_named_vectors
+from property_graph_sample import GRAPH, check_graph
+
 
 def dot(a, b):
     return sum(x * y for x, y in zip(a, b, strict=True))
@@ -38,7 +41,7 @@ def check_points(client, name, collection):
     while page.get("next_cursor"):
         page = client.ok("GET", f"{path}&cursor={quote(page['next_cursor'])}")
         served += page["vectors"]
-    assert_same_points(served, collection["points"], ("vector", "payload", "sparse"))
+    assert_same_points(served, collection["points"], ("vector", "payload", "sparse", "named_vectors"))
 
 
 def check_settings(client, name, collection):
@@ -51,7 +54,7 @@ def check_settings(client, name, collection):
 
 def check_exact_search(client, name, collection):
     """Pages of points come from the store, whereas hits come from the segments."""
-    query = [1 - d / 4 for d in range(collection["settings"]["dimension"])]
+    query = [1 - d / 4 if d < 8 else d / 8 for d in range(collection["settings"]["dimension"])]
     scores = scores_of(collection, query)
     body = {"vector": query, "limit": 100, "params": {"exact": True}, "include_vectors": True}
     hits = client.ok("POST", f"/collections/{name}/search", body)["results"]
@@ -94,12 +97,18 @@ def collection_names(client):
     return sorted(collection["name"] for collection in client.ok("GET", "/collections")["collections"])
 
 
-def check_tenant(client, collections):
+def check_tenant(client, model):
+    collections = dict(model)
+    if graph := collections.pop(GRAPH, None):
+        check_graph(client, graph)
     assert collection_names(client) == sorted(collections)
     for name, collection in collections.items():
-        check_settings(client, name, collection)
         check_points(client, name, collection)
-        check_exact_search(client, name, collection)
+        if "named_vectors" in collection["settings"]:
+            check_named_vectors(client, name, collection)
+        else:
+            check_settings(client, name, collection)
+            check_exact_search(client, name, collection)
     check_points(client, "latest", collections["docs"])
     check_filter_text_and_sparse_search(client, collections)
     check_expiry_and_id_types(client, collections)

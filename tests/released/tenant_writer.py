@@ -3,8 +3,11 @@
 import random
 
 from deployment import seal
+from named_vector_sample import SPACES, named_point
+from property_graph_sample import GRAPH, change_graph, fill_graph
 
 GRAPH_ROWS = 4200  # A segment gets a graph and quantization from 4,096 rows on.
+GRAPH_DIMENSION = 64  # A compaction stores vectors once from 1 MiB on.
 YEAR_2200_MS = 7_258_118_400_000
 WORDS = ["honey", "pollen", "nectar", "queen", "wax"]
 
@@ -21,9 +24,9 @@ class TenantWriter:
         self.collections[name] = {"settings": settings, "points": {}}
 
     def vector(self, collection):
-        """Multiples of 1/8 are exact as 32-bit floats and in JSON, and they compress well."""
+        """Multiples of 1/8 are exact as 32-bit floats and in JSON, and they compress well. So does a constant tail."""
         dimension = self.collections[collection]["settings"]["dimension"]
-        return [self._random.randint(-16, 16) / 8 for _ in range(dimension)]
+        return [self._random.randint(-16, 16) / 8 if d < 8 else d / 8 for d in range(dimension)]
 
     def upsert(self, collection, members_by_id):
         points = {key: {"vector": self.vector(collection), **members} for key, members in members_by_id.items()}
@@ -31,6 +34,12 @@ class TenantWriter:
         assert self.client.ok("POST", f"/collections/{collection}/vectors", body)["inserted"] == len(points)
         for key, point in points.items():
             self.collections[collection]["points"][str(key)] = {**point, "integer_id": isinstance(key, int)}
+
+    def upsert_named(self, numbers):
+        points = {f"p{n}": named_point(self._random, n) for n in numbers}
+        body = {"points": [{"id": key, **point} for key, point in points.items()]}
+        self.client.ok("PUT", "/collections/named/points", body)
+        self.collections["named"]["points"].update(points)
 
     def set_payload(self, collection, key, payload):
         self.client.ok("PUT", f"/collections/{collection}/vectors/{key}", {"payload": payload})
@@ -69,12 +78,16 @@ class TenantWriter:
         self.upsert("dropped", {"gone": {}})
         if graph_quantization:
             hnsw = {"m": 6, "ef_construction": 64, "ef_search": 48}
-            self.create("graph", dimension=8, metric="euclidean", hnsw=hnsw, quantization={"type": graph_quantization})
+            quantization = {"type": graph_quantization}
+            self.create("graph", dimension=GRAPH_DIMENSION, metric="euclidean", hnsw=hnsw, quantization=quantization)
             self.upsert("graph", {n: {} for n in range(GRAPH_ROWS)})
+        self.create("named", named_vectors=SPACES)
+        self.upsert_named(range(30))
         alias = {"create_alias": {"alias_name": "latest", "collection_name": "docs"}}
         self.client.ok("POST", "/qdrant/collections/aliases", {"actions": [alias]})
         for name in self.collections:
             seal(self.client, name)
+        self.collections[GRAPH] = fill_graph(self.client, self.name)
 
     def change(self, turn):
         """Deletes, overwrites, updates and adds points on top of the sealed segments, other ones in each turn."""
@@ -86,5 +99,10 @@ class TenantWriter:
         if "graph" in self.collections:
             self.delete("graph", str(turn))
             self.upsert("graph", {10 + turn: {"payload": {"turn": turn}}, GRAPH_ROWS + turn: {}})
+        if "named" in self.collections:
+            self.delete("named", f"p{turn}")
+            self.upsert_named([10 + turn, 100 + turn])
+        if GRAPH in self.collections:
+            change_graph(self.client, self.collections[GRAPH], self.name, turn)
         if self.collections.pop("dropped", None):
             self.client.ok("DELETE", "/collections/dropped")

@@ -9,6 +9,7 @@ KINDS = ("native", "incremental", "json")
 def restore_from_nothing(client, backup_id):
     for name in collection_names(client):
         client.ok("DELETE", f"/collections/{name}")
+    client.ok("DELETE", "/graph")
     answer = client.ok("POST", "/hub/backups/restore", {"backup_id": backup_id})
     assert answer["success"], answer
 

@@ -1,5 +1,6 @@
 """Today's node opens the data directories of released versions, and goes on writing to them."""
 
+import array
 import subprocess
 
 import pytest
@@ -8,6 +9,8 @@ from deployment import seal, wait_for
 from node import built
 from released_checks import check_deployment, check_points, scores_of
 from tenant_writer import TenantWriter
+
+STORED_ONCE = ["595121a/standalone", "595121a/multi-tenant"]
 
 
 def test_every_point_is_served_from_the_released_files(upgraded):
@@ -18,7 +21,7 @@ def test_every_point_is_served_from_the_released_files(upgraded):
     assert [event for event in events if event["component"] == "shard" and event["level"] != "info"] == []
 
 
-@pytest.mark.parametrize("unpacked", ["8520bde/standalone", "8520bde/multi-tenant"], indirect=True)
+@pytest.mark.parametrize("unpacked", ["8520bde/standalone", "8520bde/multi-tenant", *STORED_ONCE], indirect=True)
 def test_the_released_graph_finds_the_nearest_points(unpacked):
     segment = max(unpacked.node.data_dir.rglob("*.segment"), key=lambda path: path.stat().st_size)
     written = segment.stat().st_mtime
@@ -35,6 +38,20 @@ def test_the_released_graph_finds_the_nearest_points(unpacked):
             right += sum(scores[hit["id"]] >= fifth_best for hit in answer["results"])
     assert right >= 90
     assert segment.stat().st_mtime == written
+
+
+@pytest.mark.parametrize("unpacked", STORED_ONCE, indirect=True)
+def test_released_parity_recovers_vectors_that_are_stored_once(unpacked):
+    collection = unpacked.manifest["tenants"][0]["expected"]["final"]["graph"]
+    vector = array.array("f", collection["points"]["2000"]["vector"]).tobytes()
+    (file,) = unpacked.shared_vector_files()
+    assert file.stat().st_nlink == 2
+    content = file.read_bytes()
+    assert vector in content
+    file.write_bytes(content.replace(vector, bytes(len(vector))))
+    with unpacked:
+        check_points(unpacked.tenants()[0][1], "graph", collection)
+        assert unpacked.node.logged("damaged vectors were recovered from parity")
 
 
 def test_a_released_snapshot_restores(upgraded):
@@ -61,6 +78,11 @@ def test_new_writes_join_the_released_data_and_survive_a_restart(upgraded):
     subprocess.run([wagglectl, "audit", "verify", "--dir", upgraded.node.audit_dir], check=True)
 
 
+@pytest.mark.parametrize(
+    "unpacked",
+    ["8520bde/standalone", "8520bde/multi-tenant", "8520bde/tenant-databases", "8520bde/encrypted"],
+    indirect=True,
+)
 def test_a_collection_keeps_its_text_analysis_until_it_is_reindexed(upgraded):
     _, client = upgraded.tenants()[0]
     client.ok("POST", "/insert", {"collection": "texts", "id": "accent", "text": "crème"})

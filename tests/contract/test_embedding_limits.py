@@ -1,12 +1,13 @@
 """Batch limits, rejections, rate limits and options of embedding services."""
 
 import json
+import subprocess
 import time
 
 import pytest
 
 from embedding_server import DIMENSION, EmbeddingServer, embedding
-from node import Node
+from node import Node, built
 
 KEY = "sk-only-for-the-provider"
 
@@ -104,3 +105,53 @@ def test_shortened_vectors_and_a_key_header(make_node, server, tmp_path):
     assert answer["embedding"] == embedding("wax", 16)
     headers = server.calls[0]["headers"]
     assert (headers["api-key"], headers["Authorization"]) == (KEY, None)
+
+
+@pytest.mark.parametrize("status", [400, 401, 404, 500])
+@pytest.mark.parametrize(
+    "quote",
+    [
+        "Zelda's account balance 4711 caf\u00e9",
+        "...elda\\'s account\nbalance 4711 caf\\xe9",
+        "WmVsZGEncyBhY2NvdW50",
+        "['zel', '##da'] [4062, 2850]",
+    ],
+)
+def test_the_reason_is_logged_without_the_tenants_text(running, client, server, status, quote):
+    def reasons():
+        return [event["why"] for event in running[0].log_events() if "512 tokens" in event.get("why", "")]
+
+    before = len(reasons())
+    server.script += [(status, {"error": {"code": "invalid_value", "message": f"Limit is 512 tokens: {quote}"}})] * 3
+    assert insert(client, ["Zelda's account balance 4711 caf\u00e9"]).status in (400, 503)
+    deadline = time.monotonic() + 10
+    while len(reasons()) == before:
+        assert time.monotonic() < deadline, "the provider's reason is not logged"
+        time.sleep(0.01)
+    assert reasons()[-1].rstrip(")").endswith("invalid_value limit is 512 tokens ***")
+
+
+def test_a_new_connection_that_drops_is_retried(make_node, tmp_path):
+    with EmbeddingServer() as server:
+        server.mode = "reset"
+        server.script += [None, (200, {"data": [{"embedding": embedding("wax")}]})]
+        client = make_node(configure(tmp_path, server)).start().client()
+        assert client.ok("POST", "/embed", {"text": "wax", "model": "small"})["embedding"] == embedding("wax")
+        assert server.connections == 2
+
+
+def test_body_members_are_added_and_omitted(make_node, server, tmp_path):
+    settings = configure(tmp_path, server, extra_body={"encoding_format": None, "options": {"truncate": True}})
+    make_node(settings).start().client().ok("POST", "/embed", {"text": "wax", "model": "small"})
+    assert server.calls[0]["body"] == {"input": ["wax"], "options": {"truncate": True}}
+
+
+def test_an_import_ends_at_a_permanent_error(running, server, tmp_path):
+    server.script += [(401, {})] * 2
+    file = tmp_path / "texts.jsonl"
+    file.write_text('{"id": "a", "text": "bees"}\n')
+    command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{running[0].port}"]
+    command += ["import", file, "--collection", "docs"]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+    assert "it answered status 401" in done.stderr
+    assert done.returncode != 0 and len(server.calls) == 1

@@ -39,6 +39,7 @@ class ModelServer:
 
         self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         self._server.block_on_close = False
+        self._server.socket.listen(128)  # a request opens many connections at once
         self.url = f"http://127.0.0.1:{self._server.server_address[1]}"
         threading.Thread(target=self._server.serve_forever, args=(0.01,), daemon=True).start()
 

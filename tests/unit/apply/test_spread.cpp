@@ -253,6 +253,8 @@ TEST_CASE("resharding replaces the shards, returns their leases and bills nothin
   CHECK(states.front().is_dropped);
   CHECK(states.front().answers_retries(states, before.now.position + 65'535));
   CHECK(!states.front().answers_retries(states, after.now.position + 65'536));
+  for (const std::int64_t age_ms : {1'799'999, 1'800'000})
+    CHECK(states.front().answers_retries(states, after.now.position + 65'536, {1800, 1}, states.back().since_ms + age_ms) == (age_ms < 1'800'000));
   REQUIRE(w.one(entry(who, w.docs, delete_collection_op{})).code == ec::ok);
   CHECK(w.step(who, {kind::forget, old_shards}).code == ec::ok);
   CHECK(!find_spread_state(write_overlay(w.kv()), who, old_shards)->has_value());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/runtime/async_event.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
 
@@ -140,13 +141,19 @@ boost::asio::awaitable<result<void>> account_scopes::settle_at_start(bool has_se
       if (user->record.scope == account_scope::unconfirmed && !(root && root->name == user->name))
         decided.push_back(with_scope(*user, account_scope::tenant));
   }
-  for (auto record = decided.begin(); record != decided.end(); ++record) {
-    const auto done = co_await replace(*record);
-    // A conflict means that another starting node, or an operator, was first.
-    if (done || done.error().code == ec::conflict) continue;
-    decided.erase(decided.begin(), record);
-    book_.amend(decided);
-    co_return done;
+  book_.amend(decided);
+  // A switch of modes restarts a whole cluster. The node that completes the majority waits here for the election.
+  constexpr std::int64_t election_wait_us = 15'000'000;
+  constexpr std::chrono::milliseconds pause{200};
+  const auto until_us = time_.steady_us() + election_wait_us;
+  for (const auto& record : decided) {
+    while (true) {
+      const auto done = co_await replace(record);
+      // A conflict means that another starting node, or an operator, was first.
+      if (done || done.error().code == ec::conflict) break;
+      if (time_.steady_us() >= until_us) co_return done;
+      co_await sleep_for(pause);
+    }
   }
   co_return result<void>();
 }

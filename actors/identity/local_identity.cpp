@@ -28,9 +28,19 @@ bool has_administrator(const identity_book& book) {
 }
 
 /// An exception breaks the promise, so the start fails instead of hanging.
-task_group::task create_user(user_changes& users, principal by, user_request wanted, std::promise<result<void>> done) {
-  const auto user = co_await users.create(by, std::move(wanted));
-  done.set_value(user ? result<void>() : result<void>(user.error()));
+/// When a cluster restarts with authentication, its nodes wait for an election, and then only one of them succeeds.
+task_group::task create_user(user_changes& users, const identity_book& book, principal by, user_request wanted, std::promise<result<void>> done) {
+  constexpr int attempts = 30;
+  constexpr std::chrono::milliseconds pause{500};
+  failure why(ec::not_ready);
+  for (int attempt = 0; attempt < attempts && !has_administrator(book); ++attempt) {
+    const auto user = co_await users.create(by, wanted);
+    if (user) break;
+    why = user.error();
+    if (why.code == ec::validation_error || why.code == ec::storage_full || book.find_user(wanted.username)) break;
+    co_await sleep_for(pause);
+  }
+  done.set_value(has_administrator(book) ? result<void>() : result<void>(why));
 }
 }  // namespace
 
@@ -120,12 +130,20 @@ result<void> local_identity::make_root(const settings& config, runtime& rt) {
   std::promise<result<void>> done;
   auto created = done.get_future();
   const task_group tasks(rt, "local_identity");
-  tasks.spawn(create_user(users_, node, std::move(wanted), std::move(done)));
+  tasks.spawn(create_user(users_, book_, node, std::move(wanted), std::move(done)));
   const auto outcome = created.get();
   if (!outcome) {
     auto why = outcome.error();
     why.log_text = "the first administrator can't be made: " + why.message;
     return why;
+  }
+  if (const auto user = book_.find_user(root->username); root->written && user) {
+    const result<bool> ours = password_fits(root->password, user->record.password);
+    if (ours && !*ours) {
+      std::error_code ignored;
+      std::filesystem::remove(directory / ".root_credentials", ignored);
+      return {};
+    }
   }
   log_event(log_level::warn, "identity", "first start: an administrator was made",
             {{"username", root->username},

@@ -143,18 +143,19 @@ def test_under_hivehub_only_a_new_key_is_an_operators(world, hub):
 def test_every_node_of_a_cluster_agrees(make_node):
     cluster = Cluster(make_node, 3)
     worlds = [IdentityWorld(node) for node in cluster.nodes]
-    password = "a password of the tests"
 
     def restart_all(settings):
         for node in cluster.nodes:
             node.kill9()
         for node in cluster.nodes:
             node.settings |= settings
-            node.environment |= {"VECTORIZER_ADMIN_PASSWORD": password, "WAGGLE_AUTH__JWT_SECRET": "s3cret" * 8}
+            node.environment |= {"WAGGLE_AUTH__JWT_SECRET": "s3cret" * 8}
             node.spawn()
         for node in cluster.nodes:
             node.wait_ready()
-        return worlds[0].client(worlds[0].token("root", password))
+            assert not [event for event in node.log_events() if "could not be stored" in event["message"]]
+        (first,) = (world for world in worlds if world.credentials_file.exists())
+        return first.root()
 
     key = worlds[0].key(restart_all({}))
     root = restart_all(MULTI_TENANT)

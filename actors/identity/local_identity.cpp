@@ -137,13 +137,11 @@ result<void> local_identity::make_root(const settings& config, runtime& rt) {
     why.log_text = "the first administrator can't be made: " + why.message;
     return why;
   }
-  if (const auto user = book_.find_user(root->username); root->written && user) {
-    const result<bool> ours = password_fits(root->password, user->record.password);
-    if (ours && !*ours) {
-      std::error_code ignored;
-      std::filesystem::remove(directory / ".root_credentials", ignored);
-      return {};
-    }
+  const auto user = book_.find_user(root->username);
+  if (root->written && user && !password_fits(root->password, user->record.password)) {  // Another node was first.
+    std::error_code ignored;
+    std::filesystem::remove(directory / ".root_credentials", ignored);
+    return {};
   }
   log_event(log_level::warn, "identity", "first start: an administrator was made",
             {{"username", root->username},

@@ -18,8 +18,9 @@ boost::asio::awaitable<result<bool>> is_known_tenant(tenant_admin_context& c, te
   if (backups && *backups > 0) co_return true;
   if (!c.config.hub.enabled) co_return backups ? result<bool>(false) : result<bool>(backups.error());
   const auto at_hub = co_await c.door.tenant_exists(tenant, trace_parent(c.http()));
-  if (!at_hub && at_hub.error().code == ec::tenant_not_found) co_return false;  // This hub cannot look up users.
-  co_return at_hub;
+  if (at_hub) co_return at_hub.value();
+  if (at_hub.error().code == ec::tenant_not_found) co_return false;  // This hub cannot look up users.
+  co_return at_hub.error();
 }
 
 answer tenant_existence(tenant_admin_context& c) {

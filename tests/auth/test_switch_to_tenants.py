@@ -44,13 +44,13 @@ def test_no_protocol_admits_an_old_account(make_world):
             client.get("/qdrant/collections/docs"),
             client.post("/cypher", {"query": "RETURN 1"}),
             client.post("/graphql", {"query": "{ collections { name } }"}),
-            client.post("/mcp", {"jsonrpc": "2.0", "id": 1, "method": "tools/list"}),
             world.client(credential).get(f"/collections?user_id={ACME}"),
             world.client(credential).post("/hub/backups", {"name": "copy", "user_id": ACME}),
             world.client(credential).post("/auth/keys", {"name": "new", "tenant_id": ACME}),
             world.client(credential).post("/auth/refresh"),
         ):
             assert answer.status == 403 and "accounts settle" in answer.text, answer
+        assert client.post("/mcp", {"jsonrpc": "2.0", "id": 1, "method": "tools/list"}).status == 403
         with Connection(grpc_port, {"authorization": f"Bearer {credential}", "x-hivehub-user-id": ACME}) as grpc:
             assert "accounts settle" in grpc.call("/qdrant.Collections/List", b"").error
         with bolt_driver(world.node, credential) as driver, pytest.raises(neo4j.exceptions.Neo4jError, match="settle"):

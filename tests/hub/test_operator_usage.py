@@ -1,10 +1,12 @@
 """A tenant does not pay for the requests of an operator who acts for it."""
 
+import secrets
+
 SEARCH = ("/collections/docs/search", {"vector": [1, 1]})
 
 
 def operator_for_acme(world):
-    key = world.hub.key(world.users["birch"], "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")
+    key = world.hub.key(world.users["birch"], "ADMIN", key="hh_admin_" + secrets.token_hex(20), scope="operator")
     return world.client(key, **{"x-hivehub-user-id": world.users["acme"]})
 
 

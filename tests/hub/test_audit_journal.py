@@ -2,7 +2,6 @@
 
 import collections
 import contextlib
-import http.client
 import itertools
 import json
 import subprocess
@@ -11,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from client import Disconnected
 from cluster_world import INBOUND_SECRET, World
 from faultfs import FaultDisk
 from node import built
@@ -96,7 +96,7 @@ def test_each_acknowledged_write_has_one_record_after_kills(world):
     acknowledged = []
 
     def write(client, prefix):
-        with contextlib.suppress(OSError, http.client.HTTPException):
+        with contextlib.suppress(Disconnected):
             for number in itertools.count():
                 assert send(client, f"{prefix}-{number}").status == 200
                 acknowledged.append(f"{prefix}-{number}")

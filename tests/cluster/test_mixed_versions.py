@@ -13,6 +13,7 @@ from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_placement import SHARDS, Writers
 from test_shards import spread
+from test_tenant_moves import assert_alike
 from tools.dev.version import project_version
 
 BEFORE = os.environ.pop("WAGGLE_BEFORE", None)  # its waggled; no node would know the name
@@ -198,3 +199,14 @@ def test_a_cluster_is_upgraded_and_nobody_notices(company):
     cluster.wait_until(lambda: all(line["compared_at"] for line in lines) and lines or lines.clear() or lines.extend(
         cluster.any().ok("GET", "/cluster/shard-distribution")["shard_to_node"]))
     assert not any(line["differs"] for line in lines), lines
+
+
+def test_request_ids_hold_through_an_upgrade(company):
+    world = company(program=pathlib.Path(BEFORE), **{"cluster.compare_after_seconds": "2"})
+    for step, node in enumerate([None, *world.cluster.nodes]):
+        if node:
+            replace(node)
+        for n in range(step + 1):  # without its id, a repeated creation is a conflict
+            create = ("/collections", {"name": f"c{n}", "dimension": 2})
+            world.cluster.wait_until(lambda: world.client("acme").post(*create, headers={"X-Waggle-Request-Id": f"c{n}"}).status < 300)
+        assert_alike(world.cluster)

@@ -133,7 +133,7 @@ TEST_CASE("request ids: another group continues a tenant's queue, and keeps its 
   const auto other = state_machine::open(w.kv(), group_id(1)).value();
   std::uint64_t index = 0;
   const auto write = [&](const log_entry& e) {
-    return other->apply({{log_index(++index), encode_entry(e)}}).value().outcomes.front();
+    return other->apply({{log_index(index += limits::dedup_window_entries), encode_entry(e)}}).value().outcomes.front();
   };
   for (int m = 1; m < 30; ++m) write(keyed(1, 1 + m, m * minute));
   CHECK(write(keyed(1, 1, 29 * minute)).repeated);

@@ -191,7 +191,7 @@ client::reply<bool> client::report(const hub_totals& totals, const hub_api::tota
   if (!totals.graph) co_return complete;
   if (!source.is_current()) co_return failure(ec::conflict);
   const auto accepted = co_await report_graph(totals.user, *totals.graph);
-  if (!accepted) co_return accepted;
+  if (!accepted) co_return accepted.error();
   co_return complete && *accepted;
 }
 

@@ -1,4 +1,4 @@
-"""An operator's command does not take a mistyped UUID for a new tenant."""
+"""An operator's command refuses a mistyped UUID, or warns of it."""
 
 import json
 
@@ -10,38 +10,45 @@ BACKUP = {
 }
 
 
-def test_commands_refuse_an_unknown_tenant_and_leave_no_trace(tenants, tmp_path):
+def test_commands_refuse_an_unknown_tenant_and_leave_no_trace(tenants):
     known, typo, token = new_tenant(), new_tenant(), tenants.token()
     tenants.root().ok("POST", f"/collections?user_id={known}", {"name": "docs", "dimension": 2})
-    file = tmp_path / "backup.json"
-    file.write_text(json.dumps(BACKUP))
     for words in (
         *(("tenant", verb, typo) for verb in ("suspend", "resume", "hibernate", "wake", "show", "cleanup", "export")),
-        *(("tenant", verb, a, "--to", b) for verb in ("clone", "transfer") for a, b in ((known, typo), (typo, known))),
-        ("tenant", "quota", typo, "--vector-count", "5"),
-        ("tenant", "ip-lists", typo, "--allow", "127.0.0.1"),
-        ("backup", "--user", typo, "upload", file),
-        ("backup", "create", "daily", "--user", typo),
-        ("backup", "--user", typo, "list"),
-        ("collections", "list", "--tenant", typo),
-        ("collections", "snapshots", "docs", "--tenant", typo),
-        ("collections", "delete-snapshot", "docs", "1", "--tenant", typo),
-        ("cypher", "CREATE ()", "--tenant", typo),
-        ("graph", "import", "--nodes", file, "--tenant", typo),
-        ("graph", "stats", "--tenant", typo),
-        ("move", typo, "--to", "2", "--with-shard"),
+        *(("tenant", verb, typo, "--to", known) for verb in ("clone", "transfer")),
     ):
         done = wagglectl(tenants.node, token, *words)
         assert done.returncode == 5 and "TENANT_NOT_FOUND" in done.stderr, done
     assert tenants.root().ok("GET", f"/hub/tenant/{typo}/exists") == {"tenant_id": typo, "exists": False}
-    assert wagglectl(tenants.node, token, "backup", "--user", typo, "upload", file, "--new-tenant").returncode == 0
-    assert wagglectl(tenants.node, token, "backup", "--user", typo, "list").returncode == 0
+
+
+def test_scripts_can_still_prepare_a_new_tenant(tenants, tmp_path):
+    known, token = new_tenant(), tenants.token()
+    tenants.root().ok("POST", f"/collections?user_id={known}", {"name": "docs", "dimension": 2})
+    file = tmp_path / "backup.json"
+    file.write_text(json.dumps(BACKUP))
+    for words in (
+        ("tenant", "clone", known, "--to"),
+        ("tenant", "quota", "--vector-count", "5"),
+        ("tenant", "ip-lists"),
+        ("backup", "upload", file, "--user"),
+        ("backup", "list", "--user"),
+        ("collections", "list", "--tenant"),
+        ("cypher", "CREATE ()", "--tenant"),
+        ("graph", "stats", "--tenant"),
+    ):
+        tenant = new_tenant()
+        done = wagglectl(tenants.node, token, *words, tenant)
+        assert done.returncode == 0 and f"warning: tenant {tenant}" in done.stderr, done
+    quiet = wagglectl(tenants.node, token, "backup", "--user", new_tenant(), "upload", file, "--new-tenant")
+    assert quiet.returncode == 0 and "warning" not in quiet.stderr
 
 
 def test_commands_that_expect_new_tenants_warn(tenants):
     tenant, token = new_tenant(), tenants.token()
     for words in (
         ("audit", "tail", "--tenant", tenant),
+        ("move", tenant, "--to", "2", "--with-shard"),
         ("shards", "--tenant", tenant),
         ("migrate", "plan", "--default-owner", tenant),
         ("migrate", "plan", "--default-owner", new_tenant(), "--map", f"docs={tenant}"),
@@ -53,6 +60,19 @@ def test_commands_that_expect_new_tenants_warn(tenants):
     tenants.root().ok("POST", f"/hub/tenant/{tenant}/suspend")
 
 
+def test_commands_that_fail_on_a_new_tenant_say_why(tenants, tmp_path):
+    token, file = tenants.token(), tmp_path / "empty.csv"
+    file.touch()
+    for words in (
+        ("tenant", "transfer", new_tenant(), "--to"),
+        ("collections", "snapshots", "docs", "--tenant"),
+        ("collections", "delete-snapshot", "docs", "1", "--tenant"),
+        ("graph", "import", "--nodes", file, "--tenant"),
+    ):
+        tenant = new_tenant()
+        assert f"warning: tenant {tenant}" in wagglectl(tenants.node, token, *words, tenant).stderr, words
+
+
 def test_hivehub_knows_the_tenants_that_the_node_has_not_seen(make_world, hub):
     world = make_world(hub.environment, **hub.settings()).start()
     root, tenant = world.root(), hub.user("acme")
@@ -60,5 +80,5 @@ def test_hivehub_knows_the_tenants_that_the_node_has_not_seen(make_world, hub):
     root.ok("POST", f"/hub/tenant/{tenant}/suspend")
     hub.fault("status", status=503)
     root.ok("POST", f"/hub/tenant/{tenant}/resume")
-    done = wagglectl(world.node, world.token(), "backup", "--user", new_tenant(), "list")
+    done = wagglectl(world.node, world.token(), "accounts", "settle", "user", "nobody", "--tenant", new_tenant())
     assert done.returncode == 1 and "HUB_UNAVAILABLE" in done.stderr

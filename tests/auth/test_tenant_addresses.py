@@ -82,7 +82,7 @@ def run(world, *arguments):
 
 def test_the_command_line(world):
     tenant = new_tenant()
-    command = ("tenant", "ip-lists", tenant, "--new-tenant")
+    command = ("tenant", "ip-lists", tenant)
     code, said = run(world, *command, "--allow", "10.0.0.0/8,::1", "--dry-run")
     assert code == 0 and "would send PUT" in said
     assert run(world, *command) == (0, {"tenant_id": tenant, "allowlist": [], "blocklist": []})

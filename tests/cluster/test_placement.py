@@ -249,7 +249,7 @@ def test_the_operators_commands(make_cluster):
     assert shared.stdout == "replicas are distributed evenly\n", shared
     assert is_even(cluster)
     assert ctl(one, "move", uuid.uuid4(), "--to", 2).returncode == 5
-    moved = ctl(one, "move", uuid.uuid4(), "--to", 2, "--with-shard", "--new-tenant")
+    moved = ctl(one, "move", uuid.uuid4(), "--to", 2, "--with-shard")
     assert moved.returncode == 0 and "node 2 leads" in moved.stdout, moved
     drained = ctl(one, "--output", "json", "drain", 3)
     assert json.loads(drained.stdout)["status"] == "removable", drained

@@ -159,7 +159,7 @@ struct command_line {
     app.add_option("--timeout", global.timeout_seconds, "Time to wait for a response: seconds, or a duration such as 5m (default 30)")
         ->transform(as_seconds())->check(CLI::Range(1, 3600));
     app.add_flag("--yes", global.yes, "Skip confirmation prompts");
-    app.add_flag("--new-tenant", new_tenant, "Accept a tenant UUID that the node does not know yet");
+    app.add_flag("--new-tenant", new_tenant, "Do not check that a tenant UUID is known");
     app.add_flag("--dry-run", global.dry_run, "Preview changes without making them; a command that cannot do so is refused");
   }
   void add_collections() {

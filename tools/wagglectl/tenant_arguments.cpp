@@ -13,26 +13,26 @@ namespace {
 
 struct tenant_argument {
   std::string_view command, option;
-  bool only_warns = false;
+  bool only_warns = true;  ///< Scripts use these commands to prepare a tenant before its first request.
 };
 
 // The node itself refuses an unknown tenant in the other `tenant` commands.
 constexpr auto tenant_arguments = std::to_array<tenant_argument>({
-    {"accounts settle", "--tenant"},
-    {"audit tail", "--tenant", true},
+    {"accounts settle", "--tenant", false},
+    {"audit tail", "--tenant"},
     {"backup", "--user"},
-    {"backup drill", "--scratch-user", true},
+    {"backup drill", "--scratch-user"},
     {"collections delete-snapshot", "--tenant"},
     {"collections list", "--tenant"},
     {"collections snapshots", "--tenant"},
     {"cypher", "--tenant"},
     {"graph import", "--tenant"},
     {"graph stats", "--tenant"},
-    {"keys create", "--tenant", true},
-    {"migrate plan", "--default-owner", true},
-    {"migrate plan", "--map", true},
+    {"keys create", "--tenant"},
+    {"migrate plan", "--default-owner"},
+    {"migrate plan", "--map"},
     {"move", "tenant"},
-    {"shards", "--tenant", true},
+    {"shards", "--tenant"},
     {"tenant clone", "--to"},
     {"tenant ip-lists", "tenant"},
     {"tenant quota", "tenant"},

@@ -56,7 +56,7 @@ class embedding_calls {
   database::reply<void> embed_next() {
     const auto batch = plan_.batches[next_++];
     const auto first = batch.data() - texts_.data();
-    if (auto go_on = scope_.reached(static_cast<std::size_t>(first), texts_.size()); !go_on) co_return go_on;
+    if (auto go_on = scope_.reached(embedded_, texts_.size()); !go_on) co_return go_on;
     const embedder::caller who{scope_.who().tenant(), scope_.deadline_ms(), scope_.traceparent()};
     const auto digest = cache_ != nullptr ? digest_of(batch) : embedding_cache::digest();
     auto vectors = cache_ != nullptr ? cache_->find(who.tenant, scope_.request_key(), digest) : nullptr;

@@ -56,7 +56,7 @@ DIRECTIONS = {
     "net/http": ["base", "auth", "metrics", "storage/compression"],
     # Each implements an interface of actors/protocol.
     "net/embedding": ["base", "actors/protocol", "actors/runtime", "net/http"],
-    "net/hub": [*SUBPROJECTS, "actors/protocol", "actors/runtime", "net/http"],
+    "net/hub": [*SUBPROJECTS, "storage/audit", "actors/protocol", "actors/runtime", "net/http"],
     "net/objects": [*SUBPROJECTS, "actors/protocol", "actors/runtime", "net/http"],
     "net/peers": [*SUBPROJECTS, "cluster/control", "actors/cluster", "actors/protocol", "actors/runtime", "net/http"],
     "net/identity": [*SUBPROJECTS, "actors/identity", "actors/runtime", "net/http", "net/hub"],

@@ -2,6 +2,7 @@
 #include "actors/client/tenant_roll.hpp"
 #include "actors/identity/account_scopes.hpp"
 #include "actors/tenancy/standing_book.hpp"
+#include "base/text_out.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/http/target.hpp"
 #include "net/identity/authenticator.hpp"

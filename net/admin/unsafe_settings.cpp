@@ -1,6 +1,7 @@
 // Names this node's settings that have a safer value, for `wagglectl doctor`.
 #include <array>
 
+#include "base/text_out.hpp"
 #include "config/settings.hpp"
 #include "net/admin/handlers.hpp"
 

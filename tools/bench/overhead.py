@@ -9,9 +9,10 @@ import statistics
 from dataclasses import dataclass
 from typing import Any
 
-import tenants
 from support import graph_floods, harness
 from support.report import Report
+
+import tenants
 
 POINTS, DIMENSION, PEOPLE, FRIENDS, BODIES = 3000, 384, 5000, 5, 200
 TARGET_PERCENT = 15

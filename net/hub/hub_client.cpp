@@ -348,7 +348,9 @@ boost::asio::awaitable<result<hub_verdict<hub_quota>>> hub_client::look_up_quota
   hub_line::reader read = [&](const http_client_reply& reply) -> result<void> {
     said = read_quota_answer(reply.status, reply.body);
     if (!said) return said.error();
-    if (auto valid = verify_lease(config_.entitlement.public_key, user, said->value, reply.body); !valid) return valid;
+    auto valid = verify_lease(config_.entitlement.public_key, user, said->value, reply.body);
+    last_lease_rejected_ = !valid;
+    if (!valid) return valid;
     said->value.said_ms = time_.unix_ms();
     said->value.refresh_ms = said->value.said_ms + cache_ages{ms(config_.quota_ttl_seconds)}.refresh_ms();
     return {};

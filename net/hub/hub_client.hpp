@@ -45,6 +45,7 @@ class hub_client final : public hub_api {
   }
   /// HiveHub lacks a route that the configured protocol cannot do without.
   bool routes_missing() const { return (config_.sdk ? user_line_ : key_line_).route_missing(); }
+  bool last_lease_rejected() const { return last_lease_rejected_; }
   /// False while calls are held back.
   bool reachable() { return !key_line_.open() && !user_line_.open() && !quota_line_.open() && !check_line_.open(); }
 
@@ -108,6 +109,7 @@ class hub_client final : public hub_api {
   expiring_cache<digest, bool, digest_hash> once_valid_;
   std::mutex announced_lock_;
   expiring_cache<tenant_id, bool> announced_;  ///< what events have said of users lately
+  std::atomic<bool> last_lease_rejected_{false};
 };
 
 }  // namespace waggle

@@ -1,6 +1,7 @@
 """Signatures that a node can demand of HiveHub: on quota leases, and on every service request."""
 
 import base64
+import json
 import subprocess
 
 import pytest
@@ -8,6 +9,7 @@ import pytest
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET
 from node import NodeFailed
+from operator_commands import wagglectl
 from test_hub_quotas import DEFAULTS, FAST, quota
 from test_limits import SIGNING_ENVIRONMENT, signed
 
@@ -78,6 +80,20 @@ def test_the_last_verified_lease_stays_in_force(start_world, hub, signer):
     world.node.restart()
     assert quota(world.client("acme"))["vectors"]["limit"] == 7
     Cluster.wait_until(lambda: "does not match its signature" in world.node.log_tail())
+
+
+def test_doctor_fails_while_leases_are_rejected(start_world, hub, signer, tmp_path):
+    world = start_world(**DEFAULTS, **{"hub.entitlement.public_key": signer.raw})
+    operator = hub.key(world.users["acme"], "ADMIN", key="hh_admin_" + "o" * 40, scope="operator")["key"]
+    quota(world.client("acme"))
+    Cluster.wait_until(lambda: "hivehub_error" in world.service().get("/cluster/health").json())
+    config, service_key = tmp_path / "node.yml", hub.environment["HIVEHUB_SERVICE_API_KEY"]
+    config.touch(0o600)
+    config.write_text(f"hub: {{enabled: true, api_url: '{hub.url}', service_api_key: '{service_key}'}}")
+    for options in ([], ["--config", config]):
+        done = wagglectl(world.node, operator, "--output", "json", "doctor", *options)
+        results = {found["check"]: found["result"] for found in json.loads(done.stdout)["checks"]}
+        assert (done.returncode, results["hub leases"]) == (1, "fault")
 
 
 def test_an_unusable_public_key_stops_the_start(start_world):

@@ -59,7 +59,7 @@ std::size_t embedding_answer_bytes_max(const embedding_provider& p, std::size_t 
 failure provider_failed(const embedding_provider& p, const std::string& reason, const std::string& detail) {
   std::string details;
   json_writer(details).begin_object().member("provider", p.name).member("reason", reason).end_object();
-  failure f(ec::not_ready, title_of(p) + " failed: " + reason + ". Check that it is running, and its url and model; the node's log has details", std::move(details));
+  failure f(ec::not_ready, title_of(p) + " failed: " + reason + ". Check that it is running, and its url, model and API key; the node's log has details", std::move(details));
   f.log_text = "embedding provider " + p.name + ": " + reason;
   if (!detail.empty()) f.log_text += " (" + detail + ")";
   f.retry_after_seconds = 1;

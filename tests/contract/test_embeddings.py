@@ -192,7 +192,7 @@ FAULTS = {
 def check_failed(answer, reason):
     body = answer.json()
     assert answer.status == 503 and body["code"] == "NOT_READY", answer
-    remedy = "Check that it is running, and its url and model; the node's log has details"
+    remedy = "Check that it is running, and its url, model and API key; the node's log has details"
     assert body["error"] == f"Embedding provider 'small' failed: {reason}. {remedy}"
     assert body["details"] == {"provider": "small", "reason": reason} and int(answer.headers["Retry-After"]) >= 1
     assert not re.search(r"127\.0\.0\.1|sk-|secret-of", answer.text)

@@ -17,7 +17,8 @@ show_sdk_protocol() {
     python3 -c 'import json, sys; print(json.load(sys.stdin)["api_key"])') || fail "the node issued no key for Acme"
   export WAGGLE_TOKEN
   load_collection "$url" glosses_verbs --pos verb || fail "the sample is not loaded; run ./waggle up --hub sdk again to resume"
-  say "" "Acme and Birch come with the gateway's headers. Acme also has a key that Waggle holds."
+  say "" "Acme and Birch come with the gateway's headers. Acme also has a key that Waggle holds." \
+    "The operator is the user root, whose password is in $(cat "$RUN_DIR/waggled.data")/_node/.root_credentials."
   show_requests "$url" \
     "$(gateway_curl "$url" "$ACME_ID" /collections/glosses_verbs/search/text) -d '{\"query\":\"make honey\",\"limit\":2,\"include_vectors\":false}'" \
     "$(gateway_curl "$url" "$ACME_ID" /cypher) -d '{\"query\":\"MERGE (:Bee)-[:VISITS]->(:Flower)\"}'" \

@@ -69,7 +69,11 @@ outcome<exit_code> account_commands::settle(command_context& context) const {
   auto api = context.api();
   const auto target = "/auth/" + kind_ + "s/" + encode_segment(id_);
   const auto root = remove_ ? api.del(target) : api.put(target + "/owner", std::move(body));
-  if (!root) return root.error();
+  if (!root) {
+    auto why = root.error();
+    if (why.message.find("issued by HiveHub") != std::string::npos) why.remedy = "use --remove or --operator";
+    return why;
+  }
   context.io.out << (context.json() ? root->to_text() : account + " is " + state) << '\n';
   return exit_code::ok;
 }

@@ -291,7 +291,7 @@ struct command_line {
       tenant_acts.push_back(tenant->add_subcommand(name, help)->fallthrough());
       tenant_acts.back()->add_option("tenant", tenant_id, "UUID of the tenant")->required();
     }
-    auto* q = tenant_quota = tenant->add_subcommand("quota", "Show or lower a tenant's limits");
+    auto* q = tenant_quota = tenant->add_subcommand("quota", "Show a tenant's limits, or replace all its overrides, which can only lower them");
     q->add_option("tenant", quota.tenant, "UUID of the tenant")->required();
     for (const char* name : {"collection_count", "vector_count", "storage_bytes", "requests_per_month", "requests_per_minute",
                              "requests_per_hour", "requests_per_day", "node_count", "relationship_count", "graph_storage_bytes"}) {

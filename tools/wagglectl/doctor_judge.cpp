@@ -105,7 +105,7 @@ finding judge_exposure(const endpoint& where, bool open_answer) {
 
 finding judge_collections(json_value collections) {
   if (!collections.is_array())
-    return {"collections", verdict::skipped, "the credential may not list them", "use a credential that can read"};
+    return {"collections", verdict::skipped, "the credential may not list them", "use a credential that can read; in multi-tenant mode, a tenant's"};
   std::size_t total = 0, indexing = 0, degraded = 0;
   std::string names;
   for (const auto item : collections.as_array()) {

@@ -16,5 +16,5 @@ def test_overhead(tmp_path):
     environment.update(BENCH_OUT=str(tmp_path), BENCH_DIR=str(tmp_path))
     subprocess.run([sys.executable, REPOSITORY / "tools/bench/overhead.py"], env=environment, check=True, timeout=600)
     rows = json.loads((tmp_path / "overhead.json").read_text("utf-8"))["rows"]
-    measured = {row["request"] for row in rows if row["standalone_per_s"] > 0 and row["multi-tenant_per_s"] > 0}
+    measured = {row["request"] for row in rows if row["standalone_per_s"] > 0 and row["shared_lost_%"] < 100}
     assert measured >= {"search", "upsert", "graph look-up", "graph write"}

@@ -1,6 +1,7 @@
 """The rate that multi-tenant mode loses against standalone, for the requests of a small, freshly written tenant.
 
-Both nodes run at once on the same core and take turns of a second. BENCH_SECONDS is the number of rounds.
+Three nodes take turns of a second on the same core: a standalone one, one that has this tenant alone, and one that it
+shares with a quiet neighbour, which makes its handlers queue. BENCH_SECONDS is the number of rounds.
 """
 
 import json
@@ -76,20 +77,20 @@ def compare(nodes: list[harness.Node], workload: Workload, connections: int) -> 
     script = workload.script()
     rates: dict[harness.Node, list[float]] = {node: [] for node in nodes}
     for number in range(max(1, round(harness.SECONDS))):
-        for node in nodes[:: 1 if number % 2 else -1]:
+        nodes[-1].call("GET", "/collections", headers=tenants.key("birch"))
+        for node in [nodes[1], nodes[0], nodes[2]][:: 1 if number % 2 else -1]:
             load = node.load(connections, workload.path, script, seconds=1)
             if load.errors:
                 raise SystemExit(f"{workload.name}: {load.errors} requests failed")
             rates[node].append(load.rate)
-    standalone, multi_tenant = rates.values()
-    lost = [100 * (1 - ours / base) for base, ours in zip(standalone, multi_tenant, strict=True)]
-    return {
-        "standalone_per_s": statistics.median(standalone),
-        "multi-tenant_per_s": statistics.median(multi_tenant),
-        "lost_%": statistics.median(lost),
-        "least": min(lost),
-        "most": max(lost),
-    }
+    standalone, *others = rates.values()
+    row: dict[str, Any] = {"standalone_per_s": statistics.median(standalone)}
+    for name, own in zip(("alone", "shared"), others, strict=True):
+        lost = sorted(100 * (1 - ours / base) for base, ours in zip(standalone, own, strict=True))
+        quarter = len(lost) // 4
+        row[f"{name}_lost_%"] = statistics.median(lost)
+        row[f"{name}_quartiles"] = f"{lost[quarter]:.0f} to {lost[-1 - quarter]:.0f}"
+    return row
 
 
 def main() -> None:
@@ -101,13 +102,13 @@ def main() -> None:
     ):
         settings = {"hub.enabled": "true", "hub.api_url": url, **tenants.LIMITS, **graph_floods.QUOTAS}
         options = [f"{key}={value}" for key, value in settings.items()]
+        access = {"environment": tenants.HUB, "headers": tenants.key("acme")}
         with (
             harness.Node(f"{root}/standalone") as standalone,
-            harness.Node(
-                f"{root}/hub", *options, environment=tenants.HUB, headers=tenants.key("acme"), port=harness.free_port()
-            ) as multi_tenant,
+            harness.Node(f"{root}/alone", *options, port=harness.free_port(), **access) as alone,
+            harness.Node(f"{root}/shared", *options, port=harness.free_port(), **access) as shared,
         ):
-            nodes = [standalone, multi_tenant]
+            nodes = [standalone, alone, shared]
             for node in nodes:
                 fill(node)
             for workload in workloads():

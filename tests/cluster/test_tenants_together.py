@@ -126,8 +126,13 @@ def test_replication_says_how_far_everybody_is(make_cluster):
     cluster = make_cluster()
     leader = cluster.leader()
     leader.client().ok("POST", "/collections", {"name": "docs", "dimension": 2})
-    cluster.wait_until(lambda: leader.client().ok("GET", "/replication/stats")["lag_operations"] == 0)
-    stats = leader.client().ok("GET", "/replication/stats")
+    stats = {}
+
+    def has_caught_up():
+        """Keeps that response, because the node logs entries of its own at any time."""
+        stats.update(leader.client().ok("GET", "/replication/stats"))
+        return stats["lag_operations"] == 0
+    cluster.wait_until(has_caught_up)
     assert (stats["role"], stats["connected_replicas"], stats["lag_ms"]) == ("Master", 2, 0)
     assert stats["bytes_sent"] > 0 and stats["master_offset"] == stats["replica_offset"] > 0
     listed = leader.client().ok("GET", "/replication/replicas")

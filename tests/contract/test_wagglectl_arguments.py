@@ -32,7 +32,8 @@ def run():
                 changes.append((self.command, self.path, body))
             self.send_response(200)
             self.end_headers()
-            self.wfile.write(json.dumps({"nodes": NODES, "status": "removable", "state": "completed"}).encode())
+            job = {"job_id": "1", "state": "completed"}
+            self.wfile.write(json.dumps({"nodes": NODES, "status": "removable", **job}).encode())
 
         do_GET = do_PUT = do_POST = do_DELETE = record
 

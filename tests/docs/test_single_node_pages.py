@@ -95,6 +95,7 @@ def test_tls(shell):
     shell.run("mkdir /etc/waggle; cd /etc/waggle")
     new = "openssl req -x509 -newkey ed25519 -noenc -subj /CN=localhost"
     shell.run(f"{new} -keyout tls.key -out tls.crt; cd")
+    shell.write("config.yml", block("security", "proxy_protocol"))
     shell.write("config.yml", block("security", "cert_path"), replace={"0.0.0.0": "127.0.0.1"})
     shell.run("waggled --data-dir data &")
     wait_until(lambda: shell.succeeds("curl -s --cacert /etc/waggle/tls.crt https://localhost:15002/readyz"))

@@ -53,6 +53,10 @@ def test_quotas(shell):
     assert json.loads(shown.of("usage/statistics"))["stats"]["total_vectors"] == 1
     assert call(shell, "/hub/usage/quota", ACME_KEY)["quota"]["vectors"]["limit"] == 1_000_000
 
+    shell.write("limits.json", block("quotas-and-metering", '"node_count": 10000'), replace={"2030": "2200"})
+    shell.run('curl -s -X PUT localhost:15002/hub/tenant/$TENANT/quota -H "X-API-Key: $WAGGLE_TOKEN" -d @limits.json')
+    assert call(shell, "/hub/usage/quota", ACME_KEY)["quota"]["graph"]["nodes"]["limit"] == 10_000
+
     shell.run("wagglectl tenant quota $TENANT --vector-count 1")
     assert refusal(shell, "/collections/docs/points", ACME_KEY, {"points": [{"vector": [1, 1]}]}) == "QUOTA_EXCEEDED"
     shell.run(block("runbooks", "tenant show"))

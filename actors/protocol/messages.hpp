@@ -34,8 +34,7 @@ struct write_command {
   std::int64_t deadline_us = 0;  ///< steady clock, 0 = none: a wait for memory ends before it
   /// Called by the collection's actor once no later write can overtake this one. Not called for every write that fails.
   std::function<void()> on_proposed = nullptr;
-  /// Only asks for the outcome that `request_key` has. `ops` give its items their order, and never reach the log.
-  bool replay_only = false;
+  bool replay_only = false;  ///< only fetches the outcome of `request_key`; `ops` order its items, and are not logged
 };
 
 // → tenant_directory

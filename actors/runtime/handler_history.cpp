@@ -32,7 +32,11 @@ void handler_history::record_request(const tenant_id& tenant, std::size_t slot, 
 }
 
 void handler_history::record_turn(std::size_t slot, std::int64_t cpu_us, std::int64_t now_us) {
-  if (cpu_us < long_turn_us) return;
+  if (cpu_us < long_turn_us) {
+    // A lone tenant is queued only to be measured. Its slow requests have waited, as writes do, and not computed.
+    if (!is_shared(now_us)) slots_[slot].busy_until_us = 0;
+    return;
+  }
   auto& until = slots_[slot].long_until_us;
   until = std::max(until.load(), now_us + std::min(cpu_us * rarity, memory_us));
 }

@@ -62,6 +62,13 @@ TEST_CASE("handler history: bulk requests do not move small ones of the same fun
   CHECK((history.place(slot(100), 2) == handler_place::session));
 }
 
+TEST_CASE("handler history: a lone tenant whose requests only wait leaves the queue") {
+  handler_history history;
+  history.record_request(tenant(1), 1, 20'000, start_us);
+  history.record_turn(1, 50, start_us);
+  CHECK((history.place(1, start_us) == handler_place::session));
+}
+
 TEST_CASE("handler history: a stall is soon forgotten if the tenant has no neighbour") {
   handler_history history;
   for (int i = 0; i < 64; ++i) history.record_request(tenant(1), 1, 20'000, start_us);

@@ -33,10 +33,9 @@ class group_commit {
     answered_us_ = now_us;
     back_at_ = arrivals_ + count;
   }
-  /// Whether `waiting` writes shall go into the log now. `backlog`: requests queue for the workers, so the writes that have arrived
-  /// understate the writers, and a sync for each few would take the CPU from the rest.
-  bool enough(std::size_t waiting, bool backlog = false) const {
-    const auto wanted = backlog ? entries_max_ : come_back_us_ > sync_us_ ? (writers_ + 1) / 2 : writers_;
+  /// Whether `waiting` writes shall go into the log now.
+  bool enough(std::size_t waiting) const {
+    const auto wanted = come_back_us_ > sync_us_ ? (writers_ + 1) / 2 : writers_;
     return !windows_ || over_ || waiting >= std::min(wanted, entries_max_);
   }
   /// The number of the window that opens because there is not enough; none when one is open.

@@ -93,13 +93,6 @@ class group_state final : public replication_group_actor::base, private replica_
     delayed_send(this, pause, go_on{std::make_shared<call>(std::move(done))});
   }
 
-  bool has_backlog() const override {
-    constexpr std::size_t own_work_max = 2;  // what a single write can leave in the run queue
-    runtime_stats now;
-    node_.rt.internal_scheduler().fill(now);
-    return now.queue_depth > own_work_max;
-  }
-
   std::function<void(call)> way_back() override {
     return [self = replication_group_actor(this)](call done) {
       caf::anon_send(self, go_on{std::make_shared<call>(std::move(done))});

@@ -346,7 +346,7 @@ bool replica::has_open_window() {
 
 bool replica::enough_gathered() {
   if (!core_->is_leader() || core_->handing_over()) return false;
-  if (gathering_.enough(pending_.size(), world_.has_backlog())) return true;
+  if (gathering_.enough(pending_.size())) return true;
   if (const auto window = gathering_.open())
     world_.after(std::chrono::microseconds(node_.group_commit_us), [this, number = *window] {
       gathering_.end(number);

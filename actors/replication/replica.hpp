@@ -43,8 +43,6 @@ class replica_world {
   virtual std::function<void(call)> way_back() = 0;
   /// Shards and catalogs that are in memory take what changed; `done` when all have, at once if there are none.
   virtual void tell(applied_batch& changes, call done) = 0;
-  /// Whether work queues for the node's workers.
-  virtual bool has_backlog() const { return false; }
   /// Only the simulator's mutants name one.
   virtual raft_safeguard disabled_safeguard() const { return raft_safeguard::none; }
 

@@ -88,16 +88,6 @@ TEST_CASE("group commit: writers that left are waited for once") {
   CHECK(w.arrive());
 }
 
-TEST_CASE("group commit: with a backlog, a write waits until the window ends or the batch is full") {
-  world w;
-  CHECK(w.arrive());
-  CHECK_FALSE(w.gathering.enough(1, true));
-  CHECK(w.gathering.enough(256, true));
-  w.gathering.end(*w.gathering.open());
-  CHECK(w.gathering.enough(1, true));
-  CHECK(group_commit(false, 256).enough(1, true));
-}
-
 TEST_CASE("group commit: a full log write does not wait, and without windows none does") {
   group_commit full(true, 4);
   full.arrived(100, 0);

@@ -68,7 +68,7 @@ struct node_services : group_services {
   index_figures& index;
   int idle_hibernate_seconds = limits::idle_hibernate_seconds_default;  ///< without a request; 0: tenants never sleep
   recall_sampler* recall = nullptr;  ///< may be missing
-  /// Whether the programs of all nodes of the cluster understand so much (peer_wire::speaks).
+  /// Whether all nodes understand this protocol version (peer_wire::speaks), and the upgrade to it is finalized.
   std::function<bool(std::uint32_t)> all_speak = [](std::uint32_t) { return true; };
   shard_pinner pin_shards = nullptr;  ///< none on a node that is alone
   std::shared_ptr<tenant_exits> exits = std::make_shared<tenant_exits>();

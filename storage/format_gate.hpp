@@ -1,0 +1,42 @@
+#pragma once
+// The upgrade gate: the newest protocol version whose formats this process may write. It stays at the previous
+// release's until the upgrade is finalized. A process has one data directory, so it has one gate. Any thread.
+// Ask before writing or proposing. Readers and apply never ask: replicas learn of a finalization at different times.
+#include <atomic>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/error.hpp"
+
+namespace waggle::format_gate {
+
+/// The protocol version of each release. docs/internals/formats/log-entry.md lists what a version adds.
+inline constexpr std::uint32_t release_0_1 = 10;
+inline constexpr std::uint32_t release_0_2 = 17;
+inline constexpr std::uint32_t release_0_3 = 19;
+inline constexpr std::uint32_t newest = release_0_3;
+
+/// Set when a data directory is opened and when an upgrade is finalized.
+inline std::atomic<std::uint32_t>& active_version() {
+  static std::atomic<std::uint32_t> version{newest};
+  return version;
+}
+
+inline bool allows(std::uint32_t since) { return active_version() >= since; }
+
+/// The 409 for a feature that the gate holds back. `feature` begins the sentence.
+inline failure not_finalized(std::string_view feature) {
+  failure refusal(ec::conflict, std::string(feature) +
+                                    " needs a format that an earlier version cannot read; upgrade all nodes first, "
+                                    "then run `wagglectl upgrade finalize`");
+  refusal.log_text = refusal.message;
+  return refusal;
+}
+
+inline result<void> require(std::uint32_t since, std::string_view feature) {
+  if (allows(since)) return {};
+  return not_finalized(feature);
+}
+
+}  // namespace waggle::format_gate

@@ -183,6 +183,7 @@ result<void> kv_store::write_parts(const kv_batch& batch, kv_sync sync) {
 }
 
 write_journal& kv_store::journal() { return *impl_->journal; }
+damage_registry& kv_store::damage() const { return *impl_->parts.damage; }
 
 result<void> kv_store::sync_wal() {
   const auto base = impl_->use();

@@ -32,6 +32,7 @@
 
 namespace waggle {
 
+class damage_registry;
 class write_journal;
 
 /// `yes`: the WAL is fdatasync'ed before the call returns.
@@ -104,6 +105,8 @@ class kv_store {
   /// Counts how often the store was opened, from 1: `resume` begins another life, in which what was not synced may be missing.
   std::uint64_t life() const;
   write_journal& journal();
+  /// Of the whole node. Does not block.
+  damage_registry& damage() const;
 
   /// False: no such key (then `value` is empty).
   result<bool> get(kv_family family, std::string_view key, std::string& value,

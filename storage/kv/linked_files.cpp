@@ -40,7 +40,8 @@ std::vector<link_id> linked_files::list(const std::filesystem::path& directory) 
   return found;
 }
 
-void linked_files::open(std::filesystem::path directory) {
+void linked_files::open(std::filesystem::path directory, std::shared_ptr<damage_registry> damage) {
+  damage_ = std::move(damage);
   directory_ = std::move(directory);
   for (auto& link : list(directory_)) links_.insert(std::move(link));
 }

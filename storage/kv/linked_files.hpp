@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/error.hpp"
+#include "storage/kv/damage_registry.hpp"
 
 namespace waggle {
 
@@ -28,7 +29,7 @@ class linked_files {
   static std::vector<link_id> list(const std::filesystem::path& directory);
 
   /// Once, before any other call.
-  void open(std::filesystem::path directory);
+  void open(std::filesystem::path directory, std::shared_ptr<damage_registry> damage);
   std::filesystem::path path_of(const link_id& link) const;
   std::filesystem::path parity_of(const link_id& link) const { return path_of(link).replace_extension(".parity"); }
 
@@ -67,6 +68,7 @@ class linked_files {
   };
 
   std::filesystem::path directory_;
+  std::shared_ptr<damage_registry> damage_;
   mutable std::mutex mutex_;
   std::shared_ptr<epoch> epoch_ = std::make_shared<epoch>();
   std::set<link_id> links_;

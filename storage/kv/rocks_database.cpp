@@ -278,7 +278,7 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   opened->families[slot(kv_family::meta)] = handles[0];
   opened->families[slot(kv_family::raft_log)] = handles[1];
   opened->families[slot(kv_family::points)] = handles[2];
-  opened->links.open(opts.directory);
+  opened->links.open(opts.directory, parts.damage);
   return opened;
 }
 

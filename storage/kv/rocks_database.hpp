@@ -11,6 +11,7 @@
 #include <mutex>
 #include <string_view>
 
+#include "storage/kv/damage_registry.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/kv/linked_files.hpp"
 #include "storage/kv/value_rewriter.hpp"
@@ -55,6 +56,7 @@ struct rocks_database {
     std::shared_ptr<rocksdb::EventListener> listener;  ///< in place of the watch
     /// Of the memtables of all tenants' databases together; set for those only, which are tuned to be small.
     std::shared_ptr<rocksdb::WriteBufferManager> tenants_memory;
+    std::shared_ptr<damage_registry> damage = std::make_shared<damage_registry>();
   };
   /// `read_only` writes nothing at all: it works on a disk that takes no writes.
   enum class mode { read_write, read_only };

@@ -14,12 +14,14 @@ constexpr std::int64_t memory_us = 60'000'000;
 
 handler_place handler_history::place(std::size_t slot, std::int64_t now_us) const {
   if (slots_[slot].long_until_us > now_us) return handler_place::pool;
+  if (bypass_.allows(slot, now_us)) return handler_place::session;
   return slots_[slot].busy_until_us > now_us + burst_us ? handler_place::run_queue : handler_place::session;
 }
 
 void handler_history::record_request(const tenant_id& tenant, std::size_t slot, std::int64_t elapsed_us,
                                      std::int64_t now_us) {
   auto& until = slots_[slot].busy_until_us;
+  if (elapsed_us >= 2 * slow_request_us) bypass_.revoke(slot);
   if (!has_neighbours(tenant, now_us)) {
     // Nobody is delayed yet, so only a run of slow requests is worth queueing.
     if (elapsed_us >= slow_request_us) until = now_us + std::min(4 * elapsed_us, memory_us);

@@ -1,7 +1,7 @@
 #pragma once
 // What each tenant's handlers have cost lately, and so where its next one runs (ADR 0068). Tenant and function are
 // hashed into a fixed table, so nothing has to be forgotten; a collision or a lost update only moves a handler.
-// Pure and lock-free; owned by `runtime`; any thread. Times are microseconds of the steady clock.
+// Pure; owned by `runtime`; any thread. Times are microseconds of the steady clock.
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/runtime/queue_bypass.hpp"
 #include "base/ids.hpp"
 
 namespace waggle {
@@ -36,6 +37,8 @@ class handler_history {
   /// A queued handler has run for `cpu_us` without suspending.
   void record_turn(std::size_t slot, std::int64_t cpu_us, std::int64_t now_us);
 
+  queue_bypass& bypass() { return bypass_; }
+
   /// Never in standalone mode.
   bool has_tenants() const { return last_tenant_ != 0; }
   /// Whether several tenants have made requests lately.
@@ -50,6 +53,7 @@ class handler_history {
     std::atomic<std::int64_t> busy_until_us, long_until_us;
   };
   std::vector<costs> slots_ = std::vector<costs>(slot_count);
+  queue_bypass bypass_{slot_count};
   std::atomic<std::size_t> last_tenant_{0};
   std::atomic<std::int64_t> shared_until_us_{0};
 };

@@ -111,8 +111,10 @@ runtime::~runtime() {
 
 result<void> runtime::submit_task(pool_kind where, std::unique_ptr<blocking_pool::task> task) {
   // The blocking pool is FIFO, and every write waits for it twice. A busy tenant's handlers must not fill it.
-  if (const auto* tenant = strand_tenant(); tenant && where == pool_kind::blocking)
+  if (const auto* tenant = strand_tenant(); tenant && where == pool_kind::blocking) {
+    strand_uses_disk();
     return submit_long(*tenant, [queued = std::move(task)] { queued->run(); }, long_kind::read);
+  }
   blocking_pool* const pools[] = {&pool_, &long_pool_, &backup_pool_, &cluster_backup_pool_};
   return pools[static_cast<std::size_t>(where)]->submit(std::move(task));
 }

@@ -1,5 +1,7 @@
 #include "actors/runtime/tenant_strand.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/execution.hpp>
@@ -20,6 +22,7 @@ namespace waggle {
 namespace {
 
 thread_local const tenant_id* t_strand_tenant = nullptr;
+thread_local bool t_turn_used_disk = false;
 
 /// Asio's own strand must not outlive its io_context, but a `completion` that an actor holds keeps its executor longer.
 class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
@@ -28,6 +31,9 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
       : rt_(rt), options_(options), home_(std::move(home)) {}
 
   boost::asio::execution_context& context() const { return boost::asio::query(home_, boost::asio::execution::context); }
+
+  /// Of the turns that have ended.
+  queue_bypass::sample cost(std::int64_t tenant_us) const { return {cpu_us_, tenant_us, used_disk_}; }
 
   void push(std::unique_ptr<job> step) {
     {
@@ -88,6 +94,8 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
     }
     t_strand_tenant = outer;
     const auto cpu_us = (cpu_meter::thread_cpu_ns() - began_ns) / 1000;
+    cpu_us_ += cpu_us;
+    if (std::exchange(t_turn_used_disk, false)) used_disk_ = true;
     // Large inputs are recognized by their size, and say nothing about the tenant's small requests.
     // Probes and scrapes must not wait for the pool.
     if (!options_.large_input && !options_.tenant.is_nil())
@@ -115,6 +123,8 @@ class tenant_strand : public std::enable_shared_from_this<tenant_strand> {
   std::mutex lock_;
   std::list<std::unique_ptr<job>> steps_;
   bool scheduled_ = false;
+  std::atomic<std::int64_t> cpu_us_ = 0;
+  std::atomic<bool> used_disk_ = false;
 };
 
 struct tenant_executor {
@@ -137,10 +147,16 @@ struct tenant_executor {
 
 const tenant_id* strand_tenant() { return t_strand_tenant; }
 
+void strand_uses_disk() { t_turn_used_disk = true; }
+
 boost::asio::awaitable<void> run_on_strand(runtime& rt, strand_options options, boost::asio::awaitable<void> work) {
   const boost::asio::any_io_executor home = co_await boost::asio::this_coro::executor;
   const tenant_executor queued{std::make_shared<tenant_strand>(rt, options, home)};
   const boost::asio::any_io_executor executor(queued);
+  const auto tenant_us = [&] { return static_cast<std::int64_t>(rt.spent(options.tenant).cpu_us); };
+  const auto before_us = tenant_us();
+  auto& bypass = rt.handlers().bypass();
+  if (!options.large_input) bypass.begin(options.slot);
   std::exception_ptr thrown;
   try {
     auto running = boost::asio::co_spawn(executor, std::move(work), boost::asio::use_awaitable);
@@ -150,6 +166,9 @@ boost::asio::awaitable<void> run_on_strand(runtime& rt, strand_options options, 
   }
   // If the last turn ran on the caller's own worker, Asio has resumed the caller inside of that turn.
   if (strand_tenant() != nullptr) co_await boost::asio::post(home, boost::asio::use_awaitable);
+  if (!options.large_input)
+    bypass.end(options.slot, queued.strand->cost(std::max(tenant_us(), before_us) - before_us),
+               system_clock().steady_us());
   if (thrown) std::rethrow_exception(thrown);
 }
 

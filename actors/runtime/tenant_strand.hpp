@@ -22,5 +22,7 @@ boost::asio::awaitable<void> run_on_strand(runtime& rt, strand_options options, 
 
 /// The tenant whose turn the calling thread is running, or null.
 const tenant_id* strand_tenant();
+/// The turn that the calling thread is running starts blocking work.
+void strand_uses_disk();
 
 }  // namespace waggle

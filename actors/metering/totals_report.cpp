@@ -40,7 +40,10 @@ boost::asio::awaitable<bool> report_idle_totals(const reporting_services& with, 
   const auto erased = with.erased(idle.tenant);
   const bool long_empty = !idle.at.has_data() && with.time.unix_ms() - idle.at.time_ms > repeat_erased_ms;
   if (erased == erasure::going_on || (erased == erasure::done && long_empty)) co_return true;
-  const auto totals = totals_at(idle.tenant, idle.at, idle.held, false);
+  // Only a commit stores the graph's limits, and they outlast the graph.
+  const auto account = co_await with.roll.account(idle.tenant);
+  const auto limits = account ? account->value_or(tenant_record{}).limits.graph : graph_limits{};
+  const auto totals = totals_at(idle.tenant, idle.at, idle.held, limits != graph_limits{});
   hub_api::totals_source source;
   source.dimensions = [&] { return dimensions_of_idle(with.roll, idle); };
   source.is_current = [&] { return with.erased(idle.tenant) == erased; };

@@ -251,6 +251,23 @@ def test_a_late_update_is_repaired_while_the_tenant_is_idle(hub, start):
     until(lambda: hub.records(user) == {"docs": 3})
 
 
+@pytest.mark.full
+def test_a_late_update_of_a_deleted_graph_is_repaired(hub, start):
+    node = start({"hub.usage_report_interval": 10, "hub.usage.gauge_interval_seconds": 10})
+    user, at_nexus = hub.user("acme"), hub.user("birch")
+    fill(through_gateway(node, at_nexus), "docs", 1)
+    client = through_gateway(node, user)
+    quota_of(client)
+    assert cypher(client, "CREATE ()").status == 200
+    client.ok("DELETE", "/graph")
+    node.restart()
+    late = {"nodes_created": 7, "relationships_created": 0, "storage_bytes": 9}
+    for one in (at_nexus, user, user):
+        assert hub.call("PUT", f"/api/internal/nexus/users/{one}/usage", late, X_Service_Key=SERVICE_KEY).status == 200
+        until(lambda: set(hub.figures(user).values()) == {0})
+    assert 7 in hub.figures(at_nexus).values()
+
+
 def test_tenants_use_keys_that_waggle_holds(hub, start):
     node = start({"auth.enabled": "true", "hub.cache.user_ttl_seconds": 0})
     world, acme, birch = IdentityWorld(node), hub.user("acme", vector_count=4), hub.user("birch")

@@ -3,8 +3,12 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 namespace waggle {
+
+/// For each item of a write, the bytes of the text that a provider has embedded for it, or 0.
+using embedded_sizes = std::vector<std::uint64_t>;
 
 struct model_usage {
   std::uint64_t embedded_texts = 0;

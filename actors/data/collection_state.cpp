@@ -11,6 +11,7 @@
 #include "actors/runtime/ask_actor.hpp"
 #include "base/checksum.hpp"
 #include "base/text_out.hpp"
+#include "storage/apply/embedding_usage.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/log/entry_codec.hpp"
@@ -163,7 +164,9 @@ class collection_state final : public collection_actor::base, public tenanted {
     const bool replay_only = command->replay_only;
     const bool large = command->large && !restores;
     const auto on_proposed = std::move(command->on_proposed);
+    const auto embedded = std::move(command->embedded);
     auto split = split_write(std::move(*command), record_->config.shard_count);
+    entry.embedded = in_entry_order(embedded, split.places);
     if (split.parts.empty()) {
       promise.deliver(write_reply(write_outcome{}));
       return;

@@ -1,6 +1,9 @@
 #include "actors/operations/text_write.hpp"
 
+#include "actors/operations/admission.hpp"
 #include "actors/operations/write_support.hpp"
+#include "storage/apply/embedding_usage.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle::ops {
 
@@ -20,13 +23,17 @@ reply<embedder::vectors> text_write::embed(const collection_config& config, cons
 }
 
 void text_write::meter(std::size_t place, std::size_t text_bytes) {
-  if (is_replay_.has_value()) metered_.push_back({place, text_bytes});
+  if (is_replay_.value_or(true)) return;
+  if (embedded_.size() <= place) embedded_.resize(place + 1);
+  embedded_[place] = text_bytes;
 }
 
-std::shared_ptr<write_command> text_write::command(std::vector<operation> ops) const {
+std::shared_ptr<write_command> text_write::command(std::vector<operation> ops) {
   auto made = command_of(c_);
   made->ops = std::move(ops);
   made->replay_only = is_replay_.value_or(false);
+  const bool billed = !c_.scope.who().tenant().is_nil() && c_.who && is_metered(*c_.who, c_.config);
+  if (billed && c_.db.all_speak(format_gate::release_0_3)) made->embedded.swap(embedded_);
   return made;
 }
 
@@ -35,10 +42,7 @@ void text_write::settle(const result<write_outcome>& done) {
   // Some shards have refused their part. The retry that completes the write reports all items, and pays for them.
   if (!c_.scope.request_key().empty() && first_refusal(*done)) return;
   c_.db.forget_embeddings(c_.scope);
-  if (*is_replay_ || done->repeated) return;
-  for (const auto& [place, text_bytes] : metered_)
-    if (place < done->items.size() && done->items[place].code == ec::ok)
-      c_.scope.used_models({.embedded_texts = 1, .embedded_bytes = text_bytes});
+  if (!done->repeated) c_.scope.used_models(embedding_usage(without_failed(embedded_, *done)));
 }
 
 }  // namespace waggle::ops

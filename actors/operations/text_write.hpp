@@ -17,17 +17,14 @@ class text_write {
   reply<embedder::vectors> embed(const collection_config& config, const std::vector<std::string>& texts);
   /// The write's item at `place` has the embedding of a text of so many bytes.
   void meter(std::size_t place, std::size_t text_bytes);
-  /// Call it after the last `embed`.
-  std::shared_ptr<write_command> command(std::vector<operation> ops) const;
+  /// Call it after the last `embed` and `meter`.
+  std::shared_ptr<write_command> command(std::vector<operation> ops);
   void settle(const result<write_outcome>& done);
 
  private:
-  struct metered_item {
-    std::size_t place, text_bytes;
-  };
   context& c_;
   std::optional<bool> is_replay_;  ///< known once a remote provider is needed
-  std::vector<metered_item> metered_;
+  embedded_sizes embedded_;        ///< until the command takes them, which it does in a finalized cluster
 };
 
 }  // namespace waggle::ops

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/protocol/group_status.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "actors/runtime/message.hpp"
 #include "base/error.hpp"
 #include "base/names.hpp"
@@ -19,23 +20,6 @@
 #include "storage/shard/shard_config.hpp"
 
 namespace waggle {
-
-/// A write as a front end asks for it: operations on one collection, not yet bound to ids, shards or the log.
-struct write_command {
-  std::vector<operation> ops;
-  std::string request_key;          ///< the client's idempotency key; "" = none
-  std::uint64_t fingerprint = 0;    ///< hash of the client's request
-  std::uint32_t source_shards = 1;  ///< for copy_points_op: shards of the collection that the points come from
-  /// The items were found by a filter, so a retry finds others: the request is remembered even if it found none, and the
-  /// outcome lists its items with their ids, by shard.
-  bool by_filter = false;
-  quota_limits limits;  ///< the tenant's
-  bool large = false;   ///< its log entry is encoded off the workers
-  std::int64_t deadline_us = 0;  ///< steady clock, 0 = none: a wait for memory ends before it
-  /// Called by the collection's actor once no later write can overtake this one. Not called for every write that fails.
-  std::function<void()> on_proposed = nullptr;
-  bool replay_only = false;  ///< only fetches the outcome of `request_key`; `ops` order its items, and are not logged
-};
 
 // → tenant_directory
 struct open_tenant {

@@ -8,6 +8,7 @@
 #include "actors/data/write_split.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/embedding_usage.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {
@@ -417,6 +418,7 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   }
   if (told.lines.empty() && applied.empty()) co_return in_doubt ? unconfirmed() : *refusal;
   if (!applied.empty()) align_with_shards(all, ids);
+  if (!refusal || !keyed) entry.embedded = without_failed(in_entry_order(command->embedded, split.places), all);
   if (in_clients_order) restore_order(all, split.places);
   // Only what is whole is remembered: a repeated request goes on with the shards that have not done their part.
   if (refusal) entry.request = {};

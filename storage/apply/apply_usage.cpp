@@ -1,5 +1,6 @@
 // A tenant's account: what an entry does to it, and the state machine's operations on it.
 #include "base/clock.hpp"
+#include "storage/apply/embedding_usage.hpp"
 #include "storage/apply/reported.hpp"
 #include "storage/apply/runner.hpp"
 #include "storage/kv/tenant_route.hpp"
@@ -49,6 +50,7 @@ void state_machine::runner::settle(bool catalog) {
   account.total.vectors_deleted += out_.deleted;
   account.total.storage_added += out_.bytes_added;
   account.total.storage_freed += out_.bytes_freed;
+  account.total.models += embedding_usage(without_failed(entry_.embedded, out_));
   // What is kept of the past is known by its position.
   if (!(account.total == before) || catalog || !tx_.history.empty()) {
     ++account.position;

@@ -5,6 +5,7 @@
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "storage/log/entry_prefix.hpp"
 #include "storage/log/entry_version.hpp"
 #include "storage/log/lz4_block.hpp"
 #include "storage/log/point_codec.hpp"
@@ -12,7 +13,6 @@
 namespace waggle {
 namespace {
 constexpr std::uint8_t flag_lz4 = 1;
-constexpr std::uint8_t entry_version_with_retention = 8;  // a prefix, then the body of an earlier version
 constexpr std::size_t compress_bytes_min = 2048;  // LZ4 clears 16 KiB for each entry: most of an upsert's cost here
 constexpr std::size_t head_bytes = 10, sample_bytes = 16 << 10;
 
@@ -389,7 +389,7 @@ struct entry_body {
 result<entry_body> body_of(std::string_view bytes) {
   byte_reader head(bytes);
   const auto version = head.fixed<std::uint8_t>();
-  if (version < entry_version_oldest || version > entry_version_with_retention) return corrupt("unknown version");
+  if (version < entry_version_oldest || version > entry_version_with_embeddings) return corrupt("unknown version");
   const auto flags = head.fixed<std::uint8_t>();
   const auto size = head.fixed<std::uint32_t>();
   const auto crc = head.fixed<std::uint32_t>();
@@ -417,11 +417,7 @@ std::string encode_entry(const log_entry& entry) {
     for (const auto& op : part.ops) version = std::max(version, oldest_version_for(op));
   std::string out(head_bytes, '\0');
   byte_writer w(out);
-  if (entry.retention.by_time()) {
-    w.fixed(entry.retention.seconds);
-    w.varint(entry.retention.bytes_max);
-    w.fixed(version);
-  }
+  const auto frame_version = encode_entry_prefix(w, entry, version);
   put(w, entry.owner);
   w.varint(entry.collection.value);
   put(w, entry.request);
@@ -443,7 +439,7 @@ std::string encode_entry(const log_entry& entry) {
   const bool packs = !block.empty() && pays(block.size(), size);
   std::string head;
   byte_writer h(head);
-  h.fixed(entry.retention.by_time() ? entry_version_with_retention : version);
+  h.fixed(frame_version);
   h.fixed(packs ? flag_lz4 : std::uint8_t{0});
   h.fixed(size);
   h.fixed(crc);
@@ -458,11 +454,9 @@ result<log_entry> decode_entry(std::string_view bytes) {
   byte_reader r(body->bytes);
   const auto get_shard = [&] { return shard_id(static_cast<std::uint32_t>(r.varint())); };
   log_entry entry;
-  if (body->version == entry_version_with_retention) {
-    entry.retention = {r.fixed<std::uint32_t>(), r.varint()};
-    body->version = r.fixed<std::uint8_t>();
-    if (!entry.retention.by_time() || body->version < entry_version_plain || body->version > entry_version_with_graph) return corrupt("bad prefix");
-  }
+  const auto inner = decode_entry_prefix(r, entry, body->version);
+  if (!inner) return corrupt("bad prefix");
+  body->version = *inner;
   entry.owner = get_bytes16<tenant_id>(r);
   entry.collection = collection_id(r.varint());
   if (body->version == 1) entry.parts.push_back({get_shard(), {}});

@@ -240,6 +240,7 @@ struct log_entry {
   quota_limits limits;       ///< the owner's; what grows beyond is refused
   std::vector<shard_ops> parts;
   request_retention retention = {};
+  embedded_sizes embedded = {};
 };
 
 }  // namespace waggle

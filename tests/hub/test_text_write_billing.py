@@ -81,6 +81,14 @@ def test_a_replay_is_neither_embedded_nor_metered(world, models):
     assert [vector_of(acme, f"t{n}") for n in (0, 4, 6)] == [embedding(text) for text in ("honey", "wax 4", "bee 6")]
 
 
+def test_stored_texts_are_metered_whatever_happens_after_the_write(world):
+    for done in range(1, 4):
+        world.client("acme").ok("POST", "/insert_texts", texts(5))
+        world.node.kill9()
+        world.node.start()
+        assert metered(world.client("acme")) == 5 * done
+
+
 def test_two_attempts_at_once_are_metered_once(world, models):
     models.held = True
     with ThreadPoolExecutor(2) as pool:

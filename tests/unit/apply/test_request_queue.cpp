@@ -4,6 +4,7 @@
 
 #include "base/limits.hpp"
 #include "machine_world.hpp"
+#include "storage/apply/account.hpp"
 #include "storage/apply/group_scan.hpp"
 #include "storage/apply/request_queue.hpp"
 
@@ -166,6 +167,18 @@ TEST_CASE("request ids: entry version 8 and the queue have their golden bytes") 
   machine_world w;
   w.one(read);
   CHECK(stored_queue(w, 1) == golden_file("request_queue_v1.bin"));
+}
+
+TEST_CASE("request ids: entry version 9 has its golden bytes, and its embeddings are metered once") {
+  auto made = keyed(1, 1, 1000);
+  made.embedded = {7, 0, 300};
+  const auto logged = golden_file("log_entry_v9.bin");
+  CHECK(encode_entry(made) == logged);
+  machine_world w;
+  w.one(decode_entry(logged).value());
+  CHECK(w.one(made).repeated);
+  const auto account = load_account(write_overlay(w.kv()), owner(1)).value().value_or(tenant_record{});
+  CHECK(account.now.total.models == model_usage{.embedded_texts = 2, .embedded_bytes = 307});
 }
 
 }  // namespace request_queue_test

@@ -261,7 +261,7 @@ def test_a_late_update_of_a_deleted_graph_is_repaired(hub, start):
     assert cypher(client, "CREATE ()").status == 200
     client.ok("DELETE", "/graph")
     node.restart()
-    late = {"nodes_created": 7, "relationships_created": 0, "storage_bytes": 9}
+    late = {"nodes_created": 7, "relationships_created": 0, "storage_bytes": 9, "credits_used": 0}
     for one in (at_nexus, user, user):
         assert hub.call("PUT", f"/api/internal/nexus/users/{one}/usage", late, X_Service_Key=SERVICE_KEY).status == 200
         until(lambda: set(hub.figures(user).values()) == {0})

@@ -7,6 +7,7 @@
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -62,9 +63,9 @@ tenant_entries::reply<void> tenant_entries::hold(tenant_id owner, std::uint64_t 
 
 tenant_entries::reply<collection_record> tenant_entries::build_aside(tenant_id owner, collection_config config) {
   if (config.has_new_vector_kinds() && !node_.all_speak(peer_wire::named_vectors_since))
-    co_return failure(ec::conflict, "A node runs an earlier version that does not support the vectors of collection '" + config.name + "'; upgrade all nodes first");
+    co_return format_gate::not_finalized("Collection '" + config.name + "'");
   if (config.is_graph() && !node_.all_speak(peer_wire::graph_since))
-    co_return failure(ec::conflict, "A node runs an earlier version that does not support the graph; upgrade all nodes first");
+    co_return format_gate::not_finalized("The graph");
   config.name.clear();
   operation what = build_aside_op{std::move(config)};
   const collection_id none;

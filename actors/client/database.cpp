@@ -6,6 +6,7 @@
 #include "actors/protocol/collection_deletion.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "base/tenant_map.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/text/embedding.hpp"
 
@@ -263,7 +264,7 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   if (const auto asked = scope.bare_name(name); asked != *admitted && deletes_collection(*command)) co_return is_an_alias(asked, *admitted);
   name = std::move(*admitted);
   if (std::ranges::any_of(command->ops, needs_entry_version_5) && !all_speak(peer_wire::named_vectors_since))
-    co_return failure(ec::conflict, "A node runs an earlier version that does not support this operation; upgrade all nodes first");
+    co_return format_gate::not_finalized("This operation");
   command->limits = scope.limits();
   command->large = scope.input_bytes() > large_input_bytes;
   const bool limited = command->limits.points || command->limits.bytes;

@@ -12,6 +12,7 @@
 #include "base/codec.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -101,7 +102,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   if (asked->speaks < 3 && with_.placements.find(group_id(1)))
     co_return failure(ec::forbidden, "Join refused: the joining node's version does not support the cluster's replica placement; upgrade it");
   // What the others know may be in the log already.
-  if (asked->speaks < peer_wire::speaks && who_lacks(peer_wire::speaks) == 0)
+  if (const std::uint32_t active = format_gate::active_version(); asked->speaks < active && who_lacks(active) == 0)
     co_return failure(ec::forbidden, "Join refused: all members run a newer version than the joining node; upgrade it");
   if (!only_one) co_return failure(ec::not_ready, "Another node is joining; this one is next");
   if (shared) {

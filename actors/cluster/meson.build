@@ -6,5 +6,6 @@ cluster_lib = static_library('waggle_cluster',
   custom_target(kwargs: async_unit, output: 'membership.unity.cpp', input: [
     'cluster_controller.cpp', 'membership.cpp', 'state_comparison.cpp', 'state_copy.cpp', 'tenant_mover.cpp',
     'warm_replicas.cpp']),
+  custom_target(kwargs: async_unit, output: 'upgrade.unity.cpp', input: ['upgrade_registry.cpp', 'upgrade_service.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: cluster_deps)
 cluster_dep = declare_dependency(link_with: cluster_lib, dependencies: cluster_deps)

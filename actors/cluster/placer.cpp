@@ -5,6 +5,7 @@
 #include "actors/cluster/group_changes.hpp"
 #include "actors/protocol/peer_wire.hpp"
 #include "cluster/control/added_groups.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -63,6 +64,7 @@ placer::reply<void> placer::add_groups(std::uint32_t count) {
   constexpr std::chrono::seconds election{8};
   if (const auto old = with_.members.who_lacks(adds_groups_since); old != 0)
     co_return failure(ec::conflict, "Node " + std::to_string(old) + " has an older version, which cannot add replication groups: upgrade it first");
+  if (!format_gate::allows(adds_groups_since)) co_return format_gate::not_finalized("Adding replication groups");
   auto records = add_group_records(view(), count);
   if (!records) co_return records.error();
   if (records->empty()) co_return result<void>();

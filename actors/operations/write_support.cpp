@@ -7,6 +7,7 @@
 #include "actors/operations/collections.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/json/vector_request.hpp"
 
@@ -100,7 +101,7 @@ reply<void> check_atomic(context& c, const std::string& name, const batch_result
 
 result<void> all_know_newest_operations(const context& c, std::uint32_t since) {
   if (c.db.all_speak(since)) return {};
-  return failure(ec::conflict, "A node runs an earlier version that does not support this operation; upgrade all nodes first");
+  return format_gate::not_finalized("This operation");
 }
 
 std::shared_ptr<write_command> command_of(context& c, std::string_view step) {

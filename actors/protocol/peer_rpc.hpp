@@ -36,7 +36,7 @@ class peer_rpc {
   virtual const std::string& mode() const = 0;
   /// Steady microseconds of a peer's last answer; 0: none since the start.
   virtual std::int64_t heard_us(std::uint64_t peer) const = 0;
-  /// peer_wire::speaks of its program.
+  /// peer_wire::speaks of its program, but no more than the upgrade gate allows.
   virtual std::uint32_t speaks(std::uint64_t peer) const = 0;
   /// It has answered in the last three seconds, or is this node.
   virtual bool reaches(std::uint64_t peer) const = 0;

@@ -16,6 +16,7 @@
 #include "net/rest/node_lines.hpp"
 #include "net/rest/node_state.hpp"
 #include "storage/audit/audit_key.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -116,7 +117,7 @@ answer tenant_set_quota(tenant_admin_context& c) {
   if (!read) co_return read.error();
   const auto& wanted = *read;
   if (wanted && wanted->quota.graph != graph_limits() && !c.db.all_speak(peer_wire::graph_overrides_since))
-    co_return failure(ec::conflict, "A node runs an earlier version that ignores overrides of the graph's quotas; upgrade all nodes first");
+    co_return format_gate::not_finalized("An override of the graph's quotas");
   if (const auto done = co_await c.keeper.limit(*tenant, wanted); !done) co_return done.error();
   const auto account = co_await c.roll.account(*tenant);
   if (!account) co_return account.error();

@@ -14,6 +14,7 @@
 #include "base/codec.hpp"
 #include "net/http/error_body.hpp"
 #include "net/http/protocol_header.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -130,6 +131,11 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
   if (call == "ready")
     co_return plain(clients_.load() && !groups_.any(&group_status::failed) && !groups_.any(&group_status::disk_full) ? 200 : 503);
   if (call == "shown") co_return co_await wait_until_shown(request.body);
+  if (call == "version") {
+    std::string version;
+    byte_writer(version).fixed(peer_wire::speaks);
+    co_return plain(200, std::move(version));
+  }
   auto* members = members_.load();
   if (members && call == "yield") {
     co_await members->yield();
@@ -187,7 +193,7 @@ boost::asio::awaitable<http_response> peer_door::propose_for(std::uint64_t from,
   const auto* members = members_.load();
   std::uint32_t speaks = 0;
   if (members)
-    if (const auto known = members->book().find(from)) speaks = known->member.speaks;
+    if (const auto known = members->book().find(from)) speaks = std::min(known->member.speaks, format_gate::active_version().load());
   co_return plain(200, peer_wire::write_proposal_reply(outcome, speaks));
 }
 

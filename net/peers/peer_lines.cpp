@@ -4,6 +4,7 @@
 #include "base/clock.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -66,7 +67,8 @@ std::int64_t peer_lines::heard_us(std::uint64_t peer) const {
 
 std::uint32_t peer_lines::speaks(std::uint64_t peer) const {
   const auto known = book_.find(peer);
-  return known ? known->member.speaks : cluster_member().speaks;
+  // A node that was rolled back needs the others before it can correct its record.
+  return known ? std::min(known->member.speaks, format_gate::active_version().load()) : cluster_member().speaks;
 }
 
 bool peer_lines::reaches(std::uint64_t peer) const {

@@ -17,6 +17,7 @@ namespace {
 constexpr named_schema named[] = {
     {"Error", "{error_type: string, code: string, error: string | object, message: string, status_code: integer, request_id: string, details?: object, retry_after_seconds?: integer}"},
     {"Done", "{success?: boolean, status?: string, message: string}"},
+    {"Upgrade", "{state: \"finalized\" | \"pending\" | \"mixed\", held: boolean, active_protocol: integer, node_protocol: integer, rollback_to: string | null, finalize_at: string | null, older_nodes: [string]}"},
     // collections
     {"Collection", "{name: string, full_name: string, collection_id: string, owner_id: string | null, dimension: integer, metric: string, similarity_metric: string,"
      " description: string, embedding_provider: string, provider_model?: string, text_analysis: TextAnalysis, vector_count: integer, document_count: integer, size_bytes: integer, size: CollectionSize, quantization: {enabled: boolean, type: string, bits: integer},"
@@ -308,6 +309,10 @@ constexpr route_schema schemas[] = {
     {"GET /cluster/usage", "{tenant_id: string, storage: object, rate_limits: object, collections: integer, vectors: integer, period_start: string, period_end: string}", "", "tenant_id?: string"},
     {"POST /cluster/compaction", "{running: boolean, finished: integer, bytes_before: integer, bytes_after: integer, error: string | null}", "", ""},
     {"GET /cluster/compaction", "{running: boolean, finished: integer, bytes_before: integer, bytes_after: integer, error: string | null}", "", ""},
+    {"GET /cluster/upgrade", "Upgrade", "", ""},
+    {"POST /cluster/upgrade/finalize", "Upgrade", "", ""},
+    {"POST /cluster/upgrade/hold", "Upgrade", "", ""},
+    {"POST /cluster/upgrade/release", "Upgrade", "", ""},
     {"GET /cluster/encryption", "{enabled: boolean, key_id: string | null}", "", ""},
     {"POST /cluster/encryption/rotate", "{key_id: string, previous_key_id: string, data_keys: integer}", "", ""},
     {"GET /cluster/nodes", "{nodes: [Node]}", "", ""},

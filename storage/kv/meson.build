@@ -4,6 +4,6 @@ kv_lib = static_library('waggle_kv',
     'missing_wals.cpp', 'rocks_database.cpp', 'tenant_databases.cpp', 'tenant_route.cpp', 'tenant_values.cpp',
     'erased_ranges.cpp', 'kv_compaction.cpp', 'wal_gate.cpp', 'write_journal.cpp']),
   custom_target(kwargs: core_unit, output: 'sharing.unity.cpp', input: [
-    'damage_registry.cpp', 'file_parity.cpp', 'linked_files.cpp', 'reference_reader.cpp', 'value_reference.cpp', 'value_sharing.cpp']),
+    'damage_registry.cpp', 'file_parity.cpp', 'format_version.cpp', 'linked_files.cpp', 'reference_reader.cpp', 'value_reference.cpp', 'value_sharing.cpp']),
   include_directories: root_inc, dependencies: [base_dep, seal_dep, rocksdb_dep])
 kv_dep = declare_dependency(link_with: kv_lib, dependencies: [base_dep, seal_dep, rocksdb_dep])

@@ -28,7 +28,8 @@ class value_rewriter final : public rocksdb::CompactionFilterFactory {
     return status;
   }
 
-  const char* Name() const override { return "waggle.value_rewriter"; }
+  /// Not "waggle.value_rewriter": format_version.cpp recognizes a store of release 0.2.0 by that name.
+  const char* Name() const override { return "waggle.vector_references"; }
   std::unique_ptr<rocksdb::CompactionFilter> CreateCompactionFilter(
       const rocksdb::CompactionFilter::Context& context) override {
     return context.is_manual_compaction ? std::make_unique<filter>(*this) : nullptr;

@@ -23,6 +23,7 @@
 #include "tools/wagglectl/tenancy.hpp"
 #include "tools/wagglectl/tenant_arguments.hpp"
 #include "tools/wagglectl/tenant_copies.hpp"
+#include "tools/wagglectl/upgrade.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -51,6 +52,7 @@ struct command_line {
   std::string output = "table";
   CLI::App* status = nullptr;
   CLI::App* compact = nullptr;
+  CLI::App* upgrade = nullptr;
   CLI::App* collections = nullptr;
   CLI::App* list = nullptr;
   CLI::App* create_command = nullptr;
@@ -126,6 +128,7 @@ struct command_line {
     add_audit();
     add_keys();
     accounts.emplace(app);
+    upgrade = add_upgrade_commands(app);
     add_hub();
     add_tenant();
     add_migrate();
@@ -408,6 +411,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (!line.new_tenant)
     if (auto known = check_tenant_arguments(line.app, *context); !known) return known.error();
   if (line.accounts->parsed()) return line.accounts->run(*context);
+  if (line.upgrade->parsed()) return run_upgrade(*context, *line.upgrade);
   if (line.cluster->parsed()) return line.cluster->run(*context);
   if (line.graph->parsed()) return line.graph->run(*context, policy);
   if (line.moves->parsed()) return line.moves->run(*context);

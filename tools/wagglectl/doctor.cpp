@@ -9,6 +9,7 @@
 #include "tools/wagglectl/doctor_security.hpp"
 #include "tools/wagglectl/doctor_hub.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/upgrade.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -79,6 +80,7 @@ void examine_node(command_context& context, std::vector<finding>& out) {
   else
     out.push_back({"listener", verdict::skipped, "the node is not serving data requests", ""});
   examine_security(api, out);
+  out.push_back(examine_upgrade(api));
   auto list = api.get("/collections");
   out.push_back(judge_collections(list ? (*list)["collections"] : json_value()));
   auto nodes = api.get("/cluster/nodes");

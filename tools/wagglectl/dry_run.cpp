@@ -36,6 +36,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                        "status",
                                                        "tenant list",
                                                        "tenant show",
+                                                       "upgrade status",
                                                        "usage",
                                                        "version"};
   static const std::set<std::string_view> read_only_without_options = {"backup job", "backup schedule"};

@@ -13,6 +13,7 @@
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/bootstrap_protocol.hpp"
 #include "net/admin/services.hpp"
+#include "net/admin/upgrade.hpp"
 #include "net/bolt/connection.hpp"
 #include "net/console/routes.hpp"
 #include "net/graph/routes.hpp"
@@ -103,7 +104,9 @@ result<void> node::start() {
   };
   return supervisor_.start({
       {"key_material", [this] { return check_key_material(config_); }},  // first: a node that fails after its join costs the cluster a voter
+      {"format_version", by(&node::read_format_version)},
       {"node_identity", by(&node::find_company)},
+      {"format_version_file", by(&node::pin_format_version)},
       {"store", by(&node::open_store), by(&node::close_store)},
       {"actors", by(&node::start_actors), by(&node::stop_actors)},
       {"memory_reclaimer", by(&node::start_reclaimer), [this] { reclaimer_.reset(); }},
@@ -111,6 +114,7 @@ result<void> node::start() {
       children::service("vector_repair", cluster_->repair),  // the replay may need it
       {"liveness_listener", by(&node::tell_orchestrator)},
       {"log_replay", by(&node::wait_until_ready)},
+      {"upgrade_service", by(&node::open_upgrade_service)},
       {"local_identity", by(&node::open_identity)},
       {"authenticator", by(&node::open_door)},
       {"audit", by(&node::open_audit)},
@@ -118,6 +122,7 @@ result<void> node::start() {
       {"backup_services", by(&node::open_backups)},
       {"account_scopes", [this] { return check_accounts(access_->identity.get(), *data_->roll, *runtime_, config_); }},
       {"routes", by(&node::open_front)},
+      children::service("upgrade", data_->upgrade),
       children::service("metering", data_->usage),
       children::service("point_expiry", tenancy_->expiry),
       children::service("disk_reclaim", tenancy_->reclaimer),
@@ -244,6 +249,7 @@ result<void> node::start_actors() {
   known_.moves = std::make_unique<move_book>(*groups_);
   data_->entries = std::make_unique<ledger>(*services_, *groups_, clock_);
   data_->records = std::make_unique<node_records>(*data_->entries, *kv_);
+  if (auto loaded = load_upgrade_state(); !loaded) return loaded;
   if (card_)
     data_->roll = std::make_unique<cluster_roll>(*runtime_, *kv_, clock_, *groups_, *cluster_->rpc);
   else
@@ -330,6 +336,7 @@ rest::route_table node::routes() {
   else
     table.add(rest::cluster_routes, {state_, roll});
   table.add(rest::store_routes, {*tenancy_->reclaimer});
+  table.add(rest::upgrade_routes, {*data_->upgrade});
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_);
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});

@@ -31,6 +31,11 @@ class node {
   void stop();
 
  private:
+  result<void> read_format_version();
+  result<void> pin_format_version();
+  result<void> load_upgrade_state();
+  result<void> open_upgrade_service();
+  void on_finalized();
   result<void> open_store();
   result<void> find_company();
   result<void> hear_peers();
@@ -93,6 +98,7 @@ class node {
   std::atomic<spread_collections*> hears_catalog_{nullptr};  ///< for the groups, which run before there is one
   std::atomic<bool> listening_{false};
   std::atomic<bool> wants_restart_{false};
+  bool started_finalized_ = false;
   node_supervisor supervisor_;
   std::unique_ptr<recall_sampler> recall_;  ///< shards know it, and its work is the runtime's, which ends before
 };

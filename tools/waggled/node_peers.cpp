@@ -186,7 +186,6 @@ result<void> node::hear_peers() {
   cluster_->controller = std::make_unique<cluster_controller>(
       cluster_controller::parts{as_member, in_moves, *data_->entries, *data_->roll, metrics_, 1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)});
   auto& members = cluster_->controller->members;
-  services_->all_speak = [&members](std::uint32_t speaks) { return members.who_lacks(speaks) == 0; };
   cluster_->listener->answer_about_moves([this](std::uint64_t, std::string question) { return cluster_->controller->witness.answer(std::move(question)); });
   cluster_->comparison.reset(new state_comparison({*runtime_, members, *data_->records, known_.comparisons, *cluster_->snapshots, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));

@@ -11,6 +11,8 @@
 #include "actors/cluster/cluster_controller.hpp"
 #include "actors/cluster/cluster_roll.hpp"
 #include "actors/cluster/state_comparison.hpp"
+#include "actors/cluster/upgrade_registry.hpp"
+#include "actors/cluster/upgrade_service.hpp"
 #include "actors/cluster/vector_repair.hpp"
 #include "actors/cluster/warm_replicas.hpp"
 #include "actors/cluster_backup/cluster_keeper.hpp"
@@ -45,6 +47,7 @@ struct control_records {
   void take(const std::vector<record_change>& changes) {
     moves->take(changes);  // first: what is dropped by the placements depends on it
     members.take(changes);
+    upgrade->take(changes);
     placements.take(changes);
     comparisons.take(changes);
     audit_ends.take(changes);
@@ -56,6 +59,7 @@ struct control_records {
   }
   std::unique_ptr<move_book> moves;
   member_book members;
+  std::unique_ptr<upgrade_registry> upgrade;
   placement_book placements;
   comparison_book comparisons;
   audit_heads audit_ends;
@@ -75,6 +79,7 @@ struct data_subsystem {
   std::unique_ptr<tenant_grants> grants;
   std::unique_ptr<database> db;
   std::unique_ptr<job_supervisor> jobs;
+  std::unique_ptr<upgrade_service> upgrade;
 };
 
 /// All empty on a single node.

@@ -245,6 +245,7 @@ constexpr std::array table{
     key_spec{.path = "durability.group_commit_us", .kind = duration, .fallback = "500", .unit = "us", .max = 1000000},
     key_spec{.path = "durability.request_ids_seconds", .kind = duration, .fallback = "1800", .unit = "s", .min = 1200, .max = 604800},
     key_spec{.path = "durability.request_ids_mb", .kind = size, .fallback = "8192", .unit = "MiB", .min = 1, .max = 1048576},
+    key_spec{.path = "upgrade.finalize_after_seconds", .kind = duration, .fallback = "604800", .unit = "s", .max = 31536000},
     key_spec{.path = "backup.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "backup.backup_dir", .fallback = "{data_dir}/hub_backups"},
     key_spec{.path = "backup.max_backups_per_user", .kind = integer, .fallback = "10", .max = 100000},

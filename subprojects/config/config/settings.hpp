@@ -228,6 +228,7 @@ struct settings {
   qdrant_settings qdrant;
   graph_settings graph;
   bolt_settings bolt;
+  std::int64_t upgrade_finalize_after_seconds = 0;  ///< 0: never
 };
 
 /// Who lets whom in: all nodes of a cluster must have it alike, because each decides for all.

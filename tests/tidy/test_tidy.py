@@ -34,7 +34,7 @@ DIRECTIONS = {
     "storage/json": ["base", "config", "storage", "storage/index", "storage/log", "storage/payload"],
     "storage/backup": ["base", "config", "storage", "storage/*"],
     "cluster/raft": ["base", "storage/kv"],
-    "cluster/control": ["base", "cluster/raft", "storage/apply", "storage/kv", "storage/log", "storage/seal"],
+    "cluster/control": ["base", "cluster/raft", "storage/apply", "storage/json", "storage/kv", "storage/log", "storage/seal"],
     "actors/runtime": ["base"],
     "actors/protocol": ["base", "auth", "storage", "storage/*", "cluster/control", "actors/runtime"],
     "actors/data": ["base", "storage", "storage/*", "actors/runtime", "actors/protocol"],
@@ -75,6 +75,8 @@ DIRECTIONS = {
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests
     "tools/waggled": [*SUBPROJECTS, "cluster/control", "storage/*", "actors/*", "net/*", "tools/wagglectl"],
 }
+
+UPGRADE_GATE = "storage/format_gate.hpp"  # It needs only base, and every layer that writes a format asks it.
 
 # One door per library: the only files (prefixes) that may include it.
 DOORS = {
@@ -194,7 +196,7 @@ def test_include_directions():
             continue
         for inc in includes(path):
             target = os.path.dirname(inc)
-            if target and not allowed(area, area_of(target) or target):
+            if target and inc != UPGRADE_GATE and not allowed(area, area_of(target) or target):
                 problems.append(f"{path}: {area} must not include {inc}; base <- storage, cluster <- actors <- net <- tools")
     complain(problems)
 

@@ -33,7 +33,7 @@ result<void> node::open_upgrade_service() {
   if (auto supported = upgrade_registry::check_supported(); !supported) return supported;  // The log is replayed now.
   data_->upgrade = std::make_unique<upgrade_service>(
       upgrade_service::parts{*runtime_, clock_, *known_.upgrade, *data_->records, *groups_->control().status,
-                             known_.members, cluster_->rpc.get(), 1000 * config_.upgrade_finalize_after_seconds,
+                             known_.members, cluster_->rpc.get(), 1000 * config_.upgrade.finalize_after_seconds,
                              [this] { on_finalized(); }},
       started_finalized_);
   const auto gauge = [this](std::string_view name, std::string_view help, auto read) {

@@ -425,7 +425,7 @@ settings config::settings() const {
   s.mcp.allowed_origins = list("mcp.allowed_origins");
   s.graph = {size("graph.query_memory_mb") << 20, whole("graph.transaction_idle_seconds")};
   s.bolt = {text("bolt.listen"), text("bolt.advertise"), text("bolt.agent")};
-  s.upgrade_finalize_after_seconds = whole("upgrade.finalize_after_seconds");
+  s.upgrade.finalize_after_seconds = whole("upgrade.finalize_after_seconds");
   s.qdrant = {flag("qdrant.enabled"), text("qdrant.listen"), text("qdrant.compat_version")};
   return s;
 }

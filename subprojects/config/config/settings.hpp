@@ -204,6 +204,10 @@ struct audit_settings {
   std::string signing_key_file;  ///< Ed25519 private key; "" = checkpoints are not signed
 };
 
+struct upgrade_settings {
+  std::int64_t finalize_after_seconds = 0;  ///< 0: never
+};
+
 struct settings {
   std::string data_dir;
   server_settings server;
@@ -228,7 +232,7 @@ struct settings {
   qdrant_settings qdrant;
   graph_settings graph;
   bolt_settings bolt;
-  std::int64_t upgrade_finalize_after_seconds = 0;  ///< 0: never
+  upgrade_settings upgrade;
 };
 
 /// Who lets whom in: all nodes of a cluster must have it alike, because each decides for all.

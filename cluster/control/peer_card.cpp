@@ -11,6 +11,7 @@
 #include "base/crypto.hpp"
 #include "base/json.hpp"
 #include "base/text_out.hpp"
+#include "cluster/control/identity_copies.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -115,6 +116,7 @@ result<void> save_card(const std::filesystem::path& node_directory, const peer_c
     if (!key) return key.error();
     text = std::string(sealed_mark) + base64url_encode(seal(key->bytes(), text, file_name));
   }
+  drop_identity_copy(node_directory / file_name);
   return write_file(node_directory / file_name, text + "\n");
 }
 

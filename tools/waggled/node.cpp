@@ -12,6 +12,7 @@
 #include "base/uuid.hpp"
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/bootstrap_protocol.hpp"
+#include "cluster/control/identity_copies.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
 #include "net/bolt/connection.hpp"
@@ -102,9 +103,15 @@ result<void> node::start() {
     if (config_.cluster.enabled) tenancy_->migration->start();
     return result<void>();
   };
+  const auto own = std::filesystem::path(config_.data_dir) / "_node";
+  auto copy_identity = [own] {
+    copy_identity_files(own);
+    return result<void>();
+  };
   return supervisor_.start({
       {"key_material", [this] { return check_key_material(config_); }},  // first: a node that fails after its join costs the cluster a voter
       {"format_version", by(&node::read_format_version)},
+      {"identity_files", [own] { return restore_identity_files(own); }},
       {"node_identity", by(&node::find_company)},
       {"format_version_file", by(&node::pin_format_version)},
       {"store", by(&node::open_store), by(&node::close_store)},
@@ -121,6 +128,7 @@ result<void> node::start() {
       {"tenancy", by(&node::open_tenants)},
       {"backup_services", by(&node::open_backups)},
       {"account_scopes", [this] { return check_accounts(access_->identity.get(), *data_->roll, *runtime_, config_); }},
+      {"identity_copies", copy_identity},
       {"routes", by(&node::open_front)},
       children::service("upgrade", data_->upgrade),
       children::service("metering", data_->usage),

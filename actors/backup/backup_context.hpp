@@ -35,6 +35,8 @@ struct backup_dependencies {
   std::function<void(const tenant_id&, const std::string& backup)> when_removed;  ///< by retention or a schedule
   std::function<void(const backup_schedule&)> when_run;                           ///< `last` has the outcome
   std::function<bool()> paused;  ///< schedules wait, because the cluster is being restored
+  /// The tenant's expired points are not deleted while the result lives.
+  std::function<std::shared_ptr<void>(const tenant_id&)> pause_expiry;
 };
 
 struct backup_context : backup_dependencies {

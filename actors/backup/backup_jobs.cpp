@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/backup/built_aside.hpp"
+#include "actors/backup/abandoned_staging.hpp"
 #include "base/uuid.hpp"
 
 namespace waggle {
@@ -94,7 +94,7 @@ backup_reply<void> backup_jobs::begin_job(tenant_id user, const backup_job* job,
       if (!other) return other.error();
       left = other->version;
       if (left > 0) {
-        auto there = all_aside(with_.node.kv, mine.who);
+        auto there = abandoned_staging(with_.node.kv, with_.records, mine.who);
         if (!there) return there.error();
         aside = std::move(*there);
       }

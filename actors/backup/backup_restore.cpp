@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/backup/built_aside.hpp"
+#include "actors/backup/abandoned_staging.hpp"
+#include "actors/backup/snapshot_carrier.hpp"
+#include "actors/backup/staged_graph.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "base/log.hpp"
@@ -52,6 +54,7 @@ result<std::vector<target>> plan(const node_services& node, const tenant_context
       if (!is_saved(name)) return failure(ec::collection_not_found, "The backup has no collection '" + name + "'");
   for (const auto& [from, to] : wish.rename)
     if (!is_saved(from)) return failure(ec::collection_not_found, "The backup has no collection '" + from + "'");
+  if (!wish.graph_as.empty() && !is_saved(std::string(graph_collection_name))) return failure(ec::collection_not_found, "The backup has no graph");
   const auto view = tenant_view::take(node.kv, user, node.time.unix_ms());
   if (!view) return view.error();
   const auto account = load_account(write_overlay(node.kv), user.tenant());
@@ -69,12 +72,13 @@ result<std::vector<target>> plan(const node_services& node, const tenant_context
     const auto other = wish.rename.find(one.config.name);
     to.name = other == wish.rename.end() ? one.config.name + wish.suffix : other->second;
     to.wanted = !wish.collections || std::ranges::find(*wish.collections, one.config.name) != wish.collections->end();
+    if (!to.wanted && one.config.is_graph() && !wish.graph_as.empty()) return failure::validation("graph_as", "needs ':graph' in 'collections'");
     if (!to.wanted) continue;
     if (one.config.is_graph()) {
-      if (other != wish.rename.end()) return failure::validation("rename", "cannot name the graph: a tenant has only one");
-      // A suffix asks for copies beside the originals, and there is no place for a second graph.
-      to.stays = !wish.suffix.empty();
-      to.name = one.config.name;
+      if (other != wish.rename.end()) return failure::validation("rename", "cannot name the graph: a tenant has only one; use graph_as for a copy");
+      // A copy of the graph counts against the quotas for vectors, so a suffix alone only verifies it.
+      to.stays = !wish.suffix.empty() && wish.graph_as.empty();
+      to.name = wish.graph_as.empty() ? one.config.name : wish.graph_as;
       if (to.stays) continue;
     } else if (const auto good = collection_name::parse(to.name, "target_suffix"); !good) {
       return good.error();
@@ -82,11 +86,15 @@ result<std::vector<target>> plan(const node_services& node, const tenant_context
     if (!names.insert(to.name).second) return failure::validation("rename", "gives two collections the name '" + to.name + "'");
     const auto there = std::ranges::find_if(view->collections(), [&to](const auto& c) { return c.record.config.name == to.name; });
     to.exists = there != view->collections().end();
-    if ((to.exists && !wish.overwrite) || !one.problem.empty()) continue;
+    const bool fills_graph = to.exists && is_empty_graph(there->record.config, there->points) && !is_empty_graph(one.config, one.points);
+    to.stays = to.exists && !wish.overwrite && !fills_graph;
+    if (to.stays || !one.problem.empty()) continue;
     for (const auto& alias : one.aliases)
       if (wish.aliases && taken.insert(alias).second) to.aliases.push_back(alias);
-    more += growth_by(one.config, one.points, one.bytes);
-    if (to.exists) less += growth_by(one.config, there->points, there->bytes);
+    auto config = one.config;
+    config.name = to.name;
+    more += growth_by(config, one.points, one.bytes);
+    if (to.exists) less += growth_by(config, there->points, there->bytes);
   }
   if (auto room = check_room(limits, account->value_or(tenant_record{}).now, more, less); !room) return room.error();
   return targets;
@@ -180,6 +188,7 @@ backup_reply<restore_report> backup_restorer::carry_out(tenant_id user, running_
   if (!wish.suffix.empty())
     for (const auto& name : from->collections) job.collections.push_back(name + wish.suffix);
   for (const auto& [old, fresh] : wish.rename) job.collections.push_back(fresh);
+  if (!wish.graph_as.empty()) job.collections.push_back(wish.graph_as);
   if (const auto begun = co_await journal_.begin_job(user, &job, mine); !begun) co_return begun.error();
   {
     const std::lock_guard guard(lock_);
@@ -196,7 +205,7 @@ backup_reply<restore_report> backup_restorer::carry_out(tenant_id user, running_
   else
     job.end_with(report.error(), cancelled, with_.node.time.unix_ms());
   // Listed before it is sure that no other node leads the user: that one may build others.
-  auto look = [this, &mine] { return all_aside(with_.node.kv, mine.who); };
+  auto look = [this, &mine] { return abandoned_staging(with_.node.kv, with_.records, mine.who); };
   const auto left = co_await run_blocking(with_.node.rt, std::move(look));
   std::vector<operation> nothing;
   if (const auto own = co_await journal_.write_as(user, mine, std::move(nothing), false); !own || !left) co_return report;
@@ -224,17 +233,25 @@ backup_reply<restore_report> backup_restorer::bring_all_back(tenant_id user, sav
   auto open = [this, &from] { return from.open(with_.bounds); };
   const auto reader = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(open));
   if (!reader) co_return reader.error();
-  const auto is_skipped = [&wish](const target& to) { return to.wanted && (to.stays || (to.exists && !wish.overwrite)); };
+  const auto is_skipped = [](const target& to) { return to.wanted && to.stays; };
   std::vector<result<void>> done(saved->size());
   std::vector<std::optional<collection_record>> built(saved->size());
+  std::map<std::size_t, snapshot_carrier> carriers;
+  restore_report report;
   for (std::size_t i = 0; i < saved->size(); ++i) {
     const auto& to = (*targets)[i];
     const auto& one = (*saved)[i];
-    if (!to.wanted || is_skipped(to) || !one.problem.empty()) {
+    if (to.wanted && to.name == graph_collection_name && !wish.suffix.empty()) {
+      report.graph = co_await try_graph(**reader, one, mine);
+    } else if (!to.wanted || is_skipped(to) || !one.problem.empty()) {
       done[i] = co_await with_.entries.pour(**reader, nullptr, work_watch(mine.stop, &mine.points));
       if (done[i] && to.wanted && !is_skipped(to)) done[i] = failure(ec::invalid_backup, one.problem);
     } else if (auto aside = co_await build(user, **reader, one, mine)) {
-      built[i] = std::move(*aside);
+      if (wish.overwrite) {
+        auto& carrier = carriers.try_emplace(i, with_, mine.who, mine.stop, *aside, to.name).first->second;
+        done[i] = co_await carrier.catch_up();
+      }
+      if (done[i]) built[i] = std::move(*aside);
     } else {
       done[i] = aside.error();
     }
@@ -242,7 +259,6 @@ backup_reply<restore_report> backup_restorer::bring_all_back(tenant_id user, sav
   }
   if (!mine.run.commit()) co_return failure(ec::shutting_down);
 
-  restore_report report;
   report.backup_id = wish.backup_id;
   report.lsn = wish.lsn;
   for (std::size_t i = 0; i < saved->size(); ++i) {
@@ -257,7 +273,9 @@ backup_reply<restore_report> backup_restorer::bring_all_back(tenant_id user, sav
         co_return own.error();
       }
       const tenant_entries::belongings with{one.notes, one.ttl_seconds, to.aliases};
-      if (const auto taken = co_await with_.entries.take_place(mine.who, *built[i], to.name, wish.overwrite, with); !taken) done[i] = taken.error();
+      auto swapping = wish.overwrite ? carriers.at(i).replace(with) : with_.entries.take_place(mine.who, *built[i], to.name, false, with);
+      if (const auto taken = co_await std::move(swapping); !taken) done[i] = taken.error();
+      if (done[i] && wish.overwrite) report.snapshots_kept += carriers.at(i).carried();
     }
     if (!done[i]) {
       report.errors.push_back(shown(to.name, done[i].error()));
@@ -269,6 +287,20 @@ backup_reply<restore_report> backup_restorer::bring_all_back(tenant_id user, sav
     }
   }
   co_return report;
+}
+
+boost::asio::awaitable<graph_trial> backup_restorer::try_graph(archive_reader& reader, const archived_collection& saved, backup_work& mine) {
+  if (!saved.problem.empty()) {
+    static_cast<void>(co_await with_.entries.pour(reader, nullptr, work_watch(mine.stop, &mine.points)));
+    co_return graph_trial{0, 0, saved.problem};
+  }
+  const auto staged = co_await build(mine.who.tenant(), reader, saved, mine);
+  if (!staged) co_return graph_trial{0, 0, shown(saved.config.name, staged.error())};
+  auto count = [this, &mine, &staged] { return staged_graph_header(with_.node.kv, mine.who, staged->id); };
+  const auto header = co_await run_blocking(with_.node.rt, std::move(count));
+  static_cast<void>(co_await with_.entries.drop(*staged));
+  if (!header) co_return graph_trial{0, 0, shown(saved.config.name, header.error())};
+  co_return graph_trial{header->nodes, header->relationships, ""};
 }
 
 backup_reply<collection_record> backup_restorer::build(tenant_id user, archive_reader& reader, const archived_collection& saved, backup_work& mine) {

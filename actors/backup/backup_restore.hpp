@@ -43,6 +43,9 @@ class backup_restorer {
   /// Without a name, and as it was saved.
   backup_reply<collection_record> build(tenant_id user, archive_reader& reader, const archived_collection& saved,
                                         backup_work& mine);
+  /// Builds the graph as a restore would, and drops it again.
+  boost::asio::awaitable<graph_trial> try_graph(archive_reader& reader, const archived_collection& saved,
+                                                backup_work& mine);
 
   backup_context& with_;
   backup_catalog& catalog_;

@@ -44,6 +44,7 @@ struct restore_wish {
   bool overwrite = false;
   std::optional<std::vector<std::string>> collections;
   std::map<std::string, std::string> rename;
+  std::string graph_as = {};  ///< the collection that gets a copy of the graph; "": none
   bool aliases = true;  ///< a key that is limited to some collections makes none
   bool operator==(const restore_wish&) const = default;
 };

@@ -7,6 +7,7 @@ backups_lib = static_library('waggle_backups',
     'backup_arrival.cpp', 'backup_consolidate.cpp', 'backup_copies.cpp', 'backup_create.cpp', 'backup_files.cpp',
     'backup_offsite.cpp', 'backup_publisher.cpp', 'backup_restore.cpp', 'backup_threads.cpp', 'backup_upkeep.cpp',
     'graph_source.cpp', 'native_chain.cpp', 'remote_copies.cpp', 'tenant_entries.cpp']),
-  custom_target(kwargs: async_unit, output: 'snapshot_files.unity.cpp', input: ['snapshot_files.cpp']),
+  custom_target(kwargs: async_unit, output: 'snapshot_files.unity.cpp', input: [
+    'abandoned_staging.cpp', 'snapshot_carrier.cpp', 'snapshot_files.cpp', 'staged_graph.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: backups_deps)
 backups_dep = declare_dependency(link_with: backups_lib, dependencies: backups_deps)

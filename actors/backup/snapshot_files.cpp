@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
+#include "actors/backup/abandoned_staging.hpp"
 #include "actors/backup/backup_jobs.hpp"
-#include "actors/backup/built_aside.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/preconditions.hpp"
 #include "storage/backup/json_pieces.hpp"
 #include "storage/backup/native_archive_reader.hpp"
 #include "storage/backup/snapshot_file.hpp"
@@ -117,6 +118,8 @@ result<std::string> find_stored(const node_services& node, const snapshot_upload
     const collection_store store(node.kv, nullptr, *given.replaced, *line);
     const auto root = merkle_root_of(points, store, work_watch(mine.stop));
     if (!root) return root.error();
+    if (auto holds = check_precondition(write_overlay(node.kv), tenant_keyspace(mine.who), given.unchanged); !holds)
+      return holds.error();
     if (*root == file.saved.merkle_root) return same->id;
   }
   return failure(ec::conflict, "Collection '" + given.name + "' has stored snapshots, which this upload would " +
@@ -128,6 +131,15 @@ result<std::string> find_stored(const node_services& node, const snapshot_upload
 std::unique_ptr<snapshot_download> snapshot_files::download(const tenant_context& who, collection_record of,
                                                             snapshot_record snapshot) const {
   return std::make_unique<stored_snapshot_download>(with_, who, std::move(of), std::move(snapshot));
+}
+
+backup_reply<void> snapshot_files::watch_target(tenant_context who, snapshot_upload& given) {
+  given.expiry_paused = with_.pause_expiry(who.tenant());
+  auto look = [&] { return observe_collection(write_overlay(with_.node.kv), tenant_keyspace(who), given.name); };
+  auto seen = co_await run_blocking(with_.node.rt, look);
+  if (!seen) co_return seen.error();
+  given.unchanged = std::move(seen->unchanged);
+  co_return result<void>();
 }
 
 backup_reply<std::string> snapshot_files::upload(tenant_context who, snapshot_upload given, int deadline_ms) {
@@ -162,7 +174,7 @@ backup_reply<std::string> snapshot_files::run_upload(const snapshot_upload& give
   if (!swapped && mine.run.interrupted()) co_return swapped.error();
   mine.run.commit_anyway();
   // Listed before it is sure that no other node leads the tenant: that one may build others.
-  auto look = [this, &mine] { return all_aside(with_.node.kv, mine.who); };
+  auto look = [this, &mine] { return abandoned_staging(with_.node.kv, with_.records, mine.who); };
   const auto left = co_await run_blocking(with_.node.rt, std::move(look));
   result<void> cleared = left ? result<void>() : left.error();
   if (cleared && !left->empty()) {
@@ -207,7 +219,8 @@ backup_reply<void> snapshot_files::build_and_swap(const snapshot_upload& given, 
   if (!mine.run.commit()) co_return failure(ec::shutting_down);
   std::vector<operation> nothing;
   if (const auto own = co_await journal_.write_as(user, mine, std::move(nothing), false); !own) co_return own;
-  const tenant_entries::belongings kept{saved.notes, saved.ttl_seconds, {}};
+  tenant_entries::belongings kept{saved.notes, saved.ttl_seconds, {}};
+  if (given.replaced) kept.only_if = given.unchanged;
   const auto taken = co_await with_.entries.take_place(mine.who, *aside, given.name, given.replaced.has_value(), kept);
   if (!taken) co_return taken.error();
   co_return result<void>();

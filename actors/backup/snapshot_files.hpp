@@ -31,6 +31,8 @@ struct snapshot_upload {
   std::string name;                           ///< bare, and no alias
   std::optional<collection_record> replaced;  ///< the collection that has this name
   std::vector<snapshot_record> stored;        ///< its snapshots
+  precondition_op unchanged = {};             ///< fails once that collection is written to
+  std::shared_ptr<void> expiry_paused = {};   ///< deleting an expired point would count as a write
 };
 
 class snapshot_files {
@@ -41,6 +43,8 @@ class snapshot_files {
 
   std::unique_ptr<snapshot_download> download(const tenant_context& who, collection_record of,
                                               snapshot_record snapshot) const;
+  /// From now on, a write to the collection `given.name` makes the upload fail with PRECONDITION_FAILED.
+  reply<void> watch_target(tenant_context who, snapshot_upload& given);
   /// Checks the whole file, builds its collection aside, swaps that in and returns "". A swap would delete stored
   /// snapshots, so with any it changes nothing: it returns the id of the one that equals the file, for the caller to
   /// restore, or else CONFLICT. After DEADLINE_EXCEEDED the work goes on.

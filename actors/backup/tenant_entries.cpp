@@ -2,11 +2,13 @@
 
 #include "actors/backup/built_aside.hpp"
 #include "actors/backup/graph_source.hpp"
+#include "actors/backup/staged_graph.hpp"
 #include "actors/data/write_split.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/preconditions.hpp"
 #include "storage/format_gate.hpp"
 
 namespace waggle {
@@ -120,6 +122,20 @@ tenant_entries::reply<void> tenant_entries::pour(archive_reader& reader, const c
 
 tenant_entries::reply<write_outcome> tenant_entries::take_place(tenant_context who, const collection_record& aside, std::string name, bool replace,
                                                                 const belongings& with) {
+  const bool apply_checks = node_.all_speak(format_gate::release_0_3);
+  auto only_if = with.only_if;
+  if (name == graph_collection_name && !replace) {
+    auto find = [&kv = node_.kv, &who, &aside] { return find_empty_graph(kv, who, aside.id); };
+    const auto empty = co_await run_blocking(node_.rt, std::move(find));
+    if (!empty) co_return empty.error();
+    if (*empty && apply_checks) {
+      only_if = *empty;
+      replace = true;
+    } else if (*empty) {
+      const auto seen = *(*empty)->version;
+      if (const auto dropped = co_await drop_unchanged(aside.owner, seen.id, seen.last_seqs); !dropped) co_return dropped.error();
+    }
+  }
   shard_ops part{shard_id{}, {take_place_op{name, replace}}};
   if (!with.notes.empty()) part.ops.emplace_back(set_notes_op{with.notes, ""});
   if (with.ttl_seconds != 0) part.ops.emplace_back(set_ttl_op{with.ttl_seconds});
@@ -132,8 +148,17 @@ tenant_entries::reply<write_outcome> tenant_entries::take_place(tenant_context w
     for (const auto& alias : *free) names.changes.push_back({alias, name});
     part.ops.emplace_back(std::move(names));
   }
+  if (only_if && apply_checks) {
+    part.ops.emplace(part.ops.begin(), *only_if);
+  } else if (only_if) {
+    auto check = [&kv = node_.kv, &who, &only_if] { return check_precondition(write_overlay(kv), tenant_keyspace(who), *only_if); };
+    if (const auto holds = co_await run_blocking(node_.rt, std::move(check)); !holds) co_return holds.error();
+  }
   std::vector<shard_ops> parts{std::move(part)};
-  co_return co_await enter(aside.owner, aside.id, std::move(parts), true);
+  auto done = co_await enter(aside.owner, aside.id, std::move(parts), true);
+  if (!done && done.error().code == ec::precondition_failed && !with.only_if)
+    co_return failure(ec::collection_already_exists, "The tenant's graph was empty, but has been written to since");
+  co_return done;
 }
 
 tenant_entries::reply<void> tenant_entries::drop(const collection_record& aside) {

@@ -30,19 +30,21 @@ class tenant_entries {
     std::string notes;
     std::uint64_t ttl_seconds = 0;
     std::vector<std::string> aliases;  ///< that nobody else has
+    std::optional<precondition_op> only_if = {};  ///< of the collection that it replaces
   };
   /// What changed: points that came and went. QUOTA_EXCEEDED, COLLECTION_ALREADY_EXISTS: it is still aside.
+  /// Likewise PRECONDITION_FAILED. A graph replaces an empty one even without `replace`.
   reply<write_outcome> take_place(tenant_context who, const collection_record& aside, std::string name, bool replace, const belongings& with);
   reply<void> drop(const collection_record& aside);
   /// A collection in its place. CONFLICT when its shards have gone on since their last changes had this sum.
   reply<void> drop_unchanged(tenant_id owner, collection_id collection, std::uint64_t last_seqs);
   /// What an interrupted restore has left.
   reply<void> drop_all_aside(tenant_context owner);
+  /// Tries again while the node can't write.
+  reply<write_outcome> enter(tenant_id owner, collection_id collection, std::vector<shard_ops> parts, bool grows);
 
  private:
   reply<void> carry(const collection_record& aside, native::graph_piece piece);
-  /// Tries again while the node can't write.
-  reply<write_outcome> enter(tenant_id owner, collection_id collection, std::vector<shard_ops> parts, bool grows);
   reply<write_outcome> enter_one(tenant_id owner, collection_id collection, operation what, bool grows);
 
   node_services& node_;

@@ -278,6 +278,8 @@ database::reply<write_outcome> database::write(call_context& scope, std::string 
   }
   if (done && done->collection && done->collection->spread) {
     const auto record = *done->collection;
+    // It has been distributed since the caller looked, and its shards cannot decide a precondition together.
+    if (done->code == ec::not_ready && std::ranges::any_of(command->ops, holds_one_of<precondition_op>)) co_return failure(ec::precondition_failed);
     if (done->code == ec::not_ready)
       done = co_await spread_->write(scope, record, std::move(command));
     else

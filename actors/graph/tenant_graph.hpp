@@ -47,9 +47,10 @@ class tenant_graph {
   /// Does nothing while somebody writes. False if nothing was freed.
   bool unload();
   std::uint64_t node_memory_bytes() const { return node_.memory->limit(); }
+  memory_budget& node_memory() const { return *node_.memory; }
   const tenant_id& owner() const { return who_.tenant(); }
 
-  writer_lock writers, loaders;
+  writer_lock writers, loaders, copy_readers;
   plan_cache plans;
   transaction_table transactions;
   /// Notified when a proposed version is committed or abandoned.

@@ -6,6 +6,7 @@
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "base/uuid.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/schema_request.hpp"
@@ -142,6 +143,7 @@ reply<empty_list> empty_collections(context& c, bool remove) {
   const auto candidates = std::exchange(empty.names, {});
   for (const auto& name : candidates) {
     auto command = command_of(c, delete_collection_op{.only_empty = true}, name);
+    if (c.db.all_speak(format_gate::release_0_3)) command->ops.emplace(command->ops.begin(), precondition_op{});
     // Someone may have filled or deleted it since the listing: not empty, not ours to remove.
     if (const auto done = co_await c.db.write(c.scope, name, std::move(command)); done) empty.names.push_back(name);
   }
@@ -195,13 +197,16 @@ reply<snapshot_record> create_snapshot(context& c, const std::string& name) {
   co_return *made;
 }
 
-reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id) {
+reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id,
+                                      const precondition_op* only_if) {
   const auto list = co_await snapshots_of(c, name);
   if (!list) co_return list.error();
   const auto snapshot = std::ranges::find(*list, id, &snapshot_record::id);
   // Of shards in several groups some may have it and others not. Those that have must not go back alone.
   if (c.scope.reads_elsewhere() && snapshot == list->end()) co_return failure(ec::snapshot_not_found);
   auto wanted = command_of(c);
+  if (only_if != nullptr && !c.scope.reads_elsewhere() && c.db.all_speak(format_gate::release_0_3))
+    wanted->ops.emplace_back(*only_if);
   std::shared_ptr<write_command> afterwards;
   if (snapshot != list->end() && snapshot->index_schemas) {
     const auto reader = co_await c.db.open(c.scope, name, false);

@@ -93,6 +93,8 @@ reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_
                                                    std::vector<std::string>* incomplete = nullptr);
 /// Also an incomplete one.
 reply<void> delete_snapshot(context& c, const std::string& name, const std::string& id);
-reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id);
+/// The caller has just checked `only_if`. Apply checks it again where it can: not for a distributed collection.
+reply<write_outcome> restore_snapshot(context& c, const std::string& name, const std::string& id,
+                                      const precondition_op* only_if = nullptr);
 
 }  // namespace waggle::ops

@@ -82,7 +82,7 @@ reply<void> remove_arrived(context& c, const transfer_wish& wish, const points_b
   co_return result<void>();
 }
 
-/// One of them is spread over groups: a point is read, written, and then deleted unless it has changed.
+/// One of them is spread over groups, or a move may round: a point is read, written, and then deleted unless it has changed.
 reply<codes> step_by_step(context& c, transfer_wish& wish) {
   const auto read = co_await read_points(c, *wish.from, wish.ids);
   if (!read) co_return read.error();
@@ -96,6 +96,10 @@ reply<codes> step_by_step(context& c, transfer_wish& wish) {
     // Apply would leave out a vector that the destination does not declare.
     if (!found.data.named.empty() && !holds_vectors_of((*to)->record().config, found.data)) {
       by_id.emplace(id, ec::dimension_mismatch);
+      continue;
+    }
+    if (wish.remove && would_round((*to)->record().config, found.data)) {
+      by_id.emplace(id, ec::validation_error);
       continue;
     }
     auto& copy = std::get<upsert_points_op>(command->ops.front()).points.emplace_back(found.data);
@@ -112,6 +116,15 @@ reply<codes> step_by_step(context& c, transfer_wish& wish) {
   codes all;
   for (const auto& id : wish.ids) all.push_back(by_id.contains(id) ? by_id[id] : ec::vector_not_found);
   co_return all;
+}
+
+/// Whether some datatype of `to` is another than in `from`, and may not hold its numbers.
+bool may_round(const vector_schema& from, const vector_schema& to) {
+  const auto narrows = [](datatype a, datatype b) { return a != b && b != datatype::float32; };
+  return narrows(from.default_stored_as, to.default_stored_as) || std::ranges::any_of(from.named, [&](const vector_space& space) {
+           const auto* other = to.find(space.name);
+           return other && narrows(space.layout.stored_as, other->layout.stored_as);
+         });
 }
 
 /// What a requested id stands for.
@@ -186,7 +199,9 @@ reply<codes> transfer(context& c, const std::string& source, const std::string& 
   auto planning = c.db.read_disk(c.scope, [&] { return plan_transfer(*ids, **to, wish); });
   const auto items = co_await std::move(planning);
   if (!items) co_return items.error();
-  const bool at_home = !(*from)->record().spread && !(*to)->record().spread;
+  // Apply cannot refuse a point that it would round: a replica that has lost the vector must reach the same outcome.
+  const bool checks_here = remove && may_round((*from)->record().config.vectors, (*to)->record().config.vectors);
+  const bool at_home = !(*from)->record().spread && !(*to)->record().spread && !checks_here;
   auto work = at_home ? in_one_entry(c, wish) : step_by_step(c, wish);
   auto done = co_await std::move(work);
   if (at_home && !done && done.error().code == ec::not_ready) {

@@ -4,7 +4,9 @@
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/peer_headers.hpp"
 #include "base/text_out.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/json/schema_request.hpp"
 
 namespace waggle::ops {
@@ -95,6 +97,43 @@ reply<std::uint64_t> erase_everywhere(context& c, const std::string& collection,
   co_return co_await update_matches(c, *in, *accept, change);
 }
 
+result<std::string> notes_without_vector(const collection_record& record, const std::string& name, bool is_default) {
+  auto notes = notes_of(record);
+  if (!notes) return notes.error();
+  notes->vector_deleted = notes->vector_deleted || is_default;
+  const auto prefix = "named." + name + ".";
+  std::erase_if(notes->params, [&prefix](const auto& noted) {
+    return noted.first.starts_with(prefix) && noted.first.find('.', prefix.size()) == std::string::npos;
+  });
+  return notes->text();
+}
+
+/// A snapshot keeps points but no declarations, so it would restore them without this vector. One entry therefore
+/// checks that there is none, and changes both the schema and the notes.
+reply<void> undeclare_vector(context& c, const std::string& collection, const std::string& name, bool is_default) {
+  const failure has_snapshots(ec::conflict, "The snapshots of collection '" + collection + "' would lose vector '" +
+                                                name + "' too; download those that you need, then delete them");
+  conflict_backoff retries(c.scope);
+  for (int tries = 0;; ++tries) {
+    const auto reader = co_await c.db.open(c.scope, collection, false);
+    if (!reader) co_return reader.error();
+    const auto snapshots = co_await list_snapshots(c, **reader);
+    if (!snapshots) co_return snapshots.error();
+    if (!snapshots->empty()) co_return has_snapshots;
+    const auto& record = (*reader)->record();
+    auto notes = notes_without_vector(record, name, is_default);
+    if (!notes) co_return notes.error();
+    auto command = command_of(c, change_vectors_op{{}, {name}, true}, "drop " + std::to_string(tries));
+    command->ops.emplace_back(set_notes_op{std::move(*notes), record.notes});
+    if (c.db.all_speak(format_gate::release_0_3)) command->ops.emplace(command->ops.begin(), precondition_op{});
+    const auto done = co_await c.db.write(c.scope, collection, std::move(command));
+    if (done) co_return result<void>();
+    if (done.error().code == ec::precondition_failed) co_return has_snapshots;
+    if (done.error().code != ec::conflict || !c.db.all_speak(peer_wire::named_vectors_since)) co_return done.error();
+    if (const auto waited = co_await retries.wait(); !waited) co_return waited.error();
+  }
+}
+
 }  // namespace
 
 reply<void> make_default_optional(context& c, const open_collection& in) {
@@ -181,30 +220,9 @@ reply<std::uint64_t> drop_vector(context& c, const open_collection& in, const st
   if (!notes) co_return notes.error();
   const auto* known = in.vectors.find(name);
   if (known == nullptr && !in.config().has_new_vector_kinds()) co_return operation_id(c);
-  if (known != nullptr) {
-    // A snapshot keeps points but no declarations, so it would restore them without this vector.
-    const auto snapshots = co_await list_snapshots(c, *in.reader);
-    if (!snapshots) co_return snapshots.error();
-    if (!snapshots->empty())
-      co_return failure(ec::conflict, "The snapshots of collection '" + in.name + "' would lose vector '" + name +
-                                          "' too; download those that you need, then delete them");
-    change_vectors_op dropping{{}, {}, true};
-    dropping.dropped.push_back(name);
-    operation change = std::move(dropping);
-    const auto done = co_await alter_collection(c, in.name, std::move(change), "drop");
-    if (!done) co_return done.error();
-  }
-  if (known != nullptr) {
-    auto noting = change_notes(c, in.name, [known](collection_notes& changed) {
-      changed.vector_deleted = changed.vector_deleted || known->is_default;
-      const auto prefix = "named." + known->space.name + ".";
-      std::erase_if(changed.params, [&prefix](const auto& noted) {
-        return noted.first.starts_with(prefix) && noted.first.find('.', prefix.size()) == std::string::npos;
-      });
-      return result<void>();
-    });
-    if (const auto noted = co_await std::move(noting); !noted) co_return noted;
-  }
+  if (known != nullptr)
+    if (const auto dropped = co_await undeclare_vector(c, in.name, name, known->is_default); !dropped)
+      co_return dropped.error();
   co_return co_await erase_everywhere(c, in.name, name, notes->vector == name && in.config().dimension != 0);
 }
 

@@ -7,7 +7,7 @@
 namespace waggle {
 
 inline bool deletes_collection(const write_command& command) {
-  return !command.ops.empty() && std::holds_alternative<delete_collection_op>(command.ops.front());
+  return !command.ops.empty() && std::holds_alternative<delete_collection_op>(command.ops.back());
 }
 
 inline failure is_an_alias(const std::string& alias, const std::string& collection) {

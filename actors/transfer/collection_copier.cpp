@@ -81,7 +81,7 @@ collection_copier::reply<void> collection_copier::copy(const tenant_view& view, 
   const std::optional<std::uint64_t> whatever;
   for (int copies = 1;; ++copies) {
     const auto done = co_await copy_unless(whatever, view, source, move, by);
-    // Who restores a backup of the target clears away all that has no name there.
+    // A restore in the target clears away a staging collection that is not on record yet.
     if (done || done.error().code != ec::collection_not_found || copies == copies_max) co_return done;
   }
 }

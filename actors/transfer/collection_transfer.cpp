@@ -1,11 +1,14 @@
 #include "actors/transfer/collection_transfer.hpp"
 
 #include "actors/backup/built_aside.hpp"
+#include "actors/backup/staged_graph.hpp"
+#include "actors/backup/tenant_entries.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/crypto.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/preconditions.hpp"
 
 namespace waggle {
 namespace {
@@ -51,8 +54,13 @@ collection_transfer::reply<void> collection_transfer::copy(std::string plan, col
     if (const auto noted = co_await write_down(move); !noted) co_return noted.error();
   }
   if (copy.config.name == move.name) co_return result<void>();
+  if (copy.aside()) {
+    tenant_entries entries(node_, book_, limits_, job_.stop_flag());
+    const tenant_entries::belongings with{(*source)->notes, 0, {}};
+    const auto placed = co_await entries.take_place(*to_, copy, move.name, false, with);
+    co_return placed ? result<void>() : placed.error();
+  }
   shard_ops rename{shard_id{}, {rename_collection_op{move.name}}};
-  if (copy.aside()) rename.ops = {take_place_op{move.name}, set_notes_op{(*source)->notes, ""}};
   if (const auto& aliases = (*source)->aliases; !aliases.empty()) {
     change_aliases_op names;
     for (const auto& alias : aliases) names.changes.push_back({alias, move.name});
@@ -86,13 +94,13 @@ collection_transfer::reply<collection_record> collection_transfer::make_copy(std
     stored_collection source;
   };
   auto look = [this, &kv = node_.kv, owner = *to_, name = move.name, &source]() -> result<room> {
-    auto taken = find_stored(kv, owner, name);
+    auto taken = observe_collection(write_overlay(kv), tenant_keyspace(owner), name);
     if (!taken) return taken.error();
     auto account = load_account(write_overlay(kv), owner.tenant());
     if (!account) return account.error();
     auto size = measure_stored(kv, from_, source.id);
     if (!size) return size.error();
-    return room{taken->has_value(), account->value_or(tenant_record{}), std::move(*size)};
+    return room{taken->record && !is_empty_graph(taken->record->config, taken->points), account->value_or(tenant_record{}), std::move(*size)};
   };
   const auto there = co_await run_blocking(node_.rt, std::move(look));
   if (!there) co_return there.error();

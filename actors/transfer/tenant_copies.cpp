@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/backup/staged_graph.hpp"
 #include "actors/backup/whole_view.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
@@ -33,7 +34,7 @@ result<target_state> state_of(const node_services& node, const tenant_context& t
   target_state out;
   if (*account) out.account = (*account)->now;
   for (const auto& one : view->collections()) {
-    out.names.insert(one.record.config.name);
+    if (!is_empty_graph(one.record.config, one.points)) out.names.insert(one.record.config.name);
     out.names.insert(one.record.aliases.begin(), one.record.aliases.end());
   }
   return out;

@@ -309,7 +309,12 @@ tenant_migration::reply<void> tenant_migration::give(collection_transfer& transf
     done = failure(ec::tenant_not_found);
   } else {
     collection_transfer::note note = [this](collection_move now) { return write_down(std::move(now)); };
-    done = co_await transfer.copy(plan, move, std::move(note));
+    done = co_await transfer.copy(plan, move, note);
+    // A restore in the new owner clears away a staged graph that is not on record yet.
+    for (int retries = 8; retries > 0 && !done && done.error().code == ec::collection_not_found && move.name == graph_collection_name; --retries) {
+      done = co_await transfer.drop_copy(plan, move);
+      if (done) done = co_await transfer.copy(plan, move, note);
+    }
   }
   if (!done && (jobs_.stop_flag() || done.error().code == ec::shutting_down)) co_return done;
   if (done) {

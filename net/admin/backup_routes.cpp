@@ -366,6 +366,12 @@ answer restore_backup(tenant_backup_context& c) {
   wish.aliases = !c.scope.is_limited();
   wish.overwrite = d.boolean({"overwrite"}, false);
   wish.collections = read_names(c, d);
+  if (const auto copy = d.optional_text({"graph_as"})) {
+    const auto name = collection_name::parse(c.scope.bare_name(*copy), "graph_as");
+    if (!name) co_return name.error();
+    if (c.scope.is_limited()) co_return failure(ec::forbidden, "A key that is limited to collections cannot restore the graph");
+    wish.graph_as = name->str();
+  }
   if (const auto rename = d.object({"rename"}); rename.present())
     for (const auto [from, to] : rename.as_object()) {
       const json_value value(to);

@@ -1,4 +1,5 @@
 // POST /cypher, and explicit transactions.
+#include "actors/cypher/graph_copy.hpp"
 #include "actors/cypher/statements.hpp"
 #include "actors/cypher/transactions.hpp"
 #include "net/bolt/packstream.hpp"
@@ -13,6 +14,7 @@ namespace {
 struct decoded_statement {
   ops::statement_request request;
   std::optional<std::int64_t> timeout_ms, transaction_timeout_ms;
+  std::optional<std::string> graph_copy;
 };
 
 /// The first fault sticks.
@@ -86,6 +88,8 @@ result<decoded_statement> decode_statement(graph_context& c) {
   if (const auto name = members.get("database", gq::value_type::string, "must be a string");
       !name.is_null() && !name.as_string().empty() && name.as_string() != "neo4j" && name.as_string() != "waggle")
     members.refuse("database", "must be waggle or neo4j, which both name the tenant's one graph");
+  if (const auto copy = members.get("graph_copy", gq::value_type::string, "must be a string"); !copy.is_null())
+    out.graph_copy = copy.as_string();
   request.read_only = members.get("read_only", gq::value_type::boolean, "must be a boolean").is_true();
   out.timeout_ms = members.milliseconds("timeout_ms");
   out.transaction_timeout_ms = members.milliseconds("transaction_timeout_ms");
@@ -107,6 +111,8 @@ answer run_request(graph_context& c, statement_in where) {
   const auto decode = [&c] { return decode_statement(c); };
   auto decoding = c.db.take_in(c.scope, [&] { return session->guarded({}, ops::query_phase::compile, decode); });
   auto decoded = co_await std::move(decoding);
+  if (decoded && decoded->graph_copy && where != statement_in::own_transaction)
+    decoded = failure::validation("graph_copy", "cannot be read in a transaction; use POST /cypher");
   if (!decoded) {
     if (where == statement_in::open_transaction)
       static_cast<void>(ops::roll_back_transaction(*session, c.scope.path_value(0)));
@@ -121,7 +127,9 @@ answer run_request(graph_context& c, statement_in where) {
   auto& request = decoded->request;
   if (where != statement_in::own_transaction) request.is_revoked = c.routes.revocation_check(c);
   result<std::string> body = failure(ec::internal_error);
-  if (where == statement_in::own_transaction) {
+  if (decoded->graph_copy) {
+    body = co_await ops::run_on_graph_copy(*session, *decoded->graph_copy, request, may);
+  } else if (where == statement_in::own_transaction) {
     body = co_await ops::run_statement(*session, request, may);
   } else if (where == statement_in::new_transaction) {
     body = co_await ops::begin_transaction(*session, request, may, decoded->transaction_timeout_ms);

@@ -64,7 +64,7 @@ result<snapshot_upload> take_upload(rest::handler_context& c) {
 }
 
 /// Only the path and the caller's key decide where a file lands.
-reply<void> find_upload_target(rest::handler_context& c, snapshot_upload& upload) {
+reply<void> find_upload_target(snapshot_file_context& c, snapshot_upload& upload) {
   const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
   if (!reader) {
     if (reader.error().code != ec::collection_not_found) co_return reader.error();
@@ -73,12 +73,19 @@ reply<void> find_upload_target(rest::handler_context& c, snapshot_upload& upload
     upload.name = name->str();
     co_return c.scope.may_use(upload.name);
   }
-  auto stored = co_await ops::list_snapshots(c, **reader);
-  if (!stored) co_return stored.error();
   upload.replaced = (*reader)->record();
   upload.name = upload.replaced->config.name;
+  if (const auto watched = co_await c.files->watch_target(c.scope.who(), upload); !watched) co_return watched;
+  auto stored = co_await ops::list_snapshots(c, **reader);
+  if (!stored) co_return stored.error();
   upload.stored = std::move(*stored);
   co_return result<void>();
+}
+
+failure upload_failure(const std::string& name, const failure& why) {
+  if (why.code != ec::precondition_failed) return why;
+  return failure(ec::conflict, "Collection '" + name + "' was written to during the upload, and is not replaced; " +
+                                   "stop its writers and retry, or upload under another name");
 }
 
 }  // namespace
@@ -115,11 +122,14 @@ answer upload_snapshot(snapshot_file_context& c) {
   if (!upload) co_return upload.error();
   if (const auto found = co_await find_upload_target(c, *upload); !found) co_return found.error();
   const auto name = upload->name;
+  const auto unchanged = upload->unchanged;
+  const auto expiry_paused = upload->expiry_paused;
   auto uploading = c.files->upload(c.scope.who(), std::move(*upload), c.scope.deadline_ms() - answer_ms);
   const auto stored = co_await std::move(uploading);
-  if (!stored) co_return stored.error();
+  if (!stored) co_return upload_failure(name, stored.error());
   if (!stored->empty())
-    if (const auto restored = co_await ops::restore_snapshot(c, name, *stored); !restored) co_return restored.error();
+    if (const auto restored = co_await ops::restore_snapshot(c, name, *stored, &unchanged); !restored)
+      co_return upload_failure(name, restored.error());
   c.scope.saw_collection(name);
   co_return snapshot_work_done(c.http(), "true");
 }

@@ -73,7 +73,7 @@ constexpr named_schema named[] = {
      " last: {due_at: string, ended_at: string, backup_id: string | null, error?: {code: string, message: string}} | null}"},
     {"OneSchedule", "{success: boolean, message: string, schedule: BackupSchedule | null}"},
     {"OneBackup", "{success: boolean, message: string, backup: Backup}"},
-    {"RestoreResult", "{backup_id: string | null, lsn?: integer, collections_restored: [string], collections_skipped: [string], vectors_restored: integer, errors: [string]}"},
+    {"RestoreResult", "{backup_id: string | null, lsn?: integer, collections_restored: [string], collections_skipped: [string], vectors_restored: integer, errors: [string], snapshots_kept?: integer, graph?: {verified: boolean, nodes?: integer, relationships?: integer, error?: string}}"},
     {"RestorePoint", "{lsn: integer, at: string}"},
     {"BackupJob", "{id: string, user_id: string, kind: \"backup\" | \"restore\", state: \"running\" | \"completed\" | \"failed\" | \"cancelled\", backup_id: string | null, collections: [string],"
      " progress: {points_done: integer, points_total: integer}, created_at: string, ended_at: string | null, backup?: Backup, restore_result?: RestoreResult,"
@@ -103,7 +103,7 @@ constexpr named_schema named[] = {
     {"QdrantAccepted", "{result: any, status: string, time: number}"},
     {"QdrantSnapshot", "{name: string, creation_time: string | null, size: integer, checksum?: string | null}"},
     // the graph
-    {"Statement", "{query: string, params|parameters?: object, database?: string, timeout_ms?: integer, read_only?: boolean, transaction_timeout_ms?: integer}"},
+    {"Statement", "{query: string, params|parameters?: object, database?: string, graph_copy?: string, timeout_ms?: integer, read_only?: boolean, transaction_timeout_ms?: integer}"},
     {"StatementResult", "{columns: [string], rows: [[any]], row_count: integer, execution_time_ms: number, type: \"r\" | \"w\" | \"rw\" | \"s\", stats: {*: integer}, transaction_id?: string}"},
     {"GraphNode", "{id: integer, element_id: string, labels: [string], properties: object}"},
     {"GraphIndex", "{name: string, type: \"range\" | \"vector\" | \"fulltext\", entity: \"node\" | \"relationship\", labels: [string], properties: [string], unique: boolean,"
@@ -263,7 +263,7 @@ constexpr route_schema schemas[] = {
     {"GET /hub/backups/{id}/download", "text", "", "user_id?: string"},
     {"POST /hub/backups/{id}/verify", "{success: boolean, verified: boolean, checksum: string, computed: string, collections: [{name: string, ok: boolean, vectors: integer, merkle_root?: string}]}", "", "user_id?: string"},
     {"POST /hub/backups/restore", "{success: boolean, message: string, restore_result: RestoreResult}",
-     "{user_id?: string, backup_id?: string, at?: string, lsn?: integer, target_suffix?: string, overwrite?: boolean, collections?: [string] | null, rename?: {*: string}}", "", "OneJob"},
+     "{user_id?: string, backup_id?: string, at?: string, lsn?: integer, target_suffix?: string, graph_as?: string, overwrite?: boolean, collections?: [string] | null, rename?: {*: string}}", "", "OneJob"},
     {"GET /hub/restore-points", "{success: boolean, message: string, earliest: RestorePoint | null, latest: RestorePoint | null, marks: [RestorePoint], window_hours: integer, bytes: integer}", "", "user_id?: string"},
     {"POST /hub/backups/upload", "{success: boolean, message: string, backup?: Backup, received?: integer}", "any",
      "user_id?: string, name?: string, checksum?: string, upload?: string, offset?: integer, size?: integer", "OneJob"},

@@ -219,7 +219,10 @@ answer transfer(handler_context& c, bool remove) {
     w.member("status", code == ec::ok                  ? "ok"
                        : code == ec::vector_not_found ? "missing_in_src"
                                                       : "dst_insert_failed");
-    if (code != ec::ok) w.member("error", info(code).text);
+    if (code == ec::validation_error)
+      w.member("error", "The destination's datatype would round the point's vectors; copy the point to convert it");
+    else if (code != ec::ok)
+      w.member("error", info(code).text);
     w.end_object();
   }
   w.end_array();

@@ -2,6 +2,7 @@
 // tenant's, all at once.
 #include <utility>
 
+#include "storage/apply/account.hpp"
 #include "storage/apply/runner.hpp"
 
 namespace waggle {
@@ -24,11 +25,21 @@ result<void> state_machine::runner::operator()(const carry_graph_op& op) {
   return {};
 }
 
+result<void> state_machine::runner::operator()(const import_snapshot_op& op) {
+  if (!collection_->aside()) return refuse(ec::conflict, "The collection is no longer staged: it is already in service");
+  if (op.ids.size() != op.values.size() || !decode_snapshot(op.snapshot, op.record)) return refuse(ec::bad_request);
+  for (std::size_t i = 0; i < op.ids.size(); ++i)
+    tx_.overlay.put(kv_family::points, keys_.snapshot_point(collection_->id, shard_, op.snapshot, op.ids[i]), op.values[i]);
+  tx_.overlay.put(meta, keys_.snapshot_record(collection_->id, shard_, op.snapshot), op.record);
+  return {};
+}
+
 void state_machine::runner::drop_aside() {
   const auto& record = *collection_;
   for (std::uint32_t s = 0; s < record.config.shard_count; ++s) tx_.forget({record.owner, record.id, shard_id(s)});
   const auto [begin, end] = keys_.collection_range(record.id);
   tx_.overlay.erase_range(kv_family::points, begin, end);
+  tx_.overlay.erase_range(meta, begin, end);
   tx_.overlay.erase(meta, keys_.aside_record(record.id));
   machine_.collections_.erase(keys_.collection_record(record.id));
 }
@@ -52,8 +63,10 @@ result<void> state_machine::runner::operator()(const take_place_op& op) {
   for (std::uint32_t s = 0; s < record.config.shard_count; ++s) {
     const auto held = tx_.counters(record, shard_id(s));
     if (!held) return held.error();
+    const auto imported = snapshot_bytes(tx_.overlay, keys_, record.id, shard_id(s));
+    if (!imported) return imported.error();
     out_.inserted += held->points;
-    out_.bytes_added += held->bytes;
+    out_.bytes_added += held->bytes + *imported;
   }
   if (is_graph)
     tenant_->graph_stamp = record.id.value;  // ids never come back, and no commit has so low a stamp

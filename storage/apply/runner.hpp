@@ -34,6 +34,9 @@ class state_machine::runner {
   result<void> operator()(const build_aside_op& op);
   result<void> operator()(const carry_graph_op& op);
   result<void> operator()(const take_place_op& op);
+  result<void> operator()(const import_snapshot_op& op);
+  // Conditional entries: preconditions.cpp.
+  result<void> operator()(const precondition_op& op);
   // One shard's points: apply_points.cpp.
   result<void> operator()(const upsert_points_op& op);
   result<void> operator()(const replace_text_op& op);

@@ -23,6 +23,19 @@ bool holds_vectors_of(const collection_config& config, const point& p) {
          std::ranges::all_of(p.named, [&](const named_vector& v) { return space_for(config.vectors, v) != nullptr; });
 }
 
+bool would_round(const collection_config& config, const point& p) {
+  const auto rounds = [](datatype type, const std::vector<float>& values) {
+    if (type == datatype::float32) return false;
+    auto stored = values;
+    vector_codec::round_to(type, stored);
+    return stored != values;
+  };
+  return rounds(config.vectors.default_stored_as, p.vector) || std::ranges::any_of(p.named, [&](const named_vector& v) {
+           const auto* space = space_for(config.vectors, v);
+           return space != nullptr && rounds(space->layout.stored_as, v.values);
+         });
+}
+
 bool named_vectors_fit(const point& p) {
   std::size_t numbers = 0;
   for (const auto& v : p.named) numbers += v.values.size() + v.indices.size();

@@ -7,6 +7,8 @@ namespace waggle {
 bool holds_default_vector_of(const collection_config& config, const point& p);
 /// Whether the collection can hold every vector of the point.
 bool holds_vectors_of(const collection_config& config, const point& p);
+/// Whether the collection's datatypes would change a number in one of them.
+bool would_round(const collection_config& config, const point& p);
 
 /// Together they may be as large as one multivector, so that every reader of a backup takes the point.
 bool named_vectors_fit(const point& p);

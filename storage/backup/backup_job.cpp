@@ -37,6 +37,15 @@ void write_restore_report(json_writer& w, const restore_report& report) {
   w.begin_object();
   write_backup_id(w, report.backup_id);
   if (report.backup_id.empty()) w.member("lsn", report.lsn);
+  if (report.snapshots_kept > 0) w.member("snapshots_kept", report.snapshots_kept);
+  if (const auto& graph = report.graph) {
+    w.key("graph").begin_object().member("verified", graph->error.empty());
+    if (graph->error.empty())
+      w.member("nodes", graph->nodes).member("relationships", graph->relationships);
+    else
+      w.member("error", graph->error);
+    w.end_object();
+  }
   w.member("collections_restored", report.restored);
   w.member("collections_skipped", report.skipped).member("vectors_restored", report.vectors).member("errors", report.errors).end_object();
 }

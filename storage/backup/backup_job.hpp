@@ -4,11 +4,19 @@
 
 namespace waggle {
 
+/// A graph that was staged and loaded, but not put into service.
+struct graph_trial {
+  std::uint64_t nodes = 0, relationships = 0;
+  std::string error;  ///< "": it is sound
+};
+
 struct restore_report {
   std::string backup_id;  ///< "": out of the tenant's past, at
   std::uint64_t lsn = 0;
   std::vector<std::string> restored, skipped, errors;
   std::uint64_t vectors = 0;
+  std::uint64_t snapshots_kept = 0;
+  std::optional<graph_trial> graph = {};
 };
 /// RR of the contract.
 void write_restore_report(json_writer& w, const restore_report& report);

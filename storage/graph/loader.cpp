@@ -20,18 +20,23 @@ failure malformed_graph(std::string_view id) {
   return why;
 }
 
+}  // namespace
+
 /// Takes the points in the order of their ids: the header, nodes, relationships, the schema.
 class graph_assembler {
  public:
   /// False if the point is malformed.
   bool take(std::string_view id, std::string_view bytes) {
     const auto record = decode_point(id, bytes);
-    if (!record) return false;
-    if (id == graph_header_id) return take_header(record->data.payload);
-    const auto payload = parser_.parse(record->data.payload);
+    return record && take_payload(id, record->data.payload);
+  }
+
+  bool take_payload(std::string_view id, const std::string& text) {
+    if (id == graph_header_id) return take_header(text);
+    const auto payload = parser_.parse(text);
     if (!header_ || !payload || !payload->is_object()) return false;
     try {
-      gq::budget::spend_on_bytes(bytes.size());
+      gq::budget::spend_on_bytes(text.size());
       if (id == graph_schema_id) return (schema_ = load_graph_schema(*data_, *payload)).has_value();
       const auto key = parse_entity_point_id(id);
       return key && key->id < data_->next_id(key->kind) && put_entity(*data_, *key, *payload);
@@ -68,9 +73,11 @@ class graph_assembler {
   std::optional<graph_schema> schema_;
 };
 
-result<graph_version_ptr> read_graph_points(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys,
-                                            collection_id collection, std::uint64_t stamp, const memory_check& fits) {
-  graph_assembler assembler;
+namespace {
+
+/// Runs `work`, which feeds the assembler. Once `fits` refuses, the assembler takes no more, and that is the result.
+result<void> within_memory(const graph_assembler& assembler, const memory_check& fits,
+                           const std::function<result<void>()>& work) {
   std::optional<failure> no_room;
   const std::function<void()> watch = [&] {
     if (const auto room = fits ? fits(assembler.memory_bytes()) : result<void>(); !room) {
@@ -79,19 +86,57 @@ result<graph_version_ptr> read_graph_points(const kv_store& kv, const kv_snapsho
     }
   };
   const gq::budget polling({.memory_bytes = SIZE_MAX, .watch = &watch});
+  auto done = work();
+  if (no_room) return *no_room;
+  return done;
+}
+
+result<graph_version_ptr> read_graph_points(const kv_store& kv, const kv_snapshot* at, const tenant_keyspace& keys,
+                                            collection_id collection, std::uint64_t stamp, const memory_check& fits) {
+  graph_assembler assembler;
   std::optional<std::string> malformed;
-  const auto [begin, end] = keys.range(collection, shard_id{}, 'P');
+  const auto range = keys.range(collection, shard_id{}, 'P');
   const auto visit = [&](std::string_view key, std::string_view bytes) {
     if (!assembler.take(tenant_keyspace::rest(key), bytes)) malformed = tenant_keyspace::rest(key);
     return !malformed;
   };
-  if (const auto scanned = kv.scan(kv_family::points, begin, end, visit, at); !scanned) return scanned.error();
-  if (no_room) return *no_room;
+  const auto scan = [&] { return kv.scan(kv_family::points, range.first, range.second, visit, at); };
+  if (const auto scanned = within_memory(assembler, fits, scan); !scanned) return scanned.error();
   if (malformed) return malformed_graph(*malformed);
   return assembler.finish(stamp);
 }
 
+failure not_a_graph_copy() {
+  return failure::validation("graph_copy",
+                             "must name a collection that a restore with graph_as has made, and that is unchanged");
+}
+
 }  // namespace
+
+struct graph_copy_loader::state {
+  memory_check fits;
+  graph_assembler assembler;
+};
+
+graph_copy_loader::graph_copy_loader(memory_check fits) : state_(std::make_unique<state>()) {
+  state_->fits = std::move(fits);
+}
+graph_copy_loader::~graph_copy_loader() = default;
+
+result<void> graph_copy_loader::add(const std::vector<point_record>& page) {
+  auto& assembler = state_->assembler;
+  return within_memory(assembler, state_->fits, [&]() -> result<void> {
+    for (const auto& record : page)
+      if (!assembler.take_payload(record.data.id.str(), record.data.payload)) return not_a_graph_copy();
+    return state_->fits(assembler.memory_bytes());
+  });
+}
+
+result<graph_version_ptr> graph_copy_loader::finish() {
+  auto version = state_->assembler.finish(0);
+  if (!version) return not_a_graph_copy();
+  return version;
+}
 
 graph_version_ptr empty_graph_version() { return graph_assembler().finish(0).value(); }
 

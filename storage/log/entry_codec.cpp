@@ -9,6 +9,7 @@
 #include "storage/log/entry_version.hpp"
 #include "storage/log/lz4_block.hpp"
 #include "storage/log/point_codec.hpp"
+#include "storage/log/precondition_codec.hpp"
 
 namespace waggle {
 namespace {
@@ -190,6 +191,13 @@ struct op_writer {
     w.fixed(op.stamp);
     w.text(op.response);
   }
+  void operator()(const precondition_op& op) { put_precondition(w, op); }
+  void operator()(const import_snapshot_op& op) {
+    w.text(op.snapshot);
+    w.text(op.record);
+    put(w, op.ids);
+    put(w, op.values);
+  }
   void operator()(const spread_op& op) { w.text(op.step); }
   void operator()(const shard_terms_op& op) { w.text(op.terms); }
 };
@@ -350,6 +358,8 @@ operation get_operation(byte_reader& r, std::uint8_t version) {
     case 38:
       if (version < entry_version_with_graph) r.fail();
       return commit_graph_op{r.fixed<std::uint64_t>(), r.fixed<std::uint64_t>(), std::string(r.text())};
+    case 39: return get_precondition(r);
+    case 40: return import_snapshot_op{std::string(r.text()), std::string(r.text()), get_strings(r), get_strings(r)};
     default: r.fail(); return delete_collection_op{};
   }
 }

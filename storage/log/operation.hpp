@@ -10,6 +10,7 @@
 
 #include "base/ids.hpp"
 #include "storage/log/collection_config.hpp"
+#include "storage/log/precondition.hpp"
 #include "storage/log/quota_limits.hpp"
 #include "storage/log/snapshot_operations.hpp"
 #include "storage/model_usage.hpp"
@@ -205,7 +206,7 @@ using operation = std::variant<create_collection_op, update_collection_op, delet
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
-                               filter_write_op, change_vectors_op, commit_graph_op>;
+                               filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op>;
 
 template <class... Kinds>
 bool holds_one_of(const operation& op) {

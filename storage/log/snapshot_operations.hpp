@@ -25,6 +25,13 @@ struct snapshot_indexes_op {
 struct delete_snapshot_op {
   std::string snapshot;
 };
+/// Adds a page of another collection's snapshot to a shard of a staging collection.
+struct import_snapshot_op {
+  std::string snapshot;
+  std::string record;  ///< the encoded `snapshot_record` of all pages so far
+  std::vector<std::string> ids;
+  std::vector<std::string> values;  ///< the encoded point of each id
+};
 
 /// What a shard holds after a restore or a staged write. Bytes are logical.
 struct restored_size {

@@ -77,6 +77,13 @@ std::string request_for(const std::string& user, const std::string& members) {
   return named.empty() ? "{" + members + "}" : named.substr(0, named.size() - 1) + "," + members + "}";
 }
 
+std::string graph_verdict(json_value graph) {
+  if (!graph.is_object()) return "The property graph was read, but not restored: the node is too old to verify it";
+  if (graph["error"].present()) return "The property graph could not be restored: " + shown(graph["error"]);
+  return "The property graph with " + std::to_string(number_of(graph["nodes"])) + " nodes and " + std::to_string(number_of(graph["relationships"])) +
+         " relationships was restored and verified, then removed";
+}
+
 /// The backup that became of it.
 outcome<exit_code> tell_made(command_context& context, const outcome<json_value>& job) {
   if (!job) return job.error();
@@ -128,6 +135,7 @@ backup_commands::backup_commands(CLI::App& app) {
   for (auto* one : {time, position}) one->excludes(saved);
   time->excludes(position);
   restore_->add_option("--suffix", suffix_, "Append this suffix, such as _old, to collection names not given in --rename");
+  restore_->add_option("--graph-as", graph_as_, "Restore the property graph beside the original, as a copy in this collection")->type_name("NAME");
   with_collections(restore_);
   restore_->add_flag("--overwrite", overwrite_, "Replace existing collections; each serves requests until its replacement is complete");
   restore_->add_option("--rename", renames_, "Restore under new names, given as comma-separated OLD=NEW pairs")->delimiter(',');
@@ -246,6 +254,7 @@ outcome<exit_code> backup_commands::restore(command_context& context) const {
   if (!id_.empty()) w.member("backup_id", id_);
   if (!at_.empty()) w.member("at", at_);
   if (restore_->count("--lsn") > 0) w.member("lsn", lsn_);
+  if (restore_->count("--graph-as") > 0) w.member("graph_as", graph_as_);
   if (!suffix_.empty()) w.member("target_suffix", suffix_);
   if (!collections_.empty()) w.member("collections", collections_);
   w.key("rename").begin_object();
@@ -267,8 +276,10 @@ outcome<exit_code> backup_commands::restore(command_context& context) const {
   else
     print_pairs(context.io.out, {{"restored", names_in(report["collections_restored"])}, {"skipped", names_in(report["collections_skipped"])},
                                  {"vectors", std::to_string(number_of(report["vectors_restored"]))}, {"errors", names_in(report["errors"])}});
+  if (!context.json() && report["snapshots_kept"].present()) context.io.out << number_of(report["snapshots_kept"]) << " snapshots were kept\n";
+  if (!context.json() && report["graph"].present()) context.io.out << graph_verdict(report["graph"]) << '\n';
   if (!context.json() && report["collections_skipped"].size() > 0 && !(overwrite_ && suffix_.empty()))
-    context.io.err << "What exists is skipped, unless you pass --overwrite. With --suffix, the property graph (:graph) is always skipped\n";
+    context.io.err << "What exists is skipped, unless you pass --overwrite. With --suffix, the property graph (:graph) is kept only if you pass --graph-as\n";
   return text_of((*job)["state"]) == "completed" ? exit_code::ok : exit_code::failed;
 }
 
@@ -342,7 +353,7 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
     fresh.push_back(name);
   }
   w.end_object();
-  // With a suffix, the node reads the property graph and skips it: a tenant has only one.
+  // With a suffix, the node stages the property graph, loads it and drops it.
   if (has_graph) w.member("target_suffix", "-drill");
   w.end_object();
   backup_work work(context, into);
@@ -356,6 +367,8 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
   const bool good = report["errors"].size() == 0 && report["collections_restored"].size() == fresh.size() && (has_graph || restored == vectors);
   std::optional<command_failure> wrong;
   if (!good) wrong = command_failure(exit_code::failed, "The backup was not restored completely: " + names_in(report["errors"]));
+  const auto graph = graph_verdict(report["graph"]);
+  if (good && report["graph"]["error"].present()) wrong = command_failure(exit_code::failed, graph);
   std::vector<std::string> made;
   for (const auto one : report["collections_restored"].as_array()) made.emplace_back(text_of(json_value(one)));
   search_comparison sum;
@@ -375,7 +388,7 @@ outcome<exit_code> backup_commands::drill(command_context& context, const std::s
   }
   if (wrong) return *wrong;
   context.io.out << fresh.size() << " collections with " << restored << " vectors were restored and verified, then removed\n";
-  if (has_graph) context.io.out << "The property graph was read, but not restored: a tenant has only one\n";
+  if (has_graph) context.io.out << graph << '\n';
   context.io.out << sum.same << " sample searches gave the same results as the original";
   if (sum.changed > 0) context.io.out << ", " << sum.changed << " differed because the collections have changed since the backup";
   context.io.out << '\n';

@@ -41,7 +41,7 @@ class backup_commands {
 
   CLI::App *create_, *list_, *show_, *verify_, *download_, *upload_, *restore_, *points_, *consolidate_, *drill_, *remove_, *jobs_, *job_;
   std::optional<backup_schedule_command> schedule_;
-  std::string user_, scratch_user_, id_, name_, description_, file_, format_, base_, at_, suffix_;
+  std::string user_, scratch_user_, id_, name_, description_, file_, format_, base_, at_, suffix_, graph_as_;
   std::uint64_t lsn_ = 0;
   std::vector<std::string> collections_, renames_;
   bool overwrite_ = false, incremental_ = false, no_wait_ = false, cancel_ = false;

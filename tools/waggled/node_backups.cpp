@@ -34,7 +34,8 @@ result<void> node::open_backups() {
   if (!kept_.bucket.endpoint.empty()) tenancy_->s3 = std::make_unique<bucket>(*runtime_, kept_.bucket, clock_, metrics_);
   tenancy_->backups = std::make_unique<backup_service>(backup_dependencies{
       *services_, *data_->entries, *data_->records, data_->usage->limits, *data_->grants, *data_->jobs, metrics_, known_.members,
-      cluster_->rpc.get(), tenancy_->s3.get(), config, bounds, when_removed, when_run, [this] { return known_.restoring.on(); }});
+      cluster_->rpc.get(), tenancy_->s3.get(), config, bounds, when_removed, when_run, [this] { return known_.restoring.on(); },
+      std::bind_front(&ended_points::spare, tenancy_->expiry.get())});
   auto* backups = tenancy_->backups.get();
   if (card_) cluster_->listener->answer_about_backups(std::bind_front(&backup_service::answer, backups));
   if (tenancy_->s3) state_.bucket_failing = [backups] { return backups->offsite.bucket_failures() > 0; };

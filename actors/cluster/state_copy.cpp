@@ -212,7 +212,7 @@ boost::asio::awaitable<result<std::string>> state_copy::ask_for_part(std::uint64
   }
 }
 
-boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_id group, bool anew) {
+boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_id group, bool anew, const position_check* is_wanted) {
   auto open = [incoming = incoming_state(directory_, group), mark = incoming_mark(directory_, group)]() -> result<std::shared_ptr<kv_store>> {
     std::error_code ignored;
     fs::remove(mark, ignored);
@@ -249,6 +249,7 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
       while (r.ok() && r.left() > 0) {
         const auto kind = r.fixed<std::uint8_t>();
         const auto key = r.text(), value = r.text();
+        if (is_wanted && kind == static_cast<std::uint8_t>(kv_family::raft_log) && !(*is_wanted)(key, value)) co_return failure(ec::conflict);
         if (r.ok() && kind < kv_family_count) batch.put(static_cast<kv_family>(kind), key, value);
       }
       if (!r.done()) co_return failure(ec::corrupt_data);

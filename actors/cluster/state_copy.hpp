@@ -48,6 +48,10 @@ class state_copy {
   void fetch(std::uint64_t from, group_id group, bool anew = false);
   /// Copies that are on their way, or wait for the node to start again.
   std::uint32_t fetching();
+  /// Sees the record of the snapshot's log position. False ends the transfer with CONFLICT.
+  using position_check = std::function<bool(std::string_view key, std::string_view value)>;
+  /// Only the transfer of `fetch`: the snapshot is left beside the store.
+  boost::asio::awaitable<result<void>> copy(std::uint64_t from, group_id group, bool anew, const position_check* is_wanted = nullptr);
   void stop() { tasks_.cancel(); }
 
  private:
@@ -64,7 +68,6 @@ class state_copy {
   boost::asio::awaitable<void> run(std::uint64_t from, group_id group, bool anew);
   boost::asio::awaitable<void> install(group_id group);
   void end_fetch(group_id group, bool needs_restart);
-  boost::asio::awaitable<result<void>> copy(std::uint64_t from, group_id group, bool anew);
   /// What `body` asks for; again and again while the line is down.
   boost::asio::awaitable<result<std::string>> ask_for_part(std::uint64_t from, std::string body);
 

@@ -7,10 +7,22 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "storage/kv/damage_registry.hpp"
+#include "storage/kv/quarantined_records.hpp"
 #include "storage/kv/value_reference.hpp"
 #include "storage/kv/value_sharing.hpp"
 
 namespace waggle {
+namespace {
+
+void report_quarantine(damage_registry& registry, const shard_key& shard, char kind) {
+  const std::string where = kind == point_key_kind ? "points" : kind == snapshot_key_kind ? "a snapshot" : "the history";
+  if (registry.report({damage_kind::quarantined, shard.owner, shard.collection, "", "lost vectors in " + where}))
+    log_event(log_level::error, "store", "records with lost vectors are quarantined",
+              {{"tenant", to_string(shard.owner)}, {"collection", to_string(shard.collection)}, {"in", where}});
+}
+
+}  // namespace
 
 void vector_repair::start() {
   tasks_.every(std::chrono::seconds(1), [this] { return repair_damaged(); });
@@ -23,7 +35,7 @@ boost::asio::awaitable<result<std::string>> vector_repair::answer(std::string re
     std::string reply, value;
     while (r.left() > 0 && reply.size() < reply_bytes) {
       const auto key = r.text();
-      if (!r.ok() || !is_point_key(key)) return failure(ec::bad_request);
+      if (!r.ok() || !holds_point_record(key)) return failure(ec::bad_request);
       if (!kv_.get(kv_family::points, key, value)) value.clear();
       byte_writer(reply).text(value);
     }
@@ -33,31 +45,69 @@ boost::asio::awaitable<result<std::string>> vector_repair::answer(std::string re
 }
 
 task_group::task vector_repair::repair_damaged() {
-  damaged_.merge(value_sharing(kv_).take_damaged());
+  if (rpc_) damaged_.merge(value_sharing(kv_).take_damaged());
   const auto began = std::chrono::steady_clock::now();
+  const auto changes = quarantined_records(kv_).changes();
+  if (settled_changes_ != changes) {
+    const bool ended = co_await end_quarantines();
+    if (ended) settled_changes_ = changes;
+  }
   for (auto next = damaged_.begin(); next != damaged_.end();) {
     const auto at = next++;
-    const bool repaired = co_await repair(*at);
-    if (repaired) damaged_.erase(at);
+    const bool repaired = co_await repair(*at, std::nullopt);
+    if (!repaired) continue;
+    value_sharing(kv_).note_repaired(*at);
+    damaged_.erase(at);
   }
   // An attempt reads the whole shard, so futile ones get a tenth of the time.
   const auto took = std::chrono::duration_cast<wait_time>(std::chrono::steady_clock::now() - began);
-  if (!damaged_.empty()) co_await tasks_.sleep(std::min<wait_time>(10 * took, std::chrono::minutes(5)));
+  if (!damaged_.empty() || settled_changes_ != changes) co_await tasks_.sleep(std::min<wait_time>(10 * took, std::chrono::minutes(5)));
 }
 
-boost::asio::awaitable<bool> vector_repair::repair(std::string shard) {
+boost::asio::awaitable<bool> vector_repair::end_quarantines() {
+  auto list = [this] { return quarantined_records(kv_).marks(); };
+  const auto marks = co_await run_on(rt_, pool_kind::long_work, list);
+  if (!marks) co_return false;
+  // A single node's history cannot be repaired, and ends by itself.
+  std::string kinds{point_key_kind, snapshot_key_kind};
+  if (rpc_) kinds += history_key_kind;
+  std::set<std::pair<tenant_id, collection_id>> left;
+  for (const auto& mark : *marks) {
+    bool sound = true;
+    for (const char kind : kinds) {
+      const bool repaired = co_await repair(mark.first, kind);
+      if (!repaired) report_quarantine(kv_.damage(), shard_of_prefix(mark.first), kind);
+      sound = sound && repaired;
+    }
+    if (tasks_.cancelled()) co_return false;
+    if (sound) {
+      auto unmark = [&] { return quarantined_records(kv_).unmark(mark.first, mark.second); };
+      const auto unmarked = co_await run_on(rt_, pool_kind::long_work, unmark);
+      sound = unmarked.has_value();
+    }
+    if (const auto key = shard_of_prefix(mark.first); !sound) left.emplace(key.owner, key.collection);
+  }
+  kv_.damage().clear_if([&left](const damage_report& one) {
+    return one.kind == damage_kind::quarantined && one.tenant && one.collection &&
+           !left.contains({*one.tenant, *one.collection});
+  });
+  co_return left.empty();
+}
+
+boost::asio::awaitable<bool> vector_repair::repair(std::string shard, std::optional<char> kind) {
   const auto key = shard_of_prefix(shard);
   const auto members = groups_.home_of(key.owner).status->members();
   std::uint64_t found = 0, left = 0;
   for (std::string after; !tasks_.cancelled();) {
-    auto find = [&] { return value_sharing(kv_).damaged_keys(shard, after); };
+    auto find = [&] { return kind ? quarantined_records(kv_).keys(shard, *kind, after) : value_sharing(kv_).damaged_keys(shard, after); };
     auto keys = co_await run_on(rt_, pool_kind::long_work, find);
     if (!keys) co_return false;
     if (keys->empty()) break;
+    if (!rpc_) co_return false;
     after = keys->back();
     found += keys->size();
     for (const auto& member : members)
-      if (!keys->empty() && member.id != rpc_.self()) co_await repair_from(member.id, *keys);
+      if (!keys->empty() && member.id != rpc_->self()) co_await repair_from(member.id, *keys, kind.has_value());
     left += keys->size();
   }
   if (found != left)
@@ -66,23 +116,24 @@ boost::asio::awaitable<bool> vector_repair::repair(std::string shard) {
                {"collection", to_string(key.collection)},
                {"repaired", found - left},
                {"left", left}});
-  if (left == 0) value_sharing(kv_).note_repaired(shard);
   co_return left == 0;
 }
 
-task_group::task vector_repair::repair_from(std::uint64_t member, std::vector<std::string>& keys) {
-  if (!rpc_.reaches(member)) co_return;
+task_group::task vector_repair::repair_from(std::uint64_t member, std::vector<std::string>& keys, bool quarantined) {
+  if (!rpc_->reaches(member)) co_return;
   std::string request(1, call);
   for (const auto& key : keys) byte_writer(request).text(key);
-  auto asking = rpc_.call(member, "segments", std::move(request));
+  auto asking = rpc_->call(member, "segments", std::move(request));
   const auto reply = co_await std::move(asking);
   if (!reply) co_return;
   auto patch = [&] {
     byte_reader copies(*reply);
     std::vector<std::string> left;
-    for (auto& key : keys)
-      if (const auto done = value_sharing(kv_).repair(key, copies.text()); !done || !*done)
-        left.push_back(std::move(key));
+    for (auto& key : keys) {
+      const auto copy = copies.text();
+      const auto done = quarantined ? quarantined_records(kv_).heal(key, copy) : value_sharing(kv_).repair(key, copy);
+      if (!done || !*done) left.push_back(std::move(key));
+    }
     keys = std::move(left);
   };
   static_cast<void>(co_await run_on(rt_, pool_kind::long_work, patch));

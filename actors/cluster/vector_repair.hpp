@@ -1,6 +1,8 @@
 #pragma once
-// Fetches vectors from other replicas when this node's only copy is damaged (ADR 0084). Owned by the node; any thread.
+// Fetches vectors from other replicas when this node's only copy is damaged (ADR 0084), and keeps track of
+// quarantined records (ADR 0090). Owned by the node; any thread.
 #include <boost/asio/awaitable.hpp>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -17,7 +19,8 @@ class vector_repair {
   /// Its requests are those of the peer call `segments` that begin with this byte.
   static constexpr char call = 'R';
 
-  vector_repair(runtime& rt, kv_store& kv, const group_set& groups, peer_rpc& rpc)
+  /// `rpc` is null on a single node.
+  vector_repair(runtime& rt, kv_store& kv, const group_set& groups, peer_rpc* rpc)
       : rt_(rt), kv_(kv), groups_(groups), rpc_(rpc) {}
 
   void start();
@@ -26,16 +29,19 @@ class vector_repair {
 
  private:
   task_group::task repair_damaged();
-  /// False if some vectors are still damaged.
-  boost::asio::awaitable<bool> repair(std::string shard);
+  /// False if some records are still quarantined.
+  boost::asio::awaitable<bool> end_quarantines();
+  /// The quarantined records of one kind of key, or without a kind the linked files. False if some are still damaged.
+  boost::asio::awaitable<bool> repair(std::string shard, std::optional<char> kind);
   /// Removes the keys that it has repaired.
-  task_group::task repair_from(std::uint64_t member, std::vector<std::string>& keys);
+  task_group::task repair_from(std::uint64_t member, std::vector<std::string>& keys, bool quarantined);
 
   runtime& rt_;
   kv_store& kv_;
   const group_set& groups_;
-  peer_rpc& rpc_;
+  peer_rpc* rpc_;
   std::set<std::string> damaged_;  ///< only the task uses it
+  std::optional<std::uint64_t> settled_changes_;  ///< of the quarantine marks, when none was left
   task_group tasks_{rt_, "vector_repair"};
 };
 

@@ -120,10 +120,12 @@ class collection_state final : public collection_actor::base, public tenanted {
     return writing_ == 0;
   }
 
-  /// Such an entry could never be applied, and would stall the log. In a cluster, another replica has the vectors.
+  /// A large snapshot is acknowledged before apply reads its points. In a cluster, another replica has the vectors.
   bool may_need_lost_vectors(const write_command& command) const {
-    constexpr auto reads_vectors = holds_one_of<update_point_op, patch_payloads_op, copy_points_op, set_expiry_op, create_snapshot_op,
-                                                restore_snapshot_op, snapshot_task_op, filter_write_op>;
+    const auto reads_vectors = [](const operation& op) {
+      const auto* task = std::get_if<snapshot_task_op>(&op);
+      return task && task->what == snapshot_task_op::action::create;
+    };
     return !node_.peers && std::ranges::any_of(command.ops, reads_vectors) && value_sharing::has_lost_vectors(node_.kv, record_->owner, record_->id);
   }
 
@@ -138,7 +140,7 @@ class collection_state final : public collection_actor::base, public tenanted {
       return;
     }
     if (may_need_lost_vectors(*command)) {
-      promise.deliver(write_reply(failure(ec::tenant_unavailable, "Some of the collection's vectors are damaged; write those points again or delete them, and wait for the rebuild, or restore a backup")));
+      promise.deliver(write_reply(failure(ec::tenant_unavailable, "Some of the collection's vectors are damaged; write those points again or delete them, or restore a backup")));
       return;
     }
     // Only now: if waiting counted as use, collections whose writers all wait for memory would never be unloaded.

@@ -10,7 +10,7 @@
 namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds reopen_pause{500};
-constexpr std::int64_t leaderless_us_max = 5'000'000, contradicted_us = 60'000'000;
+constexpr std::int64_t leaderless_us_max = 5'000'000, contradicted_us = 60'000'000, damaged_us = 5'000'000;
 }  // namespace
 
 /// Read from disk where that may block.
@@ -127,7 +127,7 @@ void replica::begin_core() {
   options.without = world_.disabled_safeguard();
   core_ = std::make_unique<raft_core>(std::move(options), *storage_, transport_, node_.time);
   core_->set_apply([this](std::uint64_t index, std::string_view data) {
-    if (index > status_.applied) to_apply_.push_back({log_index(index), std::string(data)});
+    if (index > status_.applied) to_apply_.push_back({log_index(index), std::string(data), !node_.peers && in_log_.contains(index)});
   });
   core_->set_lost([this](std::uint64_t first, std::uint64_t last, const failure& why) {
     for (auto i = first; i <= last; ++i)
@@ -148,6 +148,7 @@ void replica::begin_core() {
 void replica::not_opened(const failure& why) {
   constexpr std::chrono::milliseconds soon{10};
   if (exchange_ && why.code == ec::not_ready) return world_.after(soon, [this] { open(); });
+  if (!exchange_) node_.kv.note_damage(why);
   // Somebody still holds the failed store; that ends.
   const bool news = why.code != ec::not_ready && (!status_.failed || why.code != failed_by_.code);
   if (news) {
@@ -426,7 +427,12 @@ void replica::applied(result<applied_batch>& batch) {
     show_applied(status_, *machine_);
     for (std::size_t i = 0; i < billed_counters.size(); ++i) status_.used[i] += batch->counted.*billed_counters[i].value;
     if (core_) core_->set_applied(machine_->applied().value);
-    if (core_ && !batch->records.empty()) {
+    if (batch->may_differ && node_.peers) {
+      failure doubt(ec::corrupt_data);
+      doubt.log_text = "the restore of a snapshot depended on lost vectors";
+      node_.kv.note_damage(doubt);
+    }
+    if (core_ && (!batch->records.empty() || machine_->last_refused().value > moved_index_)) {
       note_moves();
       peer_waits_ = true;  // their writer waits until all nodes show them
     }
@@ -436,6 +442,8 @@ void replica::applied(result<applied_batch>& batch) {
   if (failed_meanwhile) return open();
   if (batch) return pump();
   log_event(log_level::error, "group", "applying failed", {{"why", batch.error().log_text}});
+  node_.kv.note_damage(batch.error());
+  if (batch.error().code == ec::corrupt_data) not_before_us_ = node_.time.steady_us() + damaged_us;
   fail(batch.error());
 }
 

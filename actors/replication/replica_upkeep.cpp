@@ -37,9 +37,10 @@ void replica::go_on_forgetting() {
 }
 
 /// Who joins after a tenant has come or gone needs a copy of the state: by the log it would get a tenant without data, or write over another group's.
+/// Likewise after an entry that was refused because of damage: it would apply that one.
 void replica::note_moves() {
   tenant_crosses_ = machine_->tenants().any_open();
-  const auto last = machine_->tenants().last_index();
+  const auto last = std::max(machine_->tenants().last_index(), machine_->last_refused().value);
   if (std::exchange(moved_index_, last) != last) forget(log_index(last), [](const auto&) {});
   show_members(status_, *core_);
 }

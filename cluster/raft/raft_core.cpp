@@ -180,6 +180,7 @@ result<void> raft_core::impl::begin(raft_storage_listener* self) {
   }
   if (auto sound = check_loaded(loaded); !joining && sound.has_error()) return sound;
   if (loaded.snapshot) restored = last_command = loaded.snapshot->state_index;
+  if (loaded.snapshot) installed = {loaded.snapshot->index, loaded.snapshot->term};
   if (auto held = check_applied(); held.has_error()) return held;
   hard = loaded.hard;
   set_up_io();

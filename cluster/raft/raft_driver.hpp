@@ -168,6 +168,10 @@ struct raft_core::impl {
   void send_keepalive(raft_message heartbeat);
   bool pipelines_to(std::uint64_t peer) const;
   bool cut_to_part(raft_message& entries);
+  bool skip_to_snapshot(raft_message& message) const;
+  struct {
+    std::uint64_t index = 0, term = 0;
+  } installed;  ///< the snapshot that the core started from
   void continue_behind_copy(std::uint64_t peer, std::uint64_t last);
   /// `hears`: a member that will have taken this core for the leader, if what is about to be said counts.
   std::int64_t confirmed_us(std::uint64_t hears = 0) const;

@@ -31,7 +31,7 @@ result<void> raft_core::impl::hear(std::uint64_t peer, std::string_view text) {
       m.append_entries_result.last_log_index = 0;
     }
     enter([&] {
-      decoded.release_entries();
+      if (!skip_to_snapshot(decoded.message())) decoded.release_entries();
       receive(decoded.message());
     });
   } else if (decoded.message().type == RAFT_IO_APPEND_ENTRIES_RESULT) {
@@ -41,6 +41,20 @@ result<void> raft_core::impl::hear(std::uint64_t peer, std::string_view text) {
     early_invitation.emplace(peer, text);  // the leader sends it only once
   }
   return {};
+}
+
+/// A leader does not know that this follower has replaced its log by a later snapshot. It would probe backwards to entry 1, which C-raft
+/// appends to any log. The snapshot ends in an entry of that leader, so the message becomes a heartbeat behind it.
+bool raft_core::impl::skip_to_snapshot(raft_message& message) const {
+  if (message.type != RAFT_IO_APPEND_ENTRIES) return false;
+  auto& m = message.append_entries;
+  if (m.term != installed.term || m.prev_log_index >= installed.index || window.first_index() != installed.index + 1) return false;
+  m.prev_log_index = installed.index;
+  m.prev_log_term = installed.term;
+  m.leader_commit = std::min<raft_index>(m.leader_commit, installed.index);
+  m.entries = nullptr;
+  m.n_entries = 0;
+  return true;
 }
 
 bool raft_core::impl::may_hear(std::uint64_t peer, const decoded_raft_message& received) {

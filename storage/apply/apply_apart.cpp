@@ -6,6 +6,7 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/runner.hpp"
+#include "storage/kv/quarantined_records.hpp"
 #include "storage/kv/tenant_route.hpp"
 
 namespace waggle {
@@ -85,6 +86,7 @@ result<void> state_machine::write_apart(transaction& tx, const std::vector<tenan
   const auto held = std::max(shared_applied_, last);
   parts.shared.put(meta, group_keys::applied(group_), tenant_keyspace::be64(held.value));
   parts.shared.put(meta, group_keys::totals(group_), group_keys::encode(tx.totals));
+  quarantined_records::mark(parts.shared, tx.quarantined, last);
   if (auto written = kv_.write(parts.shared, kv_sync::no); !written) return written;
   shared_applied_ = held;
   return {};

@@ -160,7 +160,8 @@ result<item_outcome> state_machine::runner::copy_one(shard_writer& from, shard_w
   if (!*found) return item_outcome{ec::vector_not_found, {}, false};
   drop_undeclared(from.collection().config.vectors, (*found)->data);
   if (!holds_vectors_of(to.collection().config, (*found)->data)) return item_outcome{ec::dimension_mismatch, {}, false};
-  auto written = to.upsert(std::move((*found)->data), out_);
+  (*found)->missing.file = value_reference::no_file;  // a shard reads only its own files
+  auto written = to.upsert(std::move((*found)->data), out_, (*found)->missing);
   if (written && written->code == ec::ok && remove)
     if (auto gone = from.erase(id, seq_no{}, out_); !gone) return gone.error();
   return written;

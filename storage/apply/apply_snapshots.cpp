@@ -22,7 +22,7 @@ result<step_page> read_step_page(const write_overlay& store, const std::string& 
   std::size_t bytes = 0;
   const auto add = [&](std::string_view key, std::string_view value) {
     const auto added = page.by_id.emplace_hint(page.by_id.end(), key.substr(prefix.size()), value);
-    bytes += key.size() + value.size();
+    bytes += key.size() + whole_size(value);
     if (page.by_id.size() < snapshot_step_points && bytes < snapshot_step_bytes) return true;
     page.until = added->first + '\0';
     return false;
@@ -133,7 +133,7 @@ result<std::string> state_machine::runner::copy_step(const snapshot_progress& at
   auto page = read_step_page(tx_.overlay, keys_.point(collection_->id, at.shard, ""), at.from, "");
   if (!page) return page.error();
   for (auto& [id, bytes] : page->by_id) {
-    const auto record = decode_point(id, bytes);
+    const auto record = decode_stored_point(id, bytes);
     if (!record) return record.error();
     if (record->seq > task.last_seqs[at.shard.value]) continue;
     tx_.overlay.put(kv_family::points, keys_.snapshot_point(collection_->id, at.shard, task.snapshot, id),
@@ -155,7 +155,8 @@ result<std::string> state_machine::runner::restore_step(const snapshot_progress&
   if (!writer) return writer.error();
   for (const auto& [id, bytes] : saved->by_id) {
     if (!present->until.empty() && id >= present->until) break;
-    if (has_ended(bytes, task.as_of_ms)) continue;
+    const auto lost = value_reference::decode(bytes);
+    if (has_ended(lost ? lost->rest : std::string_view(bytes), task.as_of_ms)) continue;
     const auto old = present->by_id.extract(id);
     const auto old_bytes = old.empty() ? std::string_view() : std::string_view(old.mapped());
     if (auto done = (*writer)->restore_point(id, old_bytes, bytes); !done) return done.error();

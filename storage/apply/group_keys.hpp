@@ -18,6 +18,8 @@ inline std::string key(char kind, group_id group) {
 }
 /// Log index (be64) up to which entries have been applied.
 inline std::string applied(group_id group) { return key('A', group); }
+/// Log index (be64) of the last entry that a single node refused because of damage.
+inline std::string refused(group_id group) { return applied(group) + 'r'; }
 /// Log index (be64) up to which every tenant's database holds them durably.
 inline std::string durable(group_id group) { return key('S', group); }
 inline std::string totals(group_id group) { return key('G', group); }

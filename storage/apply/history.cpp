@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/codec.hpp"
+#include "storage/apply/stored_point.hpp"
 
 namespace waggle {
 namespace {
@@ -162,8 +163,8 @@ void history_writer::begin(const tenant_id& owner, std::uint64_t position) {
   now_.position = position;
 }
 
-void history_writer::put(std::string key, std::string value) {
-  now_.bytes += key.size() + value.size();
+void history_writer::put(std::string key, std::string value, std::optional<std::size_t> counted) {
+  now_.bytes += key.size() + counted.value_or(value.size());
   overlay_.put(points, std::move(key), std::move(value));
 }
 
@@ -180,8 +181,10 @@ void history_writer::keep_seq(collection_id collection, shard_id shard, seq_no l
   if (now_.parts.size() > parts) put(keys_.seq(collection, shard, now_.position), tenant_keyspace::be64(last.value));
 }
 
-void history_writer::keep_point(collection_id collection, shard_id shard, const point_record& old, seq_no until) {
-  put(keys_.point(collection, shard, old.data.id.str(), until), encode_point(old.seq, old.data));
+void history_writer::keep_point(collection_id collection, shard_id shard, const stored_point& old, seq_no until) {
+  auto value = encode_stored_point(old.seq, old.data, old.missing);
+  const auto size = whole_size(value);
+  put(keys_.point(collection, shard, old.data.id.str(), until), std::move(value), size);
   part_of(collection, shard).points.push_back({old.data.id.str(), until});
 }
 

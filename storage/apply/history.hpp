@@ -14,6 +14,8 @@
 
 namespace waggle {
 
+struct stored_point;
+
 /// What is kept of a tenant's past. Positions are those of its ledger; changes are numbered without a gap.
 struct kept_history {
   std::uint64_t window_ms = 0;  ///< so much of it; 0: nothing from now on
@@ -93,7 +95,7 @@ class history_writer {
 
   /// Before each version that the entry gives in a shard; `last` is the one before.
   void keep_seq(collection_id collection, shard_id shard, seq_no last);
-  void keep_point(collection_id collection, shard_id shard, const point_record& old, seq_no until);
+  void keep_point(collection_id collection, shard_id shard, const stored_point& old, seq_no until);
   /// Before its record is written or erased.
   result<void> keep_collection(collection_id collection);
   /// The points stay, and nothing else of it. `bytes`: logical ones.
@@ -103,7 +105,7 @@ class history_writer {
 
  private:
   past_change::part& part_of(collection_id collection, shard_id shard);
-  void put(std::string key, std::string value);
+  void put(std::string key, std::string value, std::optional<std::size_t> counted = {});
 
   write_overlay& overlay_;
   tenant_id owner_;

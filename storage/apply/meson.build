@@ -8,10 +8,10 @@ apply_lib = static_library('waggle_apply',
   custom_target(kwargs: core_unit, output: 'apply.unity.cpp', input: [
     'apply_apart.cpp', 'apply_aside.cpp', 'apply_catalog.cpp', 'apply_filter_writes.cpp', 'apply_graph.cpp', 'apply_history.cpp', 'apply_points.cpp',
     'apply_records.cpp', 'apply_residence.cpp', 'apply_snapshots.cpp', 'apply_spread.cpp', 'apply_usage.cpp', 'shard_writer.cpp', 'vector_rules.cpp',
-    'spread.cpp', 'state_machine.cpp', 'change_trim.cpp', 'transaction.cpp', 'write_overlay.cpp']),
+    'apply_damage.cpp', 'spread.cpp', 'state_machine.cpp', 'change_trim.cpp', 'transaction.cpp', 'write_overlay.cpp']),
   custom_target(kwargs: core_unit, output: 'stores.unity.cpp', input: [
     'account.cpp', 'collection_store.cpp', 'graph_header.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
-    'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp',
+    'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp', 'stored_point.cpp',
     'nearby_points.cpp', 'preconditions.cpp', 'request_queue.cpp', 'snapshot_task.cpp']),
   include_directories: root_inc, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])
 apply_dep = declare_dependency(link_with: apply_lib, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])

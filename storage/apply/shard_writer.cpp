@@ -67,22 +67,22 @@ result<void> shard_writer::read_ahead(const std::vector<std::string>& ids) {
   return {};
 }
 
-result<std::optional<point_record>> shard_writer::read(const std::string& id) {
+result<std::optional<stored_point>> shard_writer::read(const std::string& id) {
   auto known = ahead_.extract(id);
   auto bytes = known.empty() ? overlay_.get(points, keys_.point(collection_->id, shard_, id))
                              : result<std::optional<std::string>>(std::optional<std::string>(std::move(known.mapped())));
   if (!bytes) return bytes.error();
-  if (!*bytes) return std::optional<point_record>{};
-  auto record = decode_point(id, **bytes);
+  if (!*bytes) return std::optional<stored_point>{};
+  auto record = decode_stored_point(id, **bytes);
   if (!record) return record.error();
-  return std::optional<point_record>(std::move(*record));
+  return std::optional<stored_point>(std::move(*record));
 }
 
-result<std::optional<point_record>> shard_writer::find(const std::string& id, write_outcome& out) {
+result<std::optional<stored_point>> shard_writer::find(const std::string& id, write_outcome& out) {
   auto found = read(id);
   if (!found || !*found || !(*found)->data.expired(now_ms_)) return found;
   if (auto gone = remove(**found, out); !gone) return gone.error();
-  return std::optional<point_record>{};
+  return std::optional<stored_point>{};
 }
 
 result<void> shard_writer::count_parent(const std::string& payload, int change) {
@@ -99,11 +99,11 @@ seq_no shard_writer::next_seq() {
   return seq_no(++counters_.last_seq.value);
 }
 
-result<void> shard_writer::retire(const point_record& old, seq_no at) {
+result<void> shard_writer::retire(const stored_point& old, seq_no at) {
   if (history_) history_->keep_point(collection_->id, shard_, old, at);
   // Copy on write: the snapshot's steps may not have reached this point yet.
   if (const auto& task = collection_->task; task && task->kind == task_kind::snapshot && old.seq <= task->last_seqs[shard_.value])
-    overlay_.put(points, keys_.snapshot_point(collection_->id, shard_, task->snapshot, old.data.id.str()), encode_point(old.seq, old.data));
+    overlay_.put(points, keys_.snapshot_point(collection_->id, shard_, task->snapshot, old.data.id.str()), encode_stored_point(old.seq, old.data, old.missing));
   overlay_.erase(points, keys_.change(collection_->id, shard_, old.seq));
   if (collection_->is_indexed()) overlay_.put(points, keys_.tombstone(collection_->id, shard_, old.seq), tenant_keyspace::be64(at.value));
   if (old.data.expires_ms != 0) {
@@ -117,9 +117,11 @@ result<void> shard_writer::retire(const point_record& old, seq_no at) {
   return count_parent(old.data.payload, -1);
 }
 
-void shard_writer::add_row(point&& p) {
+void shard_writer::add_row(point&& p, const missing_vectors& missing) {
   const auto seq = counters_.last_seq;
-  overlay_.put(points, keys_.point(collection_->id, shard_, p.id.str()), encode_point(seq, p));
+  auto record = encode_stored_point(seq, p, missing);
+  const bool whole = !record.starts_with(value_reference::version_1);
+  overlay_.put(points, keys_.point(collection_->id, shard_, p.id.str()), std::move(record));
   overlay_.put(points, keys_.change(collection_->id, shard_, seq), change_value('+', p.id.str()));
   if (p.expires_ms != 0) {
     overlay_.put(points, keys_.expiry(collection_->id, shard_, p.expires_ms, seq), p.id.str());
@@ -129,17 +131,18 @@ void shard_writer::add_row(point&& p) {
   written_ += logical_bytes(p);
   counters_.payload_bytes += p.payload.size();
   ++counters_.points;
+  if (!whole) return request_reload();  // its zeros must not reach a segment
   if (collection_->is_indexed()) delta_.rows.push_back({seq, std::move(p)});
 }
 
-result<item_outcome> shard_writer::upsert(point&& p, write_outcome& out) {
+result<item_outcome> shard_writer::upsert(point&& p, write_outcome& out, const missing_vectors& missing) {
   if (p.expires_ms == 0 && collection_->ttl_seconds != 0)
     p.expires_ms = now_ms_ + 1000 * static_cast<std::int64_t>(collection_->ttl_seconds);
   adopt_layouts(collection_->config.vectors, p.named);
-  return put(std::move(p), out);
+  return put(std::move(p), out, missing);
 }
 
-result<item_outcome> shard_writer::put(point&& p, write_outcome& out) {
+result<item_outcome> shard_writer::put(point&& p, write_outcome& out, const missing_vectors& missing) {
   item_outcome item;
   const auto& config = collection_->config;
   // A restore or a clone compares what it has built with its source.
@@ -162,7 +165,7 @@ result<item_outcome> shard_writer::put(point&& p, write_outcome& out) {
   const auto before = *old ? logical_bytes((*old)->data) : 0, after = logical_bytes(p);
   (after > before ? out.bytes_added : out.bytes_freed) += after > before ? after - before : before - after;
   ++(item.created ? out.inserted : out.updated);
-  add_row(std::move(p));
+  add_row(std::move(p), missing);
   return item;
 }
 
@@ -185,7 +188,7 @@ result<item_outcome> shard_writer::erase(const std::string& id, seq_no only_vers
   return item;
 }
 
-result<seq_no> shard_writer::remove(const point_record& old, write_outcome& out) {
+result<seq_no> shard_writer::remove(const stored_point& old, write_outcome& out) {
   const auto seq = next_seq();
   if (auto done = retire(old, seq); !done) return done.error();
   const auto& id = old.data.id.str();
@@ -218,8 +221,10 @@ result<item_outcome> shard_writer::update(const update_point_op& op, write_outco
   std::erase_if(changed.named, [&op](const named_vector& v) { return std::ranges::count(op.erased, v.name) != 0; });
   auto incoming = op.named;
   adopt_layouts(collection_->config.vectors, incoming);
+  if (op.vector) (*old)->missing.by_name.erase("");
+  for (const auto& v : incoming) (*old)->missing.by_name.erase(v.name);
   for (auto& v : incoming) put_by_name(changed.named, std::move(v));
-  return put(std::move(changed), out);
+  return put(std::move(changed), out, (*old)->missing);
 }
 
 result<item_outcome> shard_writer::set_expiry(const set_expiry_op& op, write_outcome& out) {
@@ -228,7 +233,7 @@ result<item_outcome> shard_writer::set_expiry(const set_expiry_op& op, write_out
   if (!*old) return item_outcome{ec::vector_not_found, {}, false};
   point changed = std::move((*old)->data);
   changed.expires_ms = static_cast<std::int64_t>(op.expires_ms);
-  return put(std::move(changed), out);
+  return put(std::move(changed), out, (*old)->missing);
 }
 
 result<item_outcome> shard_writer::patch(const std::string& id, seq_no only_version, std::string_view patch_text,
@@ -251,7 +256,7 @@ result<item_outcome> shard_writer::patch(const std::string& id, seq_no only_vers
   }
   point changed = (*old)->data;
   changed.payload = std::move(*merged);
-  return put(std::move(changed), out);
+  return put(std::move(changed), out, (*old)->missing);
 }
 
 result<void> shard_writer::replace_text(const replace_text_op& op, write_outcome& out) {
@@ -287,7 +292,7 @@ result<snapshot_record> shard_writer::create_snapshot(const std::string& id, std
   const auto [begin, end] = keys_.range(collection_->id, shard_, 'P');
   auto scanned = overlay_.scan(points, begin, end, [&](std::string_view key, std::string_view value) {
     copies.emplace_back(keys_.snapshot_point(collection_->id, shard_, id, tenant_keyspace::rest(key)), value);
-    record.bytes += value.size();
+    record.bytes += whole_size(value);
   });
   if (!scanned) return scanned.error();
   record.points = copies.size();
@@ -303,23 +308,23 @@ result<void> shard_writer::restore_snapshot(const std::string& id, write_outcome
     present.emplace_back(tenant_keyspace::rest(key));
   });
   if (!scanned) return scanned.error();
-  std::vector<point> kept;
+  std::vector<stored_point> kept;
   result<void> bad;
   std::tie(begin, end) = keys_.range(collection_->id, shard_, 'Z', id + '\0');
   const auto skip = id.size() + 1;
   scanned = overlay_.scan(points, begin, end, [&](std::string_view key, std::string_view value) {
-    auto record = decode_point(tenant_keyspace::rest(key).substr(skip), value);
+    auto record = decode_stored_point(tenant_keyspace::rest(key).substr(skip), value);
     if (!record)
       bad = record.error();
     else if (!record->data.expired(now_ms_))
-      kept.push_back(std::move(record->data));
+      kept.push_back(std::move(*record));
   });
   if (!scanned) return scanned.error();
   if (!bad) return bad.error();
   for (const auto& old : present)
     if (auto item = erase(old, seq_no{}, out); !item) return item.error();
   for (auto& p : kept)
-    if (auto item = put(std::move(p), out); !item) return item.error();
+    if (auto item = put(std::move(p.data), out, p.missing); !item) return item.error();
   return {};
 }
 
@@ -330,13 +335,15 @@ void shard_writer::set_size(const restored_size& size) {
 }
 
 result<void> shard_writer::restore_point(const std::string& id, std::string_view present, std::string_view saved) {
-  const auto old = present.empty() ? result<point_record>(point_record{}) : decode_point(id, present);
+  const auto old = present.empty() ? result<stored_point>(stored_point{}) : decode_stored_point(id, present);
   if (!old) return old.error();
   if (saved.empty()) return rewrite(&*old, nullptr);
-  auto wanted = decode_point(id, saved);
+  auto wanted = decode_stored_point(id, saved);
   if (!wanted) return wanted.error();
-  if (present.size() == saved.size() && encode_point(old->seq, wanted->data) == present) return {};
-  return rewrite(present.empty() ? nullptr : &*old, &wanted->data);
+  const auto same = whole_size(present) == whole_size(saved) ? have_same_content(*old, *wanted) : false;
+  guessed_ |= !same.has_value();
+  if (same.value_or(false)) return {};
+  return rewrite(present.empty() ? nullptr : &*old, &*wanted);
 }
 
 result<item_outcome> shard_writer::stage(const std::string& id, seq_no only_version, const json_value& changes, staged_write& staged) {
@@ -368,36 +375,37 @@ result<std::uint64_t> shard_writer::write_staged(const std::string& id, const js
   const auto old = read(id);
   if (!old) return old.error();
   if (!*old) return std::uint64_t{0};
-  point changed;
+  stored_point changed;
   if (changes.present()) {
     auto merged = merge_patch((*old)->data.payload, changes);
     if (!merged) return merged.error();
-    changed = (*old)->data;
-    changed.payload = std::move(*merged);
+    changed = **old;
+    changed.data.payload = std::move(*merged);
   }
   if (auto done = rewrite(&**old, changes.present() ? &changed : nullptr); !done) return done.error();
   return logical_bytes((*old)->data);
 }
 
-result<void> shard_writer::rewrite(const point_record* old, point* wanted) {
+result<void> shard_writer::rewrite(const stored_point* old, stored_point* wanted) {
   const auto before = mark();
   if (wanted) {
     const auto seq = next_seq();
     if (old)
       if (auto done = retire(*old, seq); !done) return done;
-    if (auto done = count_parent(wanted->payload, +1); !done) return done;
-    add_row(std::move(*wanted));
+    if (auto done = count_parent(wanted->data.payload, +1); !done) return done;
+    add_row(std::move(wanted->data), wanted->missing);
   } else if (old) {
     write_outcome counted_at_the_start;
     if (auto gone = remove(*old, counted_at_the_start); !gone) return gone.error();
   }
   set_size({before.counters.points, before.counters.bytes, before.counters.payload_bytes});
-  roll_back({counters_, before.rows, before.tombstones});  // only the delta
+  roll_back({counters_, before.rows, before.tombstones, before.reload});  // only the delta
   return {};
 }
 
 void shard_writer::roll_back(const place& to) {
   counters_ = to.counters;
+  delta_.reload = to.reload;
   delta_.rows.erase(delta_.rows.begin() + static_cast<std::ptrdiff_t>(to.rows), delta_.rows.end());
   delta_.tombstones.resize(to.tombstones);
 }

@@ -3,6 +3,7 @@
 // the delta for the live shard. Owned by the state machine's transaction; one thread.
 #include "storage/apply/history.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/apply/stored_point.hpp"
 
 namespace waggle {
 
@@ -28,7 +29,7 @@ class shard_writer {
   result<void> read_ahead(const std::vector<std::string>& ids);
 
   /// A point without an end gets the collection's.
-  result<item_outcome> upsert(point&& p, write_outcome& out);
+  result<item_outcome> upsert(point&& p, write_outcome& out, const missing_vectors& missing = {});
   /// `only_version` 0 = any version.
   result<item_outcome> erase(const std::string& id, seq_no only_version, write_outcome& out);
   result<item_outcome> update(const update_point_op& op, write_outcome& out);
@@ -37,7 +38,7 @@ class shard_writer {
   result<item_outcome> set_expiry(const set_expiry_op& op, write_outcome& out);
   result<void> replace_text(const replace_text_op& op, write_outcome& out);
   /// None, and deletes it, when it has ended.
-  result<std::optional<point_record>> find(const std::string& id, write_outcome& out);
+  result<std::optional<stored_point>> find(const std::string& id, write_outcome& out);
   result<snapshot_record> create_snapshot(const std::string& id, std::int64_t now_ms);
   result<void> restore_snapshot(const std::string& id, write_outcome& out);
 
@@ -57,26 +58,29 @@ class shard_writer {
     shard_counters counters;
     std::size_t rows = 0;
     std::size_t tombstones = 0;
+    bool reload = false;
   };
-  place mark() const { return {counters_, delta_.rows.size(), delta_.tombstones.size()}; }
+  place mark() const { return {counters_, delta_.rows.size(), delta_.tombstones.size(), delta_.reload}; }
   void roll_back(const place& to);
 
   /// Writes the counters into the batch and hands over the delta. The writer is empty afterwards.
   shard_delta finish();
   const collection_record& collection() const { return *collection_; }
   const shard_counters& counters() const { return counters_; }
+  /// A restore could not tell whether a point with lost vectors had changed.
+  bool has_guessed() const { return guessed_; }
 
  private:
-  result<std::optional<point_record>> read(const std::string& id);
+  result<std::optional<stored_point>> read(const std::string& id);
   /// Writes the point as it is.
-  result<item_outcome> put(point&& p, write_outcome& out);
-  result<seq_no> remove(const point_record& old, write_outcome& out);
+  result<item_outcome> put(point&& p, write_outcome& out, const missing_vectors& missing = {});
+  result<seq_no> remove(const stored_point& old, write_outcome& out);
   result<void> count_parent(const std::string& payload, int change);
-  void add_row(point&& p);
+  void add_row(point&& p, const missing_vectors& missing);
   /// Changes the store, but neither the size nor the delta. One of the two may be null; `wanted` is moved from.
-  result<void> rewrite(const point_record* old, point* wanted);
+  result<void> rewrite(const stored_point* old, stored_point* wanted);
   /// Takes the old version out of index and counters; the change at `at` replaces it.
-  result<void> retire(const point_record& old, seq_no at);
+  result<void> retire(const stored_point& old, seq_no at);
   seq_no next_seq();
 
   write_overlay& overlay_;
@@ -88,6 +92,7 @@ class shard_writer {
   history_writer* history_ = nullptr;
   shard_counters counters_;
   shard_delta delta_;
+  bool guessed_ = false;
   std::map<std::string, std::string> ahead_;  ///< encoded points by id; `read` takes each once
 };
 

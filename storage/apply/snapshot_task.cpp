@@ -1,6 +1,8 @@
 #include "storage/apply/snapshot_task.hpp"
 
 #include "base/codec.hpp"
+#include "storage/apply/stored_point.hpp"
+#include "storage/kv/quarantined_records.hpp"
 
 namespace waggle {
 namespace {
@@ -156,13 +158,17 @@ result<void> snapshot_planner::read_totals() {
 }
 
 result<void> snapshot_planner::measure() {
+  const lost_vectors_as_references to_name_them;
   const auto range = keys_.range(of_.id, shard_, 'Z', op_.snapshot + '\0');
   auto& size = op_.sizes[shard_.value];
   std::size_t bytes = 0;
   result<void> decoded;
   const auto add = [&](std::string_view key, std::string_view value) {
     from_ = key.substr(range.first.size());
-    const auto record = decode_point(from_, value);
+    auto record = decode_stored_point(from_, value);
+    if (record && !record->missing.by_name.empty())
+      record = failure(ec::tenant_unavailable, "The snapshot's vectors of point '" + from_ +
+                                                   "' were lost to damage on disk; restore another snapshot or a backup");
     if (!record) {
       decoded = record.error();
       return false;

@@ -9,6 +9,7 @@
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/request_queue.hpp"
 #include "storage/apply/runner.hpp"
+#include "storage/kv/quarantined_records.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {
@@ -43,6 +44,9 @@ result<std::unique_ptr<state_machine>> state_machine::open(kv_store& kv, group_i
   if (!found) return found.error();
   if (*found && value.size() == 16)
     machine->totals_ = {tenant_keyspace::read_be64(value), tenant_keyspace::read_be64(std::string_view(value).substr(8))};
+  found = kv.get(meta, group_keys::refused(group), value);
+  if (!found) return found.error();
+  if (*found) machine->last_refused_ = log_index(tenant_keyspace::read_be64(value));
   auto moved = residences::read(kv, nullptr, group);
   if (!moved) return moved.error();
   machine->residences_ = std::move(*moved);
@@ -62,6 +66,7 @@ std::size_t state_machine::one_batch(const std::vector<committed_entry>& entries
 }
 
 result<applied_batch> state_machine::apply(const std::vector<committed_entry>& entries) {
+  const lost_vectors_as_references carried;
   transaction tx(kv_, accounts_);
   applied_batch done;
   auto last = applied_;
@@ -77,7 +82,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     return f;
   };
   for (const auto& committed : entries) {
-    if (tx.has_task_step || tx.written > batch_bytes) break;
+    if (tx.has_task_step || tx.refused_for_damage || tx.written > batch_bytes) break;
     owners.emplace_back();
     if (committed.index <= last) {
       done.outcomes.push_back(refused_entry(ec::conflict, "Entry was applied before"));
@@ -88,7 +93,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     owners.back() = entry->owner;
     erased = kv_.has_tenant_keys() && is_erasure(*entry) ? std::optional(entry->owner) : std::nullopt;
     const auto keys_before = tx.overlay.changed_keys();
-    auto outcome = apart ? apply_apart(tx, committed.index, *entry) : apply_one(tx, committed.index, *entry);
+    auto outcome = apply_despite_damage(tx, committed, *entry);
     if (!outcome) return fail(outcome.error());
     constexpr std::size_t bulk_keys = 512, bulk_bytes = 256 * 1024;
     if (tx.has_task_step || committed.bytes.size() >= bulk_bytes || tx.overlay.changed_keys() >= keys_before + bulk_keys)
@@ -99,6 +104,7 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
     done.outcomes.push_back(std::move(*outcome));
   }
   for (auto& [key, writer] : tx.shards) {
+    done.may_differ |= writer.has_guessed();
     auto delta = writer.finish();
     done.shards.push_back(std::move(delta));
   }
@@ -118,8 +124,16 @@ result<applied_batch> state_machine::apply(const std::vector<committed_entry>& e
   } else {
     tx.overlay.put(meta, group_keys::applied(group_), tenant_keyspace::be64(last.value));
     tx.overlay.put(meta, group_keys::totals(group_), group_keys::encode(tx.totals));
-    if (auto written = kv_.write(tx.overlay.batch(), kv_sync::no, life_); !written) return fail(written.error());
+    auto batch = tx.overlay.batch();
+    quarantined_records::mark(batch, tx.quarantined, last);
+    if (auto written = kv_.write(batch, kv_sync::no, life_); !written) return fail(written.error());
     keep_accounts(done.accounts, tx.counted_reads);
+  }
+  if (!tx.quarantined.empty()) quarantined_records(kv_).note_change();
+  if (tx.refused_for_damage) {
+    last_refused_ = last;
+    // A replay would apply the entry. If this fails, the store takes no later write either.
+    if (kv_.sync_tenants()) static_cast<void>(kv_.sync_wal());
   }
   if (erased && done.outcomes.back().code == ec::ok)
     if (const auto gone = kv_.shred(*erased); !gone)

@@ -28,6 +28,7 @@ namespace waggle {
 struct committed_entry {
   log_index index;
   std::string bytes;  ///< encode_entry's
+  bool refusable = false;  ///< no other replica applies it, and it was never applied or acknowledged
 };
 
 /// What one shard does in memory after a batch: insert the rows (seq ascending), then mark the tombstones.
@@ -71,6 +72,7 @@ struct applied_batch {
   std::vector<record_change> records;
   usage_counters counted;  ///< what the accounts of all of them grew by; `billed_counters` only
   std::vector<tenant_id> bulk_owners = {};  ///< of the entries that were large, or changed many keys
+  bool may_differ = false;  ///< from other replicas: a result depended on the numbers of a lost vector
 };
 
 /// Of all tenants of the group, exact; kept in the batch of the write that changes them.
@@ -87,6 +89,8 @@ class state_machine {
 
   /// All entries up to here are done, and durable in every database when the machine has just been opened.
   log_index applied() const { return applied_; }
+  /// The last entry that was refused because of damage. A new replica must not apply the log up to there.
+  log_index last_refused() const { return last_refused_; }
   const group_totals& totals() const { return totals_; }
   /// Entries of a tenant that is away are refused with NOT_READY; of reads that are counted, the outcome's `ids` name such tenants.
   const residences& tenants() const { return residences_; }
@@ -108,6 +112,8 @@ class state_machine {
   std::string window_key(const tenant_id& owner, log_index index) const;
   result<void> slide_window(transaction& tx, const tenant_id& owner, std::size_t forget_max);
   void keep_accounts(const std::vector<account_change>& written, bool of_readers);
+  // apply_damage.cpp
+  result<write_outcome> apply_despite_damage(transaction& tx, const committed_entry& committed, const log_entry& entry);
   // apply_residence.cpp
   /// Null: the entry is no step of a tenant's move.
   static const put_record_op* step_of(const log_entry& entry);
@@ -125,6 +131,7 @@ class state_machine {
   group_id group_;
   const std::uint64_t life_;  ///< of the store
   log_index applied_;
+  log_index last_refused_;
   log_index shared_applied_;  ///< what the shared database holds: ahead of `applied_` while the log is applied again
   group_totals totals_;
   residences residences_;

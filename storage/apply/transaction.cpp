@@ -9,8 +9,9 @@ result<shard_writer*> state_machine::transaction::shard(const std::shared_ptr<co
   const shard_key key{collection->owner, collection->id, id};
   auto it = shards.find(key);
   if (it == shards.end()) {
-    it = shards.emplace(key, shard_writer(overlay, written, collection, id)).first;
-    if (auto loaded = it->second.load(); !loaded) return loaded.error();
+    shard_writer writer(overlay, written, collection, id);
+    if (auto loaded = writer.load(); !loaded) return loaded.error();
+    it = shards.emplace(key, std::move(writer)).first;
   }
   it->second.begin(collection, time_ms, history.on() && !collection->aside() ? &history : nullptr);
   places_.try_emplace(key, it->second.mark());

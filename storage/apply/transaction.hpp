@@ -2,6 +2,7 @@
 // The state of one `apply` call: the overlay, the shards and tenants touched so far, the catalog changes; and how it was before
 // the entry that runs, which may be refused when most of it is done. Private to storage/apply.
 #include <map>
+#include <set>
 
 #include "storage/apply/shard_writer.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -48,6 +49,8 @@ struct state_machine::transaction {
   log_index shared_applied;  ///< what the shared database holds
   group_totals totals;
   std::uint64_t written = 0;  ///< bytes of points, also by entries that were refused after all; they are in memory several times
+  std::set<std::string> quarantined;  ///< shards that got a record with lost vectors
+  bool refused_for_damage = false;    ///< it ends the batch
   bool counted_reads = false;
   bool has_task_step = false;  ///< it ends the batch, so that the steps of many collections are not in memory together
   std::optional<write_outcome> remember_instead;  ///< of the outcome of the entry that runs

@@ -1,6 +1,7 @@
 #include "storage/apply/write_overlay.hpp"
 
 #include "storage/kv/tenant_route.hpp"
+#include "storage/kv/value_reference.hpp"
 
 namespace waggle {
 
@@ -29,6 +30,10 @@ void write_overlay::change(kv_family family, std::string key, std::optional<std:
 }
 
 void write_overlay::put(kv_family family, std::string key, std::string value) {
+  if (const auto lost = is_value_reference(family, key, value) ? value_reference::decode(value) : std::nullopt) {
+    if (!is_point_key(key)) value = lost->detached();  // only live points keep a linked file from being deleted
+    references_.push_back(key);
+  }
   change(family, std::move(key), std::move(value));
 }
 
@@ -43,11 +48,13 @@ void write_overlay::erase_range(kv_family family, const std::string& begin, cons
 }
 
 void write_overlay::mark() {
+  references_.clear();
   undo_.clear();
   erased_at_mark_ = erased_.size();
 }
 
 void write_overlay::roll_back() {
+  references_.clear();
   for (auto it = undo_.rbegin(); it != undo_.rend(); ++it) {
     if (it->before)
       of(it->family).insert_or_assign(std::move(it->key), std::move(*it->before));

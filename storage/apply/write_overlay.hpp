@@ -36,6 +36,8 @@ class write_overlay {
   /// From here on `roll_back` leads back to here.
   void mark();
   void roll_back();
+  /// The keys of the point records with lost vectors that were put since then.
+  const std::vector<std::string>& references_since_mark() const { return references_; }
   /// Everything written, for the store.
   kv_batch batch() const;
   /// The same by database.
@@ -74,6 +76,7 @@ class write_overlay {
   };
   std::vector<erased_range> erased_;  ///< before every single change: what lies in one was put after it
   std::vector<undone> undo_;          ///< since the mark
+  std::vector<std::string> references_;
   std::size_t erased_at_mark_ = 0;
 };
 

@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "storage/kv/kv_store_impl.hpp"
+#include "storage/kv/store_damage.hpp"
 
 namespace waggle {
 namespace {
@@ -198,6 +199,7 @@ result<kv_store::impl::source> kv_store::impl::find(kv_family family, std::strin
 
 failure kv_store::impl::blame(const source& from, const rocksdb::Status& s, std::string_view doing) const {
   auto why = to_failure(s, doing);
+  if (!from.owner) report_store_damage(*parts.damage, opts.directory, why);
   return from.owner ? tenants->blame(*from.owner, std::move(why)) : why;
 }
 
@@ -297,7 +299,7 @@ result<void> kv_store::drop_unused_keys() {
     const std::unique_ptr<rocksdb::Iterator> it(base->db->NewIterator(rocksdb::ReadOptions(), base->of(kv_family::points)));
     const std::string begin(owner.bytes.begin(), owner.bytes.end());
     it->Seek(to_slice(begin));
-    if (!it->status().ok()) return to_failure(it->status(), "scan");
+    if (!it->status().ok()) return impl_->blame({base, std::nullopt}, it->status(), "scan");
     if (it->Valid() && it->key().starts_with(to_slice(begin))) continue;
     if (auto gone = values->destroy(owner); !gone) return gone;
   }

@@ -10,6 +10,7 @@
 
 #include "storage/kv/kv_store_impl.hpp"
 #include "storage/kv/reference_reader.hpp"
+#include "storage/kv/store_damage.hpp"
 #include "storage/kv/value_sharing.hpp"
 
 #ifdef __SANITIZE_THREAD__
@@ -35,6 +36,7 @@ rocksdb::Status write_unobserved(rocksdb::DB& db, rocksdb::WriteBatch& batch) {
 }
 
 rocksdb::Status write_batch(rocks_database& to, rocksdb::WriteBatch& batch) {
+  const std::shared_lock beside_others(to.conditional_write);
   return to.gate.write([&] { return write_unobserved(*to.db, batch); });
 }
 
@@ -80,7 +82,11 @@ result<std::unique_ptr<kv_store>> kv_store::open(const options& opts) {
   state->parts.statistics = rocksdb::CreateDBStatistics();
   state->parts.statistics->set_stats_level(rocksdb::kExceptDetailedTimers);
   state->parts.watch = std::make_shared<error_watch>();
-  if (auto opened = state->open(rocks_database::mode::read_write); !opened) return opened.error();
+  state->parts.watch->on_failure = [damage = state->parts.damage, directory = opts.directory](const failure& why) {
+    report_store_damage(*damage, directory, why);
+  };
+  if (auto opened = state->open(rocks_database::mode::read_write); !opened)
+    return is_file_damage(opened.error()) ? explain_unopened_store(opts.directory, opened.error()) : opened.error();
   state->recall_erased();
   if (!opts.tenants_root.empty()) {
     state->open_tenants();
@@ -181,6 +187,24 @@ result<void> kv_store::write_parts(const kv_batch& batch, kv_sync sync) {
   if (!shares || !synced) return {};
   return impl_->sync(*shared.base);
 }
+
+result<bool> kv_store::impl::replace_if(kv_family family, std::string_view key, std::string_view expected, std::optional<std::string_view> value) const {
+  const auto base = use();
+  if (!base) return store_is_closed();
+  if (parts.watch->failed()) return parts.watch->why();
+  const std::lock_guard alone(base->conditional_write);
+  std::string stored;
+  auto s = base->db->Get(rocksdb::ReadOptions(), base->of(family), to_slice(key), &stored);
+  if (!s.ok() && !s.IsNotFound()) return blame({base, std::nullopt}, s, "get");
+  if (!s.ok() || stored != expected) return false;
+  rocksdb::WriteBatch out;
+  s = add_write(out, *base, value ? kv_batch::op::put : kv_batch::op::erase, family, key, value.value_or(""));
+  if (s.ok()) s = base->gate.write([&] { return write_unobserved(*base->db, out); });
+  if (auto done = parts.watch->note(s, "write"); !done) return done.error();
+  return true;
+}
+
+void kv_store::note_damage(const failure& why) const { report_store_damage(damage(), impl_->opts.directory, why); }
 
 write_journal& kv_store::journal() { return *impl_->journal; }
 damage_registry& kv_store::damage() const { return *impl_->parts.damage; }

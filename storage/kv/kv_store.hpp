@@ -89,6 +89,7 @@ class kv_store {
     int background_jobs = 2;
     std::filesystem::path tenants_root;   ///< "": all in one; else tenants' databases are `{tenants_root}/{uuid}/kv`
     std::size_t open_tenants_max = 256;   ///< databases of tenants that are open at a time
+    bool marks_syncs = false;             ///< `open` also notices a WAL that has lost its synced end (sync_mark.hpp)
   };
 
   /// storage_full, io_error (unusable or already open directory), corrupt_data (damaged files or WAL).
@@ -107,6 +108,8 @@ class kv_store {
   write_journal& journal();
   /// Of the whole node. Does not block.
   damage_registry& damage() const;
+  /// For a caller that has found a record of the shared database damaged. Other failures are ignored. Does not block.
+  void note_damage(const failure& why) const;
 
   /// False: no such key (then `value` is empty).
   result<bool> get(kv_family family, std::string_view key, std::string& value,
@@ -180,6 +183,7 @@ class kv_store {
   result<void> drop_unused_keys();
 
  private:
+  friend class quarantined_records;
   friend class value_sharing;
   struct impl;
   explicit kv_store(std::unique_ptr<impl> p);

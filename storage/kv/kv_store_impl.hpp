@@ -51,6 +51,9 @@ struct kv_store::impl {
   /// What a read of it met.
   failure blame(const source& from, const rocksdb::Status& s, std::string_view doing) const;
   result<void> sync(rocks_database& in) const;
+  /// Writes or erases a key of the shared database, unsynced, if it is stored as `expected`. No write comes between.
+  result<bool> replace_if(kv_family family, std::string_view key, std::string_view expected, std::optional<std::string_view> value) const;
+  std::atomic<std::uint64_t> quarantine_changes{0};
 
   erased_ranges erased;
   /// Of a batch that was written. `position_at`: of the database that holds a key.

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "base/checksum.hpp"
 #include "storage/kv/file_parity.hpp"
+#include "storage/kv/quarantined_records.hpp"
 #include "storage/kv/value_sharing.hpp"
 
 namespace waggle {
@@ -53,6 +55,12 @@ result<std::string_view> reference_reader::resolve(std::string_view key, std::st
   if (!reference) return unresolved("a reference to vectors is malformed");
   const link_id link{std::string(key.substr(0, shard_prefix_bytes)), reference->file};
   reference->expand(value_);
+  if (reference->file == value_reference::no_file) {
+    if (reads_lost_as_zeros) return std::string_view(value_);
+    if (lost_vectors_as_references::active()) return stored;
+    return unresolved("the record is quarantined, because its vectors were lost");
+  }
+  std::vector<value_reference::extent> missing;
   for (const auto& extent : reference->extents) {
     const auto part = std::span(value_).subspan(extent.position, extent.size);
     const auto is_right = [&] { return crc32c({part.data(), part.size()}) == extent.crc; };
@@ -65,9 +73,12 @@ result<std::string_view> reference_reader::resolve(std::string_view key, std::st
     }
     const bool lost = !recover(link, extent.offset, part) || !is_right();
     base_.links.note_damage(link, lost);
-    if (lost)
+    if (lost && lost_vectors_as_references::active())
+      missing.push_back(extent);
+    else if (lost)
       return unresolved(base_.links.path_of(link).string() + " is damaged at byte " + std::to_string(extent.offset));
   }
+  if (!missing.empty()) value_ = value_reference::encode(reference->file, missing, value_);
   return std::string_view(value_);
 }
 

@@ -19,6 +19,7 @@
 #include "base/time_slice.hpp"
 #include "storage/kv/encrypted_env.hpp"
 #include "storage/kv/missing_wals.hpp"
+#include "storage/kv/store_damage.hpp"
 
 namespace waggle {
 
@@ -64,6 +65,7 @@ failure error_watch::why() const {
 }
 
 void error_watch::remember(failure f) {
+  if (on_failure) on_failure(f);
   const std::lock_guard lock(mutex_);
   if (failed_) return;
   why_ = std::move(f);
@@ -252,6 +254,8 @@ rocksdb::DBOptions tune_database(const kv_store::options& opts, const rocks_data
 
 result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::options& opts, const shared_parts& parts,
                                                              mode how) {
+  if (auto whole = check_essential_files(opts.directory); !whole) return whole.error();
+  const auto wal = active_wal(opts.directory);
   auto env = env_of(opts.directory);
   if (!env) return env.error();
   auto opened = std::make_shared<rocks_database>();
@@ -278,8 +282,20 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
   opened->families[slot(kv_family::meta)] = handles[0];
   opened->families[slot(kv_family::raft_log)] = handles[1];
   opened->families[slot(kv_family::points)] = handles[2];
+  if (opts.marks_syncs && how == mode::read_write) {
+    if (opened->db->GetLatestSequenceNumber() < sync_mark::read(opts.directory))
+      return to_failure(rocksdb::Status::Corruption("synced writes are missing from the end of the WAL", wal.string()), "open");
+    opened->synced.open(opts.directory);
+  }
   opened->links.open(opts.directory, parts.damage);
   return opened;
+}
+
+rocksdb::Status rocks_database::sync_wal() {
+  const auto written = db->GetLatestSequenceNumber();
+  auto s = gate.sync(*db);
+  if (s.ok()) synced.write(written);
+  return s;
 }
 
 rocksdb::Status rocks_database::flush() {

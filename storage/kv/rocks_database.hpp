@@ -7,13 +7,16 @@
 
 #include <array>
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <mutex>
+#include <shared_mutex>
 #include <string_view>
 
 #include "storage/kv/damage_registry.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/kv/linked_files.hpp"
+#include "storage/kv/sync_mark.hpp"
 #include "storage/kv/value_rewriter.hpp"
 #include "storage/kv/wal_gate.hpp"
 
@@ -39,6 +42,7 @@ class error_watch final : public rocksdb::EventListener {
   bool failed() const { return failed_; }
   failure why() const;
   void clear() { failed_ = false; }
+  std::function<void(const failure&)> on_failure;  ///< set before the first database is opened
 
  private:
   void remember(failure f);
@@ -71,7 +75,7 @@ struct rocks_database {
   static std::size_t slot(kv_family family) { return static_cast<std::size_t>(family); }
   rocksdb::ColumnFamilyHandle* of(kv_family family) const { return families[slot(family)]; }
   /// In place of `db->SyncWAL()`, which may end the process beside a write that fails.
-  rocksdb::Status sync_wal() { return gate.sync(*db); }
+  rocksdb::Status sync_wal();
   /// Likewise in place of `Flush`, for all families: a log file goes only when none of them needs it.
   rocksdb::Status flush();
   /// Likewise in place of `CompactRange`, down to the last level. An empty `end`: the whole family.
@@ -79,6 +83,8 @@ struct rocks_database {
                           const value_rewrite* rewrite = nullptr);
 
   wal_gate gate;
+  sync_mark synced;
+  std::shared_mutex conditional_write;  ///< ordinary writes share it
   linked_files links;
   const std::shared_ptr<value_rewriter> rewriter = std::make_shared<value_rewriter>();
   std::unique_ptr<rocksdb::Env> env;

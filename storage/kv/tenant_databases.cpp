@@ -8,6 +8,7 @@
 
 #include "base/log.hpp"
 #include "storage/kv/directory.hpp"
+#include "storage/kv/store_damage.hpp"
 
 namespace waggle {
 namespace {
@@ -27,7 +28,7 @@ class tenant_watch final : public rocksdb::EventListener {
   tenant_watch(std::shared_ptr<error_watch> all, std::function<void(failure)> damaged)
       : all_(std::move(all)), damaged_(std::move(damaged)) {}
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* s) override {
-    if (s && s->IsCorruption())
+    if (s && is_file_damage(to_failure(*s, "")))
       damaged_(to_failure(*s, "background work"));
     else
       all_->OnBackgroundError(reason, s);
@@ -75,7 +76,7 @@ failure tenant_databases::shut_out(const tenant_id& owner, const failure& why) {
     const std::lock_guard lock(mutex_);
     auto [it, fresh] = quarantined_.try_emplace(owner);
     news = fresh;
-    it->second = {why, is_of_the_disk(why) ? steady_ms() + retry_ms : 0};
+    it->second = {why, is_of_the_disk(why) && (fresh || it->second.retry_at_ms != 0) ? steady_ms() + retry_ms : 0};
     any_quarantined_ = true;
   }
   if (news)
@@ -92,7 +93,7 @@ failure tenant_databases::blame(const tenant_id& owner, failure why) {
 
 result<void> tenant_databases::judge(const tenant_id& owner, const rocksdb::Status& s, std::string_view doing) {
   if (s.ok()) return {};
-  if (s.IsIOError()) return parts_.watch->note(s, doing);
+  if (s.IsIOError() && !is_file_damage(to_failure(s, doing))) return parts_.watch->note(s, doing);
   return blame(owner, to_failure(s, doing));
 }
 
@@ -318,7 +319,7 @@ result<void> tenant_databases::reopen_unsynced() {
   for (const auto& [owner, mark] : unsynced_now()) {
     opts.directory = directory_of(owner);
     const auto base = rocks_database::open(opts, parts_, rocks_database::mode::read_write);
-    if (!base && is_of_the_disk(base.error())) return base.error();
+    if (!base && is_of_the_disk(base.error()) && !is_file_damage(base.error())) return base.error();
     if (!base) shut_out(owner, base.error());
     take_mark(owner, mark);
   }

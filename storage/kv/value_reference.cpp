@@ -54,4 +54,10 @@ void value_reference::expand(std::string& value) const {
   value.append(left);
 }
 
+std::string value_reference::detached() const {
+  std::string value;
+  expand(value);
+  return encode(no_file, extents, value);
+}
+
 }  // namespace waggle

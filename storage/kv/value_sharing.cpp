@@ -288,6 +288,7 @@ result<bool> value_sharing::repair(const std::string& key, std::string_view copy
   if (!s.ok() && !s.IsNotFound()) return to_failure(s, "get");
   const auto reference = value_reference::decode(stored);
   if (!reference) return true;  // it was replaced or deleted meanwhile
+  if (reference->file == value_reference::no_file) return false;
   for (const auto& extent : reference->extents) {
     const auto bytes = copy.substr(std::min<std::size_t>(extent.position, copy.size()), extent.size);
     if (bytes.size() != extent.size || crc32c(bytes) != extent.crc) return false;

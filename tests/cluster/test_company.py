@@ -113,6 +113,7 @@ def test_a_node_that_waits_for_others_can_be_stopped(make_cluster):
         node.kill9()
     alone = cluster.nodes[1]
     shutil.rmtree(alone.data_dir / "_node" / "kv")  # so it can't be ready before somebody leads
+    (alone.data_dir / "_node" / "known_peers.json").unlink(missing_ok=True)  # as right after its join
     alone.spawn()
     cluster.wait_until(lambda: any(e["message"] == "this node is one of a cluster" for e in alone.log_events()))
     assert alone.stop(timeout=20) == 0

@@ -108,17 +108,18 @@ result<void> node::start() {
     copy_identity_files(own);
     return result<void>();
   };
-  return supervisor_.start({
+  const auto started = supervisor_.start({
       {"key_material", [this] { return check_key_material(config_); }},  // first: a node that fails after its join costs the cluster a voter
       {"format_version", by(&node::read_format_version)},
       {"identity_files", [own] { return restore_identity_files(own); }},
+      {"store_rebuild", by(&node::rebuild_store)},
       {"node_identity", by(&node::find_company)},
       {"format_version_file", by(&node::pin_format_version)},
       {"store", by(&node::open_store), by(&node::close_store)},
       {"actors", by(&node::start_actors), by(&node::stop_actors)},
       {"memory_reclaimer", by(&node::start_reclaimer), [this] { reclaimer_.reset(); }},
       {"peer_listener", by(&node::hear_peers), by(&node::close_peers)},
-      children::service("vector_repair", cluster_->repair),  // the replay may need it
+      {"vector_repair", by(&node::start_repairs), by(&node::stop_repairs)},
       {"liveness_listener", by(&node::tell_orchestrator)},
       {"log_replay", by(&node::wait_until_ready)},
       {"upgrade_service", by(&node::open_upgrade_service)},
@@ -147,6 +148,7 @@ result<void> node::start() {
       children::service("audit_witness", access_->witness),
       {"client_listeners", by(&node::listen), by(&node::drain)},
   });
+  return started ? result<void>() : after_failed_start(started.error());
 }
 
 bool told_to_stop() {
@@ -189,6 +191,7 @@ result<void> node::open_store() {
   kv_store::options options;
   options.directory = data_dir / "_node" / "kv";
   options.fsync = config_.durability.fsync;
+  options.marks_syncs = true;
   options.block_cache_bytes = std::min<std::size_t>(options.block_cache_bytes, memory_->limit() / 16);
   options.write_buffer_bytes = std::min<std::size_t>(options.write_buffer_bytes, memory_->limit() / 8);
   const bool apart = config_.tenancy.isolation == "storage";

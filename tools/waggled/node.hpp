@@ -38,6 +38,11 @@ class node {
   void on_finalized();
   result<void> open_store();
   result<void> find_company();
+  result<void> rebuild_store();
+  result<void> start_repairs();
+  void stop_repairs();
+  /// Names damage to the store. In a cluster, it asks for a restart that rebuilds the store.
+  failure after_failed_start(failure why);
   result<void> hear_peers();
   void close_peers();
   void open_spread();
@@ -99,6 +104,7 @@ class node {
   std::atomic<bool> listening_{false};
   std::atomic<bool> wants_restart_{false};
   bool started_finalized_ = false;
+  std::optional<bool> rebuild_succeeded_;  ///< none: this start has tried no rebuild of the store
   node_supervisor supervisor_;
   std::unique_ptr<recall_sampler> recall_;  ///< shards know it, and its work is the runtime's, which ends before
 };

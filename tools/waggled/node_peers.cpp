@@ -114,7 +114,7 @@ result<void> node::hear_peers() {
   cluster_->warm = std::make_unique<warm_replicas>(warm_replicas::parts{*services_, *groups_, *cluster_->rpc, *data_->grants, directory_, metrics_,
                                                                         config_.cluster.copy_bytes_per_second,
                                                                         1'000'000 * config_.cluster.handover_wait_seconds});
-  cluster_->repair = std::make_unique<vector_repair>(*runtime_, *kv_, *groups_, *cluster_->rpc);
+  cluster_->repair = std::make_unique<vector_repair>(*runtime_, *kv_, *groups_, cluster_->rpc.get());
   auto exchange = [this](group_id group) {
     return tenancy_->keeper->exchange_state(group, [this, group] {
       auto adopted = adopt_copied_group(*kv_, config_.data_dir, group, groups_->hashed(), [this] { return state_.draining.load(); });

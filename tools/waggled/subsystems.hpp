@@ -11,6 +11,7 @@
 #include "actors/cluster/cluster_controller.hpp"
 #include "actors/cluster/cluster_roll.hpp"
 #include "actors/cluster/state_comparison.hpp"
+#include "actors/cluster/store_monitor.hpp"
 #include "actors/cluster/upgrade_registry.hpp"
 #include "actors/cluster/upgrade_service.hpp"
 #include "actors/cluster/vector_repair.hpp"
@@ -87,7 +88,8 @@ struct cluster_subsystem {
   std::unique_ptr<peer_trust> trust;
   std::unique_ptr<peer_lines> rpc;
   std::unique_ptr<warm_replicas> warm;
-  std::unique_ptr<vector_repair> repair;
+  std::unique_ptr<vector_repair> repair;  ///< also on a single node
+  std::unique_ptr<store_monitor> store_health;
   std::unique_ptr<state_copy> snapshots;
   std::unique_ptr<peer_door> listener;
   std::unique_ptr<http_server> server;

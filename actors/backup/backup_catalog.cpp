@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/backup/suspended_job.hpp"
+
 namespace waggle {
 
 backup_reply<std::vector<backup_record>> backup_catalog::list(tenant_id user) {
@@ -32,10 +34,28 @@ backup_reply<std::vector<backup_record>> backup_catalog::list(tenant_id user) {
 }
 
 backup_reply<backup_record> backup_catalog::find(tenant_id user, std::string id) {
+  // First: a suspended backup that starts again is listed before its fence changes.
+  result<std::vector<record_change>> fences = std::vector<record_change>();
+  if (with_.peers) fences = co_await with_.read(std::string(backup_jobs_space));
+  if (!fences) co_return fences.error();
   auto all = co_await list(user);
   if (!all) co_return all.error();
   for (auto& one : *all)
     if (one.id == id) co_return std::move(one);
+  for (const auto& fence : *fences) {
+    const auto job = fence.key == to_string(user) ? decode_suspended_job(*fence.value) : std::nullopt;
+    const auto* request = job && job->id == id ? std::get_if<backup_wish>(&job->request) : nullptr;
+    if (!request) continue;
+    backup_record waiting;
+    waiting.id = id;
+    waiting.user = user;
+    waiting.name = request->name;
+    waiting.description = request->description;
+    waiting.native = request->kind.native;
+    waiting.created_ms = job->begun_ms;
+    waiting.status = backup_status::creating;
+    co_return waiting;
+  }
   co_return failure(ec::backup_not_found);
 }
 

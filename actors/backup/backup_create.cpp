@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/backup/suspended_job.hpp"
 #include "actors/backup/whole_view.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
@@ -68,14 +69,14 @@ result<file_facts> write_part(const std::filesystem::path& part, const selection
 
 backup_reply<backup_record> backup_creator::create(tenant_id user, backup_wish wish, int deadline_ms, bool begun_is_enough) {
   backup_record about;
-  about.id = job_id_of(user, wish.request_key);
+  about.id = wish.resumed_id.empty() ? job_id_of(user, wish.request_key) : wish.resumed_id;
   about.user = user;
   about.name = wish.name;
   about.description = wish.description;
   about.native = wish.kind.native;
   about.compressed = about.native || with_.backup.compression_level > 0;
   const bool may_be_there = !wish.request_key.empty();
-  auto spared = std::move(wish.spared);
+  auto spared = wish.spared;
   making how = [this, wish = std::move(wish)](backup_record what, backup_work& mine, begun_answer begun) { return make(std::move(what), wish, mine, std::move(begun)); };
   co_return co_await publisher_.begin_making(std::move(about), std::move(how), std::move(spared), may_be_there, deadline_ms, begun_is_enough);
 }
@@ -92,6 +93,7 @@ backup_reply<backup_record> backup_creator::make(backup_record about, backup_wis
   backup_job job{.id = about.id, .user = about.user, .backup_id = about.id, .collections = about.collections, .begun_ms = about.created_ms};
   job.points = about.vectors;
   mine.part = with_.folder.own_part(about.user, about.id);
+  mine.suspension = encode_suspended_job({about.id, about.created_ms, wish});
   auto begin = [this, &about, &job, &mine, &begun, adds = *base != nullptr, bytes = what.bytes]() -> backup_reply<void> {
     auto may = co_await journal_.begin_job(about.user, &job, mine);
     if (!may) co_return may;

@@ -133,6 +133,14 @@ backup_reply<void> backup_jobs::end_job(tenant_id user, std::optional<backup_rec
   co_return co_await with_.records.write(std::move(*changes), made.has_value());
 }
 
+boost::asio::awaitable<bool> backup_jobs::leave_suspended(tenant_id user, backup_work& mine) {
+  if (!mine.run.suspended() || mine.suspension.empty()) co_return false;
+  if (!mine.part.empty()) static_cast<void>(co_await with_.drop(mine.part));
+  operation change = put_record_op{std::string(backup_jobs_space), to_string(user), mine.suspension, mine.claim};
+  const auto written = co_await with_.write(std::move(change));
+  co_return written.has_value();
+}
+
 backup_reply<void> backup_jobs::forget_jobs(tenant_id user) {
   const auto all = co_await jobs(user);
   if (!all) co_return all.error();

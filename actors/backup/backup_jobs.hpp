@@ -14,9 +14,15 @@ struct backup_work {
   std::filesystem::path part = {};                ///< a backup's file, until it has its place; "": it has it
   std::string sign = {};                          ///< what stands for it in `backup_jobs_space`
   std::uint64_t claim = 0;                        ///< version of that record
+  std::string suspension = {};  ///< what that record becomes if the job is suspended; "": it cannot be
 };
 
 inline failure another_leads() { return failure(ec::shutting_down, "The tenant's leader has changed; retry"); }
+
+inline failure job_handed_over() {
+  return failure(ec::deadline_exceeded,
+                 "The job continues on the tenant's next leader; repeat the request to keep waiting for it");
+}
 
 class backup_jobs {
  public:
@@ -39,6 +45,8 @@ class backup_jobs {
   /// the user now has cleared it away.
   backup_reply<void> write_as(tenant_id user, backup_work& mine, std::vector<operation> changes, bool grows,
                               bool ends = false);
+  /// True if the job was stopped for a handover, and is now left to the next leader.
+  boost::asio::awaitable<bool> leave_suspended(tenant_id user, backup_work& mine);
   backup_reply<void> forget_jobs(tenant_id user);
   boost::asio::awaitable<bool> still_leads(tenant_id user);
 

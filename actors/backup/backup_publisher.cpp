@@ -76,6 +76,9 @@ backup_reply<backup_record> backup_publisher::finish_job(backup_record about, re
                                                          backup_work& mine, backup_job& job) {
   co_await mine.run.checkpoint();
   if (!facts && mine.run.interrupted()) co_return facts.error();
+  if (!facts)
+    if (const bool left = co_await journal_.leave_suspended(about.user, mine); left)
+      co_return about;  // still `creating`
   std::string checksum;
   if (facts) {
     checksum = facts->sha256;

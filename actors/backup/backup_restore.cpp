@@ -5,6 +5,7 @@
 #include "actors/backup/abandoned_staging.hpp"
 #include "actors/backup/snapshot_carrier.hpp"
 #include "actors/backup/staged_graph.hpp"
+#include "actors/backup/suspended_job.hpp"
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "base/log.hpp"
@@ -142,7 +143,11 @@ backup_reply<backup_job> backup_restorer::begin_restore(tenant_id user, restore_
   if (!request_key.empty()) request_key += " restore";  // a backup may have the same key
   auto id = job_id_of(user, request_key);
   if (auto known = co_await journal_.find_job(user, id)) co_return known;
-  const auto running = join_restore(user, std::move(wish), std::move(id), true);
+  co_return co_await start(user, std::move(wish), std::move(id), true, deadline_ms);
+}
+
+backup_reply<backup_job> backup_restorer::start(tenant_id user, restore_wish wish, std::string id, bool detached, int deadline_ms) {
+  const auto running = join_restore(user, std::move(wish), std::move(id), detached);
   if (!running) co_return running.error();
   if (const bool known = co_await wait_for(**running, true, deadline_ms); !known)
     co_return failure(ec::deadline_exceeded, "The restore is waiting for another backup or restore of this tenant; repeat the request to keep waiting");
@@ -168,14 +173,15 @@ boost::asio::awaitable<void> backup_restorer::run_restore(tenant_id user, std::s
     const auto job = with_.jobs.run(claimed, std::move(attempt));
     outcome = co_await output_of<restore_report>(job, no_timeout);
   }
-  if (!outcome)
+  const bool suspended = !outcome && claimed && claimed->suspended();
+  if (!outcome && !suspended)
     log_event(log_level::warn, "backups", "a backup was not restored",
               {{"tenant", to_string(user)}, {"why", outcome.error().message}, {"detail", outcome.error().log_text}});
   const std::lock_guard guard(lock_);
   running->outcome = std::move(outcome);
   running->ended_us = with_.node.time.steady_us();
   changed_.notify();
-  if (const auto now = restores_.find(user); running->alone && now != restores_.end() && now->second == running) restores_.erase(now);
+  if (const auto now = restores_.find(user); (running->alone || suspended) && now != restores_.end() && now->second == running) restores_.erase(now);
 }
 
 backup_reply<restore_report> backup_restorer::carry_out(tenant_id user, running_restore& running, backup_work& mine) {
@@ -198,6 +204,9 @@ backup_reply<restore_report> backup_restorer::carry_out(tenant_id user, running_
   auto report = co_await bring_all_back(user, *from, wish, mine);
   if (report && wish.backup_id.empty()) job.points = report->vectors;  // it was only known about
   if (!report && mine.run.interrupted()) co_return report;  // the next attempt drops what is staged
+  mine.suspension = encode_suspended_job({job.id, job.begun_ms, wish, !running.alone});
+  if (!report)
+    if (const bool left = co_await journal_.leave_suspended(user, mine); left) co_return job_handed_over();
   const bool cancelled = !mine.run.commit_anyway() && mine.run.cancelled();
   if (cancelled) report = failure(ec::conflict, "The restore was cancelled");
   if (report)

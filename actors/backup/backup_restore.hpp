@@ -17,6 +17,8 @@ class backup_restorer {
   backup_reply<restore_report> restore(tenant_id user, restore_wish wish, int deadline_ms);
   /// The same, answered when it has begun. `request_key`: the client's idempotency key; "" = none.
   backup_reply<backup_job> begin_restore(tenant_id user, restore_wish wish, std::string request_key, int deadline_ms);
+  /// Likewise, under a given job id. Unless `detached`, its outcome is kept for a repetition of `restore`.
+  backup_reply<backup_job> start(tenant_id user, restore_wish wish, std::string id, bool detached, int deadline_ms);
   /// Where in its past a tenant can go back to.
   backup_reply<restore_points> points_in_past(tenant_id user);
   /// VALIDATION_ERROR: nothing is kept of that.

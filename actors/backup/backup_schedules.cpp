@@ -161,7 +161,7 @@ boost::asio::awaitable<std::optional<backup_schedules::ending>> backup_schedules
     co_await with_.tasks.sleep(ask_again);
     made = co_await catalog_.find(one.user, id);
   }
-  if (with_.tasks.cancelled()) co_return std::nullopt;
+  if (with_.tasks.cancelled() || !with_.groups.leads(one.user)) co_return std::nullopt;  // the next leader records the run
   ending out;
   out.how.due_ms = due_ms;
   out.how.ended_ms = with_.node.time.unix_ms();

@@ -34,7 +34,8 @@ class backup_service {
   backup_restorer restorer{with_, catalog, files, journal};
   snapshot_files snapshots{with_, journal};
   backup_schedules schedules{with_, catalog, journal, creator, retention};
-  backup_upkeep upkeep{with_, catalog, files, journal, retention, uploads};
+  backup_resumer resumer{with_, creator, restorer};
+  backup_upkeep upkeep{with_, catalog, files, journal, retention, uploads, resumer};
 };
 
 }  // namespace waggle

@@ -45,7 +45,7 @@ boost::asio::awaitable<std::vector<tenant_id>> backup_upkeep::find_unfinished() 
   std::vector<tenant_id> users;
   if (const auto jobs = co_await with_.read(std::string(backup_jobs_space)))
     for (const auto& job : *jobs)
-      if (tenant_id user; parse_uuid(job.key, user.bytes) && with_.groups.leads(user)) users.push_back(user);
+      if (tenant_id user; parse_uuid(job.key, user.bytes) && with_.groups.leads(user) && !resumer_.take(user, job)) users.push_back(user);
   co_return users;
 }
 

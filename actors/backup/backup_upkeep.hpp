@@ -1,6 +1,7 @@
 #pragma once
 // Cleans up after abandoned jobs and erased tenants. Every hour it applies retention, deletes stray files and scrubs
 // backups. Coroutines; any worker's.
+#include "actors/backup/backup_resumer.hpp"
 #include "actors/backup/backup_upload.hpp"
 
 namespace waggle {
@@ -8,8 +9,14 @@ namespace waggle {
 class backup_upkeep {
  public:
   backup_upkeep(backup_context& with, backup_catalog& catalog, backup_files& files, backup_jobs& journal,
-                backup_retention& retention, backup_uploads& uploads)
-      : with_(with), catalog_(catalog), files_(files), journal_(journal), retention_(retention), uploads_(uploads) {}
+                backup_retention& retention, backup_uploads& uploads, backup_resumer& resumer)
+      : with_(with),
+        catalog_(catalog),
+        files_(files),
+        journal_(journal),
+        retention_(retention),
+        uploads_(uploads),
+        resumer_(resumer) {}
 
   /// Gets the number of backups before the first is deleted. If it fails, none is.
   using count_recorder = std::function<backup_reply<void>(std::size_t)>;
@@ -35,6 +42,7 @@ class backup_upkeep {
   backup_jobs& journal_;
   backup_retention& retention_;
   backup_uploads& uploads_;
+  backup_resumer& resumer_;
   // Only the hourly pass uses these.
   std::int64_t looked_us_ = 0;
   std::map<tenant_id, std::map<std::string, std::int64_t>> scrubbed_us_;  ///< when each backup was last verified

@@ -22,6 +22,7 @@ struct backup_wish {
   std::string request_key;                              ///< the client's idempotency key; "" = none
   backup_kind kind;
   spared_backups spared;
+  std::string resumed_id = {};  ///< of a suspended job that starts again
 };
 
 /// A file that comes at once, or in pieces.

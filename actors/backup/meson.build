@@ -9,5 +9,6 @@ backups_lib = static_library('waggle_backups',
     'graph_source.cpp', 'native_chain.cpp', 'remote_copies.cpp', 'tenant_entries.cpp']),
   custom_target(kwargs: async_unit, output: 'snapshot_files.unity.cpp', input: [
     'abandoned_staging.cpp', 'snapshot_carrier.cpp', 'snapshot_files.cpp', 'staged_graph.cpp']),
+  custom_target(kwargs: async_unit, output: 'resumer.unity.cpp', input: ['backup_resumer.cpp', 'suspended_job.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: backups_deps)
 backups_dep = declare_dependency(link_with: backups_lib, dependencies: backups_deps)

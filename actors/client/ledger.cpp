@@ -3,6 +3,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/client/spread_access.hpp"
 #include "actors/protocol/services.hpp"
+#include "actors/replication/refusals.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/limits.hpp"
 #include "storage/log/entry_codec.hpp"
@@ -42,13 +43,21 @@ boost::asio::awaitable<result<write_outcome>> ledger::offer(log_entry entry, boo
 
 boost::asio::awaitable<result<write_outcome>> ledger::offer_in(const group_set::group& group, log_entry& entry, bool grows, int deadline_ms) {
   const auto until_us = time_.steady_us() + std::int64_t{1000} * deadline_ms;
+  const auto redirect_until_us = std::min<std::int64_t>(until_us, time_.steady_us() + 3'000'000);
   // The retention also decides when the shards from before a resharding are forgotten.
   const bool distributes = !entry.parts.empty() && std::ranges::any_of(entry.parts.front().ops, holds_one_of<spread_op>);
   if (distributes || !entry.request.is_nil()) entry.retention = node_.retention_for_entries();
   while (true) {
     entry.time_ms = time_.unix_ms();
     propose message{entry.owner, std::make_shared<std::string>(encode_entry(entry)), grows};
+    const bool was_led = group.status->leader != 0;
     auto done = co_await ask<write_outcome>(node_.rt, group.actor, std::move(message), deadline_ms);
+    // It reached a leader that had just handed over, and is in no log.
+    const bool misdirected = !done && was_led && node_.peers && done.error().message == refused_write(failure(ec::no_quorum)).message;
+    if (misdirected && time_.steady_us() < redirect_until_us) {
+      co_await sleep_for(std::chrono::milliseconds(10));
+      continue;
+    }
     if (!done || !done->quota || !done->quota->leased || !spread_) co_return done;
     const auto recalled = co_await spread_->recall(entry.owner, until_us);
     if (!recalled) co_return recalled.error();

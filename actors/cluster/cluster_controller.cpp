@@ -3,6 +3,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/cluster/handover_gate.hpp"
 #include "cluster/control/controller_core.hpp"
 
 WAGGLE_MESSAGE(waggle::control_event)
@@ -102,6 +103,12 @@ void cluster_controller::start() {
   actor_.start();
   balancing_.supervise([this] { return balancer.run(balancing_); });
   news_.supervise([this] { return places.tell_others(news_); });
+}
+
+void cluster_controller::finish_jobs(wait_time limit) {
+  const task_group waiting(rt_, "cluster_controller");
+  waiting.spawn(members.handovers().begin_all_within(limit));
+  waiting.stop(limit + std::chrono::seconds(10));
 }
 
 void cluster_controller::stop() {

@@ -21,6 +21,8 @@ class cluster_controller {
   explicit cluster_controller(const parts& with);
 
   void start();
+  /// Before `stop`: blocks while jobs run on this node, and suspends them after `limit`. Not on a worker.
+  void finish_jobs(wait_time limit);
   /// Hands over the groups that this node leads; blocks for a second at most.
   void stop();
 

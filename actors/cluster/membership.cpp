@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "actors/cluster/group_changes.hpp"
+#include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/warm_replicas.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/runtime/ask.hpp"
@@ -232,6 +233,13 @@ membership::reply<void> membership::change_replica(effect::change_replica change
   if (change.what == change_member::act::lead)
     if (const bool able = co_await can_serve(change.node); !able) co_return failure(ec::not_ready);
   if (change.what == change_member::act::lead && !with_.warm.may_hand_over(change.group, change.node)) co_return failure(ec::not_ready);
+  if (change.what == change_member::act::lead) {
+    const auto placed = with_.placements.find(change.group).value_or(placement_book::entry()).placed;
+    const bool leaves = !placed.nodes.empty() && std::ranges::count(placed.nodes, with_.lines.self()) == 0;
+    auto need = leaves || placed.leader == change.node ? handover_need::required : handover_need::optional;
+    if (with_.warm.is_waived(change.group, change.node)) need = handover_need::urgent;
+    if (const bool begun = co_await handovers().begin(change.group, need); !begun) co_return failure(ec::not_ready);
+  }
   auto done = co_await change_group(*with_.groups.find(change.group), change.what, change.node);
   if (const auto known = with_.book.find(change.node); known && done && change.what == change_member::act::vote && change.group == group_id{})
     log_event(log_level::info, "cluster", "a node has caught up and votes", {{"member", change.node}, {"name", known->member.name}});
@@ -239,8 +247,11 @@ membership::reply<void> membership::change_replica(effect::change_replica change
 }
 
 boost::asio::awaitable<void> membership::resign(wait_time limit) {
+  const auto until_us = with_.time.steady_us() + limit.count();
   co_await yield();
   co_await await_groups(with_.groups, can_give, limit);
+  // The writes of other nodes' jobs that arrived during the transfer are on their way to the successor.
+  while (proposals_.use_count() > 1 && with_.time.steady_us() < until_us) co_await sleep_for(std::chrono::milliseconds(5));
 }
 
 bool membership::draining(std::uint64_t member) const {
@@ -271,7 +282,11 @@ boost::asio::awaitable<void> membership::yield(bool anyway) {
     }
     const bool urgent = anyway || with_.groups.any(&group_status::disk_full);
     if (!urgent && to.id != 0 && !with_.warm.may_hand_over(group.id, to.id)) continue;
-    if (to.id != 0 || anyway) static_cast<void>(co_await hand_over(to.id, group));
+    if (to.id == 0 && !anyway) continue;
+    // A node that stops has given its jobs their time already.
+    bool begun = anyway && (to.id == 0 || group.status->hands_over(with_.time.steady_us()));
+    if (!begun) begun = co_await handovers().begin(group.id, urgent ? handover_need::urgent : handover_need::required);
+    if (begun) static_cast<void>(co_await hand_over(to.id, group));
   }
 }
 

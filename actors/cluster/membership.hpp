@@ -5,6 +5,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <filesystem>
 #include <functional>
+#include <memory>
 
 #include "actors/client/node_records.hpp"
 #include "actors/protocol/groups.hpp"
@@ -15,6 +16,7 @@
 
 namespace waggle {
 
+class handover_gate;
 class warm_replicas;
 
 class membership {
@@ -36,6 +38,7 @@ class membership {
     std::function<void()> registered;    ///< its record in the log is up to date; said again and again
     warm_replicas& warm;
     std::string shared_token;  ///< of cluster.join_secret, which admits any number of nodes; "" without one
+    std::shared_ptr<handover_gate> handovers;
   };
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
@@ -57,7 +60,7 @@ class membership {
   /// Called where `group` is led. 0: to whoever is furthest.
   reply<void> hand_over(std::uint64_t member, const group_set::group& group) { return change_group(group, change_member::act::lead, member); }
   /// Every group that this node leads, to whoever is furthest in it and can serve. `anyway`: to others, if nobody can.
-  /// Warm replicas come first. Without `anyway` or a full disk, a group stays while `warm_replicas` holds its handover back.
+  /// Warm replicas come first. Without `anyway` or a full disk, a group stays while `warm_replicas` or a job holds its handover back.
   boost::asio::awaitable<void> yield(bool anyway = true);
   /// The same, and waits until other nodes have taken over.
   boost::asio::awaitable<void> resign(wait_time limit);
@@ -85,6 +88,9 @@ class membership {
   /// Of group 0.
   const group_status& status() const { return *with_.groups.control().status; }
   warm_replicas& warm() const { return with_.warm; }
+  handover_gate& handovers() const { return *with_.handovers; }
+  /// Held while this node proposes a write for another one. `resign` waits for those.
+  std::shared_ptr<void> proposal_ticket() const { return proposals_; }
   peer_rpc& lines() const { return with_.lines; }
 
  private:
@@ -98,6 +104,7 @@ class membership {
   reply<void> change_group(const group_set::group& group, change_member::act what, std::uint64_t member);
 
   const parts with_;
+  const std::shared_ptr<void> proposals_ = std::make_shared<char>();
   std::atomic<int> admitting_{0};  ///< who is in the book and not yet in the group
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/warm_replicas.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
@@ -39,7 +40,9 @@ boost::asio::awaitable<result<std::string>> move_witness::answer(std::string que
   if (!asked) co_return failure(ec::corrupt_data);
   for (const auto until_us = system_clock().steady_us() + patience_us;;) {
     auto why_not = co_await look(*asked);
-    if (why_not.empty() && asked->what == kind::prepared && awaits_warm_replica(asked->tenant)) {
+    const bool prepared = why_not.empty() && asked->what == kind::prepared;
+    // Of all objections, only this one makes a controller of any release wait.
+    if (prepared && (awaits_warm_replica(asked->tenant) || with_.handovers.delays_move(asked->tenant))) {
       constexpr std::chrono::milliseconds pace{250};  // each round costs a log entry
       co_await sleep_for(pace);
       co_return std::string(move_awaits_warm_replica);
@@ -63,6 +66,7 @@ move_witness::objection move_witness::look(move_question asked) {
   if (asked.what == kind::quiet) {
     // A running writer may be waiting for a transaction whose next request the cutover holds back.
     with_.end_transactions(move->tenant);
+    if (with_.handovers.suspend_for_move(move->tenant)) co_return "is still running a backup or restore of the tenant";
     co_return with_.has_requests(move->tenant) ? "is still answering a request of the tenant" : "";
   }
   // A copy that was taken before would bring back what was.

@@ -10,6 +10,7 @@
 
 namespace waggle {
 
+class handover_gate;
 class warm_replicas;
 
 std::string write_move_question(const move_question& asked);
@@ -28,6 +29,7 @@ class move_witness {
     warm_replicas& warm;
     /// Rolls back the tenant's open graph transactions.
     std::function<void(const tenant_id&)> end_transactions;
+    handover_gate& handovers;
   };
   explicit move_witness(parts with) : with_(std::move(with)) {}
 

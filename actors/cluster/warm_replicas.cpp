@@ -178,6 +178,11 @@ bool warm_replicas::may_hand_over(group_id group, std::uint64_t member, const te
   return !waits;
 }
 
+bool warm_replicas::is_waived(group_id group, std::uint64_t member) {
+  const std::lock_guard guard(lock_);
+  return steady_us() < waived_until_us_[std::make_pair(group, member)];
+}
+
 boost::asio::awaitable<void> warm_replicas::waive_wait(group_id group, std::uint64_t member) {
   constexpr int timeout_ms = 500;
   const std::uint64_t leader = with_.groups.find(group)->status->leader;

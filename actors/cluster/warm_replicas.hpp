@@ -48,6 +48,8 @@ class warm_replicas {
   bool is_warm(group_id group, std::uint64_t member, const tenant_id& only = tenant_id()) const;
   /// The same, or this handover has been refused for the configured time, or its wait is waived.
   bool may_hand_over(group_id group, std::uint64_t member, const tenant_id& only = tenant_id());
+  /// An operator's failover is waiting for this handover.
+  bool is_waived(group_id group, std::uint64_t member);
   /// On any node: lets the group's leader hand over to a cold `member` during the next seconds. The call may be lost.
   boost::asio::awaitable<void> waive_wait(group_id group, std::uint64_t member);
   /// Returns when `member` is warm, or after `limit` or the configured time.

@@ -20,9 +20,16 @@ void durable_job::cancel() {
   changed_.notify();
 }
 
+void durable_job::suspend() {
+  const std::lock_guard guard(lock_);
+  if (!committed_ && !stop_) stop_ = suspended_ = true;
+  changed_.notify();
+}
+
 void durable_job::abort() {
   const std::lock_guard guard(lock_);
   stop_ = aborted_ = true;
+  suspended_ = false;
   changed_.notify();
 }
 

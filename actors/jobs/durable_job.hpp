@@ -39,6 +39,8 @@ class durable_job {
   bool cancelled() const { return cancelled_; }
   /// The runner has failed and another attempt will follow: return a failure, and do not record it.
   bool interrupted() const { return interrupted_; }
+  /// Stopped for a planned handover: leave in the records what the next leader needs to run it again.
+  bool suspended() const { return suspended_ && !cancelled_; }
   /// The point of no return: from here on the job is neither cancelled nor interrupted. False if it is stopped already.
   bool commit();
   /// The same for work that is finished, and need not be repeated: it overrides an interruption.
@@ -50,6 +52,7 @@ class durable_job {
   const task_group& tasks() const { return *tasks_; }
 
   void cancel();
+  void suspend();
   /// What the last attempt returned, once the slot is free again. None after `timeout`; the job goes on.
   boost::asio::awaitable<std::optional<result<void>>> wait(wait_time timeout);
 
@@ -70,7 +73,7 @@ class durable_job {
   std::atomic<bool> has_body_{false};
   async_event changed_;
   std::mutex lock_;  ///< orders the writes of the flags and the phase
-  std::atomic<bool> stop_{false}, cancelled_{false}, interrupted_{false};
+  std::atomic<bool> stop_{false}, cancelled_{false}, interrupted_{false}, suspended_{false};
   bool aborted_ = false, committed_ = false;
   // Only the current attempt uses these.
   job_body body_;

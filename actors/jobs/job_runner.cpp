@@ -209,6 +209,13 @@ job_handle job_supervisor::find(job_slot slot) const {
   return nullptr;
 }
 
+std::vector<job_handle> job_supervisor::all() const {
+  std::vector<job_handle> jobs;
+  const std::lock_guard guard(state_->lock);
+  for (const auto& [owner, entry] : state_->children) jobs.insert(jobs.end(), entry->jobs.begin(), entry->jobs.end());
+  return jobs;
+}
+
 void job_supervisor::resume(job_class type, wait_time interval, scan unfinished, job_body body) {
   scans_.supervise(
       [this, type, interval, unfinished = std::move(unfinished), body = std::move(body)]() -> task_group::task {

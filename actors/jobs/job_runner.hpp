@@ -24,6 +24,8 @@ class job_supervisor {
   job_handle join_or_run(job_slot slot, job_body body);
   /// The job that holds the slot on this node, or null.
   job_handle find(job_slot slot) const;
+  /// All that hold or await a slot.
+  std::vector<job_handle> all() const;
 
   /// Owners whose records show an unfinished job for which this node is responsible.
   using scan = std::function<boost::asio::awaitable<std::vector<tenant_id>>()>;

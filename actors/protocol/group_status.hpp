@@ -48,6 +48,9 @@ struct group_status {
   std::atomic<std::uint64_t> collections{0};  ///< of all tenants
   std::atomic<std::uint64_t> points{0};
   std::array<std::atomic<std::uint64_t>, billed_counters.size()> used{};  ///< by all tenants since the start, in that order
+  /// A planned handover has begun in this term, and counts as failed at this time of the steady clock.
+  std::atomic<std::uint64_t> handover_term{0};
+  std::atomic<std::int64_t> handover_until_us{0};
   mutable async_event role_changed;  ///< of `elsewhere`, `ready`, `leads`, `leader`, `term`, `failed`, who is a member, or a tenant's home or door
   mutable async_event progressed;    ///< of those, or of an index or a time above: with every write and heartbeat
   mutable async_event members_updated;  ///< and their `matched`: with every tick
@@ -57,6 +60,7 @@ struct group_status {
   bool may_answer(std::int64_t asked_us, std::int64_t now_us) const {
     return leads && (lease_until_us > now_us || confirmed_us >= asked_us);
   }
+  bool hands_over(std::int64_t now_us) const { return leads && handover_term == term && now_us < handover_until_us; }
   std::vector<group_member> members() const {
     const std::lock_guard guard(lock_);
     return members_;

@@ -151,7 +151,8 @@ tenant_keeper::reply<tenant_standing> tenant_keeper::erase(tenant_id tenant, boo
   if (with_.groups.leads(tenant)) {
     const auto job = with_.jobs.join_or_run({job_class::erasure, tenant}, erasure_);
     const auto own = co_await output_of<tenant_standing>(job, wait_time(until_us - with_.node.time.steady_us()));
-    if (own ? own->deletions > decided->deletions : own.error().code != ec::tenant_not_found) co_return own;
+    const bool handed_over = !own && own.error().code == ec::shutting_down && !with_.groups.leads(tenant);
+    if (own ? own->deletions > decided->deletions : !handed_over && own.error().code != ec::tenant_not_found) co_return own;
   }
   co_return co_await wait_for_erasure(tenant, decided->deletions, until_us);
 }

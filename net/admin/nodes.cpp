@@ -5,6 +5,7 @@
 #include "actors/cluster/audit_witness.hpp"
 #include "actors/cluster/cluster_roll.hpp"
 #include "actors/cluster/group_changes.hpp"
+#include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/placer.hpp"
 #include "actors/cluster/state_comparison.hpp"
 #include "actors/cluster/warm_replicas.hpp"
@@ -254,6 +255,8 @@ answer cluster_failover(cluster_context& c) {
   if (!to->leads) {
     auto warming = members.warm().await_warm(group_id{}, *id, failover_warming_limit(c));
     co_await std::move(warming);
+    auto finishing = members.handovers().begin_within(group_id{}, failover_warming_limit(c));
+    co_await std::move(finishing);
     // A drain may have handed over meanwhile.
     if (const auto asked = co_await members.hand_over(*id, members.groups().control()); !asked && status.leader != *id) co_return asked.error();
     if (const auto leads = co_await wait_for_leader(status, *id); !leads) co_return leads.error();

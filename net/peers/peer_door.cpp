@@ -189,8 +189,9 @@ boost::asio::awaitable<http_response> peer_door::propose_for(std::uint64_t from,
   auto asked = peer_wire::read_proposal(body);
   const auto* group = asked ? groups_.find(asked->group) : nullptr;
   if (!group) co_return plain(400);
-  const auto outcome = co_await ask<write_outcome>(rt_, group->actor, std::move(asked->what), limits::ask_deadline_ms_max);
   const auto* members = members_.load();
+  const auto ticket = members ? members->proposal_ticket() : nullptr;
+  const auto outcome = co_await ask<write_outcome>(rt_, group->actor, std::move(asked->what), limits::ask_deadline_ms_max);
   std::uint32_t speaks = 0;
   if (members)
     if (const auto known = members->book().find(from)) speaks = std::min(known->member.speaks, format_gate::active_version().load());

@@ -4,6 +4,7 @@
 #include <exception>
 
 #include "actors/client/refusal.hpp"
+#include "actors/cluster/handover_gate.hpp"
 #include "actors/cluster/membership.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/protocol/write_concern.hpp"
@@ -299,6 +300,12 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     if (where->answer) co_return std::move(*where->answer);
     outcome.staleness_ms = where->staleness_ms;
     outcome.was_in_doubt = where->was_in_doubt;
+    if (outcome.was_in_doubt) co_return failure(ec::not_ready);
+  }
+  std::shared_ptr<void> keeps_leader;
+  if (waits_for && starts_job(*match.found)) {
+    keeps_leader = co_await node_.members->handovers().admit(*waits_for);
+    outcome.was_in_doubt = !keeps_leader;
     if (outcome.was_in_doubt) co_return failure(ec::not_ready);
   }
   if (audit_ && audit_->must_refuse(*match.found)) co_return failure(ec::audit_unavailable);

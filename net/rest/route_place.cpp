@@ -21,6 +21,12 @@ bool uses_graph(const route& to) {
   return std::ranges::any_of(starts, [&to](std::string_view start) { return to.path.starts_with(start); });
 }
 
+bool starts_job(const route& to) {
+  constexpr std::array<std::string_view, 8> functions{"backup.create", "backup.restore", "backup.upload", "tenant.cleanup", "tenant.migrate", "tenant.set_owner",
+                                                      "restore_snapshot", "upload_snapshot"};
+  return to.permission != 'R' && std::ranges::find(functions, to.function) != functions.end();
+}
+
 bool is_for_any_node(const route& to, const node_state& node) {
   if (to.permission == 'P' || to.path == "/graphiql" || to.function == "cluster.role" || to.function == "replication.status") return true;
   // Each node has keys, settings and a store of its own.

@@ -422,6 +422,7 @@ void node::stop() {
 
 void node::drain() {
   const std::chrono::seconds limit(config_.server.drain_seconds);
+  const auto until_us = clock_.steady_us() + wait_time(limit).count();
   std::vector<std::future<void>> drained;
   for (auto* server : front_->listeners()) {
     const auto done = std::make_shared<std::promise<void>>();  // may outlive the wait
@@ -430,6 +431,7 @@ void node::drain() {
   }
   for (const auto& one : drained) one.wait_for(limit + std::chrono::seconds(5));
   for (auto* server : front_->listeners()) server->stop();
+  if (cluster_->controller && !wants_restart_) cluster_->controller->finish_jobs(wait_time(std::max<std::int64_t>(0, until_us - clock_.steady_us())));
 }
 
 void node::stop_actors() {

@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "actors/cluster/handover_gate.hpp"
 #include "actors/graph/tenant_graph.hpp"
 #include "base/log.hpp"
 #include "cluster/control/copied_state.hpp"
@@ -154,6 +155,7 @@ result<void> node::hear_peers() {
   const auto stated_us = own && own->member.doubt_us > 0 ? own->member.doubt_us : doubt_us;
   cluster_->forwarder = std::make_unique<request_forwarder>(*groups_, *cluster_->rpc, std::min(doubt_us, stated_us));
   state_.has_leader = [this] { return cluster_->forwarder->has_leader(); };
+  const auto handovers = std::make_shared<handover_gate>(*groups_, *data_->jobs, std::chrono::seconds(config_.cluster.handover_wait_seconds));
   const membership::parts as_member{*runtime_, *groups_, *data_->records, known_.members, known_.placements, *cluster_->rpc, clock_,
                                     std::filesystem::path(config_.data_dir) / "_node", card_->identity, state_.node_id,
                                     address_of(config_.cluster), state_.version, doubt_us, config_.cluster.replication_factor,
@@ -163,7 +165,7 @@ result<void> node::hear_peers() {
                                       cluster_->forwarder->close();
                                       log_event(log_level::error, "cluster", "this node was removed from its cluster and no longer serves requests");
                                     },
-                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm, join_token_};
+                                    [this, doubt_us] { cluster_->forwarder->set_doubt_us(doubt_us); }, *cluster_->warm, join_token_, handovers};
   auto drop = [this](group_id group) {
     const auto is_at_home = [this, group](const tenant_id& tenant) { return groups_->home_of(tenant).id == group; };
     auto how = [this, group, is_at_home] {
@@ -182,7 +184,7 @@ result<void> node::hear_peers() {
       if (graph->owner() == tenant) graph->transactions.expire([](const open_transaction&) { return true; });
   };
   const move_witness::parts in_moves{*runtime_, *kv_, *groups_, *known_.moves, *cluster_->snapshots, directory_, card_->member, has_requests, *cluster_->warm,
-                                     end_transactions};
+                                     end_transactions, *handovers};
   cluster_->controller = std::make_unique<cluster_controller>(
       cluster_controller::parts{as_member, in_moves, *data_->entries, *data_->roll, metrics_, 1'000'000 * config_.cluster.replace_after_seconds, std::move(drop)});
   auto& members = cluster_->controller->members;

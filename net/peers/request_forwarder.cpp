@@ -173,19 +173,24 @@ bool request_forwarder::has_leader() const {
 boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find(http_request& request, const tenant_id& about, char permission) {
   if (removed_) co_return failure(ec::not_ready, "This node was removed from its cluster");
   const auto arrived = now_us();
+  const bool leader_first = permission == prefers_leader && !request.from_peer;
+  if (permission == prefers_leader) permission = 'R';
   const bool reads = permission == 'R' || permission == 'A' || permission == reads_and_writes;
   const bool writes = permission == 'W' || permission == 'D' || permission == 'C' || permission == reads_and_writes;
   const auto age = permission == 'R' ? allowed_age_ms(request) : std::optional<std::int64_t>();
   if (!age) co_return age.error();
   const auto is_open = [&] { return groups_.door_of(about) == group_set::door::open; };
-  if (*age && is_open()) {
+  const auto as_replica = [&]() -> std::optional<place> {
+    if (!*age || !is_open()) return std::nullopt;
     const auto& status = *groups_.home_of(about).status;
     // Since its start it may not have heard anybody: then nobody knows how old its data are.
     const std::int64_t fresh = status.fresh_us;
-    const auto staleness = fresh == 0 ? any_age_ms : (arrived - fresh) / 1000;
-    if (!status.leads && status.ready && staleness <= **age) co_return place{.staleness_ms = fresh == 0 ? std::nullopt : std::optional(staleness)};
-  }
+    const auto staleness = fresh == 0 ? any_age_ms : std::max<std::int64_t>(0, arrived - fresh) / 1000;
+    if (status.leads || !status.ready || staleness > **age) return std::nullopt;
+    return place{.staleness_ms = fresh == 0 ? std::nullopt : std::optional(staleness)};
+  };
   const bool in_doubt = !knows_who_may_come_in();
+  if (auto here = as_replica(); here && (!leader_first || in_doubt)) co_return std::move(*here);
   std::vector<http_header> headers;
   const auto until = std::min(arrived + patience_us, request.deadline_steady_us - 100'000);
   for (bool sent = false;;) {
@@ -242,6 +247,7 @@ boost::asio::awaitable<result<request_forwarder::place>> request_forwarder::find
       sent = sent || (!reply && request.method != "GET");
       if (sent && (permission == 'T' || permission == 'O')) co_return nobody_leads(true);
     }
+    if (auto here = as_replica()) co_return std::move(*here);
     if (now_us() >= until) co_return nobody_leads(sent && (writes || !reads));
     const auto changed = [&] {
       return open != is_open() || &group != &groups_.home_of(about) || led_here != status.leads || known_leader != status.leader ||

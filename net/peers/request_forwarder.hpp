@@ -34,6 +34,8 @@ class request_forwarder {
   };
   /// In place of a class: the request does both.
   static constexpr char reads_and_writes = '*';
+  /// Likewise: a read that costs a replica much, so that one answers it only if the leader does not.
+  static constexpr char prefers_leader = 'r';
   /// `about`: the tenant whose data or usage it is; nil: nobody's. `permission`: the class of the route (auth.md §5). NO_QUORUM when nobody
   /// leads in time, NOT_READY when no data here is as fresh as the client wants and nobody leads.
   boost::asio::awaitable<result<place>> find(http_request& request, const tenant_id& about, char permission);

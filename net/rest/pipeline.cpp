@@ -18,6 +18,7 @@
 #include "net/http/target.hpp"
 #include "net/identity/acting_for.hpp"
 #include "net/peers/request_forwarder.hpp"
+#include "net/rest/graph_reads.hpp"
 #include "net/rest/response_compression.hpp"
 #include "net/rest/route_place.hpp"
 #include "net/rest/route_shapes.hpp"
@@ -294,7 +295,13 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const auto waits_for = forwarder_ && !is_for_any_node(*match.found, node_) ? std::optional(subject_of(match, *who, request)) : std::nullopt;
   if (waits_for) {
     const bool any_class = calls_routes(*match.found) || uses_graph(*match.found);
-    auto where = co_await forwarder_->find(request, *waits_for, any_class ? request_forwarder::reads_and_writes : match.found->permission);
+    char access = any_class ? request_forwarder::reads_and_writes : match.found->permission;
+    if (any_class && uses_graph(*match.found)) {
+      const auto stale = co_await is_stale_graph_read(*match.found, request);
+      if (!stale) co_return stale.error();
+      if (*stale) access = request_forwarder::prefers_leader;
+    }
+    auto where = co_await forwarder_->find(request, *waits_for, access);
     if (!where) co_return where.error();
     outcome.elsewhere = where->answer.has_value();
     if (where->answer) co_return std::move(*where->answer);

@@ -82,10 +82,12 @@ class node_log final : public rocksdb::Logger {
  public:
   node_log() : rocksdb::Logger(rocksdb::WARN_LEVEL) {}
   using rocksdb::Logger::Logv;
+  rocksdb::InfoLogLevel GetInfoLogLevel() const override { return wal_gate::wants_log() ? rocksdb::INFO_LEVEL : rocksdb::WARN_LEVEL; }
   void LogHeader(const char*, va_list) override {}
   void Logv(const char* format, va_list values) override { write(log_level::warn, format, values); }
   void Logv(const rocksdb::InfoLogLevel level, const char* format, va_list values) override {
-    if (level < GetInfoLogLevel() || level >= rocksdb::HEADER_LEVEL) return;
+    wal_gate::hear_log(format);
+    if (level < rocksdb::WARN_LEVEL || level >= rocksdb::HEADER_LEVEL) return;
     write(level >= rocksdb::ERROR_LEVEL ? log_level::error : log_level::warn, format, values);
   }
 
@@ -250,6 +252,14 @@ rocksdb::DBOptions tune_database(const kv_store::options& opts, const rocks_data
   return db;
 }
 
+/// There is no memtable to switch, and a flush or compaction would wait for those that are being flushed.
+bool has_only_sealed_memtables(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
+  std::uint64_t entries = 0, sealed = 0;
+  db.GetIntProperty(family, rocksdb::DB::Properties::kNumEntriesActiveMemTable, &entries);
+  db.GetIntProperty(family, rocksdb::DB::Properties::kNumImmutableMemTable, &sealed);
+  return entries == 0 && sealed > 0;
+}
+
 }  // namespace
 
 result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::options& opts, const shared_parts& parts,
@@ -300,9 +310,9 @@ rocksdb::Status rocks_database::sync_wal() {
 
 rocksdb::Status rocks_database::flush() {
   rocksdb::FlushOptions how;
-  how.allow_write_stall = true;  // or it would wait before its switch, and outlast the gate's hold on writes
+  how.allow_write_stall = true;  // or it would wait before its switch, while the gate holds writes back
   for (auto* family : families)
-    if (auto s = gate.switching([&] { return db->Flush(how, family); }); !s.ok()) return s;
+    if (auto s = gate.switching([&] { return db->Flush(how, family); }, [&] { return has_only_sealed_memtables(*db, family); }); !s.ok()) return s;
   return {};
 }
 
@@ -316,7 +326,7 @@ rocksdb::Status rocks_database::compact(kv_family family, std::string_view begin
   how.canceled = stop;
   const rocksdb::Slice from(begin.data(), begin.size()), to(end.data(), end.size());
   const auto run = [&] { return db->CompactRange(how, of(family), end.empty() ? nullptr : &from, end.empty() ? nullptr : &to); };
-  return rewriter->compact_with(rewrite, [&] { return gate.switching(run); });
+  return rewriter->compact_with(rewrite, [&] { return gate.switching(run, [&] { return has_only_sealed_memtables(*db, of(family)); }); });
 }
 
 rocks_database::~rocks_database() {

@@ -1,12 +1,16 @@
 #include "storage/kv/wal_gate.hpp"
 
+#include <chrono>
 #include <rocksdb/file_system.h>
 
 #include <algorithm>
+#include <thread>
+#include <utility>
 
 namespace waggle {
 namespace {
 thread_local bool inside_sync_wal = false;
+thread_local wal_gate* held_gate = nullptr;  ///< whose writes wait for this thread's switch
 
 /// RocksDB reserves 35 MiB for a new log and up to 70 MiB for a sorted file: on a nearly full disk, the room that a compaction needs.
 class sparing_file : public rocksdb::FSWritableFileOwnerWrapper {
@@ -50,10 +54,7 @@ class wal_gate::watched_directory final : public rocksdb::FSDirectoryWrapper {
 class wal_gate::events final : public rocksdb::EventListener {
  public:
   explicit events(wal_gate& gate) : gate_(gate) {}
-  void OnMemTableSealed(const rocksdb::MemTableInfo&) override { gate_.end_switch(); }
-  void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo& job) override {
-    if (job.compaction_reason == rocksdb::CompactionReason::kManualCompaction) gate_.end_switch();
-  }
+  void OnMemTableSealed(const rocksdb::MemTableInfo&) override { end_switch(); }
   void OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* s) override {
     const std::lock_guard lock(gate_.mutex_);
     if (s && !s->ok()) gate_.stopped_by_ = *s;
@@ -123,43 +124,47 @@ rocksdb::IOStatus wal_gate::sync_error() {
 
 rocksdb::Status wal_gate::write(function_ref<rocksdb::Status()> call) {
   std::unique_lock lock(mutex_);
-  while (switcher_ != 0 && std::chrono::steady_clock::now() < writes_from_) {
-    const auto until = writes_from_;
-    changed_.wait_until(lock, until);
-  }
+  changed_.wait(lock, [this] { return !held_; });
   ++writes_;
   lock.unlock();
   auto written = call();
   lock.lock();
   if (written.IsIOError()) stopped_by_ = written;
-  if (--writes_ == 0 && draining_) changed_.notify_all();
+  if (--writes_ == 0 && held_) changed_.notify_all();
   return written;
 }
 
-rocksdb::Status wal_gate::switching(function_ref<rocksdb::Status()> call) {
-  // No event says that a call needs no switch and waits for background work instead, so writes wait only this long.
-  constexpr std::chrono::milliseconds hold_max{20};
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return switcher_ == 0; });
-  const auto self = switcher_ = ++switches_;
-  for (draining_ = true; draining_;) {
-    const auto until = writes_from_ = std::chrono::steady_clock::now() + hold_max;
-    draining_ = writes_ > 0;
-    if (draining_) changed_.wait_until(lock, until);
+rocksdb::Status wal_gate::switching(function_ref<rocksdb::Status()> call, function_ref<bool()> would_wait) {
+  struct release {
+    ~release() { end_switch(); }
+  };
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(5))) {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [this] { return !held_; });
+    held_ = true;
+    held_gate = this;
+    changed_.wait(lock, [this] { return writes_ == 0; });
+    auto failed = closed_by_.ok() ? stopped_by_ : closed_by_;
+    lock.unlock();
+    const release at_the_latest;
+    if (!failed.ok()) return failed;
+    if (!would_wait()) return call();
   }
-  auto done = closed_by_.ok() ? stopped_by_ : closed_by_;
-  lock.unlock();
-  if (done.ok()) done = call();
-  lock.lock();
-  if (switcher_ == self) switcher_ = 0;
-  changed_.notify_all();
-  return done;
 }
 
 void wal_gate::end_switch() {
-  const std::lock_guard lock(mutex_);
-  if (!draining_) switcher_ = 0;
-  changed_.notify_all();
+  auto* gate = std::exchange(held_gate, nullptr);
+  if (!gate) return;
+  const std::lock_guard lock(gate->mutex_);
+  gate->held_ = false;
+  gate->changed_.notify_all();
+}
+
+bool wal_gate::wants_log() { return held_gate != nullptr; }
+
+// No event says that a compaction has needed no switch. This line comes before it waits for its turn.
+void wal_gate::hear_log(std::string_view format) {
+  if (format.find("Manual compaction starting") != format.npos) end_switch();
 }
 
 // RocksDB appends to a log without any lock that a sync needs.

@@ -5,10 +5,10 @@
 #include <rocksdb/env.h>
 #include <rocksdb/listener.h>
 
-#include <chrono>
 #include <condition_variable>
 #include <memory>
 #include <mutex>
+#include <string_view>
 
 #include "storage/kv/function_ref.hpp"
 
@@ -25,8 +25,12 @@ class wal_gate {
   /// Around every write.
   rocksdb::Status write(function_ref<rocksdb::Status()> call);
   /// Around a manual flush or compaction of one family. Unlike a write, these switch the memtable even after a failure. So the call begins
-  /// when no write is running and none has failed, and new writes wait briefly for its switch.
-  rocksdb::Status switching(function_ref<rocksdb::Status()> call);
+  /// when no write is running and none has failed, and new writes wait until it is past its switch.
+  /// It is put off while `would_wait`, which says that it would wait for another flush before that.
+  rocksdb::Status switching(function_ref<rocksdb::Status()> call, function_ref<bool()> would_wait);
+  /// For the logger. While this thread holds writes back, `hear_log` needs RocksDB's informational lines.
+  static bool wants_log();
+  static void hear_log(std::string_view format);
 
  private:
   class watched_log;
@@ -36,7 +40,7 @@ class wal_gate {
   rocksdb::IOStatus close_if_failed(rocksdb::IOStatus appended);
   rocksdb::IOStatus note_sync(const rocksdb::IOStatus& synced);
   rocksdb::IOStatus sync_error();
-  void end_switch();
+  static void end_switch();
 
   std::mutex mutex_;
   std::condition_variable no_syncs_, changed_;
@@ -44,10 +48,7 @@ class wal_gate {
   rocksdb::Status closed_by_;    ///< no sync may follow
   rocksdb::Status stopped_by_;   ///< no manual switch may follow
   rocksdb::IOStatus sync_error_;
-  std::uint64_t switches_ = 0;
-  std::uint64_t switcher_ = 0;  ///< the number of the call whose switch is due
-  bool draining_ = false;       ///< it still waits for writes
-  std::chrono::steady_clock::time_point writes_from_;
+  bool held_ = false;  ///< a manual switch is due
 };
 
 }  // namespace waggle

@@ -177,8 +177,9 @@ outcome<void> importer::check_existing(const std::deque<source_event>& first) {
                         "; only a new collection can have another");
   if (collection_->points == 0) return {};
   summary_.collection += "; a record replaces the point with its id";
-  if (resumed_ || options_.overwrite) return {};
+  if (options_.overwrite) return {};
   if (!options_.start_id_given) guard_.emplace(target_collection(http_client(where_, client_), options_.collection), metric == "cosine");
+  if (resumed_) return {};  // the guard checks each batch
   const auto overlap =
       target_collection(http_client(where_, client_), options_.collection).compare(first, metric == "cosine");
   if (!overlap.unchecked.empty())

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <string>
 #include <utility>
 
 #include "actors/data/shard_state.hpp"
 #include "actors/runtime/ask_actor.hpp"
+#include "base/system_memory.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -17,6 +19,21 @@ constexpr std::int64_t load_wait_us_max = 5'000'000, unload_wait_us_max = 250'00
 /// Writes need only the store. Without this pause, writers that do not fit together would keep evicting each other.
 constexpr std::int64_t preload_pause_us = 30'000'000;
 constexpr std::int64_t request_us_max = std::int64_t{1000} * limits::ask_deadline_ms_max;
+
+/// A load may exceed the budget, but beyond this the kernel would end the process.
+std::uint64_t survivable_heap_bytes() {
+  static const std::uint64_t bytes = system_memory_limit() / 8 * 7;
+  return bytes;
+}
+
+failure exceeds_machine(memory_budget& budget, const std::string& collection, std::uint64_t bytes) {
+  auto why = budget.refuse("");
+  why.message = "Loading collection '" + collection + "' needs about " + std::to_string(bytes >> 20) +
+                " MiB, and this machine's memory allows " + std::to_string(survivable_heap_bytes() >> 20) +
+                " MiB; add memory, or delete points by id";
+  why.retry_after_seconds = 60;
+  return why;
+}
 }  // namespace
 
 collection_shards::collection_shards(collection_actor::pointer self, node_services& node, replication_group_actor group,
@@ -87,7 +104,8 @@ void collection_shards::tell_all(reclaim_memory::action what) {
 
 void collection_shards::estimate() {
   // Where all of the tenant's data fits with ease, the counters need not be read.
-  if (const auto all = node_.accounts.bytes_of(record_->owner); all && node_.memory->has_spare(4 * *all)) {
+  if (const auto all = node_.accounts.bytes_of(record_->owner);
+      all && node_.memory->has_spare(4 * *all) && 4 * *all < survivable_heap_bytes()) {
     reserved_.resize(*all);
     return begin_load();
   }
@@ -116,11 +134,17 @@ void collection_shards::estimated(std::uint64_t bytes) {
 }
 
 void collection_shards::try_load() {
-  if (reserved_.try_resize(load_bytes_)) return begin_load();
+  const bool never_fits = load_bytes_ > survivable_heap_bytes();
+  if (!never_fits && reserved_.try_resize(load_bytes_)) {
+    // The budget has made room for only a part of a load that exceeds it.
+    if (load_bytes_ <= node_.memory->high_water() || node_.memory->used() <= survivable_heap_bytes())
+      return begin_load();
+    reserved_.resize(0);
+  }
   constrained_ = true;
-  if (node_.time.steady_us() < state_until_us_) return recheck_later();
+  if (!never_fits && node_.time.steady_us() < state_until_us_) return recheck_later();
   preload_from_us_ = node_.time.steady_us() + preload_pause_us;
-  const auto why = refusal();
+  const auto why = never_fits ? exceeds_machine(*node_.memory, record_->config.name, load_bytes_) : refusal();
   settle(residency::unloaded, &why);
 }
 

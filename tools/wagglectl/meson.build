@@ -31,8 +31,9 @@ graph_commands_lib = static_library('wagglectl_graph',
   custom_target(kwargs: core_unit, output: 'graph_import.unity.cpp', input: [
     'graph/graph_batch.cpp', 'graph/graph_check.cpp', 'graph/graph_client.cpp', 'graph/graph_import.cpp',
     'graph/graph_stats.cpp', 'graph/graph_writer.cpp']),
+  custom_target(kwargs: core_unit, output: 'graph_export.unity.cpp', input: ['graph/graph_export.cpp']),
   override_options: cold_code, include_directories: root_inc,
-  dependencies: [import_files_dep, graph_query_dep, cpp.find_library('edit', has_headers: 'histedit.h')])
+  dependencies: [import_files_dep, graph_store_dep, cpp.find_library('edit', has_headers: 'histedit.h')])
 # The command-line client is a library plus a small main, so that tests run whole commands in-process.
 wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text_out.hpp"
+#include "tools/wagglectl/graph/graph_export.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"
 
@@ -37,6 +38,10 @@ graph_batch::graph_batch(entity_kind kind, std::string policy, const declared_ty
     : kind_(kind), policy_(std::move(policy)) {
   for (const auto& [name, type] : temporal) {
     const auto key = back_quoted(name);
+    if (type.kind == value_kind::tagged) {
+      conversions_ += fmt::format(", {}: {}", key, untagged("given." + key));
+      continue;
+    }
     const auto function = kind_name(type.kind);
     conversions_ += type.list ? fmt::format(", {0}: [item IN given.{0} | {1}(item)]", key, function)
                               : fmt::format(", {0}: {1}(given.{0})", key, function);

@@ -41,6 +41,12 @@ outcome<graph_size> graph_client::size() {
   return out;
 }
 
+outcome<json_value> graph_client::execute(std::string_view statement) {
+  std::string body;
+  json_writer(body).begin_object().member("query", statement).end_object();
+  return read({"POST", "/cypher", std::move(body)});
+}
+
 outcome<std::vector<json_value>> graph_client::query(std::string_view statement, const std::string& rows) {
   std::string body;
   json_writer w(body);

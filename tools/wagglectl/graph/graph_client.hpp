@@ -39,6 +39,8 @@ class graph_client {
   /// The last response, whatever its status. `retries` counts the attempts before it.
   outcome<http_response> write(const std::string& target, const std::string& body, const std::string& request_id,
                                std::uint32_t& retries);
+  /// Runs a statement that may be repeated. The response is valid until the next call.
+  outcome<json_value> execute(std::string_view statement);
 
  private:
   outcome<json_value> read(http_request request);

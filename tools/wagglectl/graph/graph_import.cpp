@@ -9,6 +9,7 @@
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "tools/wagglectl/graph/graph_check.hpp"
+#include "tools/wagglectl/graph/graph_export.hpp"
 #include "tools/wagglectl/graph/graph_writer.hpp"
 #include "tools/wagglectl/graph/result_text.hpp"
 #include "tools/wagglectl/import/import_ledger.hpp"
@@ -38,6 +39,7 @@ class graph_importer {
       done =
           command_failure(signals_.signal() == SIGINT ? exit_code::interrupted : exit_code::terminated, "Interrupted");
     if (!done) return with_progress(done.error());
+    if (const auto removed = remove_temporary_ids(); !removed) return removed.error();
     report();
     return refuses_rejects() ? exit_code::failed : exit_code::ok;
   }
@@ -89,12 +91,39 @@ class graph_importer {
     if (context_.global.dry_run) return {};
     graph_writer writer(io_, graph_, state_file_, state_, options_.batch_records, counts_.total());
     auto written = write(writer);
+    if (written) written = create_indexes();
     writer.close(written.has_value());
     state_ = writer.state();
     requests_ = writer.requests();
     retries_ = writer.retries();
     for (const auto& warning : writer.warnings()) warn(warning);
     return written;
+  }
+
+  outcome<void> create_indexes() {
+    for (const auto& source : sources_)
+      for (const auto& statement : source->index_statements())
+        if (const auto made = graph_.execute(statement); !made) return made.error();
+    return {};
+  }
+
+  /// The last step, because --resume recognizes the nodes by these ids.
+  outcome<void> remove_temporary_ids() {
+    if (state_.done.total() == 0 || context_.global.dry_run || refuses_rejects() ||
+        std::ranges::none_of(sources_, &graph_source::has_temporary_ids))
+      return {};
+    const auto match = "MATCH (n) WHERE n._id STARTS WITH '" + std::string(temporary_id_prefix) + "' ";
+    const auto step =
+        match + "WITH n LIMIT " + std::to_string(options_.batch_records) + " REMOVE n._id RETURN DISTINCT true";
+    for (;;) {
+      const auto removed =
+          signals_.signal() == 0 ? graph_.execute(step) : command_failure(exit_code::interrupted, "Interrupted");
+      if (!removed)
+        return command_failure(removed.error().code,
+                               removed.error().message + "; the graph is imported, but nodes still have temporary ids",
+                               "run " + match + "CALL { WITH n REMOVE n._id } IN TRANSACTIONS");
+      if ((*removed)["rows"].size() == 0) return {};
+    }
   }
 
   outcome<void> load_progress() {

@@ -70,6 +70,9 @@ class graph_source {
   std::vector<std::string> warnings() const;
   /// The properties that records give as strings and that Cypher must convert.
   const declared_types& temporal_properties() const { return temporal_; }
+  /// The Cypher that creates an export's indexes and constraints.
+  const std::vector<std::string>& index_statements() const { return index_statements_; }
+  bool has_temporary_ids() const { return has_temporary_ids_; }
 
  protected:
   virtual result<bool> scan_file(graph_file& file, const record_visitor& visit) = 0;
@@ -96,6 +99,8 @@ class graph_source {
   std::vector<std::string> notes_;
   declared_types temporal_;
   graph_record record_;
+  std::vector<std::string> index_statements_;
+  bool has_temporary_ids_ = false;
 
  private:
   void check_name(std::string_view what, std::string_view name);

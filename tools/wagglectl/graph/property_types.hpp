@@ -24,6 +24,7 @@ enum class value_kind : std::uint8_t {
   localdatetime,
   datetime,
   duration,
+  tagged,  ///< of an export: each value names its own type
 };
 
 struct property_type {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/names.hpp"
+#include "tools/wagglectl/graph/graph_export.hpp"
 #include "tools/wagglectl/graph/graph_source.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 
@@ -37,7 +38,10 @@ outcome<source_argument> parse_argument(std::string_view text, entity_kind kind)
       return misuse(in_quotes(text) + " is not of the form LABEL:LABEL(SPACE)=FILE or TYPE(FROM,TO)=FILE");
     text.remove_prefix(equals + 1);
   }
-  if (path_exists(text))
+  if (const auto inside = std::filesystem::path(text) / graph_export_file;
+      !text.empty() && path_exists(inside.native()))
+    argument.paths.push_back(inside.string());
+  else if (path_exists(text))
     argument.paths.emplace_back(text);
   else
     for_each_part(text, ",", into(argument.paths));
@@ -69,8 +73,10 @@ outcome<std::unique_ptr<graph_source>> open_source(source_argument argument, sou
   const auto format = (*stream)->format();
   if (!is_text_format(format))
     return misuse(name + " has the format " + std::string(format_name(format)) + "; save it as CSV or JSON Lines");
+  const auto make_json =
+      format == source_format::jsonl && is_graph_export((*stream)->input()) ? make_export_source : make_json_source;
   auto source = format == source_format::jsonl
-                    ? make_json_source(std::move(argument), std::move(files), settings)
+                    ? make_json(std::move(argument), std::move(files), settings)
                     : make_table_source(std::move(argument), std::move(files), settings, format);
   if (const auto opened = source->open(); !opened)
     return command_failure(exit_code::failed, name + ": " + opened.error().message);

@@ -106,7 +106,7 @@ result<std::optional<source_format>> folder_format(const fs::path& folder, const
 
 /// An export lists the tenant's graph as a collection, whose points are not meant for another collection.
 bool is_graph(const exported_collection& collection) { return collection.name == ":graph"; }
-constexpr std::string_view graph_remedy = "restore a graph from a backup";
+constexpr std::string_view graph_remedy = "load it with `wagglectl graph import`";
 
 class source_lister {
  public:

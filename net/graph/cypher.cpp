@@ -63,8 +63,8 @@ result<decoded_statement> decode_statement(graph_context& c) {
   if (!body->is(gq::value_type::map)) return failure::validation("body", "must be an object");
   statement_members members(*body);
   // The pipeline checks the members of JSON only.
-  constexpr std::array<std::string_view, 7> known{
-      "query", "params", "parameters", "database", "read_only", "timeout_ms", "transaction_timeout_ms"};
+  constexpr std::array<std::string_view, 8> known{"query",      "params",    "parameters", "database",
+                                                  "graph_copy", "read_only", "timeout_ms", "transaction_timeout_ms"};
   if (is_packstream(c.http()))
     for (const auto& member : body->as_map())
       if (std::ranges::count(known, member.first) == 0) members.refuse(member.first, "is unknown");

@@ -342,7 +342,12 @@ result<void> shard_writer::restore_point(const std::string& id, std::string_view
   if (!wanted) return wanted.error();
   const auto same = whole_size(present) == whole_size(saved) ? have_same_content(*old, *wanted) : false;
   guessed_ |= !same.has_value();
-  if (same.value_or(false)) return {};
+  if (same.value_or(false)) {
+    if (old->missing.by_name.empty() || !wanted->missing.by_name.empty()) return {};
+    // The snapshot has what this node has lost. Other replicas hold these very bytes already.
+    overlay_.put(points, keys_.point(collection_->id, shard_, id), encode_point(old->seq, wanted->data));
+    return {};
+  }
   return rewrite(present.empty() ? nullptr : &*old, &*wanted);
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/backup/duplicate_ids.hpp"
 #include "storage/backup/json_pieces.hpp"
+#include "storage/seal/portable_file.hpp"
 
 namespace waggle {
 
@@ -12,6 +13,9 @@ backup_uploads::current& backup_uploads::upload_of(const tenant_id& user) {
 
 backup_reply<std::optional<backup_record>> backup_uploads::upload(tenant_id user, upload_piece piece, upload_wish wish, int deadline_ms,
                                                                          bool begun_is_enough) {
+  // The node must not decrypt it: any tenant could then read another one's file.
+  if (piece.offset == 0 && portable_file::is_encrypted(piece.bytes))
+    co_return invalid_backup("format", "The backup is encrypted; upload it with `wagglectl backup upload` and the master key");
   const bool in_pieces = !piece.key.empty();
   const auto id = job_id_of(user, in_pieces ? "upload " + piece.key : piece.key);  // a backup may have the same key
   if (in_pieces)  // its last piece may have come before

@@ -10,5 +10,6 @@ backups_lib = static_library('waggle_backups',
   custom_target(kwargs: async_unit, output: 'snapshot_files.unity.cpp', input: [
     'abandoned_staging.cpp', 'snapshot_carrier.cpp', 'snapshot_files.cpp', 'staged_graph.cpp']),
   custom_target(kwargs: async_unit, output: 'resumer.unity.cpp', input: ['backup_resumer.cpp', 'suspended_job.cpp']),
+  custom_target(kwargs: async_unit, output: 'encryption.unity.cpp', input: ['encrypted_bucket.cpp', 'key_rotation.cpp']),
   override_options: cold_code, include_directories: root_inc, dependencies: backups_deps)
 backups_dep = declare_dependency(link_with: backups_lib, dependencies: backups_deps)

@@ -1,6 +1,7 @@
 #include "actors/backup/remote_copies.hpp"
 
 #include "actors/backup/backup_arrival.hpp"
+#include "actors/backup/encrypted_bucket.hpp"
 
 namespace waggle {
 
@@ -16,20 +17,17 @@ remote_copies::reply<void> remote_copies::put(backup_record backup, const std::a
     return bytes;
   };
   auto key = key_of(file, backup.user);
-  const auto sent = co_await bucket_.put(std::move(key), backup.bytes, std::move(read), stop);
+  encrypted_bucket objects(rt_, bucket_, folder_.root());
+  const auto sent = co_await objects.put(std::move(key), backup.bytes, std::move(read), stop);
   if (!sent) co_return sent;
   backup.remote = backup_remote::stored;
-  co_return co_await bucket_.put_small(key_of(folder_.meta(backup.user, backup.id), backup.user), meta_json_of(backup));
+  co_return co_await objects.put_small(key_of(folder_.meta(backup.user, backup.id), backup.user), meta_json_of(backup));
 }
 
 remote_copies::reply<void> remote_copies::fetch(backup_record backup) {
-  const auto key = key_of(folder_.file(backup), backup.user);
-  piece_source next = [this, &key](std::uint64_t offset) -> reply<std::string> {
-    auto piece = co_await bucket_.get(key, offset);
-    if (!piece) co_return piece.error();
-    if (!*piece) co_return failure(ec::backup_corrupt, "The backup is missing from the S3 bucket");
-    co_return std::move(**piece);
-  };
+  encrypted_bucket objects(rt_, bucket_, folder_.root());
+  encrypted_bucket::download object{key_of(folder_.file(backup), backup.user), std::nullopt};
+  piece_source next = [&objects, &object](std::uint64_t offset) { return objects.get(object, offset); };
   co_return co_await take_file(rt_, folder_, std::move(backup), std::move(next));
 }
 

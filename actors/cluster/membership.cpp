@@ -14,6 +14,7 @@
 #include "base/crypto.hpp"
 #include "base/log.hpp"
 #include "storage/format_gate.hpp"
+#include "storage/seal/secret_file.hpp"
 
 namespace waggle {
 namespace {
@@ -118,8 +119,9 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   if (defers_join && defers_join()) co_return failure(ec::not_ready, "A rebalance is moving a tenant; the node can join after that move");
   cluster_member fresh{0, asked->name.substr(0, name_bytes_max), asked->address, asked->version, {}, with_.time.unix_ms(), false};
   fresh.speaks = asked->speaks;
-  join_answer answer{{0, {}, {}}, first_word_of(with_.node_directory / "cluster_id"),
-                     first_word_of(with_.node_directory / "jwt_secret.key")};
+  const auto jwt_secret = secret_file::read(with_.node_directory / "jwt_secret.key");
+  if (!jwt_secret) co_return jwt_secret.error();
+  join_answer answer{{0, {}, {}}, first_word_of(with_.node_directory / "cluster_id"), *jwt_secret};
   answer.card.groups = with_.groups.hashed();
   for (const auto& m : with_.book.all()) {
     fresh.id = std::max(fresh.id, m.id);

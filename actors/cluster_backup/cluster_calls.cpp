@@ -2,6 +2,7 @@
 
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
+#include "storage/backup/cluster_encryption.hpp"
 
 namespace waggle {
 namespace {
@@ -283,7 +284,10 @@ cluster_calls::reply<std::string> cluster_calls::unpack_here(const question& q) 
   if (!saved) co_return saved.error();
   auto path = folder_.path(q.file);
   std::error_code missing;
-  const bool fetch = saved->has_file() && q.number != self() && std::filesystem::file_size(path, missing) != saved->file.bytes;
+  auto look = [&path, &saved]() -> result<bool> { return is_readable_here(path, saved->file.bytes); };
+  const auto readable = co_await run_blocking(rt_, std::move(look));
+  if (!readable) co_return readable.error();
+  const bool fetch = saved->has_file() && q.number != self() && !*readable;
   if (fetch) {
     auto begin = [this, &q] { return folder_.begin(q.file.backup, false); };
     if (const auto begun = co_await run_blocking(rt_, std::move(begin)); !begun) co_return begun.error();

@@ -6,6 +6,7 @@
 #include "actors/tenancy/tenant_standing.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "storage/backup/cluster_encryption.hpp"
 
 namespace waggle {
 namespace {
@@ -93,10 +94,20 @@ cluster_keeper::reply<void> cluster_keeper::pack_one(running& mine, saved_tenant
     tenant = std::move(*packed);
     const cluster_file file{mine.job.backup, cluster_file_kind::tenant, whose, true};
     const auto path = folder_.path(file);
-    std::error_code missing;
-    // It is here already when the nodes share the directory.
-    if (!tenant.has_file() || leader == calls_.self() || std::filesystem::file_size(path, missing) == tenant.file.bytes) co_return result<void>();
-    co_return co_await calls_.check(leader, file, tenant.file, path);
+    if (!tenant.has_file() || leader == calls_.self()) co_return result<void>();
+    // It is here already when the nodes share the directory and the master key.
+    auto look = [&path, &tenant]() -> result<bool> { return is_as_written_here(path, tenant.file.bytes); };
+    const auto here = co_await run_blocking(with_.node.rt, std::move(look));
+    if (!here) co_return here.error();
+    if (*here) co_return result<void>();
+    // If they share only the directory, the leader reads from `path` meanwhile.
+    const std::filesystem::path copy = path.string() + ".copy";
+    auto copied = co_await calls_.check(leader, file, tenant.file, copy);
+    std::error_code failed;
+    if (copied) std::filesystem::rename(copy, path, failed);
+    if (failed) copied = failure(ec::io_error, "backup.cluster_dir can't be used: " + failed.message());
+    if (!copied) std::filesystem::remove(copy, failed);
+    co_return copied;
   };
   const auto done = co_await where_led(mine, whose, std::move(pack));
   if (done || done.error().code != ec::tenant_unavailable) co_return done;

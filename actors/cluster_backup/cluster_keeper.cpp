@@ -8,6 +8,7 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "storage/seal/portable_file.hpp"
 
 namespace waggle {
 namespace {
@@ -188,6 +189,8 @@ cluster_keeper::reply<cluster_keeper::found> cluster_keeper::find(std::string ba
   for (const auto node : nodes()) {
     const cluster_file file{backup, cluster_file_kind::manifest};
     const auto first = co_await calls_.read(node, file, 0);
+    if (!first && portable_file::is_wrong_key(first.error())) damaged = first.error();
+    if (!first && first.error().code == ec::backup_corrupt) damaged = damaged_file(file.name());
     if (!first) continue;
     const auto text = co_await calls_.read_all(node, file, nullptr);
     if (!text) co_return text.error();

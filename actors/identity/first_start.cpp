@@ -9,6 +9,7 @@
 #include "actors/identity/password.hpp"
 #include "base/crypto.hpp"
 #include "config/values.hpp"
+#include "storage/seal/secret_file.hpp"
 
 namespace waggle {
 namespace {
@@ -22,7 +23,10 @@ failure io(const std::filesystem::path& path, const char* act) {
 }
 
 /// All of it under its name and on disk, or nothing; 0600 from its first byte on.
-result<void> write_private(const std::filesystem::path& path, const std::string& text) {
+result<void> write_private(const std::filesystem::path& path, const std::string& secret) {
+  const auto stored = secret_file::encrypt_if_finalized(path, secret);
+  if (!stored) return stored.error();
+  const auto text = *stored + "\n";
   auto temporary = path;
   temporary += ".tmp";
   ::unlink(temporary.c_str());
@@ -48,10 +52,11 @@ result<std::string> token_secret(const std::string& configured, const std::files
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) {
     auto secret = base64url_encode(random_bytes(secret_bytes));
-    if (auto written = write_private(path, secret + "\n"); !written) return written.error();
+    if (auto written = write_private(path, secret); !written) return written.error();
     return secret;
   }
   auto secret = read_secret_file(path.string());
+  if (secret) secret = secret_file::decrypt(path, *secret);
   if (secret && secret->size() < secret_bytes) return failure(ec::io_error, "'" + path.string() + "' is too short");
   return secret;
 }
@@ -64,7 +69,7 @@ result<root_credentials> choose_root(const std::string& username, const std::str
   do root.password = random_alphanumeric(password_characters);
   while (!judge_password(root.password, root.username).errors.empty());
   root.written = true;
-  const auto text = "username: " + root.username + "\npassword: " + root.password + "\n";
+  const auto text = "username: " + root.username + "\npassword: " + root.password;
   if (auto written = write_private(node_directory / ".root_credentials", text); !written) return written.error();
   return root;
 }

@@ -325,6 +325,9 @@ tenant_keeper::reply<key_ring::rotation> tenant_keeper::change_operator_key() {
   if (done)
     log_event(log_level::warn, "tenants", "the data keys are wrapped with the current master key",
               {{"before", done->before}, {"now", done->now}, {"keys", done->keys}});
+  if (!done || !publish_key_links_) co_return done;
+  const auto published = co_await publish_key_links_();
+  if (!published) co_return published.error();
   co_return done;
 }
 

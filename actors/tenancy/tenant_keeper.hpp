@@ -88,6 +88,8 @@ class tenant_keeper {
   /// Deletes this node's files of backups that are not on record, and were written before that moment. Before `start`.
   using backup_sweep = std::function<reply<void>(tenant_id, std::int64_t unix_ms)>;
   void sweep_backups_by(backup_sweep how) { sweep_backups_ = std::move(how); }
+  /// The last step of a key rotation. Before `start`.
+  void publish_key_links_by(std::function<reply<void>()> how) { publish_key_links_ = std::move(how); }
   /// Drops the shards that a tenant has in other groups; their annexes are erased after that, like tenants. Before `start`.
   void drop_shards_by(std::function<reply<void>(tenant_context)> how) { drop_shards_ = std::move(how); }
   /// Reads the standings. Blocking: before anybody is let in.
@@ -141,6 +143,7 @@ class tenant_keeper {
     std::int64_t seen_us = 0;  ///< when
   };
   std::map<tenant_id, cleaning> cleaned_;
+  std::function<reply<void>()> publish_key_links_;
   backup_sweep sweep_backups_;  ///< none where there are no backups
 };
 

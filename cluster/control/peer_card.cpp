@@ -13,6 +13,7 @@
 #include "base/text_out.hpp"
 #include "cluster/control/identity_copies.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/seal/secret_file.hpp"
 
 namespace waggle {
 namespace {
@@ -23,13 +24,6 @@ failure unusable(const std::filesystem::path& file, std::string_view why) {
   failure f(ec::io_error, file.string() + " " + std::string(why));
   f.log_text = f.message;
   return f;
-}
-
-// The card has the node's private key, which opens the whole cluster: an encrypted node has it under its data key.
-constexpr std::string_view sealed_mark = "sealed ";
-result<secret_key> key_of_card(const file_guard& guard) {
-  const auto key = guard.keys->key_of({});
-  return key ? result<secret_key>(key->derive("card of a node")) : key;
 }
 }  // namespace
 
@@ -91,17 +85,10 @@ result<std::optional<peer_card>> load_card(const std::filesystem::path& node_dir
   read << in.rdbuf();
   auto text = std::move(read).str();
   const auto guard = guard_of(node_directory);
-  const bool sealed = text.starts_with(sealed_mark);
-  if (sealed) {
-    if (!guard) return unusable(path, "is encrypted; configure its master key in tenancy.encryption");
-    const auto key = key_of_card(*guard);
-    if (!key) return key.error();
-    const auto bytes = base64url_decode(std::string_view(text).substr(sealed_mark.size(), text.find('\n') - sealed_mark.size()));
-    auto opened = bytes ? unseal(key->bytes(), *bytes, file_name) : std::nullopt;
-    if (!opened) return unusable(path, "is damaged, or belongs to another node");
-    text = std::move(*opened);
-  }
-  auto card = read_card(text);
+  const bool sealed = secret_file::is_encrypted(text);
+  const auto plaintext = secret_file::decrypt(path, text);
+  if (!plaintext) return plaintext.error();
+  auto card = read_card(*plaintext);
   if (!card) return unusable(path, "is damaged, or was written by a version without node keys; see `wagglectl recover`");
   // Written before this node's data was encrypted.
   if (guard && !sealed)
@@ -110,14 +97,11 @@ result<std::optional<peer_card>> load_card(const std::filesystem::path& node_dir
 }
 
 result<void> save_card(const std::filesystem::path& node_directory, const peer_card& card) {
-  auto text = write_card(card);
-  if (const auto guard = guard_of(node_directory)) {
-    const auto key = key_of_card(*guard);
-    if (!key) return key.error();
-    text = std::string(sealed_mark) + base64url_encode(seal(key->bytes(), text, file_name));
-  }
+  // The card has the node's private key, which opens the whole cluster.
+  const auto text = secret_file::encrypt(node_directory / file_name, write_card(card));
+  if (!text) return text.error();
   drop_identity_copy(node_directory / file_name);
-  return write_file(node_directory / file_name, text + "\n");
+  return write_file(node_directory / file_name, *text + "\n");
 }
 
 result<void> write_file(const std::filesystem::path& path, const std::string& text) {

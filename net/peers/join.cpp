@@ -16,6 +16,7 @@
 #include "net/http/client.hpp"
 #include "net/peers/first_contact.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "storage/seal/secret_file.hpp"
 
 namespace waggle {
 namespace {
@@ -27,6 +28,12 @@ result<void> keep(const std::filesystem::path& file, const std::string& word) {
   out.close();
   if (out) return {};
   return failure(ec::io_error, file.string() + " can't be written");
+}
+
+result<void> keep_secret(const std::filesystem::path& file, const std::string& secret) {
+  if (secret.empty()) return {};
+  const auto stored = secret_file::encrypt_if_finalized(file, secret);
+  return stored ? keep(file, *stored) : stored.error();
 }
 
 /// One node of the cluster, asked by one that is alone.
@@ -111,7 +118,7 @@ result<std::optional<peer_card>> ask_in_turn(const std::vector<std::string>& pee
       if (answer) {
         answer->card.identity.key = std::move(*key);
         if (auto kept = keep(node_directory / "cluster_id", answer->cluster_id); !kept) return kept.error();
-        if (auto kept = keep(node_directory / "jwt_secret.key", answer->jwt_secret); !kept) return kept.error();
+        if (auto kept = keep_secret(node_directory / "jwt_secret.key", answer->jwt_secret); !kept) return kept.error();
         if (auto kept = save_card(node_directory, answer->card); !kept) return kept.error();
         return std::optional(std::move(answer->card));
       }

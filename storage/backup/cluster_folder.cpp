@@ -1,5 +1,6 @@
 #include "storage/backup/cluster_folder.hpp"
 
+#include "storage/backup/cluster_encryption.hpp"
 #include "storage/kv/directory.hpp"
 
 namespace waggle {
@@ -58,7 +59,10 @@ result<void> cluster_folder::finish(const std::string& backup) const {
     if (auto synced = sync_directory(one); !synced) return synced;
   std::error_code why;
   fs::rename(directory, root_ / backup, why);
-  return why ? not_possible(directory, why) : sync_directory(root_);
+  if (why) return not_possible(directory, why);
+  // The master key may have been rotated since the first file was written. A later rotation finds the backup itself.
+  if (auto added = add_key_links(path({backup, cluster_file_kind::manifest})); !added) return added;
+  return sync_directory(root_);
 }
 
 result<void> cluster_folder::remove(const std::string& backup, bool only_unfinished) const {

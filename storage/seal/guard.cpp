@@ -12,6 +12,7 @@ struct entry {
   fs::path directory;
   std::shared_ptr<key_ring> keys;  ///< none: open
   bool by_owner = false;
+  bool portable = false;
 };
 
 struct table {
@@ -47,6 +48,7 @@ std::optional<fs::path> behind(const fs::path& directory, const fs::path& path) 
 
 void guard_data(const fs::path& data_dir, std::shared_ptr<key_ring> keys) { put({plain(data_dir), std::move(keys), true}); }
 void guard_files(const fs::path& directory, std::shared_ptr<key_ring> keys) { put({plain(directory), std::move(keys), false}); }
+void guard_portable(const fs::path& directory, std::shared_ptr<key_ring> keys) { put({plain(directory), std::move(keys), false, true}); }
 void leave_open(const fs::path& directory) { put({plain(directory), nullptr, false}); }
 
 void unguard(const fs::path& directory) {
@@ -68,7 +70,7 @@ std::optional<file_guard> guard_of(const fs::path& file) {
       left = std::move(*rest);
     }
   if (!nearest || !nearest->keys) return std::nullopt;
-  file_guard found{nearest->keys, {}};
+  file_guard found{nearest->keys, {}, nearest->portable};
   tenant_id owner;
   if (nearest->by_owner && !left.empty() && parse_uuid(left.begin()->string(), owner.bytes)) found.owner = owner;
   return found;

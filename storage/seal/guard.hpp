@@ -13,6 +13,8 @@ namespace waggle {
 void guard_data(const std::filesystem::path& data_dir, std::shared_ptr<key_ring> keys);
 /// All below it is under the node's key.
 void guard_files(const std::filesystem::path& directory, std::shared_ptr<key_ring> keys);
+/// All below it is under the backup key, and opens without this node.
+void guard_portable(const std::filesystem::path& directory, std::shared_ptr<key_ring> keys);
 /// Stays in clear, though it lies below one of those.
 void leave_open(const std::filesystem::path& directory);
 /// Takes back what was said of the directory.
@@ -21,6 +23,7 @@ void unguard(const std::filesystem::path& directory);
 struct file_guard {
   std::shared_ptr<key_ring> keys;
   tenant_id owner;  ///< nil: the node's
+  bool portable = false;
 };
 /// By the nearest directory of which something was said. Nothing: in clear.
 std::optional<file_guard> guard_of(const std::filesystem::path& file);

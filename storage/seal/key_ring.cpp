@@ -10,7 +10,6 @@ namespace waggle {
 namespace {
 namespace fs = std::filesystem;
 constexpr std::string_view node_directory = "_node";
-constexpr std::size_t id_digits = 16;
 
 failure told(ec code, std::string message) {
   failure f(code, std::move(message));
@@ -23,7 +22,7 @@ std::string bound_to(const tenant_id& owner) { return "waggle data key of " + (o
 }  // namespace
 
 key_ring::master key_ring::named(const secret_key& key) {
-  return {key, hmac_sha256_hex(key.bytes(), "waggle id of a key").substr(0, id_digits)};
+  return {key, master_key_id(key)};
 }
 
 fs::path key_ring::directory_of(const tenant_id& owner) const { return data_dir_ / (owner.is_nil() ? std::string(node_directory) : to_string(owner)); }
@@ -34,6 +33,13 @@ std::vector<key_ring::master> key_ring::masters() const {
 }
 
 std::string key_ring::key_id() const { return masters().front().id; }
+
+backup_keys key_ring::of_backups() const {
+  backup_keys keys(masters().front().key);
+  // Unreadable links must not stop new backups. `rotate` reports them.
+  if (const auto links = read_key_links(directory_of({}))) keys.follow(*links);
+  return keys;
+}
 
 bool key_ring::is_clear(const fs::path& database) {
   constexpr std::string_view begin = "MANIFEST-";
@@ -172,7 +178,10 @@ result<key_ring::rotation> key_ring::rotate() {
     masters_ = std::move(now);
   };
   const std::vector<tenant_id> node{tenant_id{}};
+  if (const auto links = read_key_links(directory_of({})); !links) return links.error();
   if (fresh.id != old.id) {
+    // First, because after a crash the node may start with only the new key.
+    if (auto linked = write_key_links(directory_of({}), of_backups().links_from(backup_keys(fresh.key))); !linked) return linked.error();
     hold({old, fresh});
     // A start looks at the node's file: it takes the fresh key only when all others do, and the old one only as long as they do.
     for (const auto* owners : {&*all, &node})

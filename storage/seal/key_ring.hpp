@@ -15,6 +15,7 @@
 
 #include "base/error.hpp"
 #include "base/ids.hpp"
+#include "storage/seal/backup_keys.hpp"
 #include "storage/seal/cipher.hpp"
 
 namespace waggle {
@@ -52,6 +53,8 @@ class key_ring {
   result<rotation> rotate();
   /// Names the operator's key, and says nothing about it.
   std::string key_id() const;
+  /// The current backup key, and those that this node has rotated away from.
+  backup_keys of_backups() const;
 
  private:
   struct master {

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "base/crypto.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/seal/portable_file.hpp"
 
 namespace waggle::stored_file {
 namespace {
@@ -61,11 +63,22 @@ bool write_all(int fd, std::string_view text) {
   }
   return true;
 }
+
+result<std::optional<position_cipher>> look_at_portable(const std::filesystem::path& file, std::string_view first) {
+  const auto guard = guard_of(file);
+  if (!guard || !guard->portable) return portable_file::wrong_key(first, "");
+  auto keys = guard->keys->of_backups();
+  if (!keys.all().contains(portable_file::key_id(first))) keys.follow_links_near(file);
+  const auto cipher = portable_file::open(keys, first);
+  if (!cipher) return cipher.error();
+  return std::optional(*cipher);
+}
 }  // namespace
 
 result<std::optional<fresh>> begin(const std::filesystem::path& file) {
   const auto guard = guard_of(file);
-  if (!guard) return std::optional<fresh>();
+  if (!guard || (guard->portable && !format_gate::allows(format_gate::release_0_3))) return std::optional<fresh>();
+  if (guard->portable) return std::optional(portable_file::begin(guard->keys->of_backups()));
   const auto node = guard->keys->key_of(guard->owner);
   if (!node) return node.error();
   const auto key = secret_key::random();
@@ -80,6 +93,7 @@ result<std::optional<fresh>> begin(const std::filesystem::path& file) {
 }
 
 result<std::optional<position_cipher>> look(const std::filesystem::path& file, std::string_view first) {
+  if (portable_file::is_encrypted(first)) return look_at_portable(file, first);
   const auto guard = first.size() == head_bytes && first.starts_with(magic) ? guard_of(file) : std::nullopt;
   if (!guard) return std::optional<position_cipher>();
   const auto node = guard->keys->key_of(guard->owner);
@@ -101,7 +115,7 @@ void destroy_key(const std::filesystem::path& file) {
   const descriptor d(::open(file.c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW));
   if (d.fd < 0) return;
   const auto first = read_at(d.fd, 0, head_bytes, file);
-  if (!first || !first->starts_with(magic)) return;
+  if (!first || !(first->starts_with(magic) || portable_file::is_encrypted(*first))) return;
   const auto noise = random_bytes(head_bytes);
   if (::pwrite(d.fd, noise.data(), noise.size(), 0) > 0) static_cast<void>(::fdatasync(d.fd));
 }
@@ -113,6 +127,7 @@ result<bool> encrypt(const std::filesystem::path& file) {
   const auto first = read_at(in.fd, 0, head_bytes, file);
   if (!first) return first.error();
   if (first->size() == head_bytes && first->starts_with(magic)) return false;
+  if (const auto guard = guard_of(file); guard && guard->portable) return false;
   const auto to = begin(file);
   if (!to) return to.error();
   if (!*to) return false;

@@ -9,6 +9,7 @@
 #include "base/uuid.hpp"
 #include "tools/wagglectl/backup_drill.hpp"
 #include "tools/wagglectl/backup_transfer.hpp"
+#include "tools/wagglectl/decrypt.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/json_fields.hpp"
 
@@ -241,7 +242,10 @@ outcome<exit_code> backup_commands::download(command_context& context) const {
 }
 
 outcome<exit_code> backup_commands::upload(command_context& context) const {
-  std::ifstream in(file_, std::ios::binary);
+  const auto decrypted = open_encrypted_backup(file_);
+  if (!decrypted) return decrypted.error();
+  std::ifstream stored(file_, std::ios::binary);
+  std::istream in(*decrypted ? decrypted->get() : stored.rdbuf());
   backup_work work(context, user_);
   return tell_made(context, upload_backup(work, user_, in, name_));
 }

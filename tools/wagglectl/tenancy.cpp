@@ -5,10 +5,12 @@
 #include <ostream>
 
 #include "base/text_out.hpp"
+#include "cluster/control/node_secrets.hpp"
 #include "storage/apply/layout_convert.hpp"
 #include "storage/kv/encrypt_database.hpp"
 #include "storage/seal/key_ring.hpp"
 #include "storage/seal/stored_file.hpp"
+#include "tools/wagglectl/decrypt.hpp"
 #include "tools/wagglectl/json_access.hpp"
 #include "tools/wagglectl/unlock.hpp"
 
@@ -62,6 +64,7 @@ result<std::uint64_t> encrypt_all(const fs::path& data_dir, const fs::path& back
     if (entry.is_regular_file(unknown)) files.push_back(entry.path());
   for (const auto& file : files)
     if (const auto done = stored_file::encrypt(file); !done) return done.error();
+  if (const auto secrets = encrypt_node_secrets(data_dir); !secrets) return secrets.error();
   const auto done = encrypt_database(shared_directory(data_dir));
   return add(done) ? result<std::uint64_t>(bytes) : done;
 }
@@ -71,8 +74,7 @@ result<std::uint64_t> encrypt_all(const fs::path& data_dir, const fs::path& back
 outcome<exit_code> run_tenancy_convert(command_context& context, const convert_options& options) {
   const auto to = options.to == "storage" ? tenant_layout::apart : tenant_layout::together;
   std::error_code unknown;
-  if (to == tenant_layout::together && fs::exists(key_ring::file_in(fs::path(options.data_dir) / "_node"), unknown))
-    return command_failure(exit_code::conflict, "The data is encrypted, which needs a database for each tenant");
+  const bool needs_cluster = to == tenant_layout::together && fs::exists(key_ring::file_in(fs::path(options.data_dir) / "_node"), unknown);
   if (const auto open = unlock_stopped(options.data_dir); !open) return open.error();
   const auto step = [&context](const tenant_id& owner, std::uint64_t keys) {
     context.io.err << to_string(owner) << ": " << keys << " keys\n";
@@ -89,7 +91,7 @@ outcome<exit_code> run_tenancy_convert(command_context& context, const convert_o
     context.io.out << "Nothing to do: it is '" << options.to << "' already\n";
   } else {
     context.io.out << "Converted " << done->tenants << " tenants, " << done->keys << " keys; now set hub.tenant_isolation: "
-                   << options.to << '\n';
+                   << options.to << (needs_cluster ? " and cluster.listen" : "") << '\n';
   }
   return exit_code::ok;
 }
@@ -102,12 +104,15 @@ tenancy_commands::tenancy_commands(CLI::App& app) {
   encrypt_ = tenancy->add_subcommand("encrypt", "Encrypt a stopped node's data, using the configured master key");
   for (auto* command : {convert_, encrypt_}) command->add_option("--data-dir", options_.data_dir, "The node's data directory (default ./data)")->type_name("FILE");
   rotate_key_ = tenancy->add_subcommand("rotate-key", "Make a running node rewrap its data keys with a new master key");
+  decrypt_ = tenancy->add_subcommand("decrypt", "Print an encrypted file, using the configured master key");
+  decrypt_->add_option("file", file_, "A file from a cluster backup or a bucket, or a secret in a data directory")->required()->type_name("FILE");
 }
 
-bool tenancy_commands::parsed() const { return convert_->parsed() || encrypt_->parsed() || rotate_key_->parsed(); }
+bool tenancy_commands::parsed() const { return convert_->parsed() || encrypt_->parsed() || rotate_key_->parsed() || decrypt_->parsed(); }
 
 outcome<exit_code> tenancy_commands::run(command_context& context) const {
   if (convert_->parsed()) return run_tenancy_convert(context, options_);
+  if (decrypt_->parsed()) return run_decrypt(context, file_);
   return encrypt_->parsed() ? encrypt(context) : rotate_key(context);
 }
 

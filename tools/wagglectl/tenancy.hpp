@@ -24,6 +24,8 @@ class tenancy_commands {
   CLI::App* convert_;
   CLI::App* encrypt_;
   CLI::App* rotate_key_;
+  CLI::App* decrypt_;
+  std::string file_;
   convert_options options_;
 };
 

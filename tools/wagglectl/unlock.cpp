@@ -8,21 +8,24 @@
 namespace waggle::ctl {
 namespace fs = std::filesystem;
 
-result<void> unlock_data(const config& node, const std::string& data_dir, bool over_clear) {
-  auto from = [file = node.text("tenancy.encryption.key_file"), command = node.text("tenancy.encryption.key_command")]() -> result<secret_key> {
+key_ring::source master_key_source(const config& node) {
+  return [file = node.text("tenancy.encryption.key_file"), command = node.text("tenancy.encryption.key_command")]() -> result<secret_key> {
     auto bytes = read_operator_key(file, command);
     if (!bytes) return bytes.error();
     const secret_key key(*bytes);
     wipe(*bytes);
     return key;
   };
-  auto keys = key_ring::open(data_dir, std::move(from), over_clear);
+}
+
+result<void> unlock_data(const config& node, const std::string& data_dir, bool over_clear) {
+  auto keys = key_ring::open(data_dir, master_key_source(node), over_clear);
   if (!keys) return keys.error();
   const auto with = node.settings();
   guard_files(with.backup.directory, *keys);
+  guard_portable(node.text("backup.cluster_dir"), *keys);
   guard_data(data_dir, std::move(*keys));
   leave_open(with.tenancy.export_dir);
-  leave_open(node.text("backup.cluster_dir"));  // they have to open where this node's keys are gone
   return {};
 }
 

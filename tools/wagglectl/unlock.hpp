@@ -5,10 +5,13 @@
 
 #include "base/error.hpp"
 #include "config/config.hpp"
+#include "storage/seal/key_ring.hpp"
 #include "tools/wagglectl/outcome.hpp"
 
 namespace waggle::ctl {
 
+/// Reads the master key that `tenancy.encryption` names.
+key_ring::source master_key_source(const config& node);
 /// From here on this process reads and writes what lies in `data_dir` and in the directory of backups as ciphertext; exports stay in clear.
 /// `over_clear`: also data that is still in clear, for who encrypts it. CONFLICT, CORRUPT_DATA: as key_ring::open.
 result<void> unlock_data(const config& node, const std::string& data_dir, bool over_clear = false);

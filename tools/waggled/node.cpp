@@ -13,6 +13,7 @@
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/bootstrap_protocol.hpp"
 #include "cluster/control/identity_copies.hpp"
+#include "cluster/control/node_secrets.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
 #include "net/bolt/connection.hpp"
@@ -124,6 +125,7 @@ result<void> node::start() {
       {"log_replay", by(&node::wait_until_ready)},
       {"upgrade_service", by(&node::open_upgrade_service)},
       {"local_identity", by(&node::open_identity)},
+      {"node_secrets", [this] { return encrypt_node_secrets(config_.data_dir); }},
       {"authenticator", by(&node::open_door)},
       {"audit", by(&node::open_audit)},
       {"tenancy", by(&node::open_tenants)},

@@ -1,4 +1,5 @@
 // Backups and copies of the node's tenants.
+#include "actors/backup/key_rotation.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
@@ -17,6 +18,7 @@ result<void> node::open_backups() {
   const auto& config = config_.backup;
   constexpr std::uint32_t keeps_history = 5;  // peer_wire::speaks
   tenancy_->history = std::make_unique<history_upkeep>(*services_, *data_->entries, kept_.past, [this] { return services_->all_speak(keeps_history); });
+  tenancy_->keeper->publish_key_links_by([this] { return publish_key_links(*runtime_, kept_.cluster.directory, tenancy_->s3.get()); });
   if (!config.enabled) return {};
   archive_reader::bounds bounds;
   bounds.unpacked_bytes_max = config.unpacked_bytes_max;

@@ -136,7 +136,7 @@ class rule_checker {
       if (const auto other = listen_host(peer); host && loopback(*host) && other && !loopback(*other) && c_.text("cluster.advertise").empty())
         refuse("cluster.listen", "'" + listen + "' can't be reached from '" + peer + "'");
     if (of_several_nodes() && c_.text("hub.tenant_isolation") == "storage")
-      refuse("hub.tenant_isolation", "can't be storage in a cluster");
+      refuse("hub.tenant_isolation", "can't be storage in a cluster; convert existing data with `wagglectl tenancy convert --to collection`");
   }
 
   bool of_several_nodes() const { return !c_.get("cluster.peers").list.empty() || c_.origin("cluster.listen").layer != config_layer::standard; }
@@ -149,6 +149,11 @@ class rule_checker {
     if (!of_several_nodes() && c_.text("hub.tenant_isolation") != "storage")
       refuse("tenancy.encryption.enabled", "needs hub.tenant_isolation: storage on a single node, so that each tenant has its own files");
     if (c_.flag("backup.shared")) refuse("backup.shared", "can't be combined with tenancy.encryption.enabled: each node has its own keys");
+    // A directory is encrypted in one way, and exports are plaintext.
+    const auto directory = [this](std::string_view key) { return (std::filesystem::current_path() / c_.text(key) / "").lexically_normal(); };
+    for (const std::string other : {"data_dir", "backup.backup_dir", "backup.cluster_dir"})
+      if (directory("tenancy.export_dir") == directory(other)) refuse("tenancy.export_dir", "must differ from " + other + " with tenancy.encryption.enabled");
+    if (directory("backup.cluster_dir") == directory("data_dir")) refuse("backup.cluster_dir", "must differ from data_dir with tenancy.encryption.enabled");
   }
 
   /// The address of "127.0.0.1:1" or "[::1]:1".

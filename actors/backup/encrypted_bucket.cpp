@@ -10,7 +10,8 @@
 namespace waggle {
 namespace {
 /// A range of the object, which is the header followed by the ciphertext.
-result<std::string> encrypted_range(const stored_file::fresh& file, const object_store::source& plaintext, std::uint64_t offset, std::size_t length) {
+result<std::string> encrypted_range(const stored_file::fresh& file, const object_store::source& plaintext,
+                                    std::uint64_t offset, std::size_t length) {
   const auto header_bytes_before = std::min<std::uint64_t>(offset, file.head.size());
   const auto header = file.head.substr(header_bytes_before, length);
   const auto position = offset - header_bytes_before;
@@ -34,12 +35,15 @@ encrypted_bucket::reply<std::optional<backup_keys>> encrypted_bucket::keys_to_wr
   co_return co_await keys_to_read();
 }
 
-encrypted_bucket::reply<void> encrypted_bucket::put(std::string key, std::uint64_t bytes, object_store::source from, const std::atomic<bool>& stop) {
+encrypted_bucket::reply<void> encrypted_bucket::put(std::string key, std::uint64_t bytes, object_store::source from,
+                                                    const std::atomic<bool>& stop) {
   const auto keys = co_await keys_to_write();
   if (!keys) co_return keys.error();
   if (!*keys) co_return co_await bucket_.put(std::move(key), bytes, std::move(from), stop);
   const auto file = portable_file::begin(**keys);
-  object_store::source encrypted = [&file, &from](std::uint64_t offset, std::size_t length) { return encrypted_range(file, from, offset, length); };
+  object_store::source encrypted = [&file, &from](std::uint64_t offset, std::size_t length) {
+    return encrypted_range(file, from, offset, length);
+  };
   co_return co_await bucket_.put(std::move(key), file.head.size() + bytes, std::move(encrypted), stop);
 }
 

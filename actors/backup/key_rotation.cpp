@@ -15,7 +15,8 @@ failure unpublished(const std::string& place, const failure& cause) {
 }
 }  // namespace
 
-boost::asio::awaitable<result<void>> publish_key_links(runtime& rt, std::filesystem::path cluster_dir, object_store* bucket) {
+boost::asio::awaitable<result<void>> publish_key_links(runtime& rt, std::filesystem::path cluster_dir,
+                                                       object_store* bucket) {
   const cluster_folder folder(std::move(cluster_dir));
   auto add = [&folder] { return add_key_links_to_all(folder); };
   const auto added = co_await run_on(rt, pool_kind::long_work, add);

@@ -121,7 +121,7 @@ membership::reply<proven_text> membership::admit(proven_text request, std::strin
   fresh.speaks = asked->speaks;
   const auto jwt_secret = secret_file::read(with_.node_directory / "jwt_secret.key");
   if (!jwt_secret) co_return jwt_secret.error();
-  join_answer answer{{0, {}, {}}, first_word_of(with_.node_directory / "cluster_id"), *jwt_secret};
+  join_answer answer{{0, {}, {}}, first_word_of(with_.node_directory / "cluster_id"), *jwt_secret, format_gate::allows(format_gate::release_0_3)};
   answer.card.groups = with_.groups.hashed();
   for (const auto& m : with_.book.all()) {
     fresh.id = std::max(fresh.id, m.id);

@@ -62,6 +62,7 @@ std::string write_join_answer(const join_answer& a) {
       .member_raw("card", write_card(a.card))
       .member("cluster_id", a.cluster_id)
       .member("jwt_secret", a.jwt_secret)
+      .member("finalized", a.finalized)
       .end_object();
   return out;
 }
@@ -73,6 +74,7 @@ result<join_answer> read_join_answer(std::string_view body) {
   auto card = read_card((*root)["card"].to_text());
   if (!card) return card.error();
   join_answer a{std::move(*card), {}, {}};
+  if (const auto finalized = (*root)["finalized"]; finalized.is_bool()) a.finalized = finalized.as_bool();
   if (!read_text(*root, "cluster_id", a.cluster_id) || !read_text(*root, "jwt_secret", a.jwt_secret))
     return failure(ec::corrupt_data);
   return a;

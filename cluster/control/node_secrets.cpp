@@ -4,13 +4,21 @@
 
 #include "cluster/control/identity_copies.hpp"
 #include "cluster/control/peer_card.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/seal/secret_file.hpp"
 
 namespace waggle {
 
+result<void> save_node_secret(const std::filesystem::path& file, const std::string& secret) {
+  const auto stored = secret_file::encrypt(file, secret);
+  if (!stored) return stored.error();
+  drop_identity_copy(file);
+  return write_file(file, *stored + "\n");
+}
+
 result<void> encrypt_node_secrets(const std::filesystem::path& data_dir) {
-  if (!guard_of(data_dir)) return {};
+  if (!guard_of(data_dir) || !format_gate::allows(format_gate::release_0_3)) return {};
   static std::mutex converting;  // An upgrade can be finalized while the node starts.
   const std::lock_guard lock(converting);
   for (const char* name : {"jwt_secret.key", ".root_credentials"}) {
@@ -18,11 +26,7 @@ result<void> encrypt_node_secrets(const std::filesystem::path& data_dir) {
     const auto stored = secret_file::read_stored(file);
     if (!stored) return stored.error();
     if (stored->empty() || secret_file::is_encrypted(*stored)) continue;
-    const auto wanted = secret_file::encrypt_if_finalized(file, *stored);
-    if (!wanted) return wanted.error();
-    if (*wanted == *stored) continue;
-    drop_identity_copy(file);
-    if (auto written = write_file(file, *wanted + "\n"); !written) return written;
+    if (auto written = save_node_secret(file, *stored); !written) return written;
   }
   return {};
 }

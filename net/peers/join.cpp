@@ -13,10 +13,10 @@
 #include "base/crypto.hpp"
 #include "base/log.hpp"
 #include "cluster/control/bootstrap_protocol.hpp"
+#include "cluster/control/node_secrets.hpp"
 #include "net/http/client.hpp"
 #include "net/peers/first_contact.hpp"
 #include "actors/protocol/peer_headers.hpp"
-#include "storage/seal/secret_file.hpp"
 
 namespace waggle {
 namespace {
@@ -30,10 +30,9 @@ result<void> keep(const std::filesystem::path& file, const std::string& word) {
   return failure(ec::io_error, file.string() + " can't be written");
 }
 
-result<void> keep_secret(const std::filesystem::path& file, const std::string& secret) {
-  if (secret.empty()) return {};
-  const auto stored = secret_file::encrypt_if_finalized(file, secret);
-  return stored ? keep(file, *stored) : stored.error();
+result<void> keep_secret(const std::filesystem::path& file, const join_answer& answer) {
+  if (answer.jwt_secret.empty() || !answer.finalized) return keep(file, answer.jwt_secret);
+  return save_node_secret(file, answer.jwt_secret);
 }
 
 /// One node of the cluster, asked by one that is alone.
@@ -118,7 +117,7 @@ result<std::optional<peer_card>> ask_in_turn(const std::vector<std::string>& pee
       if (answer) {
         answer->card.identity.key = std::move(*key);
         if (auto kept = keep(node_directory / "cluster_id", answer->cluster_id); !kept) return kept.error();
-        if (auto kept = keep_secret(node_directory / "jwt_secret.key", answer->jwt_secret); !kept) return kept.error();
+        if (auto kept = keep_secret(node_directory / "jwt_secret.key", *answer); !kept) return kept.error();
         if (auto kept = save_card(node_directory, answer->card); !kept) return kept.error();
         return std::optional(std::move(answer->card));
       }

@@ -25,14 +25,16 @@ result<key_links> read_key_links(const std::filesystem::path& parent) {
   const auto directory = parent / key_links_directory;
   key_links links;
   std::error_code failed;
-  for (std::filesystem::directory_iterator entry(directory, failed), end; !failed && entry != end; entry.increment(failed)) {
+  for (std::filesystem::directory_iterator entry(directory, failed), end; !failed && entry != end;
+       entry.increment(failed)) {
     const auto name = entry->path().filename().string();
     if (!name.ends_with(link_extension) || name.find('-') != master_key_id_digits) continue;
     auto text = key_file::read(entry->path());
     if (!text) return text.error();
     links.emplace(name, std::move(*text));
   }
-  if (failed && failed != std::errc::no_such_file_or_directory) return key_file::unusable(ec::io_error, directory, failed.message());
+  if (failed && failed != std::errc::no_such_file_or_directory)
+    return key_file::unusable(ec::io_error, directory, failed.message());
   return links;
 }
 
@@ -44,7 +46,8 @@ result<void> write_key_links(const std::filesystem::path& parent, const key_link
   if (failed) return key_file::unusable(ec::io_error, directory, failed.message());
   std::vector<std::pair<std::filesystem::path, std::string>> changed;
   for (const auto& [name, text] : links)
-    if (const auto stored = key_file::read(directory / name); !stored || *stored != text) changed.emplace_back(directory / name, text);
+    if (const auto stored = key_file::read(directory / name); !stored || *stored != text)
+      changed.emplace_back(directory / name, text);
   return key_file::replace(changed);
 }
 

@@ -20,7 +20,9 @@ std::string checksum_of(std::string_view header) {
   return sha256_hex(header.substr(0, checksum_at)).substr(0, stored_file::head_bytes - checksum_at);
 }
 
-failure damaged_header() { return {ec::backup_corrupt, "The header of the encrypted backup is damaged; use another copy"}; }
+failure damaged_header() {
+  return {ec::backup_corrupt, "The header of the encrypted backup is damaged; use another copy"};
+}
 }  // namespace
 
 bool is_encrypted(std::string_view first) { return first.starts_with(magic); }
@@ -57,8 +59,9 @@ failure wrong_key(std::string_view first, std::string_view configured_id) {
   if (configured_id.empty())
     error.message += ", but encryption is off; configure that key in tenancy.encryption";
   else
-    error.message += ", but tenancy.encryption has key " + std::string(configured_id) +
-                     "; configure the backup's key or, if it was rotated, put the `keys` directory beside the backup's files";
+    error.message +=
+        ", but tenancy.encryption has key " + std::string(configured_id) +
+        "; configure the backup's key or, if it was rotated, put the `keys` directory beside the backup's files";
   error.log_text = error.message;
   json_writer(error.details).begin_object().member(needed_key_member, id).end_object();
   return error;

@@ -14,7 +14,8 @@ constexpr std::size_t decrypt_chunk_bytes = 1U << 20;
 
 class decrypting_buffer final : public std::streambuf {
  public:
-  decrypting_buffer(const std::string& file, const position_cipher& cipher) : in_(file, std::ios::binary), cipher_(cipher) {}
+  decrypting_buffer(const std::string& file, const position_cipher& cipher)
+      : in_(file, std::ios::binary), cipher_(cipher) {}
 
  private:
   int_type underflow() override {
@@ -23,7 +24,8 @@ class decrypting_buffer final : public std::streambuf {
     in_.read(chunk_.data(), static_cast<std::streamsize>(chunk_.size()));
     const auto count = static_cast<std::size_t>(in_.gcount());
     // The reading stream catches this and sets its badbit, so that an error is not taken for the end of the file.
-    if ((in_.fail() && !in_.eof()) || !cipher_.apply(next_, chunk_.data(), count)) throw std::ios::failure("read error");
+    if ((in_.fail() && !in_.eof()) || !cipher_.apply(next_, chunk_.data(), count))
+      throw std::ios::failure("read error");
     next_ += count;
     setg(chunk_.data(), chunk_.data(), chunk_.data() + count);
     return count == 0 ? traits_type::eof() : traits_type::to_int_type(chunk_.front());
@@ -72,8 +74,9 @@ outcome<std::unique_ptr<std::streambuf>> open_encrypted_backup(const std::string
   const auto node = config_of_node(".");
   if (!node) return node.error();
   if (node->text("tenancy.encryption.key_file").empty() && node->text("tenancy.encryption.key_command").empty())
-    return command_failure(exit_code::usage, "'" + printable(file) + "' is encrypted",
-                           "Configure the master key as for the node: WAGGLE_TENANCY__ENCRYPTION__KEY_FILE, or config.yml");
+    return command_failure(
+        exit_code::usage, "'" + printable(file) + "' is encrypted",
+        "Configure the master key as for the node: WAGGLE_TENANCY__ENCRYPTION__KEY_FILE, or config.yml");
   const auto master = master_key_source(*node)();
   if (!master) return not_decrypted(master.error());
   backup_keys keys(*master);
@@ -90,7 +93,10 @@ outcome<exit_code> run_decrypt(command_context& context, const std::string& file
   const auto plaintext = open_encrypted_backup(file);
   if (!plaintext) return plaintext.error();
   if (!*plaintext)
-    return command_failure(exit_code::usage, "'" + printable(file) + "' is neither an encrypted secret nor an encrypted file from a cluster backup or a bucket");
+    return command_failure(
+        exit_code::usage,
+        "'" + printable(file) +
+            "' is neither an encrypted secret nor an encrypted file from a cluster backup or a bucket");
   std::istream in(plaintext->get());
   std::string chunk(decrypt_chunk_bytes, '\0');
   while (in && context.io.out) {

@@ -35,7 +35,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                        "shards",
                                                        "status",
                                                        "tenancy decrypt",
-"tenant list",
+                                                       "tenant list",
                                                        "tenant show",
                                                        "upgrade status",
                                                        "usage",

@@ -9,6 +9,7 @@
 #include "config/values.hpp"
 #include "net/peers/join.hpp"
 #include "tools/wagglectl/node_settings.hpp"
+#include "tools/wagglectl/unlock.hpp"
 
 namespace waggle::ctl {
 namespace {
@@ -26,13 +27,16 @@ std::string host_name() {
 }
 
 /// Where the node's own files will be. CONFLICT: it has some.
-outcome<fs::path> fresh_directory(const settings& node) {
+outcome<fs::path> fresh_directory(const config& loaded) {
+  const auto node = loaded.settings();
   const auto directory = fs::path(node.data_dir) / "_node";
   std::error_code failed;
   if (fs::exists(directory / "peer.json", failed) || fs::exists(directory / "kv", failed))
     return command_failure(exit_code::conflict, "'" + node.data_dir + "' already holds a node's data");
   fs::create_directories(directory, failed);
   if (failed) return command_failure(exit_code::failed, "'" + directory.string() + "' can't be made: " + failed.message());
+  if (loaded.flag("tenancy.encryption.enabled"))
+    if (const auto open = unlock_data(loaded, node.data_dir); !open) return told(open.error());
   return directory;
 }
 
@@ -70,30 +74,32 @@ outcome<exit_code> founding_commands::run(command_context& context) const {
 }
 
 outcome<exit_code> founding_commands::init(command_context& context) const {
-  const auto node = node_settings(config_file_, {{"data_dir", data_dir_}, {"cluster.listen", listen_}});
-  if (!node) return node.error();
-  const auto directory = fresh_directory(*node);
+  const auto loaded = node_config(config_file_, {{"data_dir", data_dir_}, {"cluster.listen", listen_}});
+  if (!loaded) return loaded.error();
+  const auto node = loaded->settings();
+  const auto directory = fresh_directory(*loaded);
   if (!directory) return directory.error();
   auto card = first_card();
   if (!card) return told(card.error());
-  card->groups = node->tenancy.isolation == "storage" ? 1 : node->cluster.groups;
+  card->groups = node.tenancy.isolation == "storage" ? 1 : node.cluster.groups;
   if (auto kept = save_card(*directory, *card); !kept) return told(kept.error());
-  return show(context, *node, *card, node->cluster.host + ":" + std::to_string(node->cluster.port));
+  return show(context, node, *card, node.cluster.host + ":" + std::to_string(node.cluster.port));
 }
 
 outcome<exit_code> founding_commands::join(command_context& context) const {
-  const auto node = node_settings(config_file_, {{"data_dir", data_dir_}, {"cluster.listen", listen_}, {"cluster.node_id", node_id_}});
-  if (!node) return node.error();
+  const auto loaded = node_config(config_file_, {{"data_dir", data_dir_}, {"cluster.listen", listen_}, {"cluster.node_id", node_id_}});
+  if (!loaded) return loaded.error();
+  const auto node = loaded->settings();
   const auto token = read_secret_file(join_token_file_);
   if (!token) return command_failure(exit_code::usage, "--join-token-file: " + printable(token.error().message));
-  const auto directory = fresh_directory(*node);
+  const auto directory = fresh_directory(*loaded);
   if (!directory) return directory.error();
-  const auto& cluster = node->cluster;
+  const auto& cluster = node.cluster;
   const auto address = cluster.advertise.empty() ? cluster.host + ":" + std::to_string(cluster.port) : cluster.advertise;
-  const newcomer self{*token, cluster.node_id.empty() ? host_name() : cluster.node_id, address, WAGGLE_VERSION, mode_of(*node)};
+  const newcomer self{*token, cluster.node_id.empty() ? host_name() : cluster.node_id, address, WAGGLE_VERSION, mode_of(node)};
   const auto card = join_cluster(peers_, self, *directory, patience_ms, [] { return false; });
   if (!card) return told(card.error());
-  return show(context, *node, *card, address);
+  return show(context, node, *card, address);
 }
 
 }  // namespace waggle::ctl

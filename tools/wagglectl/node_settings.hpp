@@ -4,12 +4,13 @@
 #include <utility>
 #include <vector>
 
-#include "config/settings.hpp"
+#include "config/config.hpp"
 #include "tools/wagglectl/outcome.hpp"
 
 namespace waggle::ctl {
 
 /// `file` "": config.yml if it is there. `over`: keys and values that win over it; empty values don't.
 outcome<settings> node_settings(const std::string& file, const std::vector<std::pair<std::string, std::string>>& over = {});
+outcome<config> node_config(const std::string& file, const std::vector<std::pair<std::string, std::string>>& over);
 
 }  // namespace waggle::ctl

@@ -8,6 +8,7 @@
 #include "cluster/control/node_secrets.hpp"
 #include "storage/apply/layout_convert.hpp"
 #include "storage/kv/encrypt_database.hpp"
+#include "storage/kv/format_version.hpp"
 #include "storage/seal/key_ring.hpp"
 #include "storage/seal/stored_file.hpp"
 #include "tools/wagglectl/decrypt.hpp"
@@ -122,6 +123,7 @@ outcome<exit_code> tenancy_commands::encrypt(command_context& context) const {
   if (!node) return node.error();
   if (node->text("tenancy.encryption.key_file").empty() && node->text("tenancy.encryption.key_command").empty())
     return command_failure(exit_code::usage, "No master key is configured", "Configure it as for the node: WAGGLE_TENANCY__ENCRYPTION__KEY_FILE, or config.yml");
+  load_format_version(data_dir);
   std::error_code unknown;
   if (!fs::exists(key_ring::file_in(fs::path(data_dir) / "_node"), unknown))  // else it was begun
     if (const auto fit = look_at_clear(data_dir); !fit) return fit.error();

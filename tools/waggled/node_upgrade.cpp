@@ -1,5 +1,6 @@
 // The node's part in an upgrade: the gate at each stage of the start, and the service that finalizes.
 #include "base/log.hpp"
+#include "cluster/control/node_secrets.hpp"
 #include "storage/format_gate.hpp"
 #include "tools/waggled/node.hpp"
 
@@ -52,6 +53,9 @@ result<void> node::open_upgrade_service() {
 
 /// On the blocking pool, once the gate opens in a running node.
 void node::on_finalized() {
+  if (const auto encrypted = encrypt_node_secrets(config_.data_dir); !encrypted)
+    log_event(log_level::error, "upgrade", "the node's secrets stay plaintext until its next start",
+              {{"why", encrypted.error().log_text}});
   log_event(log_level::info, "upgrade", "the formats of this release are in use",
             {{"active_protocol", format_gate::newest}});
 }

@@ -1,5 +1,6 @@
 // The node's part in an upgrade: the gate at each stage of the start, and the service that finalizes.
 #include "base/log.hpp"
+#include "cluster/control/identity_copies.hpp"
 #include "cluster/control/node_secrets.hpp"
 #include "storage/format_gate.hpp"
 #include "tools/waggled/node.hpp"
@@ -58,6 +59,7 @@ void node::on_finalized() {
               {{"why", encrypted.error().log_text}});
   log_event(log_level::info, "upgrade", "the formats of this release are in use",
             {{"active_protocol", format_gate::newest}});
+  copy_identity_files(std::filesystem::path(config_.data_dir) / "_node");
 }
 
 }  // namespace waggle

@@ -30,9 +30,10 @@ void write_request(json_writer& w, const backup_wish& request) {
 }
 
 void write_request(json_writer& w, const restore_wish& request) {
-  const auto& [backup_id, lsn, suffix, overwrite, collections, rename, aliases] = request;
+  const auto& [backup_id, lsn, suffix, overwrite, collections, rename, graph_as, aliases] = request;
   w.key("restore").begin_object().member("backup_id", backup_id).member("lsn", lsn).member("suffix", suffix);
   if (collections) w.member("collections", *collections);
+  w.member("graph_as", graph_as);
   w.member("overwrite", overwrite).member("aliases", aliases).key("rename").begin_object();
   for (const auto& [from, to] : rename) w.member(from, to);
   w.end_object().end_object();
@@ -57,6 +58,7 @@ std::optional<restore_wish> read_restore_request(const json_value& json) {
   request.overwrite = flag_in(json["overwrite"]);
   request.collections = strings_in(json["collections"]);
   for (const auto member : rename.as_object()) request.rename.emplace(member.key, string_in(json_value(member.value)));
+  request.graph_as = string_in(json["graph_as"]);
   request.aliases = flag_in(json["aliases"]);
   return request;
 }

@@ -217,7 +217,17 @@ tenant_copies::reply<copy_job> tenant_copies::run(tenant_id from, copy_wish wish
   if (job->ended_ms == 0) {
     const auto mine = with_.jobs.join_or_run({job_class::copy, from}, body_);
     const wait_time left(until_us - with_.node.time.steady_us());
-    job = co_await output_of<copy_job>(mine, left, "The job is still running; repeat the request to keep waiting for it");
+    constexpr auto still_running = "The job is still running; repeat the request to keep waiting for it";
+    const auto id = job->id;
+    job = co_await output_of<copy_job>(mine, left, still_running);
+    // The next leader continues it. An export's files will be on that node, which has to answer itself.
+    while (!job && job.error().code == ec::no_quorum && wish.kind != copy_kind::files && !with_.book.groups().leads(from)) {
+      if (with_.node.time.steady_us() >= until_us) co_return failure(ec::deadline_exceeded, still_running);
+      co_await sleep_for(std::chrono::milliseconds(50));
+      auto recorded = co_await load(from);
+      if (!recorded || !*recorded || (*recorded)->id != id) break;
+      if ((*recorded)->ended_ms != 0) job = std::move(**recorded);
+    }
     if (!job) co_return job.error();
   }
   const auto gone = co_await forget(*job);

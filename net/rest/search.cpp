@@ -191,7 +191,7 @@ answer search_hybrid(handler_context& c) {
 namespace {
 
 ops::batch_query read_batch_query(json_value element, std::size_t limit_max) {
-  decoder d(element);
+  decoder d(element, "queries", R"({"query": "..."})");
   ops::batch_query q;
   read_optional_vector(d, q);
   if (d.member({"query"}).present()) q.text = read_query_text(d, {"query"});

@@ -131,7 +131,7 @@ answer batch_update(handler_context& c) {
   if (*atomic && updates.size() > 1) co_return failure(ec::not_implemented, "config.atomic: each update succeeds or fails independently; remove it and check each item's status");
   std::vector<ops::point_update> items;
   for (const auto element : updates.as_array()) {
-    decoder d{json_value(element)};
+    decoder d(json_value(element), "updates", R"({"id": "a", "payload": {}})");
     const auto id = d.id({"id"});
     if (!id && !d.failed()) d.refuse("id", "is required");
     if (d.failed())

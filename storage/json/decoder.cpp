@@ -12,6 +12,10 @@ decoder::decoder(json_value body) : body_(body) {
   if (!body_.is_object()) refuse("body", "must be a JSON object");
 }
 
+decoder::decoder(json_value element, std::string_view field, std::string_view example) : body_(element) {
+  if (!body_.is_object()) refuse(field, "each item must be a JSON object, such as " + std::string(example));
+}
+
 void decoder::refuse(std::string_view field, std::string_view reason) {
   if (!fault_) fault_ = failure::validation(field, reason);
 }

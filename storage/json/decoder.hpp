@@ -20,6 +20,8 @@ using aliases = std::initializer_list<std::string_view>;
 class decoder {
  public:
   explicit decoder(json_value body);
+  /// For an element of the list `field`. `example` shows one in the error for what is no object.
+  decoder(json_value element, std::string_view field, std::string_view example);
 
   bool failed() const { return fault_.has_value(); }
   const failure& fault() const { return *fault_; }

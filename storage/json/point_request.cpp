@@ -13,7 +13,7 @@ std::int64_t read_expiry(decoder& fields) {
 
 result<point> read_point(const json_value& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max) {
   end_slice_if_over();
-  decoder d(json);
+  decoder d(json, "points", R"({"id": "a", "vector": [0.1, 0.2]})");
   point p;
   if (auto id = d.id({"id"}))
     p.id = std::move(*id);

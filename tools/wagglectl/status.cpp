@@ -52,15 +52,18 @@ std::string nodes_line(const std::string& text) {
 outcome<exit_code> run_status(command_context& context) {
   auto api = context.api();
   auto status = api.get("/status");
-  if (!status) return status.error();
-  const std::string status_text = status->to_text();
+  if (!status && status.error().code != exit_code::failed) return status.error();
+  // Without a quorum, the node can still tell its own health and which members it reaches.
+  const std::string status_text = status ? status->to_text() : "null";
   const std::string health_text = try_get(api, "/health");
-  const std::string stats_text = try_get(api, "/stats");
+  if (!status && health_text.empty()) return status.error();
+  const std::string stats_text = status ? try_get(api, "/stats") : "";
   json_parser status_parser, health_parser, stats_parser;
   const json_value node = *status_parser.parse(status_text);
   const json_value health = health_text.empty() ? json_value() : *health_parser.parse(health_text);
   const json_value stats = stats_text.empty() ? json_value() : *stats_parser.parse(stats_text);
   const bool unhealthy = text_of(health["status"]) == "unhealthy";
+  const auto ending = status ? outcome<exit_code>(unhealthy ? exit_code::failed : exit_code::ok) : status.error();
 
   if (context.json()) {
     std::string out;
@@ -69,12 +72,12 @@ outcome<exit_code> run_status(command_context& context) {
     w.member_raw("health", health_text.empty() ? "null" : health.to_text());
     w.member_raw("stats", stats_text.empty() ? "null" : stats.to_text()).end_object();
     context.io.out << out << '\n';
-    return unhealthy ? exit_code::failed : exit_code::ok;
+    return ending;
   }
   pairs rows{{"endpoint", context.where.text()}};
   add(rows, "health", health["status"]);
   add(rows, "reason", health["reason"]);
-  add(rows, "version", node["version"]);
+  add(rows, "version", (status ? node : health)["version"]);
   std::uint64_t uptime = 0;
   if (node["uptime_seconds"].get_uint64(uptime)) rows.emplace_back("uptime", duration_text(uptime));
   add(rows, "node", health["cluster"]["node_id"]);
@@ -87,7 +90,7 @@ outcome<exit_code> run_status(command_context& context) {
   if (stats["total_size_bytes"].get_uint64(bytes)) rows.emplace_back("size", format_bytes(bytes));
   if (stats["memory_usage_bytes"].get_uint64(bytes)) rows.emplace_back("memory", format_bytes(bytes));
   print_pairs(context.io.out, rows);
-  return unhealthy ? exit_code::failed : exit_code::ok;
+  return ending;
 }
 
 outcome<exit_code> watch_status(command_context& context, std::uint32_t seconds) {

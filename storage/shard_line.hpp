@@ -17,6 +17,9 @@ enum class shard_topic : std::uint8_t {
   rows,     ///< storage/shard/scatter
   summary,  ///< actors/data/collection_reader
   qdrant,   ///< actors/operations/shard_questions
+  /// For a shard that has refused `rows` or `qdrant` with PRECONDITION_FAILED, because it has lost vectors. The question
+  /// begins with that topic, and the answer with the number of such points.
+  partial,
 };
 
 class shard_line {

@@ -8,6 +8,7 @@
 #include "base/uuid.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/backup/json_pieces.hpp"
+#include "storage/kv/damage_registry.hpp"
 
 namespace waggle {
 namespace {
@@ -47,6 +48,17 @@ void describe(backup_record& about, const selection& what) {
   about.vectors = what.points;
   about.collections.clear();
   for (const auto* one : what.what) about.collections.push_back(one->record.config.name);
+}
+
+/// Not of the graph, whose relationships would lose their nodes.
+result<void> leave_out_lost(selection& what, backup_record& about, const std::atomic<bool>& stop) {
+  for (const auto* one : what.what) {
+    if (one->record.config.is_graph()) continue;
+    if (auto skipped = what.view.skip_lost(one->record.id, stop); !skipped) return skipped;
+    about.vectors -= one->lost;
+    if (one->lost != 0) about.lost_points[one->record.config.name] = one->lost;
+  }
+  return {};
 }
 
 /// What the disk then has was read again and compared.
@@ -118,14 +130,26 @@ backup_reply<backup_record> backup_creator::make(backup_record about, backup_wis
     facts = may.error();
   } else {
     bool there = false;
-    if (what.bytes >= worth_sending_bytes) there = co_await is_written_elsewhere(about, wish, now_ms, mine);
+    if (wish.skip_lost) {
+      auto verify = [&] { return leave_out_lost(**chosen, about, mine.stop); };
+      const auto verified = co_await with_.threads.run(about.user, what.bytes, std::move(verify), mine.stop);
+      if (!verified) facts = verified.error();
+      job.points = about.vectors;
+    }
+    if (!wish.skip_lost && what.bytes >= worth_sending_bytes) there = co_await is_written_elsewhere(about, wish, now_ms, mine);
     if (there) {
       facts = file_facts{about.bytes, about.checksum};
       job.collections = about.collections;
       job.points = about.vectors;
-    } else {
+    } else if (facts) {
       facts = co_await with_.threads.run(about.user, what.bytes, std::move(write), mine.stop);
     }
+  }
+  const auto has_lost = [this](const auto* one) { return with_.node.kv.damage().has(damage_kind::lost_vectors, one->record.owner, one->record.id); };
+  if (!facts && facts.error().code == ec::corrupt_data && !wish.skip_lost && std::ranges::any_of(what.what, has_lost)) {
+    auto why = facts.error();
+    why.message += ": some vectors are damaged on disk; `skip_lost` backs up the other points";
+    facts = why;
   }
   chosen->reset();  // the snapshot of the store
   if (!facts && mine.claim == 0) {  // it never began

@@ -23,6 +23,7 @@ struct backup_wish {
   backup_kind kind;
   spared_backups spared;
   std::string resumed_id = {};  ///< of a suspended job that starts again
+  bool skip_lost = false;  ///< leave out the points whose vectors are lost; not incremental
 };
 
 /// A file that comes at once, or in pieces.

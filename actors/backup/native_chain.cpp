@@ -26,7 +26,7 @@ bool is_base(const backup_record& backup) { return backup.native && backup.statu
 /// Likewise all that it adds to.
 bool stands(const std::vector<backup_record>& all, const backup_record& backup) {
   const auto* one = &backup;
-  for (std::size_t links = 0; one && is_base(*one) && links <= links_max; ++links) {
+  for (std::size_t links = 0; one && is_base(*one) && one->lost_points.empty() && links <= links_max; ++links) {
     if (one->base_id.empty()) return true;
     one = find_in(all, one->base_id);
   }

@@ -21,11 +21,12 @@ std::optional<std::vector<std::string>> strings_in(const json_value& json) {
 
 // The bindings make a new option a compile error here.
 void write_request(json_writer& w, const backup_wish& request) {
-  const auto& [name, description, collections, request_key, kind, spared, resumed_id] = request;
+  const auto& [name, description, collections, request_key, kind, spared, resumed_id, skip_lost] = request;
   const auto& [native, incremental, base_id] = kind;
   w.key("backup").begin_object().member("name", name).member("native", native).member("incremental", incremental);
   if (description) w.member("description", *description);
   if (collections) w.member("collections", *collections);
+  if (skip_lost) w.member("skip_lost", true);
   w.member("base_id", base_id).member("spared", std::vector(spared.begin(), spared.end())).end_object();
 }
 
@@ -45,6 +46,7 @@ backup_wish read_backup_request(const json_value& json) {
   if (json["description"].is_string()) request.description = string_in(json["description"]);
   request.collections = strings_in(json["collections"]);
   request.kind = {flag_in(json["native"]), flag_in(json["incremental"]), string_in(json["base_id"])};
+  request.skip_lost = flag_in(json["skip_lost"]);
   if (const auto spared = strings_in(json["spared"])) request.spared.insert(spared->begin(), spared->end());
   return request;
 }

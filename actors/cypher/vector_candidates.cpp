@@ -28,7 +28,9 @@ bool vector_candidates::operator()(const graph_query::index_definition& index, s
   vector_query wanted{.vector = query, .limit = k + own.size()};
   wanted.vectors = false;
   wanted.space = declared;
-  const auto found = shard_view::search(points.views_to_search(), wanted);
+  const auto views = points.views_to_search();
+  if (std::ranges::any_of(views, [](const auto& view) { return view->live().lost != 0; })) return false;
+  const auto found = shard_view::search(views, wanted);
   if (!found) return false;
   for (const auto& hit : found->hits)
     if (const auto key = parse_entity_point_id(hit.row.id); key && key->kind == index.entities)

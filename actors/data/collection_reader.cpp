@@ -6,7 +6,9 @@
 #include "actors/data/shard_loader.hpp"
 #include "base/codec.hpp"
 #include "base/limits.hpp"
+#include "storage/apply/lost_points.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/row_run.hpp"
@@ -113,9 +115,14 @@ void add(const collection_summary& shard, collection_summary& s) {
 /// A client would see CORRUPT_DATA as an internal error.
 failure explained(const failure& why) {
   if (why.code != ec::corrupt_data) return why;
-  failure told(ec::tenant_unavailable, "A requested point is damaged on disk; see the node's log");
+  failure told(ec::tenant_unavailable, "A requested point is damaged on disk; GET /collections/{name}/lost_points lists those to overwrite or delete");
   told.log_text = why.log_text;
   return told;
+}
+
+bool marked_has_ended(std::string_view value, std::int64_t now_ms) {
+  lost_vector_marks::remove(value);
+  return has_ended(value, now_ms);
 }
 
 /// What a shard's cell knows of its rows, builds and changes.
@@ -128,6 +135,7 @@ void look_at(const view_cell& cell, collection_summary& shard) {
   shard.touched_ms = std::max(shard.build_ended_ms, cell.changed_ms.load());
   const auto view = cell.view();
   if (!view) return;
+  shard.degraded |= view->live().lost != 0;
   shard.index_bytes = view->memory().index;
   for (const auto& part : view->parts()) {
     shard.awake_points += part.live;
@@ -228,7 +236,7 @@ std::string collection_reader::key_of(const std::string& id) const {
 
 result<std::optional<point_record>> collection_reader::unless_ended(const std::string& id, const collection_store::value& bytes) const {
   if (!bytes) return std::optional<point_record>{};
-  auto record = decode_point(id, *bytes);
+  auto record = decode_marked_point(id, *bytes);
   if (!record) return record.error();
   if (record->data.expired(time_->unix_ms())) return std::optional<point_record>{};
   return std::optional<point_record>(std::move(*record));
@@ -239,13 +247,13 @@ result<std::optional<point_record>> collection_reader::get(const std::string& id
   return bytes ? unless_ended(id, *bytes) : explained(bytes.error());
 }
 
-result<void> collection_reader::get_each(std::span<const std::string> ids, const point_taker& take) const {
+result<void> collection_reader::get_each(std::span<const std::string> ids, const point_taker& take, bool needs_vectors) const {
   const std::size_t at_once = line_ ? collection_store::keys_at_once : 1;
   std::vector<std::string> keys;
   for (; !ids.empty(); ids = ids.subspan(keys.size())) {
     keys.clear();
     for (const auto& id : ids.first(std::min(at_once, ids.size()))) keys.push_back(key_of(id));
-    const auto values = store().get(keys);
+    const auto values = store().marking_lost(!needs_vectors).get(keys);
     if (!values) return explained(values.error());
     for (std::size_t i = 0; i < keys.size(); ++i) {
       auto found = unless_ended(ids[i], (*values)[i]);
@@ -257,16 +265,16 @@ result<void> collection_reader::get_each(std::span<const std::string> ids, const
   return {};
 }
 
-result<std::vector<point_record>> collection_reader::chunks(const std::string& id) const {
+result<std::vector<point_record>> collection_reader::chunks(const std::string& id, bool needs_vectors) const {
   std::vector<point_record> found;
   result<void> decoded;
   bool is_text = false;
   std::size_t bytes = 0;
   const auto now_ms = time_->unix_ms();
-  const auto scanned = store().scan(kv_family::points, key_of(id + "#0"), key_of(id + "#:"), [&](std::string_view key, std::string_view value) {
+  const auto scanned = store().marking_lost(!needs_vectors).scan(kv_family::points, key_of(id + "#0"), key_of(id + "#:"), [&](std::string_view key, std::string_view value) {
     const auto chunk_id = tenant_keyspace::rest(key);
-    if (chunk_id.find_first_not_of("0123456789", id.size() + 1) != chunk_id.npos || has_ended(value, now_ms)) return true;
-    auto record = decode_point(chunk_id, value);
+    if (chunk_id.find_first_not_of("0123456789", id.size() + 1) != chunk_id.npos || marked_has_ended(value, now_ms)) return true;
+    auto record = decode_marked_point(chunk_id, value);
     if ((bytes += value.size()) > 2 * limits::log_entry_bytes_max)
       record = failure(ec::payload_too_large, "The chunks of '" + id + "' exceed 512 MiB; use a filter on parent_id");
     if (!record) {
@@ -278,7 +286,7 @@ result<std::vector<point_record>> collection_reader::chunks(const std::string& i
     found.push_back(std::move(*record));
     return true;
   });
-  if (!scanned) return scanned.error();
+  if (!scanned) return explained(scanned.error());
   if (!decoded) return decoded.error();
   if (!is_text) found.clear();
   // Keys are in byte order, where 10 comes before 2.
@@ -294,7 +302,7 @@ result<chunks_by_text> collection_reader::chunk_ids(std::span<const std::string>
   chunks_by_text texts;
   for (std::size_t i = 0; i < ids.size(); ++i) {
     if (!(*counts)[i] || !texts.try_emplace(ids[i]).second) continue;
-    const auto found = chunks(ids[i]);
+    const auto found = chunks(ids[i], false);
     if (!found) return found.error();
     for (const auto& chunk : *found) texts[ids[i]].push_back(chunk.data.id.str());
   }
@@ -330,8 +338,8 @@ result<void> collection_reader::scan_shards(const std::string& after, kv_store::
   for (std::uint32_t i = 0; i < record_->config.shard_count; ++i) {
     auto [begin, end] = keys_.range(record_->id, shard_id(i), 'P');
     if (!after.empty()) begin = keys_.point(record_->id, shard_id(i), after + '\0');
-    const auto scanned = store().scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
-      return has_ended(value, now_ms) || visit(tenant_keyspace::rest(key), value);
+    const auto scanned = store().marking_lost().scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
+      return marked_has_ended(value, now_ms) || visit(tenant_keyspace::rest(key), value);
     });
     if (!scanned) return scanned.error();
   }
@@ -371,12 +379,17 @@ result<point_page> collection_reader::list(std::size_t limit, std::size_t offset
   const auto scanned = scan_shards(*cursor, [&](std::string_view id, std::string_view value) { return window.offer(id, value); });
   if (!scanned) return scanned.error();
   for (auto at = window.points.begin(); at != window.points.end(); at = window.points.erase(at)) {
-    auto record = decode_point(at->first, at->second);
+    auto record = decode_marked_point(at->first, at->second);
     if (!record) return record.error();
+    page.lost += at->second.starts_with(lost_vector_marks::mark);
     page.points.push_back(std::move(*record));
   }
   if (!window.first_outside.empty() && !page.points.empty()) page.next_cursor = page.points.back().data.id.str();
   return page;
+}
+
+result<lost_page> collection_reader::lost_points(const std::string& after, std::size_t limit) const {
+  return find_lost_points(store(), *record_, time_->unix_ms(), after, limit);
 }
 
 result<std::vector<snapshot_record>> collection_reader::snapshots(std::vector<std::string>* incomplete) const {

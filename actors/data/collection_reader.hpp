@@ -24,6 +24,7 @@
 
 namespace waggle {
 
+struct lost_page;
 struct node_services;
 
 /// Where a shard actor publishes and everyone else reads.
@@ -80,6 +81,7 @@ struct point_page {
   std::vector<point_record> points;
   std::uint64_t total = 0;
   std::string next_cursor;  ///< "" at the end
+  std::uint64_t lost = 0;   ///< of `points`: they come without their vectors, which are damaged
 };
 
 /// The ids of each text's chunks, in order.
@@ -127,14 +129,17 @@ class collection_reader {
   result<std::optional<point_record>> get(const std::string& id) const;
   /// The same for each, in their order, until `take` fails or says false.
   using point_taker = std::function<result<bool>(const std::string& id, std::optional<point_record>& found)>;
-  result<void> get_each(std::span<const std::string> ids, const point_taker& take) const;
+  /// Without `needs_vectors`, a point whose vectors are lost comes without them; so it does in `chunks`.
+  result<void> get_each(std::span<const std::string> ids, const point_taker& take, bool needs_vectors = true) const;
   /// The points `<id>#<n>` by n, if one of them has `id` as its `parent_id`; else none.
-  result<std::vector<point_record>> chunks(const std::string& id) const;
+  result<std::vector<point_record>> chunks(const std::string& id, bool needs_vectors = true) const;
   /// Those of `ids` that have chunks. Each other id costs one key look-up.
   result<chunks_by_text> chunk_ids(std::span<const std::string> ids) const;
   /// Points by id bytes. `after` (a cursor, exclusive) wins over `offset`. The page ends with the point at which its stored bytes reach `bytes_max`.
   result<point_page> list(std::size_t limit, std::size_t offset, std::string_view after,
                           std::size_t bytes_max = std::numeric_limits<std::size_t>::max()) const;
+  /// See `find_lost_points`.
+  result<lost_page> lost_points(const std::string& after, std::size_t limit) const;
   /// `incomplete` gets the ids of those that only some shards have.
   result<std::vector<snapshot_record>> snapshots(std::vector<std::string>* incomplete = nullptr) const;
 

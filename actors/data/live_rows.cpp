@@ -2,12 +2,14 @@
 
 #include <utility>
 
+#include "storage/apply/lost_points.hpp"
 #include "storage/apply/nearby_points.hpp"
+#include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {
 namespace {
 result<row> decode_live_row(seq_no seq, std::string_view id, std::string_view bytes) {
-  auto record = decode_point(id, bytes);
+  auto record = decode_marked_point(id, bytes);
   if (record && record->seq == seq) return row{seq, std::move(record->data)};
   failure f(ec::corrupt_data);
   f.log_text = "the change index names a point version that is not there";
@@ -35,7 +37,9 @@ result<row> read_live_row(const kv_store& kv, const tenant_keyspace& keys, const
 }
 
 result<void> read_live_rows(const kv_store& kv, const tenant_keyspace& keys, const shard_key& key, seq_range range,
-                            const kv_snapshot* at, function_ref<bool(row)> visit) {
+                            const kv_snapshot* at, function_ref<bool(row)> visit, std::vector<seq_no>* lost) {
+  const lost_vector_marks marks(lost != nullptr);
+  std::string fetched;
   constexpr std::size_t page_rows = 512;
   while (true) {
     std::vector<seq_no> seqs;
@@ -50,8 +54,13 @@ result<void> read_live_rows(const kv_store& kv, const tenant_keyspace& keys, con
     if (!nearby) return nearby.error();
     for (std::size_t i = 0; i < ids.size(); ++i) {
       const auto known = nearby->find(ids[i]);
-      auto one = known == nearby->end() ? read_live_row(kv, keys, key, seqs[i], ids[i], at)
-                                        : decode_live_row(seqs[i], ids[i], known->second);
+      if (known == nearby->end())
+        if (const auto found = kv.get(kv_family::points, keys.point(key.collection, key.shard, ids[i]), fetched, at);
+            !found)
+          return found.error();
+      const auto& value = known == nearby->end() ? fetched : known->second;
+      if (lost != nullptr && value.starts_with(lost_vector_marks::mark)) lost->push_back(seqs[i]);
+      auto one = decode_live_row(seqs[i], ids[i], value);
       if (!one) return one.error();
       if (!visit(std::move(*one))) return {};
     }

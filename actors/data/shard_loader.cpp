@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/data/live_rows.hpp"
+#include "actors/data/segment_vectors.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
@@ -169,6 +170,7 @@ class shard_load {
   struct unsealed_rows {
     seq_range range;
     std::vector<row> rows;
+    std::vector<seq_no> lost = {};  ///< those without their vectors
   };
 
   std::size_t step_bytes() const { return std::min(config_.bounds.load_bytes, config_.bounds.seal_bytes); }
@@ -185,7 +187,7 @@ class shard_load {
     const bool small = counters.bytes + counters.points * row_overhead < step_bytes();
     if (!stored_.segments.empty() || !small || out.loaded_to == seq_no()) return {};
     auto rows = read_all_rows(kv_, keys_, config_.key, counters.points, snapshot_.get());
-    if (!rows) return rows.error();
+    if (!rows) return rows.error().code == ec::corrupt_data ? result<void>() : rows.error();  // `read_gap` salvages what it can
     covered_ = out.loaded_to;
     unsealed_.push_back({{seq_no(1), covered_}, std::move(*rows)});
     return {};
@@ -220,10 +222,10 @@ class shard_load {
       read.rows.push_back(std::move(one));
       return bytes < step_bytes();
     };
-    if (auto scanned = read_live_rows(kv_, keys_, config_.key, gaps_.front(), snapshot_.get(), take); !scanned) return scanned;
+    if (auto scanned = read_live_rows(kv_, keys_, config_.key, gaps_.front(), snapshot_.get(), take, &read.lost); !scanned) return scanned;
     gaps_.front().first = seq_no(read.range.last.value + 1);
     if (gaps_.front().first > gaps_.front().last) gaps_.pop_front();
-    if (read.rows.empty() || (unsealed_bytes_ + bytes >= step_bytes() && spill(read))) return {};
+    if (read.rows.empty() || (read.lost.empty() && unsealed_bytes_ + bytes >= step_bytes() && spill(read))) return {};
     unsealed_bytes_ += bytes;
     unsealed_.push_back(std::move(read));
     return {};
@@ -262,15 +264,16 @@ class shard_load {
       if (auto read = mark_deleted_rows(kv_, keys_, core, held, counters, snapshot_.get()); !read) return read;
     }
     if (stored_.segments.empty() && core.live_rows() != counters.points) return corrupt_segment("rows", "differ from the shard's count");
-    if (counters.points >= config_.bounds.graph_rows_min) take_carried_graph(kv_, keys_, core, snapshot_.get());
+    if (counters.points >= config_.bounds.graph_rows_min && !core.has_incomplete_runs()) take_carried_graph(kv_, keys_, core, snapshot_.get());
     // After a failure the next load spills again.
     if (!spills_.empty()) record_manifest(kv_, {key, config_.directory, core.manifest(), std::nullopt, nullptr, true});
-    delete_files(config_.directory, core.manifest(), true);
+    if (!has_broken_link(kv_.damage(), key)) delete_files(config_.directory, core.manifest(), true);
     out.core = std::make_unique<shard_core>(std::move(core));
     return {};
   }
 
   static result<void> add_rows(shard_core& core, seq_no held, unsealed_rows part) {
+    if (!part.lost.empty()) return core.restore_incomplete(part.range, std::move(part.rows), part.lost);
     const auto newer = std::ranges::upper_bound(part.rows, held, {}, &row::seq);
     if (newer != part.rows.begin()) {
       std::vector<row> older(std::make_move_iterator(part.rows.begin()), std::make_move_iterator(newer));

@@ -8,6 +8,7 @@
 #include "actors/data/shard_builder.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
+#include "storage/kv/damage_registry.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/text/analysis_settings.hpp"
 #include "storage/text/analyzer.hpp"
@@ -287,8 +288,22 @@ class shard_state final : public shard_actor::base, public tenanted {
     show_size(nullptr);
   }
 
+  /// A shard that lacks vectors loads again when they have been repaired, overwritten or deleted.
+  void watch_lost_vectors() {
+    constexpr std::chrono::microseconds interval(500'000);
+    const auto now_us = node_.time.steady_us();
+    if (now_us < next_watch_us_) return;
+    next_watch_us_ = now_us + interval.count();
+    delayed_send(this, interval + std::chrono::milliseconds(10), look_for_builds{});
+    if (!node_.kv.damage().has(damage_kind::lost_vectors, key_.owner, key_.collection)) {
+      refresh_due_ = true;
+      resting_ = false;
+    }
+  }
+
   void look() {
     if (unloading_) return send(this, look_for_builds{});  // not here: the caller still uses the core
+    if (phase_ == phase::awake && core_->has_incomplete_runs()) watch_lost_vectors();
     if (phase_ != phase::awake || builder_.busy() || resting_) return;
     if (!handle_) announce();
     refreshing_ = refresh_due_;
@@ -393,6 +408,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   index_figures::points figures_{};  ///< what `node_.index` counts of this shard
   std::int64_t bytes_ = 0;           ///< likewise
   seq_no loaded_to_;
+  std::int64_t next_watch_us_ = 0;
   segment_registry::handle handle_;
   open_segments fetched_;     ///< for the next load
   bool refresh_due_ = false;  ///< a segment transfer has replaced the manifest

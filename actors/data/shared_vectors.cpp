@@ -1,5 +1,6 @@
 #include "actors/data/shared_vectors.hpp"
 
+#include "actors/data/segment_vectors.hpp"
 #include "actors/data/shard_loader.hpp"
 #include "storage/apply/change_trim.hpp"
 #include "storage/kv/value_reference.hpp"
@@ -63,7 +64,8 @@ result<sharing_outcome> share_vectors(kv_store& kv, const tenant_keyspace& keys,
       differs->stale_bytes + static_cast<std::uint64_t>(static_cast<double>(differs->unshared_bytes) * vector_share);
   const bool worthwhile =
       (differs->stale_bytes != 0 || gain >= sharing_gain_bytes_min) && gain * bytes_per_gain_max >= file_bytes;
-  if (mode == sharing_mode::always ? gain != 0 : worthwhile) {
+  const bool relinks = has_broken_link(kv.damage(), shard);
+  if (mode == sharing_mode::always || relinks ? gain != 0 : worthwhile) {
     const auto locate = locator_of(out.files, shard);
     if (!locate) return locate.error();
     if (auto shared = sharing.share(prefix, out.files, *locate, stop); !shared) return shared.error();
@@ -73,6 +75,7 @@ result<sharing_outcome> share_vectors(kv_store& kv, const tenant_keyspace& keys,
     if (differs->stale_bytes != 0) return failure(ec::not_ready, "Some points still need a replaced segment file");
     out.freed_bytes = gain;
   }
+  if (relinks) kv.damage().clear_if([&](const damage_report& one) { return shard_with_broken_link(one) == shard; });
   out.has_retired = differs->has_retired;
   return out;
 }

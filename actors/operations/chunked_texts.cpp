@@ -81,10 +81,13 @@ result<chunks_by_text> texts_among(const collection_reader& reader, std::span<co
   if (!texts) return texts;
   std::vector<std::string> found;
   for (const auto& [id, chunks] : *texts) found.push_back(id);
-  const auto read = reader.get_each(found, [&texts](const std::string& id, std::optional<point_record>& point) {
-    if (point) texts->erase(id);
-    return true;
-  });
+  const auto read = reader.get_each(
+      found,
+      [&texts](const std::string& id, std::optional<point_record>& point) {
+        if (point) texts->erase(id);
+        return true;
+      },
+      /*needs_vectors=*/false);
   if (!read) return read.error();
   return texts;
 }

@@ -16,6 +16,7 @@ namespace waggle::ops {
 namespace {
 
 reply<file_figures> files_of(context& c, const collection_reader& reader) {
+  c.scope.set_needs_vectors(false);
   return c.db.compute(c.scope, [&reader]() -> result<file_figures> { return shard_view::files(reader.views()); });
 }
 
@@ -117,6 +118,7 @@ reply<void> change_aliases(context& c, change_aliases_op& op, const std::vector<
 }
 
 reply<collection_state> inspect_collection(context& c, const collection_reader& reader, const collection_notes& notes) {
+  c.scope.set_needs_vectors(false);
   return c.db.compute(c.scope, [&]() -> result<collection_state> {
     const auto views = reader.views();
     std::vector<std::string> keys;

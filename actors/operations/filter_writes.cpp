@@ -5,6 +5,7 @@
 #include <map>
 
 #include "actors/client/refusal.hpp"
+#include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/points.hpp"
 #include "actors/operations/search.hpp"
 #include "actors/operations/targets.hpp"
@@ -126,7 +127,11 @@ match_queue::row_check patch_check(const context& c, const filtered_write& reque
 }  // namespace
 
 reply<void> fill_matches(context& c, match_queue& matches, const match_queue::row_check* check) {
-  return c.db.compute(c.scope, [&matches, check] { return check ? matches.fill(*check) : matches.fill(); });
+  return c.db.compute(c.scope, [&c, &matches, check]() -> result<void> {
+    if (const auto usable = check_lost_vectors(c.scope, matches.views(), false, matches.accept()); !usable)
+      return usable.error();
+    return check ? matches.fill(*check) : matches.fill();
+  });
 }
 
 reply<void> write_matches(context& c, const std::string& name, match_queue& matches, const match_write& write) {
@@ -181,6 +186,8 @@ reply<filtered_result> write_by_filter(context& c, const std::string& name, filt
     bind_vector_name(request.accept, request.filter_json, (*reader)->record().notes);
     const auto views = (*reader)->views();
     auto counting = c.db.compute(c.scope, [&]() -> result<void> {
+      if (const auto usable = check_lost_vectors(c.scope, views, false, &*request.accept); !usable)
+        return usable.error();
       done.scanned = shard_view::count(views, nullptr);
       if (request.dry_run) done.matched = shard_view::count(views, &*request.accept);
       return {};

@@ -48,7 +48,7 @@ result<std::uint64_t> count_absent(const collection_reader& reader, const std::v
   const auto read = reader.get_each(ids, [&absent](const std::string&, std::optional<point_record>& there) {
     absent += !there;
     return true;
-  });
+  }, /*needs_vectors=*/false);
   return read ? result<std::uint64_t>(absent) : read.error();
 }
 

@@ -21,6 +21,9 @@ class match_queue {
   match_queue(std::vector<shard_view::view_ptr> views, const filter& accept, std::size_t added_bytes = 0)
       : views_(std::move(views)), accept_(&accept), added_bytes_(added_bytes) {}
 
+  shard_view::views views() const { return views_; }
+  const filter* accept() const { return accept_; }
+
   /// Reads until it holds more points than a single entry may, or all. `check` sees each point once.
   result<void> fill(const row_check& check = nullptr);
   // After `fill`:

@@ -9,7 +9,7 @@ query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
 operations_deps = [query_dep, client_dep, metering_dep, tenancy_dep]
 operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
-    'admission.cpp', 'collections.cpp', 'notes.cpp', 'queries.cpp', 'ranking.cpp', 'rerank.cpp', 'search.cpp']),
+    'admission.cpp', 'collections.cpp', 'lost_vectors.cpp', 'notes.cpp', 'queries.cpp', 'ranking.cpp', 'rerank.cpp', 'search.cpp']),
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [
     'chunked_texts.cpp', 'filter_writes.cpp', 'growth.cpp', 'match_queue.cpp',
     'insert.cpp', 'payload_writes.cpp', 'points.cpp', 'targets.cpp', 'transfer.cpp',

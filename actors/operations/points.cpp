@@ -4,9 +4,11 @@
 #include <map>
 
 #include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/search.hpp"
 #include "actors/operations/targets.hpp"
 #include "base/text_out.hpp"
+#include "storage/apply/lost_points.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/json/vector_request.hpp"
 #include "storage/payload/payload.hpp"
@@ -206,9 +208,8 @@ point_record record_of(const row_fields& row) {
 }
 
 /// The points that match, as `collection_reader::list` gives all of them.
-point_page matching_page(const collection_reader& reader, const filter& accept, std::size_t limit, std::size_t offset,
+point_page matching_page(shard_view::views views, const filter& accept, std::size_t limit, std::size_t offset,
                          const std::string& after, std::size_t bytes_max) {
-  const auto views = reader.views();
   point_page page;
   page.total = shard_view::count(views, &accept);
   const auto skipped = after.empty() ? offset : 0;
@@ -245,10 +246,18 @@ reply<stored_point> get_point(context& c, const std::string& name, const std::st
 }
 
 reply<point_page> list_points(context& c, const collection_reader& reader, const std::optional<filter>& accept,
-                              std::size_t limit, std::size_t offset, const std::string& after, std::size_t bytes_max) {
+                              std::size_t limit, std::size_t offset, const std::string& after, std::size_t bytes_max,
+                              bool with_vectors) {
   auto read = [&, limit, offset, bytes_max]() -> result<point_page> {
-    if (!accept) return reader.list(limit, offset, after, bytes_max);
-    return matching_page(reader, *accept, limit, offset, after, bytes_max);
+    if (!accept) {
+      auto page = reader.list(limit, offset, after, bytes_max);
+      c.scope.set_needs_vectors(with_vectors);
+      if (page && page->lost != 0 && !c.scope.goes_on_without(page->lost)) return vectors_are_lost();
+      return page;
+    }
+    const auto views = reader.views();
+    if (const auto usable = check_lost_vectors(c.scope, views, with_vectors, &*accept); !usable) return usable.error();
+    return matching_page(views, *accept, limit, offset, after, bytes_max);
   };
   if (accept) co_return co_await c.db.compute(c.scope, read);
   while (true) {

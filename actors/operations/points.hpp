@@ -31,7 +31,8 @@ reply<stored_point> get_point(context& c, const std::string& name, const std::st
 /// By id bytes. `after`, an id, wins over `offset`. A filter needs a reader with views. The page ends with the point at
 /// which its bytes reach `bytes_max`.
 reply<point_page> list_points(context& c, const collection_reader& reader, const std::optional<filter>& accept,
-                              std::size_t limit, std::size_t offset, const std::string& after, std::size_t bytes_max);
+                              std::size_t limit, std::size_t offset, const std::string& after, std::size_t bytes_max,
+                              bool with_vectors);
 
 /// Absent parts stay.
 struct point_update {

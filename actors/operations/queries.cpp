@@ -8,6 +8,7 @@
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/collections.hpp"
 #include "actors/operations/filter_dialect.hpp"
+#include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/payload/uuid.hpp"
@@ -305,6 +306,7 @@ reply<std::vector<std::string>> query(context& c, const open_collection& in, std
   for (const auto& q : queries) {
     auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
       const auto views = in.reader->views_to_search();
+      if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
       query_run run(views, q.show.vector);
       auto found = run.page(q.root, q.offset);
       if (!found) return found.error();
@@ -332,6 +334,7 @@ reply<std::string> query_groups(context& c, const open_collection& in, query_req
   std::size_t hits = 0, bytes = 0;
   auto finding = c.db.compute(c.scope, [&]() -> result<std::vector<point_group>> {
     const auto views = in.reader->views_to_search();
+    if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
     auto groups = find_groups(views, request.root, wanted, request.show.vector);
     if (!groups) return groups;
     hits = bytes = 0;
@@ -362,7 +365,9 @@ reply<std::string> query_groups(context& c, const open_collection& in, query_req
 reply<std::string> distances(context& c, const open_collection& in, const matrix_request& request,
                              const encoder<distance_matrix>& encode) {
   return c.db.compute(c.scope, [&]() -> result<std::string> {
-    const auto matrix = sample_distances(in.reader->views(), request);
+    const auto views = in.reader->views();
+    if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
+    const auto matrix = sample_distances(views, request);
     if (!matrix) return matrix.error();
     constexpr std::size_t entry_bytes = 40;  // without its two ids
     std::size_t bytes = 0;
@@ -386,6 +391,8 @@ reply<std::string> scroll(context& c, const open_collection& in, page& p, const 
   }
   auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
     const auto views = in.reader->views();
+    if (const auto usable = check_lost_vectors(c.scope, views, p.show.vector, &p.accept); !usable)
+      return usable.error();
     query_step step;
     step.what = p.order ? query_step::kind::order : query_step::kind::by_id;
     step.order = p.order;
@@ -403,13 +410,19 @@ reply<std::string> scroll(context& c, const open_collection& in, page& p, const 
 
 reply<std::size_t> count(context& c, const open_collection& in, const filter& accept) {
   return c.db.compute(c.scope, [&]() -> result<std::size_t> {
-    return shard_view::count(in.reader->views(), accept.matches_all() ? nullptr : &accept);
+    const auto views = in.reader->views();
+    if (const auto usable = check_lost_vectors(c.scope, views, false, &accept); !usable) return usable.error();
+    return shard_view::count(views, accept.matches_all() ? nullptr : &accept);
   });
 }
 
 reply<std::string> facet(context& c, const open_collection& in, const std::string& key, const filter& accept,
                          const encoder<std::vector<const facet_hit*>>& encode) {
-  return c.db.compute(c.scope, [&] { return encode(sorted_facet(count_values(in.reader->views(), key, accept))); });
+  return c.db.compute(c.scope, [&]() -> result<std::string> {
+    const auto views = in.reader->views();
+    if (const auto usable = check_lost_vectors(c.scope, views, false, &accept); !usable) return usable.error();
+    return encode(sorted_facet(count_values(views, key, accept)));
+  });
 }
 
 reply<void> retrieve(context& c, const open_collection& in, const std::vector<std::string>& ids,

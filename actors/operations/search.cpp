@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/operations/collections.hpp"
+#include "actors/operations/lost_vectors.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/index/vector_scorer.hpp"
 #include "storage/json/vector_request.hpp"
@@ -33,6 +34,7 @@ vector_query in_space(vector_query q, const vector_space& space, const named_vec
 /// A vector search that counts as one query of the call. It counts last, because an interrupted job runs again.
 template <class Finish>
 std::invoke_result_t<Finish, search_hits> counted_search(context& c, shard_view::views views, const vector_query& q, Finish finish) {
+  if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
   auto hits = shard_view::search(views, q);
   c.scope.asked_for(q.limit);
   if (!hits) return hits.error();
@@ -165,11 +167,12 @@ reply<search_hits> search_by_text(context& c, reader_ptr reader, std::string tex
   c.scope.asked_for(options.limit);
   bind_vector_name(options.accept, options.filter_json, reader->record().notes);
   if (config.embedding_provider == "bm25" || options.keyword_only) {
-    auto work = c.db.compute(c.scope, [reader, text = std::move(text), options = std::move(options)] {
+    auto work = c.db.compute(c.scope, [&c, reader, text = std::move(text), options = std::move(options)]() -> result<search_hits> {
       text_query q{.text = text, .limit = options.offset + options.limit, .threshold = options.threshold};
       if (options.accept) q.accept = &*options.accept;
       q.vectors = options.show.vectors;
       const auto views = reader->views();
+      if (const auto usable = check_lost_vectors(c.scope, views, q.vectors, q.accept); !usable) return usable.error();
       auto found = shard_view::search_text(views, q);
       skip_first(found.hits, options.offset);
       return result<search_hits>(std::move(found));
@@ -270,7 +273,7 @@ boost::asio::awaitable<void> search_together(context& c, reader_ptr reader, std:
     queries.push_back(vector_query_of(*q.vector, q.options));
     asked.push_back(&q);
   }
-  if (asked.size() < 2) co_return;
+  if (asked.size() < 2 || !check_lost_vectors(c.scope, views)) co_return;
   auto work = c.db.compute(c.scope, [&] { return shard_view::search_each(views, queries); });
   auto found = co_await std::move(work);
   if (!found) co_return;
@@ -320,6 +323,7 @@ reply<std::string> search_by_file(context& c, const std::string& name, const std
   auto work = c.db.compute(c.scope, [&, reader = *reader]() -> result<std::string> {
     const auto views = reader->views_to_search();
     const auto& config = reader->record().config;
+    if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
     auto rows = shard_view::matching(views, &*own, points_of_file_max);
     std::erase_if(rows, [](const found_row& found) { return found.row.vector.empty(); });
     if (rows.empty()) return failure(ec::vector_not_found, "No vector has the file_path '" + path + "'");
@@ -357,7 +361,11 @@ reply<search_result> search_hybrid(context& c, const std::string& name, hybrid_q
     if (!vector) co_return vector.error();
     q.vector = std::move(*vector);
   }
-  auto work = c.db.compute(c.scope, [&] { return search_hybrid_views((*reader)->views_to_search(), *plan); });
+  auto work = c.db.compute(c.scope, [&]() -> result<search_hits> {
+    const auto views = (*reader)->views_to_search();
+    if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
+    return search_hybrid_views(views, *plan);
+  });
   auto hits = co_await std::move(work);
   if (!hits) co_return hits.error();
   c.scope.asked_for(q.options.limit);

@@ -39,10 +39,13 @@ result<spellings_by_uuid> spellings_of_points(const collection_reader& reader, c
   std::vector<std::string> ids;
   for (const auto& [uuid, spellings] : wanted) ids.insert(ids.end(), spellings.begin(), spellings.end());
   spellings_by_uuid stored;
-  const auto read = reader.get_each(ids, [&](const std::string& id, std::optional<point_record>& found) {
-    if (found) stored[canonical_uuid(id).value_or(id)].push_back(id);
-    return true;
-  });
+  const auto read = reader.get_each(
+      ids,
+      [&](const std::string& id, std::optional<point_record>& found) {
+        if (found) stored[canonical_uuid(id).value_or(id)].push_back(id);
+        return true;
+      },
+      /*needs_vectors=*/false);
   if (!read) return read.error();
   return stored;
 }

@@ -119,6 +119,18 @@ class call_context {
   /// Between the parts of long work. DEADLINE_EXCEEDED when nobody wants the rest.
   result<void> reached(std::size_t part, std::size_t parts) const;
 
+  /// The client takes an answer that lacks lost vectors. No write acts on one.
+  void allow_partial() { allows_partial_ = only_reads(); }
+  /// Whether what it reads next depends on vectors.
+  void set_needs_vectors(bool needs) { needs_vectors_ = needs; }
+  /// Whether it may read a collection in which so many points have lost their vectors. If that matters, the answer will
+  /// say so.
+  bool goes_on_without(std::uint64_t lost_points) {
+    if (needs_vectors_ && allows_partial_) saw_lost_points(lost_points);
+    return !needs_vectors_ || allows_partial_;
+  }
+  void saw_lost_points(std::uint64_t count) { seen_.lost_points = std::max(seen_.lost_points, count); }
+
   /// What the request came across, for metrics and audit.
   struct observations {
     std::string named;           ///< the last collection that it asked for, whether it exists or not
@@ -127,6 +139,7 @@ class call_context {
     std::size_t results = 0;
     std::size_t k = 0;  ///< results that the last query asked for
     std::uint64_t visited_nodes = 0;
+    std::uint64_t lost_points = 0;  ///< whose vectors the answer lacks
     model_usage models;
     quota_decisions quotas;
     std::uint32_t calls = 0;                   ///< of other routes: they have records of their own
@@ -173,6 +186,7 @@ class call_context {
   scoped_access access_;
   work_watcher* watcher_ = nullptr;
   bool reads_elsewhere_ = false;
+  bool allows_partial_ = false, needs_vectors_ = true;
   observations seen_;
   std::vector<std::uint64_t> called_;
 };

@@ -40,6 +40,8 @@ struct group_status {
   std::atomic<bool> failed{false};      ///< writes are refused until the store recovers
   std::atomic<std::uint64_t> term{0};
   std::atomic<std::uint64_t> applied{0};
+  std::atomic<std::uint64_t> unapplied{0};  ///< the index at which applying last failed
+  std::atomic<bool> overdue{false};         ///< it has had work for a long time, and applied nothing
   std::atomic<std::uint64_t> log_bytes{0};
   std::atomic<std::uint64_t> batches{0};
   std::atomic<std::uint64_t> entries{0};
@@ -55,6 +57,8 @@ struct group_status {
   mutable async_event progressed;    ///< of those, or of an index or a time above: with every write and heartbeat
   mutable async_event members_updated;  ///< and their `matched`: with every tick
 
+  /// This replica applies no writes, however often it is opened again.
+  bool stalled() const { return !elsewhere && (overdue || applied < unapplied); }
   /// Whether a question that came at `asked_us` (steady clock) may be answered by this leader now, with what it has: nobody else
   /// can have led since.
   bool may_answer(std::int64_t asked_us, std::int64_t now_us) const {

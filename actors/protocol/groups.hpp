@@ -70,6 +70,9 @@ class group_set {
   bool any(std::atomic<bool> group_status::*figure) const {
     return std::any_of(begin(), end(), [figure](const group& one) { return (*one.status.*figure).load(); });
   }
+  auto count_stalled() const {
+    return std::count_if(begin(), end(), [](const group& one) { return one.status->stalled(); });
+  }
   std::uint64_t sum(std::atomic<std::uint64_t> group_status::*figure) const {
     std::uint64_t all = 0;
     for (const auto& one : *this) all += *one.status.*figure;

@@ -23,7 +23,7 @@ inline constexpr std::uint32_t graph_overrides_since = 18, erased_backups_since 
 inline constexpr std::uint32_t speaks = 19;
 
 // From a client they are nothing, and are not passed on.
-/// raft | raft-chunk | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | segments | yield | moved | removed | version; none: a client's request
+/// raft | raft-chunk | propose | join | fetch | state | shown | ready | awake | news | roll | audit | digest | copy | backup | move | shard | segments | damage | yield | moved | removed | version; none: a client's request
 inline constexpr std::string_view call_header = "X-Waggle-Peer-Call";
 inline constexpr std::string_view client_header = "X-Waggle-Client";   ///< that client's address
 inline constexpr std::string_view group_header = "X-Waggle-Group";     ///< whose leader the client's request is for

@@ -96,7 +96,7 @@ void replica::opened(opened_state& state) {
   moved_index_ = 0;
   note_moves();
   had_state_ = machine_->applied().value > 0 || core_->last_index() > 0;
-  if (status_.failed) log_event(log_level::info, "group", "the store recovered; writes are accepted again");
+  if (status_.failed && status_.applied >= status_.unapplied) log_event(log_level::info, "group", "the store recovered; writes are accepted again");
   status_.failed = false;
   status_.disk_full = disk_.full();
   pump();
@@ -444,6 +444,8 @@ void replica::applied(result<applied_batch>& batch) {
   log_event(log_level::error, "group", "applying failed", {{"why", batch.error().log_text}});
   node_.kv.note_damage(batch.error());
   if (batch.error().code == ec::corrupt_data) not_before_us_ = node_.time.steady_us() + damaged_us;
+  // After a failed write the store recovers by itself, and reads go on meanwhile.
+  if (!node_.kv.failed() && batch.error().code != ec::not_ready && batch.error().code != ec::storage_full) status_.unapplied = status_.applied + 1;
   fail(batch.error());
 }
 

@@ -3,9 +3,11 @@
 #include <bit>
 
 #include "actors/data/collection_state.hpp"
+#include "base/codec.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/apply/lost_points.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/log/entry_codec.hpp"
 #include "storage/shard/scatter.hpp"
@@ -167,10 +169,21 @@ shard_host::reply<std::string> shard_host::ask(const shard_call& call, call_cont
     co_return co_await std::move(work);
   }
   call_context of_owner(context_mint::tenant(call.owner), scope.deadline_us());
-  auto work = with_.db.compute(of_owner, [&] {
+  auto work = with_.db.compute(of_owner, [&]() -> result<std::string> {
     const auto views = (*reader)->views_to_search();
     const auto bytes_max = call.reply_bytes_max == 0 ? answer_bytes_max : std::min<std::size_t>(call.reply_bytes_max, answer_bytes_max);
-    return call.topic == shard_topic::rows ? scatter::answer(views, call.body, bytes_max) : with_.qdrant(views, call.body, bytes_max);
+    const auto answer = [&](shard_topic topic, std::string_view question) {
+      return topic == shard_topic::rows ? scatter::answer(views, question, bytes_max) : with_.qdrant(views, question, bytes_max);
+    };
+    std::uint64_t lost = 0;
+    for (const auto& view : views) lost += view->live().lost;
+    if (call.topic != shard_topic::partial) return lost == 0 ? answer(call.topic, call.body) : failure(ec::precondition_failed, vectors_are_lost().message);
+    if (call.body.empty()) return failure(ec::bad_request);
+    const auto rest = answer(static_cast<shard_topic>(call.body.front()), std::string_view(call.body).substr(1));
+    if (!rest) return rest.error();
+    std::string out;
+    byte_writer(out).fixed(lost);
+    return out + *rest;
   });
   co_return co_await std::move(work);
 }

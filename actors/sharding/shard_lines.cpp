@@ -3,6 +3,8 @@
 #include <future>
 
 #include "actors/runtime/lanes.hpp"
+#include "base/codec.hpp"
+#include "storage/apply/lost_points.hpp"
 
 namespace waggle {
 namespace {
@@ -37,6 +39,33 @@ class shard_lines::request_line final : public shard_line {
       call.body = std::move(text);
       call.age_ms = *age_ms;
     }
+    auto all = call_within_allowance(calls);
+    if (!all) return all.error();
+    if (topic == shard_topic::rows || topic == shard_topic::qdrant)
+      if (const auto asked = ask_damaged_again(calls, *all); !asked) return asked.error();
+    return bodies_of(*all);
+  }
+
+ private:
+  /// Replaces the refusals of shards that have lost vectors by their partial answers, if the call may use those.
+  result<void> ask_damaged_again(const std::vector<shard_call>& calls, replies& all) const {
+    std::uint64_t lost = 0;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (all[i] || all[i].error().code != ec::precondition_failed) continue;
+      if (!scope_.goes_on_without(0)) return vectors_are_lost();
+      auto call = calls[i];
+      call.body.insert(0, 1, static_cast<char>(std::exchange(call.topic, shard_topic::partial)));
+      auto again = call_within_allowance({call});
+      all[i] = again ? std::move(again->front()) : again.error();
+      if (!all[i]) return all[i].error();
+      lost += byte_reader(all[i]->body).fixed<std::uint64_t>();
+      all[i]->body.erase(0, sizeof lost);
+      scope_.goes_on_without(lost);
+    }
+    return {};
+  }
+
+  result<replies> call_within_allowance(const std::vector<shard_call>& calls) const {
     // The shards share an allowance. Those that need more are asked again, once a larger one is reserved (ADR 0067).
     replies all(calls.size(), failure(ec::payload_too_large));
     std::size_t received = 0;
@@ -61,10 +90,9 @@ class shard_lines::request_line final : public shard_line {
       if (const auto room = scope_.reserve_answer(received); !room) return room.error();
     for (const auto& one : all)
       if (one && one->staleness_ms) scope_.saw_staleness(*one->staleness_ms);
-    return bodies_of(all);
+    return all;
   }
 
- private:
   shard_lines& lines_;
   call_context& scope_;
   const collection_record of_;

@@ -42,7 +42,7 @@ result<shard_call> decode_call(std::string_view bytes, std::int64_t& time_ms) {
   c.age_ms = read_age(r);
   c.request_key = r.text();
   c.body = r.text();
-  if (!known || !r.done() || c.what > shard_call::kind::outcome || c.topic > shard_topic::qdrant) return failure(ec::corrupt_data);
+  if (!known || !r.done() || c.what > shard_call::kind::outcome || c.topic > shard_topic::partial) return failure(ec::corrupt_data);
   return c;
 }
 

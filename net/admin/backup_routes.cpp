@@ -225,6 +225,8 @@ answer create_backup(tenant_backup_context& c) {
   wish.description = d.optional_text({"description"});
   wish.collections = read_names(c, d);
   wish.kind = read_kind(d);
+  wish.skip_lost = d.boolean({"skip_lost"}, false);
+  if (wish.skip_lost && wish.kind.incremental) d.refuse("skip_lost", "needs a full backup");
   wish.request_key = c.scope.request_key();
   if (const auto good = check_name(wish.name); !d.failed() && !good) d.refuse(good.error());
   if (wish.description && wish.description->size() > description_bytes_max) d.refuse("description", "must be at most 4096 bytes");

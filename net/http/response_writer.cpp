@@ -52,7 +52,7 @@ constexpr std::string_view policy_name = "Content-Security-Policy";
 constexpr std::string_view strict_policy = "Content-Security-Policy: default-src 'none'; frame-ancestors 'none'\r\n";
 constexpr std::string_view exposed_headers =
     "Access-Control-Expose-Headers: X-Correlation-ID, X-Tenant-ID, X-RateLimit-Limit, X-RateLimit-Remaining, "
-    "X-RateLimit-Reset, X-Storage-Used, X-Storage-Quota, Retry-After, Mcp-Session-Id, Location, X-Waggle-Staleness-Ms, "
+    "X-RateLimit-Reset, X-Storage-Used, X-Storage-Quota, Retry-After, Mcp-Session-Id, Location, X-Waggle-Staleness-Ms, X-Waggle-Lost-Points, "
     "X-API-Key-Deprecated, X-API-Key-Expires, X-Checksum-SHA256, Accept-Ranges, Content-Range, Content-Disposition, ETag, "
     "Preference-Applied, WWW-Authenticate, Allow\r\n";
 }  // namespace
@@ -122,7 +122,7 @@ http_response preflight_response() {
       {"Access-Control-Allow-Headers",
        "Authorization, Content-Type, Content-Encoding, X-API-Key, api-key, X-Correlation-ID, X-Request-Id, "
        "X-Request-Timeout-Ms, X-Waggle-Collection, X-Waggle-Request-Id, Prefer, Mcp-Session-Id, Mcp-Protocol-Version, Mcp-Method, Mcp-Name, Last-Event-ID, traceparent, "
-       "X-Waggle-Consistency, X-Waggle-Write-Concern, X-Checksum-SHA256, Range, If-Range"},
+       "X-Waggle-Consistency, X-Waggle-Write-Concern, X-Waggle-Allow-Partial, X-Checksum-SHA256, Range, If-Range"},
       {"Access-Control-Max-Age", "600"},
   };
   return response;

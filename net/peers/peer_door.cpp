@@ -127,9 +127,10 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     auto told = co_await answer(from, std::move(request.body));
     co_return told ? plain(200, std::move(*told)) : plain(400);
   }
+  if (call == "damage" && members_.load()) co_return body_or(503, co_await damage_(from, std::move(request.body)));
   if (call == "segments" && members_.load()) co_return body_or(503, co_await segments_(from, std::move(request.body)));
   if (call == "ready")
-    co_return plain(clients_.load() && !groups_.any(&group_status::failed) && !groups_.any(&group_status::disk_full) ? 200 : 503);
+    co_return plain(clients_.load() && groups_.count_stalled() == 0 && !groups_.any(&group_status::failed) && !groups_.any(&group_status::disk_full) ? 200 : 503);
   if (call == "shown") co_return co_await wait_until_shown(request.body);
   if (call == "version") {
     std::string version;

@@ -61,6 +61,7 @@ answer upsert_points(handler_context& c);
 
 // vectors.cpp
 answer list_vectors(handler_context& c);
+answer list_lost_points(handler_context& c);
 answer get_vector(handler_context& c);
 answer get_vector_by_body(handler_context& c);
 answer update_vector(handler_context& c);

@@ -25,8 +25,10 @@ class node_state {
   std::atomic<bool> ready{false};      ///< recovered, and not removed from its cluster
   std::atomic<bool> draining{false};
   std::function<bool()> has_leader = [] { return true; };
+  /// False while a replication group is stalled.
+  std::function<bool()> applies_writes = [] { return true; };
   /// What the readiness probes answer.
-  bool takes_requests() const { return ready && !draining && has_leader(); }
+  bool takes_requests() const { return ready && !draining && has_leader() && applies_writes(); }
   /// "" when the store is fine, else why it is degraded (a full disk, a failed write).
   std::function<std::string()> store_fault = [] { return std::string(); };
   /// True while uploads to the S3 bucket of backups, or deletes from it, fail.

@@ -416,6 +416,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
     if (!context.http().parameters.empty() || !shape->reads_body)
       if (const auto checked = co_await check_unread_input(context, *shape); !checked) co_return checked.error();
   }
+  if (const auto read = scope.read_allow_partial(); !read) co_return read.error();
   auto handling = to.handler ? to.handler(context) : answer_not_implemented();
   auto answer = co_await std::move(handling);
   outcome.seen = scope.seen();
@@ -432,6 +433,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
                {"correlation_id", context.http().correlation_id}, {"traceparent", trace_parent(context.http())}});
   if (const auto stale_ms = std::max(outcome.staleness_ms, scope.seen().staleness_ms); answer && stale_ms)
     answer->headers.push_back({"X-Waggle-Staleness-Ms", std::to_string(*stale_ms)});
+  if (answer && scope.seen().lost_points != 0) answer->headers.push_back({"X-Waggle-Lost-Points", std::to_string(scope.seen().lost_points)});
   if (answer && node_.members && (is_write(to.permission) || outcome.seen.permission_class != 0)) {
     const auto& members = *node_.members;
     if (!is_write(to.permission)) copies = read_write_concern(context.http()).value();  // checked by raise_class

@@ -36,6 +36,8 @@ class request_scope : public call_context {
   std::string_view traceparent() const override;
   result<std::optional<std::int64_t>> max_staleness_ms() const override;
   result<write_concern> requested_write_concern() const override;
+  /// VALIDATION_ERROR if the option is malformed.
+  result<void> read_allow_partial();
   void before_write() override {
     if (write_observer_) write_observer_();
   }

@@ -23,6 +23,7 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   request.arrived_steady_us = system_clock().steady_us();
   request.deadline_steady_us = asked.deadline_steady_us;
   if (const auto copies = asked.parameter("write_concern")) request.parameters.push_back({"write_concern", std::string(*copies)});
+  if (const auto partial = asked.parameter("allow_partial")) request.parameters.push_back({"allow_partial", std::string(*partial)});
   // One id stands for one write: whatever else the request does, this one has the same when it is repeated.
   constexpr std::string_view id_name = "X-Waggle-Request-Id";
   for (const auto& h : asked.headers)
@@ -48,6 +49,7 @@ boost::asio::awaitable<result<http_response>> pipeline::call(handler_context& ou
   outcome.who = outer.who;
   auto answer = co_await run_called(outer, request, known_as, outcome);
   if (!answer) outcome.code = answer.error().code;
+  outer.scope.saw_lost_points(outcome.seen.lost_points);
   if (!answer) outer.scope.saw_failed_call();
   const int status = answer ? answer->status : info(outcome.code).http_status;
   std::unique_ptr<std::pair<route, route_match>> raised;

@@ -67,7 +67,7 @@ constexpr named_schema named[] = {
     {"AuditEntry", "{at: string, actor: {kind: string, id: string, key_prefix: string}, action: string, event: string, function: string, status: integer, result: string, correlation_id: string}"},
     {"Backup", "{id: string, user_id: string, name: string, description: string | null, created_at: string, collections: [string], vector_count: integer, size_bytes: integer, size: integer,"
      " format_version: integer, checksum: string | null, compressed: boolean, status: \"active\" | \"creating\" | \"failed\" | \"corrupt\", format: \"json\" | \"native\", kind: \"full\" | \"incremental\", lsn: integer,"
-     " base_id?: string, from_lsn?: integer, warnings?: [string], remote?: \"pending\" | \"stored\"}"},
+     " base_id?: string, from_lsn?: integer, lost_points?: object, warnings?: [string], remote?: \"pending\" | \"stored\"}"},
     {"BackupSchedule", "{user_id: string, every_hours: integer | null, daily_at: string | null, format: \"json\" | \"native\", mode: \"full\" | \"incremental\", full_every: integer, keep: integer,"
      " collections: [string] | null, set_at: string, next_at: string, backups: [string],"
      " last: {due_at: string, ended_at: string, backup_id: string | null, error?: {code: string, message: string}} | null}"},
@@ -186,6 +186,7 @@ constexpr route_schema schemas[] = {
     // vectors
     {"GET /collections/{name}/vectors", "{vectors: [{id: string, data: [number], payload: object | null, version: integer, vector?: [number], dimension?: integer}], total: integer, limit: integer, offset: integer, message: string, next_cursor?: string}", "",
      "limit?: integer, offset?: integer, cursor?: string, filter?: string, include_vectors?: boolean, min_score?: number"},
+    {"GET /collections/{name}/lost_points", "{ids: [string], next_cursor?: string}", "", "limit?: integer, cursor?: string"},
     {"GET /collections/{name}/vectors/{id}", "Vector", "", ""},
     {"PUT /collections/{name}/vectors/{id}", "Vector", "ChangedVector", ""},
     {"DELETE /collections/{name}/vectors/{id}", "Done", "", ""},
@@ -257,7 +258,7 @@ constexpr route_schema schemas[] = {
     {"DELETE /mcp", "204", "", ""},
     // HiveHub and tenants
     {"GET /hub/backups", "{success: boolean, message: string, backups: [Backup]}", "", "user_id?: string"},
-    {"POST /hub/backups", "OneBackup", "{user_id?: string, name: string, description?: string | null, collections?: [string] | null, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\", base_id?: string}", "", "OneJob"},
+    {"POST /hub/backups", "OneBackup", "{user_id?: string, name: string, description?: string | null, collections?: [string] | null, format?: \"json\" | \"native\", mode?: \"full\" | \"incremental\", base_id?: string, skip_lost?: boolean}", "", "OneJob"},
     {"GET /hub/backups/{id}", "OneBackup", "", "user_id?: string"},
     {"DELETE /hub/backups/{id}", "Done", "", "user_id?: string"},
     {"GET /hub/backups/{id}/download", "text", "", "user_id?: string"},
@@ -307,6 +308,8 @@ constexpr route_schema schemas[] = {
     {"GET /cluster/tenants", "{tenants: [{tenant_id: string, storage_used_bytes: integer, collections: integer, vectors: integer, active: boolean, state: string, leader: string}], total: integer, next_cursor?: string}", "",
      "limit?: integer, cursor?: string"},
     {"GET /cluster/usage", "{tenant_id: string, storage: object, rate_limits: object, collections: integer, vectors: integer, period_start: string, period_end: string}", "", "tenant_id?: string"},
+    {"GET /cluster/damage", "{nodes: [{name: string, answered: boolean, stalled_groups: [integer], total: integer, damage: [{kind: string, tenant: string | null,"
+     " collection: string | null, collection_id: string | null, file: string | null, detail: string, since: string}]}]}", "", ""},
     {"POST /cluster/compaction", "{running: boolean, finished: integer, bytes_before: integer, bytes_after: integer, error: string | null}", "", ""},
     {"GET /cluster/compaction", "{running: boolean, finished: integer, bytes_before: integer, bytes_after: integer, error: string | null}", "", ""},
     {"GET /cluster/upgrade", "Upgrade", "", ""},

@@ -75,6 +75,7 @@ constinit const route_group<handler_context> data_routes = {
      R"({"points":[{"id":2,"vector":[0.1,0.9,0.1,0.1]}]})"},
     // vectors
     {"GET", "/collections/{name}/vectors", needs::read, "list_vectors", list_vectors, "Page through the points by id", ""},
+    {"GET", "/collections/{name}/lost_points", needs::read, "list_vectors", list_lost_points, "List the points whose vectors are damaged on disk", ""},
     {"GET", "/collections/{name}/vectors/{id}", needs::read, "get_vector", get_vector, "Get a point", ""},
     {"PUT", "/collections/{name}/vectors/{id}", needs::write, "update_vector", update_vector, "Update a point",
      R"({"payload":{"kind":"c"}})"},

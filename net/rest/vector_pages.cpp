@@ -9,6 +9,7 @@
 #include "net/rest/handlers.hpp"
 #include "net/rest/search_request.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/apply/lost_points.hpp"
 #include "storage/payload/filter_context.hpp"
 #include "storage/text/analyzer.hpp"
 
@@ -70,7 +71,7 @@ ops::reply<point_page> read_bounded_page(handler_context& c, const collection_re
   const bool by_cursor = request.may_end_early;
   const auto bytes_max = response_bytes_max;
   for (auto bytes = cursor_page_bytes_max;;) {
-    auto page = co_await ops::list_points(c, reader, accept, limit, skipped, after, bytes);
+    auto page = co_await ops::list_points(c, reader, accept, limit, skipped, after, bytes, request.with_vectors);
     if (!page && page.error().code == ec::payload_too_large && by_cursor && limit > 1) {
       limit = (limit + 3) / 4;  // remote shards refuse to send so much
       continue;
@@ -93,6 +94,26 @@ answer list_vectors(handler_context& c) {
   page_request request{*asked, *offset, std::string(http.parameter("cursor").value_or("")), http.parameter("filter"), http.parameter("include_vectors") != "false"};
   request.may_end_early = !request.cursor.empty() || (http.parameter("cursor") && !http.parameter("offset"));
   co_return co_await scroll_points(c, c.scope.path_value(0), std::move(request));
+}
+
+answer list_lost_points(handler_context& c) {
+  static constexpr std::uint64_t ids_default = 1000, ids_max = 10'000;
+  const auto limit = query_number(c.http(), "limit", ids_default, 1);
+  if (!limit) co_return limit.error();
+  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) co_return reader.error();
+  const auto& record = (*reader)->record();
+  const auto after = id_of(record, c.http().parameter("cursor").value_or(""));
+  if (!after) co_return after.error();
+  auto work = c.db.read_disk(c.scope, [&] { return (*reader)->lost_points(*after, std::min(*limit, ids_max)); });
+  const auto page = co_await std::move(work);
+  if (!page) co_return page.error();
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("ids", page->ids);
+  if (!page->verified_to.empty()) w.member("next_cursor", cursor_of(record, page->verified_to));
+  w.end_object();
+  co_return json_response(std::move(out));
 }
 
 answer scroll_points(handler_context& c, const std::string& name, page_request request) {

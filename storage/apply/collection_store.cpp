@@ -6,10 +6,12 @@
 #include "base/codec.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {
 namespace {
-enum class asked : std::uint8_t { get, scan };
+/// Earlier releases take all but `get` for `scan`.
+enum class asked : std::uint8_t { get, scan, scan_marking_lost };
 /// Owner, collection and shard: each end of a line has its own, and only what follows travels.
 constexpr std::size_t shard_prefix_bytes = tenant_keyspace::prefix_bytes - 1;
 constexpr std::size_t first_page_bytes = 32u << 10, page_bytes_max = 4u << 20;
@@ -32,6 +34,7 @@ result<collection_store::value> collection_store::get(const std::string& key) co
     return one ? result<value>(std::move(one->front())) : one.error();
   }
   std::string bytes;
+  const lost_vector_marks marks(marks_lost_);
   const auto found = kv_->get(kv_family::points, key, bytes, at_);
   if (!found) return found.error();
   return *found ? value(std::move(bytes)) : value();
@@ -56,6 +59,16 @@ result<std::vector<collection_store::value>> collection_store::get(std::span<con
     for (const auto i : all) w.text(within_shard(keys[i]));
   }
   const auto answers = ask(std::move(questions));
+  if (!answers && marks_lost_ && answers.error().code == ec::corrupt_data) {
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      const auto keep = [&](std::string_view, std::string_view stored) {
+        values[i] = stored;
+        return false;
+      };
+      if (auto scanned = scan(kv_family::points, keys[i], keys[i] + '\0', keep); !scanned) return scanned.error();
+    }
+    return values;
+  }
   if (!answers) return answers.error();
   auto answer = answers->begin();
   for (const auto& [shard, all] : places) {
@@ -69,6 +82,7 @@ result<std::vector<collection_store::value>> collection_store::get(std::span<con
 
 result<void> collection_store::scan(kv_family family, const std::string& begin, const std::string& end, kv_store::visitor visit, std::size_t bytes) const {
   if (!is_spread_) {
+    const lost_vector_marks marks(marks_lost_);
     if (auto scanned = kv_->scan(family, begin, end, visit, at_); !scanned || at_ || family != kv_family::points) return scanned;
     // A restore may have begun since the collection was opened.
     const auto keys = tenant_keyspace::of_verified_owner(tenant_keyspace::owner_of(begin));
@@ -79,7 +93,7 @@ result<void> collection_store::scan(kv_family family, const std::string& begin, 
   for (auto page_bytes = bytes != 0 ? bytes : first_page_bytes;; page_bytes = std::min(4 * page_bytes, page_bytes_max)) {
     shard_line::question question{shard_in(begin), {}};
     byte_writer w(question.text);
-    w.fixed(static_cast<std::uint8_t>(asked::scan));
+    w.fixed(static_cast<std::uint8_t>(marks_lost_ ? asked::scan_marking_lost : asked::scan));
     w.fixed(static_cast<std::uint8_t>(family == kv_family::meta));
     w.text(within_shard(key));
     w.text(within_shard(end));
@@ -105,7 +119,9 @@ result<std::string> collection_store::answer(const kv_store& kv, const kv_snapsh
   const auto next_key = [&] { return std::string(prefix).append(r.text()); };
   std::string out;
   byte_writer w(out);
-  if (r.fixed<std::uint8_t>() == static_cast<std::uint8_t>(asked::get)) {
+  const auto what = static_cast<asked>(r.fixed<std::uint8_t>());
+  const lost_vector_marks marks(what == asked::scan_marking_lost);
+  if (what == asked::get) {
     for (std::string bytes; r.ok() && r.left() > 0;) {
       const auto found = kv.get(kv_family::points, next_key(), bytes, at);
       if (!found) return found.error();

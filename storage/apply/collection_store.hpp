@@ -18,6 +18,13 @@ class collection_store {
   collection_store(const kv_store& kv, const kv_snapshot* at, const collection_record& of, std::shared_ptr<const shard_line> line = nullptr)
       : kv_(&kv), at_(at), is_spread_(of.spread.has_value()), line_(std::move(line)) {}
 
+  /// The same store, which marks the points whose vectors are lost instead of failing (lost_vector_marks.hpp).
+  collection_store marking_lost(bool on = true) const {
+    auto copy = *this;
+    copy.marks_lost_ = on;
+    return copy;
+  }
+
   /// As many keys are worth asking for at once.
   static constexpr std::size_t keys_at_once = 128;
   using value = std::optional<std::string>;
@@ -35,6 +42,7 @@ class collection_store {
   const kv_store* kv_;
   const kv_snapshot* at_;
   bool is_spread_;
+  bool marks_lost_ = false;
   std::shared_ptr<const shard_line> line_;
 };
 

@@ -12,6 +12,6 @@ apply_lib = static_library('waggle_apply',
   custom_target(kwargs: core_unit, output: 'stores.unity.cpp', input: [
     'account.cpp', 'collection_store.cpp', 'graph_header.cpp', 'group_scan.cpp', 'history.cpp', 'history_reader.cpp', 'home_group.cpp',
     'keyspace.cpp', 'layout.cpp', 'layout_convert.cpp', 'parents.cpp', 'reported.cpp', 'residence.cpp', 'stored_point.cpp',
-    'nearby_points.cpp', 'preconditions.cpp', 'request_queue.cpp', 'snapshot_task.cpp']),
+    'lost_points.cpp', 'nearby_points.cpp', 'preconditions.cpp', 'request_queue.cpp', 'snapshot_task.cpp']),
   include_directories: root_inc, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])
 apply_dep = declare_dependency(link_with: apply_lib, dependencies: [records_dep, base_dep, kv_dep, log_dep, payload_dep])

@@ -25,6 +25,11 @@ void write_backup_members(json_writer& w, const backup_record& b) {
   w.member("compressed", b.compressed).member("status", name_of(b.status)).member("format", b.native ? "native" : "json");
   w.member("kind", b.base_id.empty() ? "full" : "incremental").member("lsn", b.lsn);
   if (!b.base_id.empty()) w.member("base_id", b.base_id).member("from_lsn", b.from_lsn);
+  if (!b.lost_points.empty()) {
+    w.key("lost_points").begin_object();
+    for (const auto& [collection, count] : b.lost_points) w.member(collection, count);
+    w.end_object();
+  }
   if (b.remote != backup_remote::none) w.member("remote", remotes[static_cast<std::size_t>(b.remote)]);
 }
 
@@ -108,6 +113,8 @@ result<backup_record> decode_backup(std::string_view json) {
   b.from_lsn = r.number<std::uint64_t>("from_lsn");
   if (const auto remote = std::ranges::find(remotes, r.text_or_none("remote")); remote != remotes.end())
     b.remote = static_cast<backup_remote>(remote - remotes.begin());
+  for (const auto& name : b.collections)
+    if (std::uint64_t count = 0; r["lost_points"][name].get_uint64(count)) b.lost_points[name] = count;
   const auto nodes = r["nodes"];
   std::array<std::uint8_t, 16> id;
   if (!parse_uuid(b.id, id) || !nodes.is_array()) r.fail();

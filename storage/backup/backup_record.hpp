@@ -2,6 +2,7 @@
 // What is known of one backup (contract backup.md §1): in the log as a record of the node, beside the file as `{id}.meta.json`, and
 // in answers. Pure; any thread.
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,6 +48,7 @@ struct backup_record {
   std::uint64_t lsn = 0;    ///< the position of the tenant's account: it grows with what it writes
   std::uint64_t version = 0;         ///< of its record in the log; not in it
   std::vector<std::uint64_t> nodes;  ///< members that keep the file; none where there is one node. Not shown
+  std::map<std::string, std::uint64_t> lost_points;  ///< how many it leaves out, by collection
   std::vector<std::string> warnings;  ///< of an upload, for its response and its job; not in the record
 };
 

@@ -42,7 +42,7 @@ class native_writer {
     }
     if (auto begun = begin_collection(one, *now, changed ? &before->at : nullptr); !begun) return begun;
     if (auto written = changed ? write_changes(one.record, *changed) : write_all(one); !written) return written;
-    if (graphs_ && !changed && !one.record.spread && one.points >= limits::graph_rows_min)
+    if (graphs_ && !changed && one.lost == 0 && !one.record.spread && one.points >= limits::graph_rows_min)
       for (std::uint32_t shard = 0; shard < one.record.config.shard_count; ++shard)
         if (auto written = write_graph(one.record, shard_id(shard)); !written) return written;
     return out_.end_collection(one.points);

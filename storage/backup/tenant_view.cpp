@@ -5,7 +5,9 @@
 #include "base/text_out.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history_reader.hpp"
+#include "storage/apply/lost_points.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {
 namespace {
@@ -123,8 +125,23 @@ result<void> tenant_view::pin(const std::function<result<std::shared_ptr<const s
 }
 
 collection_store tenant_view::store_of(const collection_record& of) const {
-  const auto one = of.spread ? std::ranges::find(collections_, of.id, [](const viewed_collection& c) { return c.record.id; }) : collections_.end();
-  return {*kv_, snapshot(), of, one == collections_.end() ? nullptr : one->line};
+  const auto one = std::ranges::find(collections_, of.id, [](const viewed_collection& c) { return c.record.id; });
+  if (one == collections_.end()) return {*kv_, snapshot(), of};
+  return collection_store(*kv_, snapshot(), of, one->line).marking_lost(one->lost != 0);
+}
+
+result<void> tenant_view::skip_lost(collection_id collection, const std::atomic<bool>& stop) {
+  constexpr std::size_t page_ids = 10'000;
+  auto& one = *std::ranges::find(collections_, collection, [](const viewed_collection& c) { return c.record.id; });
+  for (std::string after; !stop;) {
+    const auto page = find_lost_points(store_of(one.record), one.record, now_ms_, after, page_ids);
+    if (!page) return unreadable(one.record.config.name, page.error());
+    one.lost += page->ids.size();
+    one.points -= page->ids.size();
+    after = page->verified_to;
+    if (after.empty()) return {};
+  }
+  return failure(ec::shutting_down);
 }
 
 void tenant_view::sort() {
@@ -159,6 +176,7 @@ result<const point*> point_cursor::next() {
 }
 
 result<std::optional<point>> point_cursor::read(const lane& one, std::string_view key, std::string_view value) const {
+  if (value.starts_with(lost_vector_marks::mark)) return std::optional<point>();
   auto id = tenant_keyspace::rest(key);
   if (one.kind == 'O') {
     constexpr std::size_t version_bytes = 8;

@@ -22,6 +22,7 @@ struct viewed_collection {
   std::uint64_t bytes = 0;  ///< logical
   std::vector<seq_no> last;  ///< in a view of the past: the last version of each shard then. The numbers above are those of now.
   std::shared_ptr<const shard_line> line;  ///< of one that is spread, once it is pinned
+  std::uint64_t lost = 0;                  ///< points that `skip_lost` has left out
 };
 
 class tenant_view {
@@ -38,6 +39,9 @@ class tenant_view {
   bool has_spread() const;
   result<void> pin(const std::function<result<std::shared_ptr<const shard_line>>(const collection_record&)>& how);
   collection_store store_of(const collection_record& of) const;
+
+  /// Verifies one of its collections, and from then on shows it without the points whose vectors are lost.
+  result<void> skip_lost(collection_id collection, const std::atomic<bool>& stop);
 
   /// Reading its points ends with SHUTTING_DOWN once this says so, however many there are that it does not show. It outlives the cursors.
   void end_when(const std::atomic<bool>& stop) { stop_ = &stop; }

@@ -37,6 +37,9 @@ result<std::string> compute_parity(const rocksdb::RandomAccessFile& file, const 
 
 bool recover_by_parity(const rocksdb::RandomAccessFile& file, const rocksdb::RandomAccessFile& parity,
                        std::uint64_t offset, std::span<char> to) {
+  // A file that was cut short by more than a stripe would be read all over for each of its lost vectors.
+  if (char byte = 0; offset >= parity_stripe_bytes)
+    if (const auto size = read_at(file, offset - parity_stripe_bytes, {&byte, 1}); size && *size == 0) return false;
   while (!to.empty()) {
     const auto column = offset % parity_stripe_bytes;
     const auto part = to.first(std::min<std::size_t>(to.size(), parity_stripe_bytes - column));

@@ -33,6 +33,7 @@
 namespace waggle {
 
 class damage_registry;
+class vector_source;
 class write_journal;
 
 /// `yes`: the WAL is fdatasync'ed before the call returns.
@@ -90,6 +91,7 @@ class kv_store {
     std::filesystem::path tenants_root;   ///< "": all in one; else tenants' databases are `{tenants_root}/{uuid}/kv`
     std::size_t open_tenants_max = 256;   ///< databases of tenants that are open at a time
     bool marks_syncs = false;             ///< `open` also notices a WAL that has lost its synced end (sync_mark.hpp)
+    std::shared_ptr<const vector_source> other_vectors = nullptr;
   };
 
   /// storage_full, io_error (unusable or already open directory), corrupt_data (damaged files or WAL).

@@ -14,6 +14,7 @@
 #include "storage/kv/directory.hpp"
 #include "storage/kv/rocks_database.hpp"
 #include "storage/kv/value_reference.hpp"
+#include "storage/kv/vector_source.hpp"
 
 namespace waggle {
 namespace {
@@ -26,18 +27,24 @@ std::string link_file_name(const link_id& link) {
 }
 }  // namespace
 
-std::vector<link_id> linked_files::list(const std::filesystem::path& directory) {
+std::optional<link_id> linked_files::id_of(const std::filesystem::path& file) {
   constexpr std::size_t digits = 2 * shard_prefix_bytes, dash_at = link_name_start.size() + digits;
-  std::vector<link_id> found;
+  const auto name = file.filename().string();
+  if (name.find_first_not_of("0123456789abcdef", link_name_start.size()) != dash_at) return std::nullopt;
+  link_id link{boost::algorithm::unhex(name.substr(link_name_start.size(), digits))};
+  std::from_chars(name.data() + dash_at + 1, name.data() + name.size(), link.number);
+  return link_file_name(link) == name ? std::optional(link) : std::nullopt;
+}
+
+std::vector<link_id> linked_files::list(const std::filesystem::path& directory) {
+  std::set<link_id> found;
   std::error_code failed;
   for (std::filesystem::directory_iterator it(directory, failed), end; !failed && it != end; it.increment(failed)) {
-    const auto name = it->path().filename().string();
-    if (name.find_first_not_of("0123456789abcdef", link_name_start.size()) != dash_at) continue;
-    link_id link{boost::algorithm::unhex(name.substr(link_name_start.size(), digits))};
-    std::from_chars(name.data() + dash_at + 1, name.data() + name.size(), link.number);
-    if (link_file_name(link) == name) found.push_back(std::move(link));
+    auto file = it->path();
+    if (file.extension() == ".parity") file.replace_extension(".vectors");
+    if (auto link = id_of(file)) found.insert(std::move(*link));
   }
-  return found;
+  return {found.begin(), found.end()};
 }
 
 void linked_files::open(std::filesystem::path directory, std::shared_ptr<damage_registry> damage) {
@@ -112,12 +119,39 @@ bool linked_files::remove(const link_id& link) {
   return true;
 }
 
+damage_report linked_files::report_of(damage_kind kind, const link_id& link, std::string_view detail) const {
+  const auto owner = tenant_route::owner_of(kv_family::points, link.shard).value_or(tenant_id());
+  collection_id collection;
+  for (const char byte : link.shard.substr(owner.bytes.size(), sizeof collection))
+    collection.value = collection.value << 8U | static_cast<std::uint8_t>(byte);
+  return {kind, owner, collection, link.number == value_reference::no_file ? "" : path_of(link).string(),
+          std::string(detail)};
+}
+
+void linked_files::report_lost(const link_id& link) const {
+  damage_->report(report_of(damage_kind::lost_vectors, link, "this node has no other copy of some vectors"));
+}
+
+void linked_files::note_broken(const link_id& link) {
+  {
+    const std::lock_guard lock(mutex_);
+    links_.insert(link);
+  }
+  const auto found = report_of(damage_kind::corrupt_file, link, broken_link_detail);
+  if (damage_->report(found))
+    log_event(
+        log_level::warn, "store", "a file of vectors is missing or changed; it is restored from the segments",
+        {{"tenant", to_string(*found.tenant)}, {"collection", to_string(*found.collection)}, {"file", found.file}});
+}
+
 void linked_files::note_damage(const link_id& link, bool lost) {
+  if (lost) report_lost(link);
   std::unique_lock lock(mutex_);
   links_.insert(link);  // it may have been missing since the start
   if (lost) damaged_.insert(link.shard);
   if (!logged_.emplace(link, lost).second) return;
   lock.unlock();
+  if (!lost) damage_->note_repaired();
   const auto owner = tenant_route::owner_of(kv_family::points, link.shard).value_or(tenant_id());
   log_event(lost ? log_level::error : log_level::warn, "store",
             lost ? "vectors in a file are damaged" : "damaged vectors were recovered from parity",
@@ -129,12 +163,6 @@ void linked_files::note_damage(const link_id& link, bool lost) {
 void linked_files::forget_damage(const std::string& shard) {
   const std::lock_guard lock(mutex_);
   std::erase_if(logged_, [&shard](const auto& one) { return one.first.shard == shard; });
-}
-
-bool linked_files::has_lost(std::string_view prefix) const {
-  const std::lock_guard lock(mutex_);
-  return std::ranges::any_of(logged_,
-                             [prefix](const auto& one) { return one.second && one.first.shard.starts_with(prefix); });
 }
 
 std::set<std::string> linked_files::take_damaged() {

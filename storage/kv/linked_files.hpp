@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -26,6 +27,9 @@ struct link_id {
 
 class linked_files {
  public:
+  /// None if no link has such a name.
+  static std::optional<link_id> id_of(const std::filesystem::path& file);
+  /// Also those of which only the parity is left.
   static std::vector<link_id> list(const std::filesystem::path& directory);
 
   /// Once, before any other call.
@@ -52,16 +56,20 @@ class linked_files {
 
   /// Logs it, but not for every read. `lost`: parity did not help.
   void note_damage(const link_id& link, bool lost);
+  /// Only tells the damage registry. The link may be `no_file`.
+  void report_lost(const link_id& link) const;
+  /// It lacks a vector that a segment file still has.
+  void note_broken(const link_id& link);
   /// The shards with lost vectors, since the last call.
   std::set<std::string> take_damaged();
-  /// Whether a read has met lost vectors in a present file of the shards whose keys begin so.
-  bool has_lost(std::string_view prefix) const;
   void forget_damage(const std::string& shard);
 
   /// Held while links are added, retired or patched.
   std::mutex maintenance;
 
  private:
+  damage_report report_of(damage_kind kind, const link_id& link, std::string_view detail) const;
+
   /// A pin keeps all later epochs alive too.
   struct epoch {
     std::shared_ptr<epoch> next;

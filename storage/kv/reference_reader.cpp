@@ -6,8 +6,10 @@
 
 #include "base/checksum.hpp"
 #include "storage/kv/file_parity.hpp"
+#include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/quarantined_records.hpp"
 #include "storage/kv/value_sharing.hpp"
+#include "storage/kv/vector_source.hpp"
 
 namespace waggle {
 namespace {
@@ -50,14 +52,28 @@ bool reference_reader::recover(const link_id& link, std::uint64_t offset, std::s
          recover_by_parity(**file, *parity, offset, to);
 }
 
+/// Snapshots and compactions also read values that have been overwritten, whose loss is no damage any more.
+bool reference_reader::is_current(std::string_view key, std::string_view stored) const {
+  std::string now;
+  const auto s = base_.db->Get(rocksdb::ReadOptions(), base_.of(family_), rocksdb::Slice(key.data(), key.size()), &now);
+  return s.ok() ? now == stored : !s.IsNotFound();
+}
+
 result<std::string_view> reference_reader::resolve(std::string_view key, std::string_view stored) {
   const auto reference = value_reference::decode(stored);
   if (!reference) return unresolved("a reference to vectors is malformed");
   const link_id link{std::string(key.substr(0, shard_prefix_bytes)), reference->file};
   reference->expand(value_);
+  const bool marks = lost_vector_marks::wanted() && is_point_key(key);
+  const auto marked = [&] {
+    reference->expand(value_);
+    return std::string_view(value_.insert(0, 1, lost_vector_marks::mark));
+  };
   if (reference->file == value_reference::no_file) {
     if (reads_lost_as_zeros) return std::string_view(value_);
     if (lost_vectors_as_references::active()) return stored;
+    if (is_point_key(key)) base_.links.report_lost(link);
+    if (marks) return marked();
     return unresolved("the record is quarantined, because its vectors were lost");
   }
   std::vector<value_reference::extent> missing;
@@ -71,10 +87,16 @@ result<std::string_view> reference_reader::resolve(std::string_view key, std::st
       std::ranges::fill(part, '\0');
       continue;
     }
+    if (base_.other_vectors && base_.other_vectors->read(key, *reference, extent, base_.links.path_of(link), part)) {
+      base_.links.note_broken(link);
+      continue;
+    }
     const bool lost = !recover(link, extent.offset, part) || !is_right();
-    base_.links.note_damage(link, lost);
+    if (!lost || is_current(key, stored)) base_.links.note_damage(link, lost);
     if (lost && lost_vectors_as_references::active())
       missing.push_back(extent);
+    else if (lost && marks)
+      return marked();
     else if (lost)
       return unresolved(base_.links.path_of(link).string() + " is damaged at byte " + std::to_string(extent.offset));
   }

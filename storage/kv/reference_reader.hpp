@@ -29,6 +29,7 @@ class reference_reader {
 
  private:
   result<std::string_view> resolve(std::string_view key, std::string_view stored);
+  bool is_current(std::string_view key, std::string_view stored) const;
   bool recover(const link_id& link, std::uint64_t offset, std::span<char> to);
 
   rocks_database& base_;

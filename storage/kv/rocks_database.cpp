@@ -297,6 +297,7 @@ result<std::shared_ptr<rocks_database>> rocks_database::open(const kv_store::opt
       return to_failure(rocksdb::Status::Corruption("synced writes are missing from the end of the WAL", wal.string()), "open");
     opened->synced.open(opts.directory);
   }
+  opened->other_vectors = opts.other_vectors;
   opened->links.open(opts.directory, parts.damage);
   return opened;
 }

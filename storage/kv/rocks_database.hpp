@@ -86,6 +86,7 @@ struct rocks_database {
   sync_mark synced;
   std::shared_mutex conditional_write;  ///< ordinary writes share it
   linked_files links;
+  std::shared_ptr<const vector_source> other_vectors;  ///< may be null
   const std::shared_ptr<value_rewriter> rewriter = std::make_shared<value_rewriter>();
   std::unique_ptr<rocksdb::Env> env;
   rocksdb::DB* db = nullptr;

@@ -78,6 +78,7 @@ failure tenant_databases::shut_out(const tenant_id& owner, const failure& why) {
     news = fresh;
     it->second = {why, is_of_the_disk(why) && (fresh || it->second.retry_at_ms != 0) ? steady_ms() + retry_ms : 0};
     any_quarantined_ = true;
+    if (fresh) parts_.damage->report({damage_kind::store, owner, {}, (opts_.tenants_root / to_string(owner) / "kv").string(), why.log_text});
   }
   if (news)
     log_event(log_level::error, "tenant", "the tenant's database can't be used; the tenant is quarantined",
@@ -124,7 +125,7 @@ result<tenant_databases::handle> tenant_databases::use(const tenant_id& owner, a
   auto opened = open(owner, how);
   lock.lock();
   if (opened && *opened) {
-    quarantined_.erase(owner);
+    if (quarantined_.erase(owner) != 0) parts_.damage->clear(damage_kind::store, owner, {});
     slots_[owner].base = *opened;
     slots_[owner].busy = false;
   } else {
@@ -278,7 +279,7 @@ result<void> tenant_databases::drop(const tenant_id& owner) {
     held.busy = true;
     base = std::move(held.base);
     unsynced_.erase(owner);
-    quarantined_.erase(owner);
+    if (quarantined_.erase(owner) != 0) parts_.damage->clear(damage_kind::store, owner, {});
   }
   base.reset();
   auto removed = remove_files(owner);
@@ -313,6 +314,8 @@ result<void> tenant_databases::take_away() {
 result<void> tenant_databases::reopen_unsynced() {
   {
     const std::lock_guard lock(mutex_);
+    for (const auto& [owner, shut] : quarantined_)
+      if (shut.retry_at_ms != 0) parts_.damage->clear(damage_kind::store, owner, {});
     std::erase_if(quarantined_, [](const auto& q) { return q.second.retry_at_ms != 0; });
   }
   auto opts = opts_;

@@ -238,10 +238,7 @@ result<void> value_sharing::release_between(std::string_view begin, std::string_
 }
 
 bool value_sharing::has_lost_vectors(const kv_store& kv, const tenant_id& owner, collection_id collection) {
-  std::string prefix(owner.bytes.begin(), owner.bytes.end());
-  for (int shift = 56; shift >= 0; shift -= 8) prefix += static_cast<char>(collection.value >> shift);
-  const auto base = kv.impl_->look();
-  return base && base->links.has_lost(prefix);
+  return kv.damage().has(damage_kind::lost_vectors, owner, collection);
 }
 
 void value_sharing::note_repaired(const std::string& shard) {

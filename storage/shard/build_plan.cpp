@@ -98,4 +98,12 @@ std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, cons
   return best;
 }
 
+std::optional<planned_build> plan_around_pinned(decltype(plan_build)& plan, std::span<const planned_run> runs, const build_bounds& bounds) {
+  for (std::size_t first = 0, last = 0; first < runs.size(); first = ++last) {
+    while (last < runs.size() && !runs[last].pinned) ++last;
+    if (const auto found = plan(runs.subspan(first, last - first), bounds)) return planned_build{first + found->first, first + found->last};
+  }
+  return std::nullopt;
+}
+
 }  // namespace waggle

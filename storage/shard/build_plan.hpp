@@ -15,6 +15,7 @@ struct planned_run {
   bool outdated = false;  ///< its graph was built with other parameters, or its file lacks codes
   bool linked = false;    ///< it has a graph with the present parameters
   std::size_t heap_bytes = 0;  ///< of a frozen one
+  bool pinned = false;         ///< it must stay in memory
 };
 
 /// Runs `first .. last-1`.
@@ -32,6 +33,9 @@ std::optional<planned_build> plan_build(std::span<const planned_run> runs, const
 
 /// Frozen runs that are large enough to leave the heap before the next graph is built, which needs memory too.
 std::optional<planned_build> plan_spill(std::span<const planned_run> runs, const build_bounds& bounds);
+
+/// The first build that one of those two finds between the pinned runs.
+std::optional<planned_build> plan_around_pinned(decltype(plan_build)& plan, std::span<const planned_run> runs, const build_bounds& bounds);
 
 /// The run of `build` whose graph saves the most work, if any does.
 std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, const planned_build& build);

@@ -191,6 +191,7 @@ bool shard_core::remove(seq_no victim, seq_no at) {
   const auto row = u->run->find(victim, u->rows);
   if (!row || is_dead(*u->run, *row)) return false;
   mark(*u, *row, at);
+  live_.lost -= lost_.erase(victim);
   return true;
 }
 
@@ -402,12 +403,13 @@ std::optional<build_job> shard_core::next_build() {
     const bool outdated = is_outdated(u), linked = file && (file->graph() || state_of_spaces(*file, config_).any_graph);
     runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || has_outdated_terms(u) || (file && !opens_as_wanted(*file)), linked && !outdated});
     if (!file) runs.back().heap_bytes = u.run->bytes().total();
+    runs.back().pinned = u.incomplete;
   }
   auto bounds = config_.bounds;
   if (carried_) bounds.step_rows = bounds.segment_rows_max;  // a carried graph is of use only as a whole
-  auto spill = plan_spill(runs, bounds);
+  auto spill = plan_around_pinned(plan_spill, runs, bounds);
   if (spill && (carried_ || holds_files_in_memory(config_.directory))) spill.reset();
-  const auto plan = spill ? spill : plan_build(runs, bounds);
+  const auto plan = spill ? spill : plan_around_pinned(plan_build, runs, bounds);
   if (!plan) return std::nullopt;
   std::vector<build_job::source> sources;
   const auto kept = graph_to_keep(runs, *plan);

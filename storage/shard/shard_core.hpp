@@ -65,6 +65,10 @@ class shard_core {
   /// jobs. A large range may come in pieces, each with its own sub-range. Errors: internal_error when the range
   /// overlaps rows that are there or the rows do not fit it; dimension_mismatch.
   result<void> restore_rows(seq_range range, std::vector<row>&& rows);
+  /// The same for rows of which those in `lost` lack their vectors; the range may also follow the newest row. They are
+  /// never sealed, so load the shard again once the store has no lost vectors.
+  result<void> restore_incomplete(seq_range range, std::vector<row>&& rows, std::span<const seq_no> lost);
+  bool has_incomplete_runs() const;
 
   /// Rows that end at a time of their own. `ends`: for rows that were not inserted but opened; one that no file has any more ended
   /// before it was built.
@@ -103,6 +107,7 @@ class shard_core {
     seq_range range;
     std::size_t rows = 0;
     std::size_t dead = 0;
+    bool incomplete = false;
     std::size_t live() const { return rows - dead; }
   };
   void start_active();
@@ -137,6 +142,7 @@ class shard_core {
   std::vector<std::pair<std::int64_t, seq_no>> ends_;  // a heap, next first; of rows that may be dead, too
   std::size_t ends_after_look_ = 0;                    // how many were left when the dead ones went
   std::set<seq_no> hidden_;                            // ended, and not deleted yet
+  std::set<seq_no> lost_;                              // live, without their vectors
   std::uint64_t files_made_ = 0;
   bool job_out_ = false;
   build_job::graph_pieces carried_;

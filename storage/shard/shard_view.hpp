@@ -147,6 +147,7 @@ class shard_view {
     std::uint64_t text_rows = 0;    ///< live rows with text
     std::uint64_t text_length = 0;  ///< their words
     std::uint64_t bytes = 0;        ///< vectors, payloads, sparse vectors and ids of live rows
+    std::uint64_t lost = 0;         ///< live rows that are here without their vectors, which are damaged
   };
   /// The rows that have a vector of one space, as a shard of their own. The default vector has one only while some run lacks its column.
   struct space_view {
@@ -230,7 +231,6 @@ class shard_view {
 
   /// The first matching rows in either order of ids, of shards that are here.
   static std::vector<found_row> list(views shards, const listing_query& query);
-
   static file_figures files(views shards);
 
  private:

@@ -93,6 +93,8 @@ outcome<exit_code> tell_made(command_context& context, const outcome<json_value>
     context.io.out << answer_of(*job, "backup") << '\n';
   else
     print_backup(context.io.out, (*job)["backup"]);
+  if (const auto lost = (*job)["backup"]["lost_points"]; !lost.missing())
+    context.io.err << "warning: lost points were left out: " << printable(lost.to_text()) << '\n';
   return exit_code::ok;
 }
 }  // namespace
@@ -119,6 +121,7 @@ backup_commands::backup_commands(CLI::App& app) {
   with_collections(create_);
   create_->add_option("--format", format_, "Backup format: json is portable, native is faster")->check(CLI::IsMember({"json", "native"}));
   create_->add_flag("--incremental", incremental_, "Back up only the changes since an earlier native backup");
+  create_->add_flag("--skip-lost", skip_lost_, "Leave out the points whose vectors are damaged on disk");
   create_->add_option("--base", base_, "Base of the incremental backup (default: the newest native backup)")->type_name("UUID");
   list_ = command("list", "List backups, newest first");
   show_ = command("show", "Describe a backup");
@@ -186,6 +189,7 @@ outcome<exit_code> backup_commands::create(command_context& context) const {
   if (!collections_.empty()) w.member("collections", collections_);
   if (!format_.empty()) w.member("format", format_);
   if (incremental_ || !base_.empty()) w.member("mode", "incremental");
+  if (skip_lost_) w.member("skip_lost", true);
   if (!base_.empty()) w.member("base_id", base_);
   w.end_object();
   backup_work work(context, user_);

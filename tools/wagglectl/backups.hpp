@@ -44,7 +44,7 @@ class backup_commands {
   std::string user_, scratch_user_, id_, name_, description_, file_, format_, base_, at_, suffix_, graph_as_;
   std::uint64_t lsn_ = 0;
   std::vector<std::string> collections_, renames_;
-  bool overwrite_ = false, incremental_ = false, no_wait_ = false, cancel_ = false;
+  bool overwrite_ = false, incremental_ = false, skip_lost_ = false, no_wait_ = false, cancel_ = false;
 };
 
 }  // namespace waggle::ctl

@@ -58,6 +58,7 @@ struct command_line {
   CLI::App* create_command = nullptr;
   CLI::App* show = nullptr;
   CLI::App* remove = nullptr;
+  CLI::App* lost = nullptr;
   CLI::App* snapshots = nullptr;
   CLI::App* remove_snapshot = nullptr;
   std::string snapshot_id;
@@ -186,13 +187,14 @@ struct command_line {
     create_command->add_option("--language", create.language, "Language of its texts (default english)");
     create_command->add_option("--quantization", create.quantization, "How to compress the vectors held in memory")
         ->check(CLI::IsMember({"none", "sq8", "pq", "binary"}));
+    lost = collections->add_subcommand("lost", "List the ids of the points whose vectors are damaged on disk");
     snapshots = collections->add_subcommand("snapshots", "List a collection's snapshots");
     remove_snapshot = collections->add_subcommand("delete-snapshot", "Delete a snapshot and free its storage");
-    for (auto* command : {snapshots, remove_snapshot}) command->add_option("name", collection, "Name of the collection")->required();
-    for (auto* command : {snapshots, remove_snapshot})
+    for (auto* command : {lost, snapshots, remove_snapshot}) command->add_option("name", collection, "Name of the collection")->required();
+    for (auto* command : {lost, snapshots, remove_snapshot})
       command->add_option("--tenant", listed_tenant, "Act for this tenant, as an operator")->type_name("UUID");
     remove_snapshot->add_option("id", snapshot_id, "Id of the snapshot")->required();
-    for (auto* command : {list, show, remove, create_command, snapshots, remove_snapshot}) command->fallthrough();
+    for (auto* command : {list, show, remove, create_command, lost, snapshots, remove_snapshot}) command->fallthrough();
   }
   void add_audit() {
     auto* audit = app.add_subcommand("audit", "Read and verify the audit log");
@@ -423,6 +425,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.mcp->parsed()) return run_mcp(*context);
   if (line.show->parsed()) return run_collections_show(*context, line.collection);
   if (line.create_command->parsed()) return run_collections_create(*context, line.create);
+  if (line.lost->parsed()) return run_collections_lost(*context, line.listed_tenant, line.collection);
   if (line.snapshots->parsed()) return run_snapshots_list(*context, line.listed_tenant, line.collection);
   if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.listed_tenant, line.collection, line.snapshot_id);
   if (line.remove->parsed()) return run_collections_delete(*context, line.collection);

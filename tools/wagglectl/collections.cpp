@@ -124,6 +124,31 @@ outcome<exit_code> run_collections_delete(command_context& context, const std::s
   return exit_code::ok;
 }
 
+outcome<exit_code> run_collections_lost(command_context& context, const std::string& tenant, const std::string& name) {
+  if (auto valid = check_name(name); !valid) return valid.error();
+  auto api = context.api();
+  const auto target = target_of(name) + "/lost_points" + tenant_query(tenant) + (tenant.empty() ? "?cursor=" : "&cursor=");
+  std::vector<std::string> ids;
+  std::string cursor;
+  do {
+    const auto page = api.get(target + cursor);
+    if (!page) return page.error();
+    const auto listed = (*page)["ids"];
+    if (!listed.is_array()) return command_failure(exit_code::failed, "The node's response has no list of ids");
+    for (const auto id : listed.as_array()) ids.emplace_back(text_of(json_value(id)));
+    cursor = text_of((*page)["next_cursor"]);
+  } while (!cursor.empty());
+  if (context.json()) {
+    std::string out;
+    json_writer(out).begin_object().member("ids", ids).end_object();
+    context.io.out << out << '\n';
+    return exit_code::ok;
+  }
+  for (const auto& id : ids) context.io.out << printable(id) << '\n';
+  context.io.err << "lost points: " << ids.size() << '\n';
+  return exit_code::ok;
+}
+
 outcome<exit_code> run_snapshots_list(command_context& context, const std::string& tenant, const std::string& name) {
   if (auto valid = check_name(name); !valid) return valid.error();
   auto api = context.api();

@@ -24,6 +24,7 @@ outcome<exit_code> run_status(command_context& context);
 [[noreturn]] outcome<exit_code> watch_status(command_context& context, std::uint32_t seconds);
 outcome<exit_code> run_collections_list(command_context& context, const std::string& tenant);
 outcome<exit_code> run_collections_show(command_context& context, const std::string& name);
+outcome<exit_code> run_collections_lost(command_context& context, const std::string& tenant, const std::string& name);
 outcome<exit_code> run_collections_create(command_context& context, const create_options& options);
 outcome<exit_code> run_collections_delete(command_context& context, const std::string& name);
 outcome<exit_code> run_snapshots_list(command_context& context, const std::string& tenant, const std::string& name);

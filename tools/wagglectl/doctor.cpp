@@ -6,6 +6,7 @@
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
 #include "tools/wagglectl/commands.hpp"
+#include "tools/wagglectl/doctor_damage.hpp"
 #include "tools/wagglectl/doctor_security.hpp"
 #include "tools/wagglectl/doctor_hub.hpp"
 #include "tools/wagglectl/json_access.hpp"
@@ -83,6 +84,7 @@ void examine_node(command_context& context, std::vector<finding>& out) {
   out.push_back(examine_upgrade(api));
   auto list = api.get("/collections");
   out.push_back(judge_collections(list ? (*list)["collections"] : json_value()));
+  examine_damage(api, out);
   auto nodes = api.get("/cluster/nodes");
   out.push_back(judge_nodes(nodes ? (*nodes)["nodes"] : json_value()));
   const auto down = nodes_down(nodes ? (*nodes)["nodes"] : json_value());

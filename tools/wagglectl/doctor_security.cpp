@@ -20,14 +20,6 @@ finding judge_unsafe_setting(json_value setting) {
   return {"settings", verdict::warning, key + shown(setting["risk"]), key + shown(setting["remedy"])};
 }
 
-finding not_checked(const std::string& check, const command_failure& why) {
-  if (why.code == exit_code::not_found) return {check, verdict::skipped, "not in this node's mode or release", ""};
-  if (why.code == exit_code::auth)
-    return {check, verdict::skipped, "only an operator may see them", "use an operator's credential"};
-  return {check, verdict::warning, "not checked: " + printable(why.message),
-          "run doctor again when the node is healthy"};
-}
-
 void judge_each(const outcome<json_value>& response, std::string_view member, finding (*judge)(json_value),
                 const finding& if_none, std::vector<finding>& out) {
   if (!response || !(*response)[member].is_array()) {
@@ -42,6 +34,14 @@ void judge_each(const outcome<json_value>& response, std::string_view member, fi
 }
 
 }  // namespace
+
+finding not_checked(const std::string& check, const command_failure& why) {
+  if (why.code == exit_code::not_found) return {check, verdict::skipped, "not in this node's mode or release", ""};
+  if (why.code == exit_code::auth)
+    return {check, verdict::skipped, "only an operator may see them", "use an operator's credential"};
+  return {check, verdict::warning, "not checked: " + printable(why.message),
+          "run doctor again when the node is healthy"};
+}
 
 void examine_security(node_api& api, std::vector<finding>& out) {
   judge_each(api.get("/auth/unsettled"), "accounts", judge_unsettled_account,

@@ -7,6 +7,9 @@
 
 namespace waggle::ctl {
 
+/// The finding of a check whose operator route has failed.
+finding not_checked(const std::string& check, const command_failure& why);
+
 /// Appends a fault for each unsettled account and a warning for each unsafe setting.
 void examine_security(node_api& api, std::vector<finding>& out);
 

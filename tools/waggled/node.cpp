@@ -8,12 +8,14 @@
 #include <future>
 #include <thread>
 
+#include "actors/data/segment_vectors.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/bootstrap_protocol.hpp"
 #include "cluster/control/identity_copies.hpp"
 #include "cluster/control/node_secrets.hpp"
+#include "net/admin/damage.hpp"
 #include "net/admin/services.hpp"
 #include "net/admin/upgrade.hpp"
 #include "net/bolt/connection.hpp"
@@ -135,6 +137,7 @@ result<void> node::start() {
       {"routes", by(&node::open_front)},
       children::service("upgrade", data_->upgrade),
       children::service("metering", data_->usage),
+      children::service("damage_monitor", tenancy_->damage),
       children::service("point_expiry", tenancy_->expiry),
       children::service("disk_reclaim", tenancy_->reclaimer),
       children::service("history_retention", tenancy_->history),
@@ -192,6 +195,7 @@ result<void> node::open_store() {
   }
   kv_store::options options;
   options.directory = data_dir / "_node" / "kv";
+  options.other_vectors = make_segment_vectors(data_dir);
   options.fsync = config_.durability.fsync;
   options.marks_syncs = true;
   options.block_cache_bytes = std::min<std::size_t>(options.block_cache_bytes, memory_->limit() / 16);
@@ -291,6 +295,7 @@ result<void> node::start_actors() {
   data_->grants = std::make_unique<tenant_grants>(*runtime_, directory_);
   data_->jobs = std::make_unique<job_supervisor>(*runtime_);
   data_->db = std::make_unique<database>(*services_, directory_, *data_->roll, *embeddings_, config_.backpressure.queue_high_water);
+  tenancy_->damage = std::make_unique<damage_monitor>(*services_, *groups_);
   tenancy_->reclaimer = std::make_unique<disk_reclaimer>(*services_, *data_->entries, *data_->grants, directory_, config_.durability.store_vectors_once);
   tenancy_->expiry = std::make_unique<ended_points>(*services_, *data_->entries, *data_->grants, [this] { return known_.restoring.on(); });
   tenancy_->keeper = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory_, *groups_, *data_->entries, *data_->records, known_.standings, *data_->roll,
@@ -350,6 +355,7 @@ rest::route_table node::routes() {
     table.add(rest::cluster_routes, {state_, roll});
   table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::upgrade_routes, {*data_->upgrade});
+  table.add(rest::damage_routes, {state_, *tenancy_->damage, cluster_->rpc.get()});
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_);
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
@@ -365,10 +371,13 @@ result<void> node::open_front() {
   auto& usage = *data_->usage;
   front_->tenants.reset(new rest::tenant_services{usage.limits, accounts_, usage.meter, usage.ledgers, *tenant_metrics_, known_.standings,
                                                   usage.adviser.get(), usage.operations.get()});
+  state_.applies_writes = [this] { return groups_->count_stalled() == 0; };
   state_.store_fault = [this] {
     if (groups_->any(&group_status::failed)) return std::string("writes fail");
+    if (!state_.applies_writes()) return std::string("a replication group applies no writes");
     if (card_ && groups_->control().status->leader == 0) return std::string("no node leads");
-    return groups_->any(&group_status::disk_full) ? std::string("the disk is full") : std::string();
+    if (groups_->any(&group_status::disk_full)) return std::string("the disk is full");
+    return std::string(kv_->damage().empty() ? "" : "data on disk is damaged; run `wagglectl doctor`");
   };
   front_->pipeline = std::make_unique<rest::pipeline>(routes(), *data_->db, *access_->door, config_, metrics_, state_, *front_->tenants,
                                                       access_->audit.get(), access_->identity != nullptr, cluster_->forwarder.get(), *memory_);

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/log.hpp"
+#include "storage/kv/damage_registry.hpp"
 #include "storage/seal/guard.hpp"
 #include "tools/waggled/node.hpp"
 #include "tools/waggled/version.hpp"
@@ -53,6 +55,14 @@ void node::register_metrics() {
   points.sampled({"sealed"}, [this] { return static_cast<double>(index_.live[1]); });
   metrics_.family(metric_kind::counter, "waggle_checksum_failures_total", "Files that failed verification", {"kind"})
       .sampled({"segment"}, [this] { return number(index_.segments_rejected); });
+  auto& damage = metrics_.family(metric_kind::gauge, "waggle_damage", "Reports of damage that is not repaired yet", {"kind"});
+  for (const auto kind : damage_kinds)
+    damage.sampled({to_string(kind)}, [this, kind] { return static_cast<double>(std::ranges::count(kv_->damage().list(), kind, &damage_report::kind)); });
+  metrics_.family(metric_kind::counter, "waggle_damage_found_total", "Damage that was found, whether repaired or not")
+      .sampled({}, [this] { return number(kv_->damage().found_total()); });
+  gauge("waggle_groups_stalled", "Replication groups that apply no writes on this node", [this] { return static_cast<double>(groups_->count_stalled()); });
+  metrics_.family(metric_kind::counter, "waggle_log_lines_dropped_total", "Log lines dropped because the log's queue was full")
+      .sampled({}, [] { return number(log_lines_dropped()); });
   index_.built = [&cell = metrics_.histogram("waggle_index_build_seconds", "Segment build time",
                                              {.01, .03, .1, .3, 1, 3, 10, 30, 100, 300})](double s) { cell.observe(s); };
   // the runtime

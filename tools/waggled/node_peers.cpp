@@ -191,6 +191,7 @@ result<void> node::hear_peers() {
   cluster_->listener->answer_about_moves([this](std::uint64_t, std::string question) { return cluster_->controller->witness.answer(std::move(question)); });
   cluster_->comparison.reset(new state_comparison({*runtime_, members, *data_->records, known_.comparisons, *cluster_->snapshots, *kv_, clock_,
                                           1'000'000 * config_.cluster.compare_after_seconds, metrics_}));
+  cluster_->listener->answer_about_damage([this](std::uint64_t, const std::string&) { return tenancy_->damage->describe(); });
   cluster_->listener->answer_about_segments([this](std::uint64_t from, std::string question) {
     return question[0] == vector_repair::call ? cluster_->repair->answer(std::move(question)) : cluster_->warm->answer(from, std::move(question));
   });

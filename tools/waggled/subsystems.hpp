@@ -20,6 +20,7 @@
 #include "actors/identity/local_identity.hpp"
 #include "actors/metering/metering.hpp"
 #include "actors/sharding/spread_collections.hpp"
+#include "actors/tenancy/damage_monitor.hpp"
 #include "actors/tenancy/disk_reclaimer.hpp"
 #include "actors/tenancy/ended_points.hpp"
 #include "actors/tenancy/history_upkeep.hpp"
@@ -113,6 +114,7 @@ struct access_subsystem {
 /// The life cycle of tenants, and their jobs.
 struct tenancy_subsystem {
   std::unique_ptr<tenant_keeper> keeper;
+  std::unique_ptr<damage_monitor> damage;
   std::unique_ptr<ended_points> expiry;
   std::unique_ptr<disk_reclaimer> reclaimer;
   std::unique_ptr<history_upkeep> history;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/json.hpp"
+#include "net/admin/damage.hpp"
 #include "net/admin/services.hpp"
 #include "net/graphql_front/resolvers.hpp"
 #include "net/mcp/desk.hpp"
@@ -35,7 +36,7 @@ const route_table& whole_table() {
     qdrant::add_routes(table, node);
     add_graphql_routes(table);
     add_unbound(table, identity_routes, audit_routes, usage_routes, tenant_admin_routes, transfer_routes, backup_routes,
-                cluster_backup_routes, cluster_routes, replication_routes, store_routes, server_routes, mcp::endpoint_routes,
+                cluster_backup_routes, cluster_routes, replication_routes, store_routes, damage_routes, server_routes, mcp::endpoint_routes,
                 qdrant::snapshot_file_routes);
     table.add(data_routes);
     return table;

@@ -1,0 +1,54 @@
+"""Vectors that no replica has, and what an operator learns from any node."""
+
+import pytest
+
+from lost_vectors import check_the_rest_is_served, compact, health, lose_two
+from operator_commands import doctor, wagglectl
+from shared_vectors import DIMENSION, check, fill, links, random_rows, write
+from spread_collections import make_spread
+
+
+def test_any_node_shows_the_damage_of_another_and_its_status_without_a_quorum(make_cluster):
+    cluster = make_cluster(2, **{"cluster.groups": "1"})
+    rows = fill(cluster.any())
+    for node in cluster.nodes:
+        cluster.wait_until(lambda node=node: compact(node.client()) or links(node))
+    files = [links(node)[0] for node in cluster.nodes]
+    lost = [lose_two(file, rows) for file in files][0]
+    for node in cluster.nodes:
+        assert node.client().get(f"/collections/docs/vectors/p{lost[0]}?consistency=eventual").status == 503
+    for node in cluster.nodes:
+        details = " ".join(finding["detail"] for finding in doctor(node, "", "damage"))
+        assert all(str(file) in details for file in files)
+
+    leader = cluster.leader()
+    (survivor,) = (node for node in cluster.nodes if node is not leader)
+    leader.kill9()
+    cluster.wait_until(lambda: survivor.client().ok("GET", "/health")["reason"] == "no node leads")
+    status = wagglectl(survivor, "", "status")
+    assert status.returncode == 1 and "NO_QUORUM" in status.stderr
+    assert "no node leads" in status.stdout and "is down" in status.stdout, status
+
+
+@pytest.mark.full
+def test_a_distributed_collection_serves_and_backs_up_the_rest(make_cluster):
+    cluster = make_cluster(1, **{"cluster.groups": "2"})
+    (node,) = cluster.nodes
+    client, rows = node.client(), random_rows(count=9000)
+    make_spread(
+        cluster, client, shards=2, dimension=DIMENSION, metric="euclidean", hnsw={"m": 4, "ef_construction": 16}
+    )
+    write(client, rows)
+    client.seal("docs")
+    compact(client)
+    node.stop()
+    lost = [n for link in links(node) for n in lose_two(link, rows)]
+    client = node.start().client()
+    check_the_rest_is_served(client, rows, lost)
+    assert ["collection docs" in finding["detail"] for finding in doctor(node, "", "damage")] == [True, True]
+    backup = client.ok("POST", "/hub/backups", {"name": "rest", "format": "json", "skip_lost": True})["backup"]
+    path = f"/hub/backups/{backup['id']}"
+    cluster.wait_until(lambda: client.get(path).json().get("backup", {}).get("lost_points") == {"docs": 4})
+    write(client, {n: rows[n] for n in lost})
+    check(client, rows)
+    cluster.wait_until(lambda: health(client) == "healthy")

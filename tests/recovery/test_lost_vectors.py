@@ -1,0 +1,153 @@
+"""A single node that has lost vectors serves the rest, says so, and is healthy again when their points are gone."""
+
+import json
+import shutil
+import uuid
+
+import pytest
+
+from cluster_nodes import Cluster
+from lost_vectors import POINTS, check_the_rest_is_served, compact, health, lose_two, lost_ids, names, sample, search
+from operator_commands import doctor, wagglectl
+from shared_vectors import ROWS, check, damage, fill, links, random_rows, wait_until_shared, write
+
+
+@pytest.fixture
+def rows(node):
+    written = fill(node.client())
+    compact(node.client())
+    return written
+
+
+def test_the_rest_is_served_and_the_operator_is_told(node, rows):
+    assert lost_ids(node.client()) == doctor(node, "", "damage") == []
+    node.stop()
+    (link,) = links(node)
+    lost = lose_two(link, rows)
+    client = node.start().client()
+    check_the_rest_is_served(client, rows, lost)
+    assert search(client, rows[0], "?allow_partial=perhaps").status == 400
+    vector = rows[0].tolist()
+    for path, body in (
+        (f"{POINTS}/query", {"query": vector}),
+        (f"{POINTS}/query/groups", {"query": vector, "group_by": "n"}),
+        (f"{POINTS}/search/matrix/pairs", {}),
+        ("/collections/docs/hybrid_search", {"query": "wax", "vector": vector}),
+    ):
+        assert client.post(path, body).status == 503, path
+        assert client.post(f"{path}?allow_partial=true", body).headers["x-waggle-lost-points"] == "2", path
+    batch = {"collection": "docs", "queries": [{"vector": vector}] * 2}
+    assert "lost_points" in client.post("/batch_search", batch).text
+
+    client = node.restart().client()
+    assert health(client) == "degraded" and client.get("/readyz").status == 200
+    assert sample(client, 'waggle_damage{kind="lost_vectors"}') == 1
+    (finding,) = doctor(node, "", "damage")
+    assert str(link) in finding["detail"] and "`wagglectl collections lost docs`" in finding["remedy"]
+    assert wagglectl(node, "", "collections", "lost", "docs").stdout.split() == names(lost)
+
+    client.ok("POST", f"{POINTS}/delete", {"filter": {"must": [{"key": "n", "match": {"value": lost[0]}}]}})
+    del rows[lost[0]]
+    assert lost_ids(client) == names(lost[1:]) and health(client) == "degraded"
+    write(client, {lost[1]: rows[lost[1]]})
+    check(client, rows)
+    Cluster.wait_until(lambda: health(client) == "healthy")
+    assert client.ok("GET", "/collections/docs")["status"] != "degraded"
+    Cluster.wait_until(lambda: client.seal("docs") or sample(client, 'waggle_index_points{kind="mutable"}') == 0)
+    check(node.restart().client(), rows)
+    assert doctor(node, "", "damage") == []
+
+
+def test_no_segment_file_hides_the_loss(node, rows):
+    node.stop()
+    damage(node, rows[0], 1 << 20)
+    client = node.start().client()
+    lost = list(range((1 << 20) // rows[0].nbytes + 1))
+    more = {ROWS + n: row for n, row in random_rows(2, 600).items()}
+    assert search(client, rows[0]).status == 503
+    write(client, more)
+    client.seal("docs")
+    assert sample(client, 'waggle_index_points{kind="sealed"}') == len(more)
+    node.kill9()
+    client = node.start().client()
+    check_the_rest_is_served(client, rows | more, lost)
+    client.ok("DELETE", "/collections/docs")
+    Cluster.wait_until(lambda: health(client) == "healthy")
+
+
+def test_a_backup_leaves_out_lost_points_on_request(node, rows):
+    node.stop()
+    lost = lose_two(links(node)[0], rows)
+    client = node.start().client()
+    refused = client.post("/hub/backups", {"name": "all", "format": "native"})
+    assert refused.status >= 500 and "skip_lost" in refused.text, refused
+    made = wagglectl(node, "", "--output", "json", "backup", "create", "rest", "--format", "native", "--skip-lost")
+    assert made.returncode == 0 and "left out" in made.stderr, made
+    backup = client.ok("GET", f"/hub/backups/{json.loads(made.stdout)['backup']['id']}")["backup"]
+    assert (backup["lost_points"], backup["vector_count"]) == ({"docs": 2}, ROWS - 2)
+    for option in ({"base_id": backup["id"]}, {"skip_lost": True}):
+        assert client.post("/hub/backups", {"name": "more", "mode": "incremental"} | option).status == 400
+    client.ok("POST", "/hub/backups/restore", {"backup_id": backup["id"], "overwrite": True})
+    check(client, {n: row for n, row in rows.items() if n not in lost})
+    Cluster.wait_until(lambda: health(client) == "healthy")
+
+
+def test_lost_points_with_uuids_can_be_overwritten_and_deleted(node):
+    client = node.client()
+    rows = {str(uuid.UUID(int=n)): row[:80] for n, row in random_rows().items()}
+    points = [{"id": key, "vector": row.tolist()} for key, row in rows.items()]
+    client.ok("PUT", "/qdrant/collections/docs", {"vectors": {"size": 80, "distance": "Dot"}})
+    for first in range(0, ROWS, 600):
+        client.ok("PUT", POINTS, {"points": points[first : first + 600]})
+    client.seal("docs")
+    compact(client)
+    kept, deleted = lose_two(links(node)[0], rows)
+    assert lost_ids(client) == [kept, deleted]
+    client.ok("PUT", POINTS, {"points": [{"id": kept, "vector": rows[kept].tolist()}]})
+    client.ok("POST", f"{POINTS}/delete", {"points": [deleted]})
+    assert lost_ids(client) == []
+
+
+@pytest.mark.parametrize(
+    "fault", ["merged", *(pytest.param(one, marks=pytest.mark.full) for one in ("deleted", "replaced", "stopped"))]
+)
+def test_a_link_is_restored_from_the_segments(node, rows, fault):
+    (link,), (segment,) = links(node), node.segment_files()
+    link.unlink()
+    if fault == "replaced":
+        link.write_bytes(bytes(segment.stat().st_size))
+    if fault == "stopped":
+        wait_until_shared(node.restart())
+    client = node.client()
+    if fault == "merged":
+        client.ok("POST", "/batch_delete", {"collection": "docs", "ids": ["p0"]})
+        del rows[0]
+        more = {ROWS + n: row for n, row in random_rows(2).items()}
+        write(client, more)
+        client.seal("docs")
+        assert not segment.exists()
+        rows |= more
+    check(client, rows)
+    wait_until_shared(node)
+    Cluster.wait_until(lambda: health(client) == "healthy")
+    assert sample(client, "waggle_damage_found_total") > 0
+    node.kill9()
+    shutil.rmtree(segment.parent)
+    assert lost_ids(node.start().client()) == []
+    check(node.client(), rows)
+
+
+def test_a_group_that_applies_nothing_is_neither_healthy_nor_ready(make_node):
+    node = make_node({"durability.store_vectors_once": "false"}).start()
+    fill(node.client())
+    compact(node.client())
+    node.stop()
+    for table in node.data_dir.glob("_node/kv/*.sst"):
+        if b"raft_log" not in (content := table.read_bytes()) and len(content) > 4 << 20:
+            table.write_bytes(content[: 2 << 20] + bytes(64) + content[(2 << 20) + 64 :])
+    client = node.start().client()
+    batches = ({"collection": "docs", "ids": names(range(first, first + 600))} for first in range(0, ROWS, 600))
+    assert any(client.post("/batch_delete", batch).status == 503 for batch in batches)
+    assert {(client.get("/readyz").status, health(client)) for _ in range(20)} == {(503, "degraded")}
+    assert sample(client, "waggle_groups_stalled") == 1
+    assert any("group 0 applies no writes" in finding["detail"] for finding in doctor(node, "", "damage"))

@@ -158,6 +158,38 @@ groups:
           summary: A segment file on {{ $labels.instance }} failed its checksum
           runbook: docs/operations/runbooks.md#log-messages
 
+      - alert: WaggleDataDamaged
+        expr: sum by (cluster, instance) (waggle_damage) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} has damaged data that is not repaired
+          runbook: docs/operations/runbooks.md#a-node-reports-damage
+
+      - alert: WaggleDamageFound
+        expr: |
+          increase(waggle_damage_found_total[1h]) > 0
+          or (waggle_damage_found_total > 0 unless last_over_time(waggle_damage_found_total[1d] offset 1h) > 0)
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} found damage on its disk
+          runbook: docs/operations/runbooks.md#a-node-reports-damage
+
+      - alert: WaggleGroupStalled
+        expr: waggle_groups_stalled > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A replication group on {{ $labels.instance }} applies no writes
+          runbook: docs/operations/runbooks.md#a-group-applies-nothing
+
+      - alert: WaggleLogLinesDropped
+        expr: increase(waggle_log_lines_dropped_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} drops log lines
+          runbook: docs/operations/runbooks.md#log-lines-are-dropped
+
       - alert: WaggleMemoryHigh
         expr: sum by (cluster, instance) (waggle_memory_used_bytes) / sum by (cluster, instance) (waggle_memory_budget_bytes) > 0.9
         for: 15m

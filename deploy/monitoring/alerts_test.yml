@@ -482,6 +482,102 @@ tests:
         eval_time: 5m
         exp_alerts: []
 
+  - name: WaggleDataDamaged fires - vectors stay lost
+    interval: 1m
+    input_series:
+      - series: waggle_damage{cluster="c", instance="n1", kind="lost_vectors"}
+        values: 0 1x9
+    alert_rule_test:
+      - alertname: WaggleDataDamaged
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, instance: n1}
+            exp_annotations:
+              summary: Node n1 has damaged data that is not repaired
+              runbook: docs/operations/runbooks.md#a-node-reports-damage
+
+  - name: WaggleDataDamaged is silent - a replica repairs them
+    interval: 1m
+    input_series:
+      - series: waggle_damage{cluster="c", instance="n1", kind="lost_vectors"}
+        values: 0 1 0x8
+    alert_rule_test:
+      - alertname: WaggleDataDamaged
+        eval_time: 5m
+        exp_alerts: []
+
+  - name: WaggleDamageFound fires - parity has repaired a block
+    interval: 1m
+    input_series:
+      - series: waggle_damage_found_total{cluster="c", instance="n1"}
+        values: 0 0 1x5
+    alert_rule_test:
+      - alertname: WaggleDamageFound
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n1}
+            exp_annotations:
+              summary: Node n1 found damage on its disk
+              runbook: docs/operations/runbooks.md#a-node-reports-damage
+
+  - name: WaggleDamageFound is silent - the disk is sound
+    interval: 1m
+    input_series:
+      - series: waggle_damage_found_total{cluster="c", instance="n1"}
+        values: 0x9
+    alert_rule_test:
+      - alertname: WaggleDamageFound
+        eval_time: 5m
+        exp_alerts: []
+
+  - name: WaggleGroupStalled fires - applying keeps failing
+    interval: 1m
+    input_series:
+      - series: waggle_groups_stalled{cluster="c", instance="n1"}
+        values: 0 1x9
+    alert_rule_test:
+      - alertname: WaggleGroupStalled
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, instance: n1}
+            exp_annotations:
+              summary: A replication group on n1 applies no writes
+              runbook: docs/operations/runbooks.md#a-group-applies-nothing
+
+  - name: WaggleGroupStalled is silent - it recovers
+    interval: 1m
+    input_series:
+      - series: waggle_groups_stalled{cluster="c", instance="n1"}
+        values: 0 1 0x8
+    alert_rule_test:
+      - alertname: WaggleGroupStalled
+        eval_time: 5m
+        exp_alerts: []
+
+  - name: WaggleLogLinesDropped fires - the queue overflows
+    interval: 1m
+    input_series:
+      - series: waggle_log_lines_dropped_total{cluster="c", instance="n1"}
+        values: 0 0 50x5
+    alert_rule_test:
+      - alertname: WaggleLogLinesDropped
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n1}
+            exp_annotations:
+              summary: Node n1 drops log lines
+              runbook: docs/operations/runbooks.md#log-lines-are-dropped
+
+  - name: WaggleLogLinesDropped is silent - it did so long ago
+    interval: 1m
+    input_series:
+      - series: waggle_log_lines_dropped_total{cluster="c", instance="n1"}
+        values: 50x9
+    alert_rule_test:
+      - alertname: WaggleLogLinesDropped
+        eval_time: 5m
+        exp_alerts: []
+
   - name: WaggleMemoryHigh fires - 95% are used
     interval: 1m
     input_series:

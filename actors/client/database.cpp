@@ -64,6 +64,12 @@ result<void> may_use(const call_context& scope, const collection_record& one) {
 
 failure not_found(const std::string& name) { return failure(ec::collection_not_found, "Collection '" + name + "' not found"); }
 
+/// False if a file has turned out damaged since the reader was handed out. Later damage shows in the scope.
+bool begin_segment_reads(call_context& scope, const collection_reader& reader) {
+  scope.segments().begin(reader.record().owner, reader.record().id);
+  return !reader.shows_damaged_file();
+}
+
 /// A part of a call, with the same consistency and an earlier deadline.
 class shorter_call final : public call_context {
  public:
@@ -156,6 +162,7 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
   if (!reader) reader = co_await ask_tenant<opened>(scope, std::move(message));
   if (*reader && (**reader)->record().restoring()) reader = co_await open_restored(scope, name, views);
   if (!*reader) co_return reader->error();
+  if (views && !begin_segment_reads(scope, ***reader)) co_return segment_reads::refusal();
   scope.saw_collection(name);
   if (!(**reader)->record().spread) co_return std::move(*reader);
   scope.will_read_elsewhere();
@@ -165,6 +172,13 @@ database::reply<std::shared_ptr<const collection_reader>> database::open(call_co
 database::reply<std::shared_ptr<const collection_reader>> database::open_as_is(call_context& scope, std::string name, bool views) {
   open_collection message{scope.who(), std::move(name), views, scope.deadline_us()};
   return ask_tenant<std::shared_ptr<const collection_reader>>(scope, std::move(message));
+}
+
+database::reply<std::shared_ptr<const collection_reader>> database::open_graph_points(call_context& scope, bool views) {
+  auto opening = open_as_is(scope, std::string(graph_collection_name), views);
+  auto reader = co_await std::move(opening);
+  if (reader && views && !begin_segment_reads(scope, **reader)) co_return segment_reads::refusal();
+  co_return reader;
 }
 
 database::reply<std::shared_ptr<tenant_graph>> database::graph(call_context& scope) {

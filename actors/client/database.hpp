@@ -57,9 +57,7 @@ class database {
   /// FORBIDDEN for a key that is limited to collections.
   reply<std::shared_ptr<tenant_graph>> graph(call_context& scope);
   /// The graph's collection, which `open` and `write` do not find; it is written by `submit`.
-  reply<std::shared_ptr<const collection_reader>> open_graph_points(call_context& scope, bool views) {
-    return open_as_is(scope, std::string(graph_collection_name), views);
-  }
+  reply<std::shared_ptr<const collection_reader>> open_graph_points(call_context& scope, bool views);
   /// Writes of points wait for so long; 0: no longer. True when none is under way.
   reply<bool> hold(call_context& scope, std::string name, int ms);
   /// What the tenant holds and used, as of the last write. Wakes nobody.
@@ -103,10 +101,13 @@ class database {
     if (scope.input_bytes() <= large_input_bytes && !rt_.has_long_jobs(scope.who().tenant())) {
       auto one_turn = [&run_for] { return run_for(limits::job_turn_us_max); };
       auto done = co_await run_job(rt_, scope.who().tenant(), std::move(one_turn));
+      if (scope.segments().met_damage()) co_return segment_reads::refusal();
       if (!stopped || scope.deadline_ms() <= 0) co_return done;
     }
     auto whole = [&run_for] { return run_for(std::numeric_limits<std::int64_t>::max()); };
-    co_return co_await run_long_job(rt_, scope.who().tenant(), std::move(whole));
+    auto done = co_await run_long_job(rt_, scope.who().tenant(), std::move(whole));
+    if (scope.segments().met_damage()) co_return segment_reads::refusal();
+    co_return reply(std::move(done));
   }
   /// Reading the request's body; `fn` returns result<T>. A large one is read beside the workers, whose other requests would wait.
   template <class F>
@@ -133,6 +134,7 @@ class database {
     const std::function<void()> run = [&] { done = fn(); };
     const auto ran = co_await spread_->run_waiting(scope, run);
     if (!ran) co_return ran.error();
+    if (scope.segments().met_damage()) co_return segment_reads::refusal();
     co_return done;
   }
   reply<write_outcome> send_write(call_context& scope, std::string name, std::shared_ptr<write_command> command);

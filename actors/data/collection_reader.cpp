@@ -12,6 +12,7 @@
 #include "storage/kv/value_sharing.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/shard/row_run.hpp"
+#include "storage/shard/view_damage.hpp"
 #include "storage/stable_hash.hpp"
 
 namespace waggle {
@@ -69,7 +70,17 @@ bool collection_reader::has_views() const {
   return !cells_.empty() && std::all_of(cells_.begin(), cells_.end(), [](const auto& cell) { return cell != nullptr; });
 }
 
+bool view_cell::shows_damaged_file() const {
+  const auto shown = mapping_guard::any_damaged() ? view() : nullptr;
+  return shown && !damaged_files(*shown).empty();
+}
+
+bool collection_reader::shows_damaged_file() const {
+  return std::ranges::any_of(cells_, [](const auto& cell) { return cell && cell->shows_damaged_file(); });
+}
+
 bool collection_reader::is_late() const {
+  if (shows_damaged_file()) return true;
   auto until = std::numeric_limits<std::int64_t>::max();
   for (const auto& cell : cells_)
     if (cell) until = std::min(until, cell->good_until_ms.load(std::memory_order_relaxed));

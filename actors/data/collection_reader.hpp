@@ -32,6 +32,8 @@ class view_cell {
  public:
   std::shared_ptr<const shard_view> view() const { return view_.load(); }
   void publish(std::shared_ptr<const shard_view> view) { view_.store(std::move(view)); }
+  /// A file of the view is marked as damaged: whoever reads asks the shard for a newer view first.
+  bool shows_damaged_file() const;
   void set_build_runs(bool runs) {
     build_runs = runs;
     changed.notify();
@@ -118,8 +120,9 @@ class collection_reader {
   count_history history() const;
   /// True when every shard is awake: `views` is the whole collection.
   bool has_views() const;
-  /// Some view shows a point that has ended.
+  /// Some view shows a point that has ended, or a damaged file.
   bool is_late() const;
+  bool shows_damaged_file() const;
   /// It is being searched, and each search scans many rows whose graph is in the making.
   build_stall waits_for_builds() const;
   result<collection_summary> summary() const;

@@ -10,6 +10,7 @@
 #include "base/log.hpp"
 #include "storage/kv/damage_registry.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/shard/view_damage.hpp"
 #include "storage/text/analysis_settings.hpp"
 #include "storage/text/analyzer.hpp"
 #include "storage/text/field_analyzer.hpp"
@@ -75,6 +76,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     auto promise = make_response_promise<wake_reply>();
     unloading_ = false;
     resting_ = false;
+    reload_if_damaged();
     if (phase_ == phase::awake && core_->next_end_ms() > node_.time.unix_ms()) {
       promise.deliver(wake_reply(cell_));
       return promise;
@@ -98,6 +100,7 @@ class shard_state final : public shard_actor::base, public tenanted {
           };
           auto files = std::exchange(fetched_, {});
           if (refreshing_) files.merge(core_->open_files());
+          std::erase_if(files, [](const auto& file) { return file.second->damaged(); });
           refresh_due_ = false;
           if (auto queued = start_load(node_, config(), std::move(files), ended_.get_token(), std::move(done)); !queued)
             loading_failed(queued.error());
@@ -207,7 +210,9 @@ class shard_state final : public shard_actor::base, public tenanted {
       return promise;
     }
     // Warming, and a load after an unload, must not stall the group's apply. No view can miss the delta: the first one comes after it.
-    coming_.push(delta, promise, phase_ == phase::loading && !cell_->view() && (was_unloaded_ || node_.segments->follows(key_)));
+    // Nor must a repair, whose damaged view nobody reads.
+    const auto is_unread = [this] { return cell_->view() ? cell_->shows_damaged_file() : was_unloaded_ || node_.segments->follows(key_); };
+    coming_.push(delta, promise, phase_ == phase::loading && is_unread());
     if (coming_.size() == 1) take_rows();
     return promise;
   }
@@ -217,21 +222,34 @@ class shard_state final : public shard_actor::base, public tenanted {
     std::size_t room = limits::shard_turn_bytes_max;
     while (phase_ == phase::awake && !coming_.empty()) {
       const auto applied = coming_.apply_front(*core_, loaded_to_, room);
+      if (reload_if_damaged()) return;
       if (!applied) {
         diverged(applied.error());
         return load();
       }
       if (*applied == delta_queue::progress::partial) return send(this, take_more_rows{});
-      if (*applied == delta_queue::progress::reload) {
-        cell_->good_until_ms = 0;  // readers wait for the load, so it must not wait for a build
-        builder_.cancel();
-        coming_.acknowledge_all();  // the load reads them from the store; the group's other tenants need not wait for it
-        fetched_.merge(core_->open_files());
-        return load();
-      }
+      if (*applied == delta_queue::progress::reload) return reload();
       coming_.finish_front([this] { publish(); });
       look();
     }
+  }
+
+  void reload() {
+    cell_->good_until_ms = 0;  // readers wait for the load, so it must not wait for a build
+    builder_.cancel();
+    coming_.acknowledge_all();  // the load reads them from the store; the group's other tenants need not wait for it
+    fetched_.merge(core_->open_files());
+    load();
+  }
+
+  /// The load verifies the file again, and takes its rows from the store unless it has been patched.
+  bool reload_if_damaged() {
+    if (phase_ != phase::awake || !cell_->shows_damaged_file()) return false;
+    for (const auto& file : damaged_files(*cell_->view()))
+      log_event(log_level::warn, "shard", "a loaded segment file is damaged; the shard is reloaded",
+                {{"tenant", to_string(key_.owner)}, {"collection", to_string(key_.collection)}, {"file", file}});
+    reload();
+    return true;
   }
 
   /// Memory and store disagree: memory is the copy, so it is read again. Searches keep the last good view meanwhile.
@@ -304,7 +322,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   void look() {
     if (unloading_) return send(this, look_for_builds{});  // not here: the caller still uses the core
     if (phase_ == phase::awake && core_->has_incomplete_runs()) watch_lost_vectors();
-    if (phase_ != phase::awake || builder_.busy() || resting_) return;
+    if (phase_ != phase::awake || resting_ || reload_if_damaged() || builder_.busy()) return;
     if (!handle_) announce();
     refreshing_ = refresh_due_;
     if (refreshing_) return load();
@@ -334,18 +352,18 @@ class shard_state final : public shard_actor::base, public tenanted {
       builder_.finish();
       ++cell_->build_errors;
       cell_->changed.notify();
-      const auto why = build.outcome.error().code;
-      if (build.kind == job_kind::reopen && (why == ec::corrupt_data || why == ec::not_found)) {
-        // It would fail for ever. A load takes the points instead of the file.
-        load();
-        return;
-      }
+      if (reload_if_damaged()) return;
       build_failed();
       return;
     }
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
     const bool same_files = build.kind == job_kind::index;
     core_->install(std::move(*build.outcome));
+    if (cell_->shows_damaged_file()) {  // the install has read the sources once more
+      builder_.finish();
+      reload_if_damaged();
+      return;
+    }
     publish();
     if (same_files) {
       builder_.finish();

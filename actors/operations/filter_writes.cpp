@@ -134,11 +134,26 @@ reply<void> fill_matches(context& c, match_queue& matches, const match_queue::ro
   });
 }
 
+reply<match_queue> select_matches(context& c, const std::string& name, reader_ptr reader, const filter& accept,
+                                  const match_write* write) {
+  const auto* check = write ? &write->check : nullptr;
+  for (int selections = 1;; ++selections) {
+    match_queue matches(reader->views(), accept, write ? write->patch.size() : 0);
+    const auto filled = co_await fill_matches(c, matches, check);
+    if (filled) co_return std::move(matches);
+    if (!segment_reads::is_refusal(filled.error()) || selections == selections_max) co_return filled.error();
+    c.scope.segments().clear();
+    auto repaired = co_await c.db.open(c.scope, name, true);
+    if (!repaired) co_return repaired.error();
+    if ((*repaired)->record().id != reader->record().id) co_return filled.error();
+    reader = std::move(*repaired);
+  }
+}
+
 reply<void> write_matches(context& c, const std::string& name, match_queue& matches, const match_write& write) {
   constexpr std::uint32_t stages_since = 12;  // peer_wire::speaks
   constexpr std::int64_t abort_us_max = 2'000'000;
   const bool keyed = !c.scope.request_key().empty();
-  if (const auto filled = co_await fill_matches(c, matches, &write.check); !filled) co_return filled;
   if (matches.empty() && !keyed) co_return result<void>();
   result<write_outcome> done = failure(ec::internal_error);
   delete_points_op all;
@@ -194,8 +209,11 @@ reply<filtered_result> write_by_filter(context& c, const std::string& name, filt
     });
     if (const auto counted = co_await std::move(counting); !counted) co_return counted.error();
     if (!write.patch.empty()) write.check = patch_check(c, request, write.patch.size());
-    match_queue matches(views, *request.accept, write.patch.size());
-    for (; request.dry_run && write.check && !matches.has_read_all(); matches.clear())
+    if (request.dry_run && !write.check) co_return done;
+    auto selected = co_await select_matches(c, name, *reader, *request.accept, &write);
+    if (!selected) co_return selected.error();
+    auto& matches = *selected;
+    for (; request.dry_run && !matches.has_read_all(); matches.clear())
       if (const auto filled = co_await fill_matches(c, matches, &write.check); !filled) co_return filled.error();
     if (request.dry_run) co_return done;
     const auto written = co_await write_matches(c, name, matches, write);

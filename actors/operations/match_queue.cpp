@@ -1,13 +1,16 @@
 #include "actors/operations/match_queue.hpp"
 
+#include "storage/shard/view_damage.hpp"
+
 namespace waggle::ops {
 
 result<void> match_queue::fill(const row_check& check) {
   // Rows of remote shards come with their payloads.
   const std::size_t page_rows = shard_view::line_of(views_) ? 1000 : 16'384;
   while (!read_all_ && waiting_.size() <= single_entry_points_max) {
-    const auto page = shard_view::matching(views_, accept_, page_rows, read_through_, false);
-    for (const auto& found : page) {
+    const auto page = verified_matching(views_, *accept_, page_rows, read_through_);
+    if (!page) return page.error();
+    for (const auto& found : *page) {
       const auto& row = found.row;
       if (check)
         if (auto good = check(row); !good) return good;
@@ -17,7 +20,7 @@ result<void> match_queue::fill(const row_check& check) {
           {std::string(row.id), row.seq, row.id.size() + vector_bytes + row.payload.size() + added_bytes_});
       read_through_ = row.id;
     }
-    read_all_ = page.size() < page_rows;
+    read_all_ = page->size() < page_rows;
   }
   return {};
 }

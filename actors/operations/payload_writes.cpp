@@ -135,7 +135,9 @@ reply<std::uint64_t> change_payloads(context& c, const open_collection& in, cons
   }
   if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole.error();
   const std::set<std::string> no_chunks;
-  match_queue matches(in.reader->views(), wanted.accept);
+  auto selected = co_await select_matches(c, in.name, in.reader, wanted.accept);
+  if (!selected) co_return selected.error();
+  auto& matches = *selected;
   std::uint64_t last_operation = 0;
   while (true) {
     if (const auto filled = co_await fill_matches(c, matches); !filled) co_return filled.error();

@@ -79,7 +79,9 @@ reply<std::uint64_t> delete_points(context& c, open_collection& in, const target
     write.retract = [&changed] { changed = false; };
     write.round = tries;
     write.report = [&changed](const std::string&, ec code) { changed = changed || code == ec::precondition_failed; };
-    match_queue matches(in.reader->views(), wanted.accept);
+    auto selected = co_await select_matches(c, in.name, in.reader, wanted.accept);
+    if (!selected) co_return selected.error();
+    auto& matches = *selected;
     const auto done = co_await write_matches(c, in.name, matches, write);
     if (!done && (!is_stale_selection(done.error()) || selections == selections_max)) co_return done.error();
     if (done && !changed) co_return operation_id(c);

@@ -31,7 +31,11 @@ struct match_write {
 };
 /// How often a write selects its points, if cutovers renumber them meanwhile.
 inline constexpr int selections_max = 3;
+/// A queue after its first `fill`. If that finds a damaged file, it waits for the repair and selects again.
+reply<match_queue> select_matches(context& c, const std::string& name, reader_ptr reader, const filter& accept,
+                                  const match_write* write = nullptr);
 reply<void> fill_matches(context& c, match_queue& matches, const match_queue::row_check* check = nullptr);
+/// `matches` come from `select_matches`.
 /// Atomic; in a distributed collection, per shard. Skips points that change meanwhile. A retried request reports what its first attempt did.
 reply<void> write_matches(context& c, const std::string& name, match_queue& matches, const match_write& write);
 

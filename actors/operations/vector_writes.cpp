@@ -67,7 +67,9 @@ reply<std::uint64_t> update_matches(context& c, const open_collection& in, const
                                     const update_point_op& change) {
   if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole.error();
   const write_condition condition{false, true, accept};
-  match_queue matches(in.reader->views(), accept);
+  auto selected = co_await select_matches(c, in.name, in.reader, accept);
+  if (!selected) co_return selected.error();
+  auto& matches = *selected;
   while (true) {
     if (const auto filled = co_await fill_matches(c, matches); !filled) co_return filled.error();
     if (matches.empty()) co_return operation_id(c);

@@ -13,6 +13,7 @@
 #include "base/names.hpp"
 #include "base/tenant_context.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/segment/segment_reads.hpp"
 
 namespace waggle {
 
@@ -109,6 +110,7 @@ class call_context {
   /// It has opened a collection that is spread over groups: its work may wait for other nodes.
   bool reads_elsewhere() const { return reads_elsewhere_; }
   void will_read_elsewhere() { reads_elsewhere_ = true; }
+  segment_reads& segments() { return segments_; }
   /// COLLECTION_NOT_FOUND for a collection that the key is not limited to, whether it exists or not; FORBIDDEN for what
   /// the key may not do there.
   result<void> may_use(const std::string& bare_name) const;
@@ -187,6 +189,7 @@ class call_context {
   work_watcher* watcher_ = nullptr;
   bool reads_elsewhere_ = false;
   bool allows_partial_ = false, needs_vectors_ = true;
+  segment_reads segments_;
   observations seen_;
   std::vector<std::uint64_t> called_;
 };

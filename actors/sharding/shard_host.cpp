@@ -169,6 +169,7 @@ shard_host::reply<std::string> shard_host::ask(const shard_call& call, call_cont
     co_return co_await std::move(work);
   }
   call_context of_owner(context_mint::tenant(call.owner), scope.deadline_us());
+  of_owner.segments() = scope.segments();
   auto work = with_.db.compute(of_owner, [&]() -> result<std::string> {
     const auto views = (*reader)->views_to_search();
     const auto bytes_max = call.reply_bytes_max == 0 ? answer_bytes_max : std::min<std::size_t>(call.reply_bytes_max, answer_bytes_max);

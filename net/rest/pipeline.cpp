@@ -419,6 +419,8 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
   if (const auto read = scope.read_allow_partial(); !read) co_return read.error();
   auto handling = to.handler ? to.handler(context) : answer_not_implemented();
   auto answer = co_await std::move(handling);
+  // Encoding the hits has read their segments too.
+  if (scope.only_reads() && scope.segments().met_damage()) answer = segment_reads::refusal();
   outcome.seen = scope.seen();
   if (const auto& seen = outcome.seen; seen.searches > 0)
     tenants_.slow.note(tenant, system_clock().steady_us() - began_us, seen.collection, seen.k);

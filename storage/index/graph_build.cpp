@@ -119,7 +119,9 @@ class graph_builder {
   bool cancelled() const { return cancel_.load(std::memory_order_relaxed); }
   static std::span<const std::uint32_t> links_of(const graph_view& graph, std::uint32_t row) {
     const std::uint32_t* list = graph.level0_list(row);
-    return {list, std::find(list, list + graph.stride, no_row)};
+    // An earlier graph is mapped. If it is zeroed or damaged now, the build is discarded, but has to get to its end.
+    if (list[0] == list[1]) return {list, list};
+    return {list, std::find_if(list, list + graph.stride, [&graph](std::uint32_t to) { return to >= graph.count; })};
   }
   std::uint32_t level_of(std::uint32_t row) const { return offsets_[row + 1] - offsets_[row]; }
   std::uint32_t* list_of(std::uint32_t row) { return level0_.data() + std::size_t{row} * stride_; }

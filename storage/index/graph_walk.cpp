@@ -75,9 +75,15 @@ class graph_walk {
   bool unpacks() const { return level_ == 0 && graph_.packed; }
   std::size_t slots() const { return level_ == 0 ? graph_.stride : graph_.m; }
 
+  /// Stays inside the section, even if a mapped offset or link has been damaged.
+  const std::uint32_t* upper_list(std::uint32_t row) const {
+    const std::size_t at = (std::size_t{graph_.upper_offsets[row]} + level_ - 1) * graph_.m;
+    return graph_.upper.data() + std::min(at, graph_.upper.size() - graph_.m);
+  }
+
   /// The row's list on this level. Valid until the next call.
   const std::uint32_t* links_of(std::uint32_t row) {
-    if (!unpacks()) return level_ == 0 ? graph_.level0_list(row) : graph_.upper_list(row, level_);
+    if (!unpacks()) return level_ == 0 ? graph_.level0_list(row) : upper_list(row);
     graph_.packed->unpack(row, s_.unpacked.data());
     return s_.unpacked.data();
   }
@@ -193,7 +199,7 @@ class graph_walk {
     ++stats_.visited_nodes;
     for (std::size_t i = 0; i < refused && count < graph_.stride; ++i, ++stats_.visited_nodes) {
       const std::uint32_t* list = links_of(next[i]);
-      for (std::size_t slot = 0; slot < graph_.stride && list[slot] != no_row; ++slot)
+      for (std::size_t slot = 0; slot < graph_.stride && list[slot] < graph_.count; ++slot)
         if (accept_(list[slot]) && s_.visited.insert(list[slot])) out[count++] = list[slot];
     }
     return count;
@@ -222,7 +228,7 @@ void visited_set::begin(std::size_t rows) {
     std::fill(tags_.begin(), tags_.end(), std::uint8_t{0});
     epoch_ = 1;
   }
-  insert(no_row);
+  insert(rows_ = static_cast<std::uint32_t>(rows));
 }
 
 walk_result walk_graph(const graph_view& graph, const row_distances& distances, const walk_bounds& bounds, const row_filter& accept,

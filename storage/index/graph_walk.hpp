@@ -14,6 +14,7 @@
 //                        rows alone: it passes through a refused neighbour to the neighbours of that (ACORN, arXiv 2403.04871)
 //
 // Where the query lies among refused rows and the accepted ones are elsewhere, both miss some of the nearest. The first rows seen tell.
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -35,17 +36,18 @@ class visited_set {
  public:
   void begin(std::size_t rows);
   /// True the first time that `row` is asked about.
-  bool insert(std::uint32_t row) { return std::exchange(tags_[row + 1], epoch_) != epoch_; }
+  bool insert(std::uint32_t row) { return std::exchange(tags_[row], epoch_) != epoch_; }
   /// Of a list that is filled up to `slots` with `no_row`: those asked about for the first time go to `out`, which has as many; returns how many.
   std::size_t insert_all(const std::uint32_t* list, std::size_t slots, std::uint32_t* out) {
     // Whether a row was seen, or is the last, no processor can guess: the first is decided without a branch, the second seldom asked.
     constexpr std::size_t at_once = 8;
-    std::uint8_t* const tags = tags_.data() + 1;
+    std::uint8_t* const tags = tags_.data();
+    const std::uint32_t rows = rows_;
     const std::uint8_t epoch = epoch_;
     std::size_t n = 0, i = 0;
     const auto look_at = [&](std::uint32_t row) {
       out[n] = row;
-      n += std::exchange(tags[static_cast<std::int32_t>(row)], epoch) < epoch;
+      n += std::exchange(tags[std::min(row, rows)], epoch) < epoch;
     };
     for (; i + at_once <= slots; i += at_once) {
       if (list[i] == no_row) return n;
@@ -56,7 +58,8 @@ class visited_set {
   }
 
  private:
-  std::vector<std::uint8_t> tags_;  ///< first that of `no_row`, which counts as seen
+  std::vector<std::uint8_t> tags_;  ///< the one behind the rows counts as seen, and stands for `no_row` and for damaged links
+  std::uint32_t rows_ = 0;
   std::uint8_t epoch_ = 0;
 };
 

@@ -243,11 +243,11 @@ result<mapped_file> mapped_file::open(const std::string& path) {
   if (!file->cipher_) {
     const void* base = size == 0 ? nullptr : ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file->fd_, 0);
     if (base == MAP_FAILED) return io_failure(errno, "map", path);
-    return mapped_file(base, size, true);
+    return mapped_file(base, *file);
   }
   void* base = own_pages(std::max<std::size_t>(size, 1));
   if (!base) return io_failure(ENOMEM, "read", path);
-  mapped_file text(base, size, false);
+  mapped_file text(base, *file);
   if (const auto opened = file->unseal(0, sealed_file::pieces_of(size), static_cast<char*>(base)); !opened) return opened.error();
   ::mprotect(base, size, PROT_READ);
   return text;
@@ -273,10 +273,22 @@ result<void> mapped_file::lock(std::string_view part) const {
   return {};
 }
 
+result<void> mapped_file::check() const {
+  if (!guard_->damaged()) return {};
+  failure f(ec::corrupt_data);
+  f.log_text = path_ + " was truncated or damaged while it was read";
+  return f;
+}
+
+mapped_file::mapped_file(const void* base, const file_reader& of)
+    : base_(base), size_(of.size()), shows_file_(!of.cipher_), path_(of.path_), guard_(std::make_unique<mapping_guard>(bytes(), shows_file_ ? of.fd_ : -1)) {}
+
 mapped_file::mapped_file(mapped_file&& other) noexcept
-    : base_(std::exchange(other.base_, nullptr)), size_(std::exchange(other.size_, 0)), shows_file_(other.shows_file_) {}
+    : base_(std::exchange(other.base_, nullptr)), size_(std::exchange(other.size_, 0)), shows_file_(other.shows_file_),
+      path_(std::move(other.path_)), guard_(std::move(other.guard_)) {}
 
 mapped_file::~mapped_file() {
+  guard_.reset();
   if (base_) ::munmap(const_cast<void*>(base_), std::max<std::size_t>(size_, 1));
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/error.hpp"
+#include "base/mapping_guard.hpp"
 
 namespace waggle {
 
@@ -90,12 +91,18 @@ class mapped_file {
   void drop_pages() const;
   /// `part` stays in memory for as long as the mapping lives. Errors: io_error, as beyond RLIMIT_MEMLOCK.
   result<void> lock(std::string_view part) const;
+  const std::string& path() const { return path_; }
+  const mapping_guard& guard() const { return *guard_; }
+  /// corrupt_data if it is marked as damaged: nothing that was read from it may be used.
+  result<void> check() const;
 
  private:
-  mapped_file(const void* base, std::size_t size, bool shows_file) : base_(base), size_(size), shows_file_(shows_file) {}
+  mapped_file(const void* base, const file_reader& of);
   const void* base_;
   std::size_t size_;
   bool shows_file_;
+  std::string path_;
+  std::unique_ptr<mapping_guard> guard_;
 };
 
 }  // namespace waggle

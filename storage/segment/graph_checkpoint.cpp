@@ -117,7 +117,7 @@ std::optional<earlier_graph> graph_checkpoint::load() {
       if (links_.emplace_back(r.fixed<std::uint32_t>()) >= rows) return std::nullopt;
     links_.resize(saved.rows.size() * stride, no_row);
   }
-  if (!r.done()) return std::nullopt;
+  if (!r.done() || !file->check()) return std::nullopt;
   saved.graph.level0 = links_;
   return saved;
 }

@@ -15,6 +15,8 @@
 #include "storage/index/product_codes.hpp"
 #include "storage/index/spare_cores.hpp"
 #include "storage/index/vector_codes.hpp"
+#include "storage/segment/row_checksums.hpp"
+#include "storage/segment/segment_reads.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/segment/saved_calibration.hpp"
@@ -23,6 +25,15 @@
 namespace waggle {
 namespace {
 std::atomic<bool> locks_segments{false};
+
+/// Item `i` of `all`. Offsets that leave it mark the file as damaged, and give an empty item.
+template <class View>
+View item_at(const mapped_file& file, View all, std::span<const std::uint64_t> offsets, std::size_t i, std::size_t padding = 0) {
+  const auto first = offsets[i], end = offsets[i + 1];
+  if (first <= end && end <= all.size() - padding) [[likely]] return View(all.data() + first, end - first);
+  file.guard().mark_damaged();
+  return View(all.data(), std::size_t{0});
+}
 }
 
 static_assert(std::endian::native == std::endian::little, "sections are read in place");
@@ -268,7 +279,7 @@ void segment::check_graph(const std::string& path) {
   duplicates.sort_groups([this](std::uint32_t a, std::uint32_t b) { return row(a).id < row(b).id; });
   checked_ = saved ? std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates), saved->found)
                    : std::make_shared<const checked_graph>(*graph_, vectors_, std::move(duplicates));
-  if (saves && !saved) saved_calibration{checked_->duplicates().rows() != 0, checked_->calibrated()}.save(path, subject);
+  if (saves && !saved && !damaged()) saved_calibration{checked_->duplicates().rows() != 0, checked_->calibrated()}.save(path, subject);
 }
 
 void segment::leave_on_disk(const std::string& path) {
@@ -298,16 +309,26 @@ std::optional<std::size_t> segment::find(seq_no seq) const {
 }
 
 sparse_view segment::sparse_at(std::size_t i) const {
-  const auto first = sparse_offsets_[i], count = sparse_offsets_[i + 1] - first;
-  return {sparse_indices_.subspan(first, count), sparse_values_.subspan(first, count)};
+  const auto indices = item_at(*file_, sparse_indices_, sparse_offsets_, i);
+  return {indices, sparse_values_.subspan(static_cast<std::size_t>(indices.data() - sparse_indices_.data()), indices.size())};
 }
 
 vector_view segment::vector_at(std::size_t i) const {
   vector_view v{space_.name, space_.layout, {}, {}};
   if (v.layout.kind == vector_kind::dense) v.values = {vectors_.row(i), vectors_.dimension};
   if (vectors_.inverse_norms) v.inverse_norm = &vectors_.inverse_norms[i];
-  if (v.layout.kind == vector_kind::multi) v.values = multivectors_.subspan(vector_offsets_[i], vector_offsets_[i + 1] - vector_offsets_[i]);
-  if (v.layout.kind == vector_kind::sparse) v.values = sparse_at(i).values, v.indices = sparse_at(i).indices;
+  if (v.layout.kind == vector_kind::multi) {
+    v.values = item_at(*file_, multivectors_, vector_offsets_, i);
+    // While the file is being opened, the checker has to see what it says.
+    if (values_ && (v.values.empty() || v.values.size() % v.layout.dimension != 0)) {
+      file_->guard().mark_damaged();
+      v.values = multivectors_.first(v.layout.dimension);
+    }
+  }
+  if (v.layout.kind == vector_kind::sparse) {
+    const auto sparse = sparse_at(i);
+    v.values = sparse.values, v.indices = sparse.indices;
+  }
   return v;
 }
 
@@ -329,9 +350,9 @@ row_fields segment::row(std::size_t i) const {
   if (whole_) return whole_->row(rows_in_whole_[i]);
   row_fields fields;
   fields.seq = seq_no(seqs_[i]);
-  fields.id = id_bytes_.substr(id_offsets_[i], id_offsets_[i + 1] - id_offsets_[i]);
+  fields.id = item_at(*file_, id_bytes_, id_offsets_, i);
   fields.integer_id = id_flags_[i] != 0;
-  fields.payload = payload_bytes_.substr(payload_offsets_[i], payload_offsets_[i + 1] - payload_offsets_[i]);
+  fields.payload = item_at(*file_, payload_bytes_, payload_offsets_, i, segment_payload_padding);
   fields.vector = {vectors_.row(i), vectors_.dimension};
   if (vectors_.inverse_norms) fields.inverse_norm = vectors_.inverse_norms[i];
   if (!sparse_offsets_.empty()) fields.sparse = sparse_at(i);
@@ -360,7 +381,7 @@ segment_bytes segment::bytes() const {
               (text_ ? text_->notes_bytes() : 0) + (sparse_ ? sparse_->bytes() : 0);
   if (checked_) out.index += checked_->duplicates().bytes();
   if (packed_) out.index = out.index - links().size() + packed_->bytes();
-  out.index += rows_in_whole_.size() * sizeof(std::uint32_t);
+  out.index += rows_in_whole_.size() * sizeof(std::uint32_t) + checksums_->bytes();
   for (const auto& one : spaces_) {
     const auto more = one->bytes();
     out.vectors += more.vectors;
@@ -377,10 +398,15 @@ encoding encoding_for(const vector_space& stored, encoding of_default, std::span
 }
 
 result<void> segment::load(const std::string& path) {
+  checksums_ = std::make_shared<const row_checksums>(layout_);
   if (auto sound = segment_checker(*this).run(); !sound) return sound;
   // As much as the payloads take on disk, and room for a few keys with a value of its own in each row.
   constexpr std::size_t values_per_row_bytes = 128;
-  values_.emplace(static_cast<std::uint32_t>(rows()), [this](std::uint32_t number) { return row(number).payload; },
+  const auto payload_of = [this](std::uint32_t number) {
+    checksums_->note_index_read();
+    return row(number).payload;
+  };
+  values_.emplace(static_cast<std::uint32_t>(rows()), payload_of,
                   (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes);
   check_graph(path);
   leave_on_disk(path);
@@ -417,6 +443,8 @@ result<std::shared_ptr<segment>> open_segment(const std::string& path, const sha
     if (is_default) opened->default_space_ = one.get();
     opened->spaces_.push_back(std::move(one));
   }
+  mapping->guard().set_tag(segment_reads::tag_of(expected.owner, expected.collection));
+  if (auto sound = mapping->check(); !sound) return sound.error();
   return opened;
 }
 

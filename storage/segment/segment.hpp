@@ -1,6 +1,6 @@
 #pragma once
-// A sealed segment: immutable rows in a mapped file, proven sound when it was opened, so that no later read has to
-// check anything. Shared by the shard that owns it, its views and running searches; any thread. The file may be
+// A sealed segment: immutable rows in a mapped file, proven sound when it was opened. Reads stay in bounds if it is
+// damaged later (ADR 0091). Shared by the shard that owns it, its views and running searches; any thread. The file may be
 // unlinked while the segment lives, not overwritten in place (`durable_file` never does).
 #include <memory>
 #include <optional>
@@ -23,6 +23,7 @@
 namespace waggle {
 
 class checked_graph;
+class row_checksums;
 
 /// Bytes of a segment that are or may be in memory, by what they serve.
 struct segment_bytes {
@@ -75,6 +76,10 @@ class segment final : public row_source, private named_vector_source {
   bool opens_as(encoding how) const { return how != encoding::pq || !graph_ || vectors_.measure == metric::manhattan || layout_.find(section::product_codes); }
   /// As it was opened.
   encoding vectors_as() const { return vectors_as_; }
+  const mapped_file& mapping() const { return *file_; }
+  /// For good: the file has to be opened again, even if it was patched.
+  bool damaged() const { return file_->guard().damaged(); }
+  const row_checksums& checksums() const { return *checksums_; }
 
  private:
   friend result<std::shared_ptr<segment>> open_segment(const std::string&, const shard_key&, metric, std::uint32_t, encoding,
@@ -107,6 +112,7 @@ class segment final : public row_source, private named_vector_source {
   std::optional<graph_view> graph_;
   std::optional<packed_links> packed_;  ///< of links that are left on disk with the vectors
   std::optional<value_index> values_;
+  std::shared_ptr<const row_checksums> checksums_;
   std::unique_ptr<row_codes> codes_;  ///< only beside a graph, where they keep the order
   std::shared_ptr<const checked_graph> checked_;
   encoding vectors_as_;

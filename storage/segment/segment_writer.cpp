@@ -235,11 +235,11 @@ class writer {
     write_section(section::graph_level0, [&](auto&& out) { out(bytes_of(parts.level0)); });
     write_section(section::graph_upper_offsets, [&](auto&& out) { out(bytes_of(parts.upper_offsets)); });
     write_section(section::graph_upper, [&](auto&& out) { out(bytes_of(parts.upper)); });
-    if (!with_codes || of.measure == metric::manhattan) return {};
+    if (!with_codes || of.measure == metric::manhattan) return written->check();
     const auto codes = product_codes::encode(block, cancel_);
     if (!codes) return codes.error();
     write_section(section::product_codes, [&](auto&& out) { out(*codes); });
-    return {};
+    return written->check();
   }
 
   durable_file file_;

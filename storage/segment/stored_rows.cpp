@@ -8,6 +8,7 @@
 #include <cstring>
 #include <system_error>
 
+#include "base/mapping_guard.hpp"
 #include "storage/segment/segment_format.hpp"
 
 namespace waggle {
@@ -33,7 +34,7 @@ bool read_cached(int fd, char* to, std::size_t size, off_t offset) {
   return ::preadv2(fd, &whole, 1, offset, RWF_NOWAIT) == static_cast<ssize_t>(size);
 }
 
-/// Waits for the disk. What it can't give is not looked for in the mapping: there the same failure is a signal, which ends the process.
+/// Waits for the disk. What it can't give is not looked for in the mapping: there it would read as zeros.
 void read_all(int fd, char* to, std::size_t size, off_t offset) {
   while (size > 0) {
     const auto n = ::pread(fd, to, size, offset);
@@ -56,7 +57,7 @@ bool is_mapped(int fd, const char* mapping, std::size_t header_at) {
 
 }  // namespace
 
-void stored_rows::read(const vector_block& block, const std::uint32_t* rows, std::size_t count, float* out) const {
+void stored_rows::read(const vector_block& block, const std::uint32_t* rows, std::size_t count, float* out) const try {
   const open_file file(path_);
   const bool readable = file.get() >= 0 && is_mapped(file.get(), mapping_, header_at_);
   // Rows that lie together are read together.
@@ -76,6 +77,9 @@ void stored_rows::read(const vector_block& block, const std::uint32_t* rows, std
     cached = false;
     read_all(file.get(), to, bytes, offset);
   }
+} catch (const std::system_error&) {
+  mapping_guard::mark_address_damaged(mapping_);
+  throw;
 }
 
 }  // namespace waggle

@@ -1,11 +1,13 @@
 #include "storage/shard/build_job.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "base/time_slice.hpp"
 #include "base/work_limit.hpp"
 #include "storage/segment/carried_graph.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
+#include "storage/segment/segment_verify.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/shard/space_indexes.hpp"
 #include "storage/shard/spill.hpp"
@@ -13,6 +15,13 @@
 namespace waggle {
 namespace {
 constexpr std::size_t checkpoint_rows = 32'768;
+
+result<void> verify_sources(const std::vector<build_job::source>& sources, const std::atomic<bool>& cancel) {
+  for (const auto& source : sources)
+    if (const auto* file = source.run->file())
+      if (auto sound = verify_segment(*file, [&cancel](std::uint64_t) { return !cancel; }); !sound) return sound;
+  return {};
+}
 }  // namespace
 
 std::size_t build_job::rows() const {
@@ -70,6 +79,7 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   for (const auto& source : sources_) built.sources.push_back(source.run);
   const auto path = config_.directory + "/" + target_.file;
   if (kind_ == job_kind::build) {
+    if (auto sound = verify_sources(sources_, cancel); !sound) return sound.error();
     const auto any = write(path, built, cancel);
     if (any ? !is_spill(target_.file) : any.error().code == ec::storage_full) delete_graph_checkpoints(config_.directory);
     if (!any) return any.error();
@@ -77,6 +87,8 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   }
   if (kind_ != job_kind::index) {
     auto opened = open_segment(path, config_.key, config_.measure, config_.dimension, config_.vectors_as, config_.spaces);
+    const bool unusable = !opened && (opened.error().code == ec::corrupt_data || opened.error().code == ec::not_found);
+    if (unusable && kind_ == job_kind::reopen) sources_.front().run->file()->mapping().guard().mark_damaged();
     if (!opened) return opened.error();
     built.file = std::move(*opened);
   }
@@ -93,6 +105,12 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   for (const auto& space : file.spaces())
     if (!space->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   if (!file.values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
+  // Again, or damage from the time of the build would keep the new file's valid checksums.
+  if (auto sound = kind_ == job_kind::build ? verify_sources(sources_, cancel) : result<void>(); !sound) {
+    std::error_code ignored;
+    std::filesystem::remove(path, ignored);
+    return sound.error();
+  }
   if (is_spill(target_.file)) file.drop_pages();
   return built;
 }

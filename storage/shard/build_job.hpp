@@ -47,7 +47,7 @@ class build_job {
   job_kind kind() const { return kind_; }
   /// Blocking. A build picks the rows that live, writes the file (with a graph if they are enough), opens it, collects its declared indexes. Rows
   /// deleted meanwhile are carried over by `shard_core::install`. May be run again after a failure. Errors: storage_full,
-  /// io_error, corrupt_data (what was written did not read back), shutting_down (cancelled).
+  /// io_error, corrupt_data (a source is damaged and now marked so, or what was written did not read back), shutting_down (cancelled).
   result<built_segment> run(const std::atomic<bool>& cancel) const;
 
  private:

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/work_limit.hpp"
+#include "storage/shard/view_damage.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/shard/paging.hpp"
 #include "storage/shard/ranking.hpp"
@@ -296,7 +297,11 @@ result<std::string> answer(shard_view::views shards, std::string_view text, std:
     const auto all = shard_view::files(shards);
     for (const auto n : {all.runs, all.rows_in_graphs, all.graphs, all.encodings}) w.varint(n);
   } else if (q.what == asked::matching) {
-    auto rows = shard_view::matching(shards, &q.accept, q.limit, q.text);
+    // Only a write by filter asks for rows without their vectors.
+    auto page = q.vectors ? result<std::vector<found_row>>(shard_view::matching(shards, &q.accept, q.limit, q.text))
+                          : verified_matching(shards, q.accept, q.limit, q.text);
+    if (!page) return page.error();
+    auto& rows = *page;
     if (const auto fit = rows_fit(rows, q.vectors, bytes_max); !fit) return fit.error();
     if (q.vectors) read_vectors(rows);
     for (const auto& one : rows) write_row(w, one.row, q.vectors);

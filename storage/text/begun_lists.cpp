@@ -86,7 +86,7 @@ begun_lists::list begun_lists::read(const bm25_source& source, std::string_view 
     use_counts counts(source.postings->rows());
     source.postings->words()->for_each(beginning, [&](posting_cursor word) {
       work_limit::check();
-      for (; !word.done(); word.advance()) counts.add(word.row(), word.count());
+      for (; !word.done() && word.row() < source.postings->rows(); word.advance()) counts.add(word.row(), word.count());
     });
     counts.drain([&](std::uint32_t row, std::uint32_t count) { out.add(row, count, source.postings->length(row)); });
   } else if (source.memory_words) {

@@ -125,7 +125,7 @@ void posting_cursor::skip_blocks(std::uint32_t row) {
   const auto found = std::lower_bound(from, blocks_.end(), row,
                                       [](const posting_block& b, std::uint32_t r) { return b.last_row < r; });
   block_ = static_cast<std::size_t>(found - blocks_.begin());
-  if (found == blocks_.end()) {
+  if (found == blocks_.end() || found->offset > static_cast<std::uint64_t>(end_ - begin_)) {
     left_ = 0;
     return;
   }
@@ -165,6 +165,7 @@ result<postings_view> postings_view::open(std::span<const std::byte> bytes) {
   view.fingerprints_ = view.offsets_ + (terms + 1) * 8;
   view.lengths_ = view.fingerprints_ + std::size_t{rows} * 8;
   view.lists_ = view.lengths_ + std::size_t{rows} * 4;
+  view.list_bytes_ = list_bytes;
   if (!view.read_lists(list_bytes)) return failure(ec::corrupt_data, "a posting list is damaged");
   if (version == without_words || (version == with_analysis && used == size)) return view;
   auto words = word_lists::open({view.lists_ + list_bytes, static_cast<std::size_t>(size - used)}, rows);
@@ -214,6 +215,9 @@ std::span<const posting_block> postings_view::blocks_of(std::size_t term, std::u
   const auto found = std::lower_bound(long_lists_.begin(), long_lists_.end(), term,
                                       [](const long_list& l, std::size_t t) { return l.term < t; });
   const auto count = (documents + posting_block::documents - 1) / posting_block::documents;
+  // The mapped list may have been damaged since its blocks were noted.
+  if (found == long_lists_.end() || found->term != term) return {};
+  if (found->first_block + count != (found + 1 == long_lists_.end() ? blocks_.size() : found[1].first_block)) return {};
   return std::span(blocks_).subspan(found->first_block, count);
 }
 

@@ -176,7 +176,8 @@ class postings_view {
   std::uint64_t term_at(std::size_t i) const { return load<std::uint64_t>(term_ids_ + i * 8); }
   std::uint64_t offset_at(std::size_t i) const { return load<std::uint64_t>(offsets_ + i * 8); }
   std::string_view list_at(std::size_t i) const {
-    return {lists_ + offset_at(i), static_cast<std::size_t>(offset_at(i + 1) - offset_at(i))};
+    const auto first = offset_at(i), end = offset_at(i + 1);
+    return first <= end && end <= list_bytes_ ? std::string_view(lists_ + first, end - first) : std::string_view();
   }
   std::span<const posting_block> blocks_of(std::size_t term, std::uint32_t documents) const;
   /// Checks every list and notes its blocks.
@@ -194,6 +195,7 @@ class postings_view {
   const char* fingerprints_ = nullptr;
   const char* lengths_ = nullptr;
   const char* lists_ = nullptr;
+  std::uint64_t list_bytes_ = 0;
   std::size_t terms_ = 0;
   std::uint32_t rows_ = 0;
   std::vector<long_list> long_lists_;  // by term; the others are one block each, which needs no note

@@ -134,7 +134,7 @@ void sealed_scorer::run_required() {
   if (found != required) return;
   constexpr std::uint32_t rows_between_checks = 1024;
   std::uint32_t rows = 0;
-  for (auto& next = rarest->added; !next.done(); next.advance()) {
+  for (auto& next = rarest->added; !next.done() && next.row() < postings_.rows(); next.advance()) {
     if (++rows % rows_between_checks == 0) work_limit::check();
     const auto row = next.row();
     const auto has_all = std::all_of(lists_.begin(), lists_.begin() + static_cast<std::ptrdiff_t>(required),

@@ -55,8 +55,10 @@ void sparse_lists::place_lists() const {
 void sparse_lists::fill_lists() const {
   for (; filled_ + 1 < offsets_.size(); ++filled_) {
     if (filled_ % steps_between_checks == 0) work_limit::check();
-    for (auto i = offsets_[filled_]; i < offsets_[filled_ + 1]; ++i)
-      items_[next_[row_indices_[i]]++] = {static_cast<std::uint32_t>(filled_), row_values_[i]};
+    // The mapped offsets and indices may have been damaged since they were checked and counted.
+    const auto end = std::min<std::uint64_t>(offsets_[filled_ + 1], items_.size());
+    for (auto i = offsets_[filled_]; i < end; ++i)
+      if (const auto at = next_[row_indices_[i]]++; at < items_.size()) items_[at] = {static_cast<std::uint32_t>(filled_), row_values_[i]};
   }
 }
 

@@ -120,7 +120,7 @@ bool word_lists::read(std::string_view bytes, std::uint32_t rows) {
   if (!header.done() || words > bytes.size() / 8 || (words + 2) * 8 > bytes.size()) return false;
   places_ = bytes.data() + 8;
   entries_ = places_ + (words + 1) * 8;
-  const auto size = bytes.size() - (words + 2) * 8;
+  const auto size = entry_bytes_ = bytes.size() - (words + 2) * 8;
   if (place_at(0) != 0 || place_at(words) != size) return false;
   std::string_view before;
   for (std::uint64_t w = 0; w < words; ++w) {
@@ -142,7 +142,8 @@ std::uint64_t word_lists::place_at(std::uint64_t word) const {
 }
 
 std::string_view word_lists::entry_at(std::uint64_t word) const {
-  return {entries_ + place_at(word), static_cast<std::size_t>(place_at(word + 1) - place_at(word))};
+  const auto first = place_at(word), end = place_at(word + 1);
+  return first <= end && end <= entry_bytes_ ? std::string_view(entries_ + first, end - first) : std::string_view();
 }
 
 std::string_view word_lists::word_at(std::uint64_t word) const { return byte_reader(entry_at(word)).text(); }

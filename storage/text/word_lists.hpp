@@ -77,6 +77,7 @@ class word_lists {
   std::uint64_t words_ = 0;
   const char* places_ = nullptr;
   const char* entries_ = nullptr;
+  std::uint64_t entry_bytes_ = 0;
 };
 
 }  // namespace waggle

@@ -1,0 +1,92 @@
+#include "storage/segment/segment_verify.hpp"
+
+#include <algorithm>
+
+#include "storage/segment/segment.hpp"
+
+namespace waggle {
+namespace {
+
+class file_verifier {
+ public:
+  file_verifier(const file_reader& file, const read_pacer& pace) : file_(file), pace_(pace) {}
+
+  result<void> run(const shard_key& expected) {
+    for (std::uint64_t containers = 1; containers > 0; --containers) {
+      const auto begin = (at_ + segment_alignment - 1) / segment_alignment * segment_alignment;
+      if (auto skipped = skip_padding(begin); !skipped) return skipped;
+      const auto header = read(segment_header_bytes);
+      if (!header) return header.error();
+      const auto outline = read_outline(*header, file_.size() - begin);
+      if (!outline) return outline.error();
+      if (outline->header.key != expected) return corrupt_segment("header", "belongs to another shard");
+      containers += outline->header.spaces;
+      for (std::uint32_t i = 0; i < outline->table.count; ++i)
+        if (auto sound = verify_section(begin, outline->table.entries[i]); !sound) return sound;
+    }
+    if (at_ != file_.size()) return corrupt_segment("header", "file size differs");
+    return {};
+  }
+
+ private:
+  result<std::string> read(std::uint64_t size) {
+    if (!pace_(size)) return failure(ec::shutting_down);
+    auto bytes = file_.read(at_, size);
+    if (!bytes) return corrupt_segment("file", bytes.error().log_text);
+    at_ += size;
+    return bytes;
+  }
+
+  result<void> skip_padding(std::uint64_t end) {
+    if (end == at_) return {};
+    const auto padding = read(end - at_);
+    if (!padding) return padding.error();
+    if (padding->find_first_not_of('\0') != std::string::npos) return corrupt_segment("padding", "is not zero");
+    return {};
+  }
+
+  result<void> verify_section(std::uint64_t container_at, const section_entry& entry) {
+    if (auto skipped = skip_padding(container_at + entry.offset); !skipped) return skipped;
+    section_checksum checksum;
+    for (const auto end = at_ + entry.size; at_ < end;) {
+      const auto chunk = read(std::min<std::uint64_t>(segment_crc_piece, end - at_));
+      if (!chunk) return chunk.error();
+      checksum.add(*chunk);
+    }
+    if (checksum.value() != entry.crc) return corrupt_segment(name_of(entry.kind), "checksum differs");
+    return {};
+  }
+
+  const file_reader& file_;
+  const read_pacer& pace_;
+  std::uint64_t at_ = 0;
+};
+
+result<void> verify_mapping(const segment& loaded, const read_pacer& pace) {
+  const auto& mapping = loaded.mapping();
+  // Reading the file shows the same page cache, without making the pages resident in this process.
+  if (const auto file = file_reader::open(mapping.path()); file && mapping.guard().shows(mapping.path()))
+    return file_verifier(*file, pace).run(loaded.header().key);
+  const auto first = read_layout(mapping.bytes());
+  if (!first) return first.error();
+  if (const auto spaces = read_space_layouts(mapping.bytes(), *first); !spaces) return spaces.error();
+  return {};
+}
+}  // namespace
+
+result<void> verify_segment_file(const std::string& path, const shard_key& expected, const read_pacer& pace) {
+  const auto file = file_reader::open(path);
+  if (!file) return file.error();
+  return file_verifier(*file, pace).run(expected);
+}
+
+result<void> verify_segment(const segment& loaded, const read_pacer& pace) {
+  const auto& mapping = loaded.mapping();
+  auto sound = verify_mapping(loaded, pace);
+  if (sound) return mapping.check();
+  if (sound.error().code != ec::corrupt_data) return sound;
+  mapping.guard().mark_damaged();
+  return corrupt_segment(mapping.path(), sound.error().log_text);
+}
+
+}  // namespace waggle

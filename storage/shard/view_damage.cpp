@@ -1,0 +1,74 @@
+#include "storage/shard/view_damage.hpp"
+
+#include <algorithm>
+#include <bit>
+
+#include "storage/segment/row_checksums.hpp"
+#include "storage/segment/segment_reads.hpp"
+#include "storage/shard/row_run.hpp"
+
+namespace waggle {
+namespace {
+
+bool found_rows_intact(const row_run& run, const std::vector<found_row>& page) {
+  const auto& file = *run.file();
+  std::vector<std::uint32_t> rows;
+  for (const auto& found : page) {
+    if (found.owner.get() != &run) continue;
+    const auto row = file.find(found.row.seq);
+    if (!row || file.row(*row).id.data() != found.row.id.data()) return false;
+    rows.push_back(static_cast<std::uint32_t>(*row));
+  }
+  return rows.empty() || file.checksums().rows_intact(rows);
+}
+
+/// The payload index is in memory. If it was built from intact payloads, the rows that it excludes need no check.
+bool hides_no_match(const segment& file, const filter& accept) {
+  constexpr std::size_t rows_with_index_min = 1024;
+  const auto& checksums = file.checksums();
+  if (!std::ranges::all_of(file.spaces(), [](const auto& space) { return space->checksums().keys_intact(); }))
+    return false;
+  if (accept.matches_all()) return checksums.keys_intact();
+  const auto selected = file.rows() < rows_with_index_min ? nullptr : file.values().select(accept);
+  if (!selected || !checksums.index_is_verified()) return checksums.all_intact();
+  std::vector<std::uint32_t> candidates;
+  for (std::size_t word = 0; word < selected->bits.size(); ++word)
+    for (auto bits = selected->bits[word]; bits != 0; bits &= bits - 1)
+      if (const auto row = word * 64 + std::countr_zero(bits); row < file.rows())
+        candidates.push_back(static_cast<std::uint32_t>(row));
+  return checksums.keys_intact() && checksums.rows_intact(candidates);
+}
+}  // namespace
+
+std::vector<std::string> damaged_files(const shard_view& view) {
+  std::vector<std::string> paths;
+  for (const auto& part : view.parts())
+    if (const auto* file = part.rows->file(); file && file->damaged()) paths.push_back(file->mapping().path());
+  return paths;
+}
+
+void mark_file_damaged(const shard_view& view, std::string_view path) {
+  for (const auto& part : view.parts())
+    if (const auto* file = part.rows->file(); file && file->mapping().path() == path)
+      file->mapping().guard().mark_damaged();
+}
+
+result<std::vector<found_row>> verified_matching(shard_view::views shards, const filter& accept, std::size_t limit,
+                                                 std::string_view after_id) {
+  auto page = shard_view::matching(shards, &accept, limit, after_id, false);
+  const bool first_or_last = after_id.empty() || page.size() < limit;
+  bool damaged = false;
+  // The view of remote shards has no parts; they call this function themselves.
+  for (const auto& view : shards)
+    for (const auto& part : view->parts()) {
+      const auto* file = part.rows->file();
+      if (!file) continue;
+      if (!found_rows_intact(*part.rows, page) || (first_or_last && !hides_no_match(*file, accept)))
+        file->mapping().guard().mark_damaged();
+      damaged = damaged || file->damaged();
+    }
+  if (damaged) return segment_reads::refusal();
+  return page;
+}
+
+}  // namespace waggle

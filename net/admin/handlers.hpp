@@ -73,6 +73,8 @@ answer hub_events_route(tenant_admin_context& c);
 // compaction.cpp
 answer start_compaction(store_context& c);
 answer compaction_status(store_context& c);
+answer start_scrub(scrub_context& c);
+answer scrub_status(scrub_context& c);
 
 // encryption.cpp
 answer encryption_status(tenant_admin_context& c);

@@ -144,6 +144,11 @@ constinit const route_group<store_context> store_routes = {
     {"GET", "/cluster/compaction", needs::node_operator, "store.compaction", compaction_status, "Status of this node's latest compaction", ""},
 };
 
+constinit const route_group<scrub_context> scrub_routes = {
+    {"POST", "/cluster/scrub", needs::node_operator, "store.scrub", start_scrub, "Start a scrub, which verifies a node's files and repairs them", ""},
+    {"GET", "/cluster/scrub", needs::node_operator, "store.scrub_status", scrub_status, "Status and findings of a node's latest scrub", ""},
+};
+
 constinit const route_group<replication_context> replication_routes = {
     {"GET", "/replication/status", needs::identity, "replication.status", replication_status, "Show this node's replication role", ""},
     {"GET", "/replication/stats", needs::identity, "replication.status", replication_stats, "Show replication lag and volume", ""},

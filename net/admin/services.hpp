@@ -11,6 +11,7 @@ class cluster_audit;
 class cluster_keeper;
 class cluster_roll;
 class disk_reclaimer;
+class scrubber;
 class hub_events;
 class identity_book;
 class limits_source;
@@ -117,6 +118,13 @@ struct store_route_services {
 };
 using store_context = context_with<store_route_services>;
 extern const route_group<store_context> store_routes;
+
+struct scrub_route_services {
+  const node_state& node;
+  scrubber& scrubs;
+};
+using scrub_context = context_with<scrub_route_services>;
+extern const route_group<scrub_context> scrub_routes;
 
 struct replication_route_services {
   const node_state& node;

@@ -121,6 +121,8 @@ constexpr named_schema named[] = {
     // nodes
     {"Node", "{id: string, name: string, address: string, grpc_port: integer, status: string, role: string, shard_count: integer, lag_operations: integer, metadata: {version: string, capabilities: [string]},"
      " audit?: {seq: integer, hash: string, at: string, losses: integer, lost?: {seq: integer, hash: string}}}"},
+    {"Scrub", "{running: boolean, finished: integer, awaited: integer, files: integer, bytes: integer, damaged: integer, error: string | null, "
+              "findings: [{file: string, tenant: string | null, collection_id: string | null, problem: string, outcome: string}]}"},
     {"Draining", "{job_id: string, status: string, tenants_to_move: integer, shards_to_move: integer}"},
     {"Rebalancing", "{status: \"idle\" | \"running\" | \"paused\" | \"completed\", job_id?: string, shards_to_move?: integer, shards_moved?: integer, success?: boolean, message?: string,"
      " tenants_to_move?: integer, tenants_moved?: integer, tenants_failed?: integer, reason?: string, moves?: [{shard_id: string, from: string | null, to: string | null}]}"},
@@ -310,6 +312,8 @@ constexpr route_schema schemas[] = {
     {"GET /cluster/usage", "{tenant_id: string, storage: object, rate_limits: object, collections: integer, vectors: integer, period_start: string, period_end: string}", "", "tenant_id?: string"},
     {"GET /cluster/damage", "{nodes: [{name: string, answered: boolean, stalled_groups: [integer], total: integer, damage: [{kind: string, tenant: string | null,"
      " collection: string | null, collection_id: string | null, file: string | null, detail: string, since: string}]}]}", "", ""},
+    {"POST /cluster/scrub", "Scrub", "", "node?: string"},
+    {"GET /cluster/scrub", "Scrub", "", "node?: string"},
     {"POST /cluster/compaction", "{running: boolean, finished: integer, bytes_before: integer, bytes_after: integer, error: string | null}", "", ""},
     {"GET /cluster/compaction", "{running: boolean, finished: integer, bytes_before: integer, bytes_after: integer, error: string | null}", "", ""},
     {"GET /cluster/upgrade", "Upgrade", "", ""},

@@ -23,9 +23,9 @@ result<std::size_t> read_at(const rocksdb::RandomAccessFile& file, std::uint64_t
   return read.size();
 }
 
-result<std::string> compute_parity(const rocksdb::RandomAccessFile& file, const std::atomic<bool>& stop) {
+result<std::string> compute_parity(const rocksdb::RandomAccessFile& file, function_ref<bool(std::uint64_t)> pace) {
   std::string parity(parity_stripe_bytes, '\0'), stripe = parity;
-  for (std::uint64_t at = 0; !stop; at += stripe.size()) {
+  for (std::uint64_t at = 0; pace(stripe.size()); at += stripe.size()) {
     end_slice_if_over();
     const auto size = read_at(file, at, stripe);
     if (!size) return size.error();

@@ -3,12 +3,12 @@
 // Inside of storage/kv only. Blocking; any thread.
 #include <rocksdb/env.h>
 
-#include <atomic>
 #include <cstdint>
 #include <span>
 #include <string>
 
 #include "base/error.hpp"
+#include "storage/kv/function_ref.hpp"
 
 namespace waggle {
 
@@ -17,7 +17,8 @@ inline constexpr std::size_t parity_stripe_bytes = 256U << 10;
 /// How many bytes it has read into `to`: fewer at the end of the file.
 result<std::size_t> read_at(const rocksdb::RandomAccessFile& file, std::uint64_t offset, std::span<char> to);
 
-result<std::string> compute_parity(const rocksdb::RandomAccessFile& file, const std::atomic<bool>& stop);
+/// `pace` gets the size of each read beforehand; false ends it with SHUTTING_DOWN.
+result<std::string> compute_parity(const rocksdb::RandomAccessFile& file, function_ref<bool(std::uint64_t)> pace);
 
 /// Computes the bytes at `offset` without reading them. They are wrong if another stripe is damaged in the same place.
 bool recover_by_parity(const rocksdb::RandomAccessFile& file, const rocksdb::RandomAccessFile& parity,

@@ -186,6 +186,7 @@ class kv_store {
 
  private:
   friend class quarantined_records;
+  friend class store_scrub;
   friend class value_sharing;
   struct impl;
   explicit kv_store(std::unique_ptr<impl> p);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "base/mapping_guard.hpp"
 #include "storage/kv/directory.hpp"
 #include "storage/kv/rocks_database.hpp"
 #include "storage/kv/value_reference.hpp"
@@ -81,6 +82,7 @@ result<void> linked_files::sync() const { return sync_directory(directory_); }
 
 result<void> linked_files::patch(const link_id& link, std::uint64_t offset, std::string_view bytes) {
   const auto path = path_of(link);
+  mapping_guard::mark_file_damaged(path);  // the patch hides that its readers have seen other bytes
   const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
   if (file < 0) return to_failure(errno, "open " + path.string());
   const auto written = ::pwrite(file, bytes.data(), bytes.size(), static_cast<off_t>(offset));
@@ -146,6 +148,7 @@ void linked_files::note_broken(const link_id& link) {
 
 void linked_files::note_damage(const link_id& link, bool lost) {
   if (lost) report_lost(link);
+  mapping_guard::mark_file_damaged(path_of(link));  // a loaded segment may be the same file
   std::unique_lock lock(mutex_);
   links_.insert(link);  // it may have been missing since the start
   if (lost) damaged_.insert(link.shard);

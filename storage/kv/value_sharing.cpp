@@ -180,7 +180,7 @@ result<void> value_sharing::share(const std::string& shard, paths files, const l
     reference_reader reader(in, kv_family::points);
     const auto file = reader.file_of(*link);
     if (!file || !*file) return file ? failure(ec::not_found) : file.error();
-    auto parity = compute_parity(**file, stop);
+    auto parity = compute_parity(**file, [&stop](std::uint64_t) { return !stop; });
     if (!parity) return parity.error();
     parities[*link] = std::move(*parity);
   }

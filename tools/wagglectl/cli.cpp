@@ -51,7 +51,7 @@ struct command_line {
   std::string shell;
   std::string output = "table";
   CLI::App* status = nullptr;
-  CLI::App* compact = nullptr;
+  CLI::App *compact = nullptr, *scrub = nullptr;
   CLI::App* upgrade = nullptr;
   CLI::App* collections = nullptr;
   CLI::App* list = nullptr;
@@ -118,6 +118,8 @@ struct command_line {
         ->transform(as_seconds())->check(CLI::Range(1, 3600));
     add_collections();
     compact = app.add_subcommand("compact", "Compact the node's store, to free the disk space of deleted and overwritten data");
+    scrub = app.add_subcommand("scrub", "Verify the files of every node, and repair what is damaged");
+    scrub->add_flag("--no-wait")->description("Return once the scrub has started");
     import_command = add_import_command(app, import);
     add_search();
     graph.emplace(app);
@@ -421,6 +423,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.founding->parsed()) return line.founding->run(*context);
   if (line.status->parsed()) return line.watch_seconds > 0 ? watch_status(*context, line.watch_seconds) : run_status(*context);
   if (line.compact->parsed()) return run_compact(*context);
+  if (line.scrub->parsed()) return run_scrub(*context, !(*line.scrub)["--no-wait"]->as<bool>());
   if (line.version->parsed()) return run_version(*context);
   if (line.mcp->parsed()) return run_mcp(*context);
   if (line.show->parsed()) return run_collections_show(*context, line.collection);

@@ -41,6 +41,7 @@ outcome<exit_code> run_usage(command_context& context, const usage_options& opti
 /// 6 another conversion is unfinished, or the node was not stopped in order.
 outcome<exit_code> run_tenancy_convert(command_context& context, const convert_options& options);
 outcome<exit_code> run_compact(command_context& context);
+outcome<exit_code> run_scrub(command_context& context, bool waits);
 outcome<exit_code> run_version(command_context& context);
 /// Until standard input ends.
 outcome<exit_code> run_mcp(command_context& context);

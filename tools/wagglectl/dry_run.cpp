@@ -65,6 +65,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                           "remove",
                                                           "tenancy encrypt",
                                                           "compact",
+                                                          "scrub",
                                                           "tenancy rotate-key",
                                                           "tenant cleanup",
                                                           "tenant clone",

@@ -140,6 +140,7 @@ result<void> node::start() {
       children::service("damage_monitor", tenancy_->damage),
       children::service("point_expiry", tenancy_->expiry),
       children::service("disk_reclaim", tenancy_->reclaimer),
+      children::service("scrub", tenancy_->scrubs),
       children::service("history_retention", tenancy_->history),
       {"job_runners", resume_migration, [this] { data_->jobs->stop(); }},
       children::service("tenant_lifecycle", tenancy_->keeper),
@@ -297,6 +298,8 @@ result<void> node::start_actors() {
   data_->db = std::make_unique<database>(*services_, directory_, *data_->roll, *embeddings_, config_.backpressure.queue_high_water);
   tenancy_->damage = std::make_unique<damage_monitor>(*services_, *groups_);
   tenancy_->reclaimer = std::make_unique<disk_reclaimer>(*services_, *data_->entries, *data_->grants, directory_, config_.durability.store_vectors_once);
+  tenancy_->scrubs = std::make_unique<scrubber>(scrubber::parts{*services_, *groups_, *data_->grants, directory_, metrics_, cluster_->rpc.get(),
+                                                                config_.durability.scrub_interval_seconds, config_.durability.scrub_bytes_per_second});
   tenancy_->expiry = std::make_unique<ended_points>(*services_, *data_->entries, *data_->grants, [this] { return known_.restoring.on(); });
   tenancy_->keeper = std::make_unique<tenant_keeper>(tenant_keeper::parts{*services_, directory_, *groups_, *data_->entries, *data_->records, known_.standings, *data_->roll,
                                                                  data_->usage->writer, state_.node_id, *data_->jobs, *data_->grants});
@@ -353,6 +356,7 @@ rest::route_table node::routes() {
                                      static_cast<cluster_roll*>(&roll), &known_.audit_ends, &control->balancer});
   else
     table.add(rest::cluster_routes, {state_, roll});
+  table.add(rest::scrub_routes, {state_, *tenancy_->scrubs});
   table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::upgrade_routes, {*data_->upgrade});
   table.add(rest::damage_routes, {state_, *tenancy_->damage, cluster_->rpc.get()});

@@ -26,6 +26,7 @@
 #include "actors/tenancy/history_upkeep.hpp"
 #include "actors/tenancy/hub_events.hpp"
 #include "actors/tenancy/inactive_users.hpp"
+#include "actors/tenancy/scrubber.hpp"
 #include "actors/tenancy/tenant_census.hpp"
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "actors/transfer/tenant_copies.hpp"
@@ -117,6 +118,7 @@ struct tenancy_subsystem {
   std::unique_ptr<damage_monitor> damage;
   std::unique_ptr<ended_points> expiry;
   std::unique_ptr<disk_reclaimer> reclaimer;
+  std::unique_ptr<scrubber> scrubs;
   std::unique_ptr<history_upkeep> history;
   std::unique_ptr<rest::tenant_census> census;
   std::unique_ptr<hub_events> events;  ///< null without hub.enabled

@@ -264,6 +264,8 @@ settings config::settings() const {
   s.durability.store_vectors_once = flag("durability.store_vectors_once");
   s.durability.request_ids_seconds = whole("durability.request_ids_seconds");
   s.durability.request_ids_bytes = size("durability.request_ids_mb") << 20;
+  s.durability.scrub_interval_seconds = whole("durability.scrub_interval_seconds");
+  s.durability.scrub_bytes_per_second = size("durability.scrub_mb_per_second") << 20;
   s.durability.group_commit_us = whole("durability.group_commit_us");
   s.metrics.enabled = flag("metrics.enabled");
   s.metrics.collection_labels = flag("metrics.collection_labels");

@@ -243,6 +243,8 @@ constexpr std::array table{
     key_spec{.path = "durability.fsync", .kind = boolean, .fallback = "true"},
     key_spec{.path = "durability.store_vectors_once", .kind = boolean, .fallback = "true"},
     key_spec{.path = "durability.group_commit_us", .kind = duration, .fallback = "500", .unit = "us", .max = 1000000},
+    key_spec{.path = "durability.scrub_interval_seconds", .kind = duration, .fallback = "86400", .unit = "s", .max = 31536000},
+    key_spec{.path = "durability.scrub_mb_per_second", .kind = size, .fallback = "16", .unit = "MiB", .max = 1 << 20},
     key_spec{.path = "durability.request_ids_seconds", .kind = duration, .fallback = "1800", .unit = "s", .min = 1200, .max = 604800},
     key_spec{.path = "durability.request_ids_mb", .kind = size, .fallback = "8192", .unit = "MiB", .min = 1, .max = 1048576},
     key_spec{.path = "upgrade.finalize_after_seconds", .kind = duration, .fallback = "604800", .unit = "s", .max = 31536000},

@@ -64,6 +64,8 @@ struct durability_settings {
   bool store_vectors_once = true;
   int request_ids_seconds = 0;
   std::size_t request_ids_bytes = 0;
+  int scrub_interval_seconds = 0;          ///< 0: only on request
+  std::size_t scrub_bytes_per_second = 0;  ///< 0: no limit
 };
 
 struct metrics_settings {

@@ -192,7 +192,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "collections.defaults.dimension collections.defaults.metric collections.defaults.embedding_provider "
       "collections.defaults.quantization collections.defaults.hnsw.m collections.defaults.hnsw.ef_construction "
       "collections.defaults.hnsw.ef_search durability.fsync durability.group_commit_us durability.store_vectors_once backup.enabled "
-      "durability.request_ids_seconds durability.request_ids_mb upgrade.finalize_after_seconds "
+      "durability.request_ids_seconds durability.request_ids_mb durability.scrub_interval_seconds durability.scrub_mb_per_second upgrade.finalize_after_seconds "
       "backup.backup_dir "
       "backup.max_backups_per_user backup.max_backup_age_hours backup.compression_enabled backup.compression_level "
       "backup.max_upload_mb backup.max_unpacked_gb backup.scrub_interval_hours backup.max_mb_per_second backup.shared backup.pitr.enabled "

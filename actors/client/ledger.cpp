@@ -2,8 +2,8 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/client/spread_access.hpp"
+#include "actors/protocol/no_leader.hpp"
 #include "actors/protocol/services.hpp"
-#include "actors/replication/refusals.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/limits.hpp"
 #include "storage/log/entry_codec.hpp"
@@ -53,7 +53,7 @@ boost::asio::awaitable<result<write_outcome>> ledger::offer_in(const group_set::
     const bool was_led = group.status->leader != 0;
     auto done = co_await ask<write_outcome>(node_.rt, group.actor, std::move(message), deadline_ms);
     // It reached a leader that had just handed over, and is in no log.
-    const bool misdirected = !done && was_led && node_.peers && done.error().message == refused_write(failure(ec::no_quorum)).message;
+    const bool misdirected = !done && was_led && node_.peers && done.error().message == no_leader_message;
     if (misdirected && time_.steady_us() < redirect_until_us) {
       co_await sleep_for(std::chrono::milliseconds(10));
       continue;

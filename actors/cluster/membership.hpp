@@ -89,7 +89,7 @@ class membership {
   const group_status& status() const { return *with_.groups.control().status; }
   warm_replicas& warm() const { return with_.warm; }
   handover_gate& handovers() const { return *with_.handovers; }
-  /// Held while this node proposes a write for another one. `resign` waits for those.
+  /// Held while this node works on a write that another one has forwarded. `resign` waits for those.
   std::shared_ptr<void> proposal_ticket() const { return proposals_; }
   peer_rpc& lines() const { return with_.lines; }
 

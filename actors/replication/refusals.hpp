@@ -2,6 +2,7 @@
 // What a writer is told when the group can't write. Pure; any thread.
 #include <string>
 
+#include "actors/protocol/no_leader.hpp"
 #include "base/error.hpp"
 
 namespace waggle {
@@ -9,7 +10,7 @@ namespace waggle {
 /// Nothing was written.
 inline failure refused_write(const failure& why) {
   if (why.code == ec::storage_full) return failure(ec::storage_full);
-  failure f = why.code == ec::no_quorum ? failure(ec::no_quorum, "The replication group has no leader; retry") : failure(ec::not_ready, "The node cannot accept writes at present; retry");
+  failure f = why.code == ec::no_quorum ? failure(ec::no_quorum, no_leader_message) : failure(ec::not_ready, "The node cannot accept writes at present; retry");
   f.retry_after_seconds = 1;
   return f;
 }

@@ -93,6 +93,8 @@ boost::asio::awaitable<http_response> peer_door::handle(http_request& request) {
     for (const auto protocol : {grpc_protocol, bolt_protocol})
       if (request.header(protocol_header) == protocol) request.protocol = protocol;
     if (!request.header(peer_wire::streams_header)) request.stream = nullptr;
+    const auto* members = members_.load();
+    const auto ticket = members && request.method != "GET" ? members->proposal_ticket() : nullptr;
     co_return co_await clients->handle(request);
   }
   if (request.unread)

@@ -44,7 +44,7 @@ DIRECTIONS = {
     "actors/client": CORE,
     "actors/identity": CORE,
     "actors/metering": CORE,
-    "actors/cluster": [*CORE, "actors/audit"],
+    "actors/cluster": [*CORE, "actors/audit", "actors/jobs"],
     "actors/sharding": CORE,
     "actors/graph": [*CORE, "graph_query"],
     "actors/cypher": [*CORE, "graph_query", "actors/graph", "actors/operations"],
@@ -71,7 +71,7 @@ DIRECTIONS = {
     "net/graph": [*API, "graph_query", "storage/graph", "actors/cypher", "net/bolt", "net/rest"],
     "net/console": ["base", "net/http", "net/rest"],
     # It recounts in a stopped node's store, and asks HiveHub as the node does.
-    "tools/wagglectl": ["base", "config", "graph_query", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/kv", "storage/seal"],
+    "tools/wagglectl": ["base", "config", "graph_query", "cluster/control", "storage/audit", "net/http", "net/hub", "net/peers", "storage/apply", "storage/graph", "storage/kv", "storage/seal"],
     "tools/mock-hub": ["base"],  # a double has only the base in common with what it tests
     "tools/waggled": [*SUBPROJECTS, "cluster/control", "storage/*", "actors/*", "net/*", "tools/wagglectl"],
 }

@@ -25,6 +25,15 @@ backup_reply<saved_points> backup_restorer::find_saved(tenant_context who, const
     auto take = [this, who, lsn = wish.lsn] { return tenant_view::take_past(with_.node.kv, who, with_.node.time.unix_ms(), lsn); };
     auto view = co_await run_blocking(with_.node.rt, std::move(take));
     if (!view) co_return view.error();
+    if (view->has_spread()) {
+      // A restore does not depend on the groups of collections that it leaves out.
+      const shard_pinner if_wanted = [this, &wish](const collection_record& of) -> result<std::shared_ptr<const shard_line>> {
+        if (wish.collections && std::ranges::count(*wish.collections, of.config.name) == 0) return std::shared_ptr<const shard_line>();
+        return line_to(with_.node, of);
+      };
+      auto pin = [&view, &if_wanted] { return view->pin_past(if_wanted); };
+      if (const auto pinned = co_await run_on(with_.node.rt, pool_kind::long_work, std::move(pin)); !pinned) co_return pinned.error();
+    }
     view->end_when(stop);
     for (const auto& one : view->collections()) {
       from.collections.push_back(one.record.config.name);

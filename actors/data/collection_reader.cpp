@@ -412,6 +412,8 @@ result<std::vector<snapshot_record>> collection_reader::snapshots(std::vector<st
     // Snapshot records stand in the `meta` family under the collection's own prefix.
     auto scanned = store().scan(kv_family::meta, begin, end, [&](std::string_view key, std::string_view value) {
       auto record = decode_snapshot(tenant_keyspace::rest(key), value);
+      // Only their size is left here if the collection was distributed after it was opened.
+      if (record && record->id.empty()) record = failure(ec::not_ready, "The collection's shards have moved; retry");
       if (!record) {
         bad = record.error();
         return false;

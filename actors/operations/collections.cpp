@@ -23,6 +23,11 @@ reply<file_figures> files_of(context& c, const collection_reader& reader) {
 reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& name) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) co_return reader.error();
+  auto listed = co_await list_snapshots(c, **reader);
+  if (listed || listed.error().code != ec::not_ready || (*reader)->record().spread) co_return listed;
+  // It has just been distributed.
+  reader = co_await c.db.open(c.scope, name, false);
+  if (!reader) co_return reader.error();
   co_return co_await list_snapshots(c, **reader);
 }
 

@@ -3,6 +3,7 @@
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/history.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -22,7 +23,8 @@ spread_collections::spread_collections(parts with)
       calls_(with_.book.groups(), with_.lines, host_, tasks_, with_.metrics),
       lines_(with_.node.rt, calls_),
       writer_(with_.node, with_.book, calls_, with_.metrics),
-      spreader_(with_.node, with_.db, with_.book.groups(), calls_, lines_, writer_),
+      retention_(with_.node, calls_, with_.keeps_history),
+      spreader_(with_.node, with_.db, with_.book.groups(), calls_, lines_, writer_, retention_),
       completed_(spread_that(with_.metrics, "completed")),
       failed_(spread_that(with_.metrics, "failed")) {}
 
@@ -99,8 +101,8 @@ std::uint32_t spread_collections::shards_for(const spread_state& state) const {
   const auto shards = static_cast<std::uint32_t>(state.shards.size());
   holding total;
   for (const auto& shard : state.shards) {
-    if (shard.told.bytes != shard.told.counters.bytes) return shards;  // it has snapshots
-    total = total + shard.told.held();
+    if (shard.told.bytes != shard.told.counters.bytes && !with_.node.all_speak(format_gate::release_0_3)) return shards;  // it has snapshots
+    total = total + holding{shard.told.counters.points, shard.told.counters.bytes};
   }
   const bool splits = with_.split.exceeded(total, shards) && may_spread() && with_.node.all_speak(reshards_since);
   return splits ? with_.split.shards_for(total, shards, with_.book.groups().size() - 1) : shards;
@@ -119,18 +121,20 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
   const auto account = load_account(store, tenant);
   if (!account) return account.error();
   const std::uint64_t position = *account ? (*account)->now.position : 0;
-  chores found{who, {}, {}, {}};
+  auto retention = retention_.plan_for(tenant, *states, *past);
+  if (!retention) return retention.error();
+  chores found{who, {}, {}, {}, std::move(*retention)};
   for (const auto& state : *states)
     if (!state.is_dropped || !state.answers_retries(*states, position, with_.node.retention_for_entries(), with_.node.time.unix_ms())) found.states.push_back(state);
   for (auto& record : *records) {
     if (record.spread) {
       const auto state = std::ranges::find(found.states, record.spread->first, &spread_state::first);
-      if (state != found.states.end() && past->window_ms == 0 && !with_.stays_at_home(record))
+      if (state != found.states.end() && !with_.stays_at_home(record))
         if (const auto shards = shards_for(*state); shards > record.config.shard_count) found.to_spread.emplace_back(record, shards);
       found.spread.push_back(std::move(record));
       continue;
     }
-    if (past->window_ms != 0 || !may_spread() || with_.stays_at_home(record)) continue;
+    if (!may_spread() || with_.stays_at_home(record)) continue;
     const collection_reader reader(std::make_shared<const collection_record>(record), with_.node.kv, with_.node.time, {});
     const auto now = reader.summary();
     if (!now) return now.error();
@@ -138,7 +142,7 @@ result<spread_collections::chores> spread_collections::find_chores(const tenant_
     const auto shards = record.config.shard_count > 1 ? record.config.shard_count : with_.book.groups().size() - 1;
     const auto snapshots = reader.snapshots();
     if (!snapshots) return snapshots.error();
-    if (snapshots->empty()) found.to_spread.emplace_back(std::move(record), shards);
+    if (snapshots->empty() || with_.node.all_speak(format_gate::release_0_3)) found.to_spread.emplace_back(std::move(record), shards);
   }
   return found;
 }
@@ -170,7 +174,7 @@ spread_collections::reply<spread_collections::chores> spread_collections::load_c
 /// Another number when this node leads others, or may do more for them.
 std::uint64_t spread_collections::leadership() const {
   const auto& groups = with_.book.groups();
-  std::uint64_t number = 2 * groups.homes_version().value_or(0) + may_spread();
+  std::uint64_t number = 4 * groups.homes_version().value_or(0) + 2 * with_.node.all_speak(format_gate::release_0_3) + may_spread();
   for (const auto& group : groups) number = number * 1'000'003 + (group.status->leads ? group.status->term.load() : 0);
   return number;
 }
@@ -212,6 +216,10 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
       // Requests that opened the collection before it was resharded still read the old shards.
       const auto replaces_it = [&](const spread_state& next) { return next.collection == state.collection && next.now == phase::serving && next.has_old_points; };
       if (state.kept_until != 0 && std::ranges::any_of(found->states, replaces_it)) continue;
+      if (found->retention.needed.contains(state.first)) {
+        co_await retention_.archive(tenant, state);
+        continue;
+      }
       const auto record = std::ranges::find(found->spread, state.collection, &collection_record::id);
       const bool aborted = record != found->spread.end() && state.shards_before != 0 && state.first > record->spread->first;
       const collection_record* fenced = aborted ? &*record : nullptr;
@@ -221,10 +229,11 @@ boost::asio::awaitable<bool> spread_collections::tend(tenant_id tenant) {
       static_cast<void>(co_await writer_.take_step(tenant, std::move(sweep), steady_now_us() + catch_up_us_max));
     }
   }
+  co_await retention_.run(tenant, found->retention);
   for (const auto& record : found->spread) static_cast<void>(co_await writer_.catch_up(record, steady_now_us() + catch_up_us_max));
   std::erase_if(not_before_us_, [now_us = steady_now_us()](const auto& one) { return one.second <= now_us; });
   // One at a time: it is as much work as writing the collection was.
-  if (!found->to_spread.empty() && !is_claimed(last_claim_.first, last_claim_.second) && !not_before_us_.contains(tenant)) {
+  if (found->retention.allows_split && !found->to_spread.empty() && !is_claimed(last_claim_.first, last_claim_.second) && !not_before_us_.contains(tenant)) {
     // In turns, so that one which keeps failing does not block the tenant's others.
     const auto& next = found->to_spread[turn_++ % found->to_spread.size()];
     if (claim(next.first)) {

@@ -24,6 +24,7 @@ class spread_collections final : public spread_access {
     std::function<bool()> may_spread;  ///< there are other nodes, and all understand it
     std::function<bool(const tenant_id&)> is_left_alone;  ///< it is being erased, or restored
     std::function<bool(const collection_record&)> stays_at_home;  ///< something fills or reads it past the front door
+    bool keeps_history = false;  ///< point-in-time recovery is configured
   };
   explicit spread_collections(parts with);
 
@@ -56,6 +57,7 @@ class spread_collections final : public spread_access {
     std::vector<spread_state> states;
     std::vector<collection_record> spread;
     std::vector<std::pair<collection_record, std::uint32_t>> to_spread;  ///< over so many shards
+    shard_retention::plan retention = {};
   };
   result<chores> find_chores(const tenant_context& who) const;
   reply<chores> load_chores(tenant_id tenant) const;
@@ -80,6 +82,7 @@ class spread_collections final : public spread_access {
   shard_calls calls_;
   shard_lines lines_;
   spread_writer writer_;
+  shard_retention retention_;
   spreader spreader_;
   counter_cell &completed_, &failed_;
   std::mutex lock_;

@@ -3,14 +3,14 @@
 #include "actors/client/refusal.hpp"
 #include "actors/data/write_split.hpp"
 #include "actors/protocol/peer_headers.hpp"
-#include "actors/sharding/change_page.hpp"
-#include "storage/apply/annex.hpp"
+#include "actors/sharding/spreader_copy.hpp"
 #include "storage/apply/write_overlay.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
 using kind = shard_call::kind;
-constexpr std::int64_t step_us_max = 20'000'000, busy_us_max = 300'000'000;
+constexpr std::int64_t step_us_max = 20'000'000;
 constexpr std::size_t page_changes = change_page::changes_max;
 constexpr std::size_t held_changes_max = 8 * page_changes;  ///< that are copied while writes wait
 constexpr int hold_ms = 2000;
@@ -31,17 +31,6 @@ result<change_page> read_changes(const kv_store& kv, const tenant_context& who, 
 }
 }  // namespace
 
-struct spreader::copying {
-  tenant_context who;
-  collection_record record;
-  spread_state state;
-  change_cursor cursor;
-  std::optional<shard_counters> counted = {};  ///< what the shards must have; none while changes are left
-  std::size_t changes_max = 0;                 ///< of one round: as many as the collection had at first
-  std::uint64_t last_version = 0;              ///< none of its points had a higher one then
-  std::string sent_notes = {};
-};
-
 boost::asio::awaitable<std::vector<result<shard_reply>>> spreader::call_shards(kind what, tenant_id owner, const spread_state& state, const spread_step* step) {
   std::vector<shard_call> calls;
   for (std::size_t s = 0; s < state.shards.size(); ++s) {
@@ -61,6 +50,7 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
   for (std::uint32_t s = 0; s < shards; ++s) begin.groups.emplace_back(static_cast<std::uint32_t>(1 + (offset + s) % (groups_.size() - 1)));
   copying work{who, record, {}, {}};
   work.cursor.shards.resize(record.config.shard_count);
+  if (node_.all_speak(format_gate::release_0_3)) work.snapshots.emplace(who, record, shards);
   if (const auto measured = co_await measure(work); !measured) co_return measured;
   if (record.spread) {
     begin.what = spread_step::kind::reshard;
@@ -71,6 +61,7 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
   if (!begun) co_return begun.error();
   work.state.first = collection_id(begun->items.at(0).seq.value);
   if (const auto made = co_await found_shards(work); !made) co_return made;
+  if (const auto copied = co_await copy_snapshots(work); !copied) co_return copied;
   // Each round has what was written during the one before. Writers that are faster than that are held now and then, and so fall behind.
   constexpr int rounds_max = 8;
   for (int round = 0; round < rounds_max; ++round) {
@@ -82,9 +73,11 @@ spreader::reply<void> spreader::spread(tenant_context who, collection_record rec
       break;
     }
   }
+  if (const auto started = co_await retention_.start(record.owner, work.state); !started) co_return started;
   constexpr int holds_max = 100;
   result<void> done = failure(ec::conflict);
   for (int holds = 0; holds < holds_max && !done && done.error().code == ec::conflict; ++holds) {
+    if (const auto copied = co_await copy_snapshots(work); !copied) co_return copied;
     auto cutting = record.spread ? cut_over_shards(work) : cut_over(work);
     done = co_await std::move(cutting);
   }
@@ -112,17 +105,18 @@ spreader::reply<void> spreader::measure(copying& work) {
   };
   const auto counted = co_await run_blocking(node_.rt, std::move(count));
   if (!counted || !work.record.spread) co_return counted;
-  // A snapshot would stop the cutover, so ask before anything is copied.
+  // Ask whether something would stop the cutover before anything is copied.
   const collection_id no_attempt;
-  co_return co_await fence(work.record, spread_step::kind::fence, no_attempt);
+  co_return co_await fence(work.record, spread_step::kind::fence, no_attempt, &work);
 }
 
-spreader::reply<void> spreader::fence(const collection_record& of, spread_step::kind what, collection_id attempt) {
+spreader::reply<void> spreader::fence(const collection_record& of, spread_step::kind what, collection_id attempt, const copying* work) {
   std::vector<shard_call> calls;
   for (std::uint32_t s = 0; s < of.config.shard_count; ++s) {
     auto& call = calls.emplace_back(call_to(kind::step, of, s));
     spread_step step{what, call.shard};
     step.seq = attempt.value;
+    if (work && work->snapshots) step.snapshots = work->snapshots->digest();
     call.body = encode_step(step).step;
   }
   const auto replies = co_await calls_.call_all(std::move(calls), in_time());
@@ -172,36 +166,16 @@ spreader::reply<void> spreader::found_shards(copying& work) {
 }
 
 spreader::reply<std::size_t> spreader::copy_changes(copying& work, std::size_t most, pool_kind where) {
-  // The tenant has not asked for the copy. An annex is scheduled like a tenant, but not billed.
-  const auto annex = annex_of(work.record.owner, work.state.shards.front().group, groups_.hashed());
   for (std::size_t changes = 0;;) {
-    if (!groups_.leads(work.record.owner) || calls_.stopping()) co_return failure(ec::not_ready, "The tenant's leader has changed; retry");
     result<change_page> next = failure(ec::internal_error);
-    call_context scope(work.who, in_time());
-    const std::function<void()> read = [&] {
-      if (work.record.spread)
-        next = read_change_page(collection_store(node_.kv, nullptr, work.record, lines_.line_to(scope, work.record)), work.who, work.record, work.cursor);
-      else
-        next = read_changes(node_.kv, work.who, work.record, work.cursor);
+    const std::function<result<void>(const collection_store&)> read = [&](const collection_store& source) {
+      next = work.record.spread ? read_change_page(source, work.who, work.record, work.cursor) : read_changes(node_.kv, work.who, work.record, work.cursor);
+      return result<void>();
     };
-    auto reading = work.record.spread ? lines_.run_as(annex, scope, read) : run_on(node_.rt, where, read);
-    if (const auto ran = co_await std::move(reading); !ran) co_return ran.error();
+    if (const auto ran = co_await read_source(work, where, read); !ran) co_return ran.error();
     if (!next) co_return next.error();
-    std::vector<shard_call> calls;
-    const shard_terms unlimited;
     auto split = split_write(std::move(next->command), static_cast<std::uint32_t>(work.state.shards.size()));
-    for (auto& [shard, ops] : split.parts)
-      calls.push_back(spread_writer::write_call(call_to(kind::write, work.record.owner, work.state, shard.value), std::move(ops), unlimited));
-    auto replies = co_await calls_.call_all(calls, in_time());
-    // Backpressure is no reason to start over, unless writes are waiting for this. The calls have request keys.
-    const auto is_busy = [](const result<shard_reply>& one) { return (one ? one->outcome.code : one.error().code) == ec::queue_full; };
-    const auto give_up_us = where == pool_kind::long_work ? steady_now_us() + busy_us_max : 0;
-    while (std::ranges::any_of(replies, is_busy) && steady_now_us() < give_up_us) {
-      co_await sleep_for(std::chrono::seconds(1));
-      replies = co_await calls_.call_all(calls, in_time());
-    }
-    for (const auto& one : replies)
-      if (!one || one->outcome.code != ec::ok) co_return one ? refusal_of(one->outcome) : one.error();
+    if (const auto written = co_await write_shards(work, std::move(split.parts), where); !written) co_return written.error();
     changes += next->changes;
     work.counted.reset();
     if (next->is_last) work.counted = next->counted;
@@ -236,7 +210,7 @@ spreader::reply<void> spreader::cut_over(copying& work) {
 spreader::reply<void> spreader::cut_over_shards(copying& work) {
   // A staged write by filter holds other writes inside the gate, and needs the gate open to finish.
   const collection_id no_attempt;
-  const auto unlocked = co_await fence(work.record, spread_step::kind::fence, no_attempt);
+  const auto unlocked = co_await fence(work.record, spread_step::kind::fence, no_attempt, &work);
   if (!unlocked) {
     co_await sleep_for(std::chrono::seconds(1));
     co_return unlocked;
@@ -249,11 +223,12 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
   const bool drained = co_await std::move(draining);
   if (!drained) co_return failure(ec::conflict, "A write is still running");
   // One may have begun just before the gate closed. A refused fence would cost the whole copy.
-  if (const auto idle = co_await fence(work.record, spread_step::kind::fence, no_attempt); !idle) co_return idle;
+  if (const auto idle = co_await fence(work.record, spread_step::kind::fence, no_attempt, &work); !idle) co_return idle;
+  if (const auto same = co_await check_snapshots(work); !same) co_return same;
   if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
   // The gate does not stop expiry, another leader, or a write that timed out.
-  auto done = co_await fence(work.record, spread_step::kind::fence, work.state.first);
+  auto done = co_await fence(work.record, spread_step::kind::fence, work.state.first, &work);
   if (done) done = co_await writer_.catch_up(work.record, in_time());
   if (done) done = co_await switch_over(work);
   if (done) co_return done;
@@ -264,6 +239,7 @@ spreader::reply<void> spreader::cut_over_shards(copying& work) {
 }
 
 spreader::reply<void> spreader::switch_over(copying& work) {
+  if (const auto same = co_await check_snapshots(work); !same) co_return same;
   if (const auto sent = co_await send_notes(work); !sent) co_return sent;
   if (const auto copied = co_await copy_changes(work, held_changes_max, pool_kind::blocking); !copied) co_return copied.error();
   if (!work.counted) co_return failure(ec::conflict, "Too many changes remain to be copied");
@@ -272,10 +248,11 @@ spreader::reply<void> spreader::switch_over(copying& work) {
   const auto source = *work.counted;
   spread_step step{spread_step::kind::finish, work.state.first};
   step.seq = source.last_seq.value;
+  if (work.snapshots) step.snapshots = work.snapshots->digest();
   holding there;
   for (std::uint32_t s = 0; s < replies.size(); ++s) {
     step.lines.push_back({shard_id(s), replies[s]->account});
-    there = there + replies[s]->account.held();
+    there = there + holding{replies[s]->account.counters.points, replies[s]->account.counters.bytes};
   }
   // Points expire in the new shards, too.
   const holding expected{source.points, source.bytes};

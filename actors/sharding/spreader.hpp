@@ -6,16 +6,19 @@
 // Nothing has changed for anybody until the last entry. What breaks off leaves a state that is `filling`, which the upkeep drops.
 // Owned by the node; coroutines on any worker.
 #include "actors/sharding/shard_lines.hpp"
+#include "actors/sharding/shard_retention.hpp"
 #include "actors/sharding/spread_writer.hpp"
 
 namespace waggle {
+
+class collection_store;
 
 class spreader {
  public:
   template <class T>
   using reply = boost::asio::awaitable<result<T>>;
-  spreader(node_services& node, database& db, const group_set& groups, shard_calls& calls, shard_lines& lines, spread_writer& writer)
-      : node_(node), db_(db), groups_(groups), calls_(calls), lines_(lines), writer_(writer) {}
+  spreader(node_services& node, database& db, const group_set& groups, shard_calls& calls, shard_lines& lines, spread_writer& writer, shard_retention& retention)
+      : node_(node), db_(db), groups_(groups), calls_(calls), lines_(lines), writer_(writer), retention_(retention) {}
 
   /// Over `shards`, no fewer than it has. On the node that leads its tenant; it fails when that ends.
   reply<void> spread(tenant_context who, collection_record record, std::uint32_t shards);
@@ -27,7 +30,7 @@ class spreader {
   struct copying;
   reply<void> measure(copying& work);
   /// Sends `fence` or `unfence` to the collection's present shards.
-  reply<void> fence(const collection_record& of, spread_step::kind what, collection_id attempt);
+  reply<void> fence(const collection_record& of, spread_step::kind what, collection_id attempt, const copying* work = nullptr);
   /// The collection's record as it is now.
   reply<collection_record> current_record(const copying& work);
   reply<void> found_shards(copying& work);
@@ -35,6 +38,13 @@ class spreader {
   reply<void> send_notes(copying& work);
   /// Until none is left, or about `most` were copied; tells how many.
   reply<std::size_t> copy_changes(copying& work, std::size_t most, pool_kind where);
+  /// Runs `read` on the collection's present shards.
+  reply<void> read_source(copying& work, pool_kind where, const std::function<result<void>(const collection_store&)>& read);
+  reply<void> write_shards(const copying& work, std::vector<shard_ops> parts, pool_kind where);
+  /// Until the new shards have the collection's snapshots, and no others.
+  reply<void> copy_snapshots(copying& work);
+  /// CONFLICT: that is no longer so.
+  reply<void> check_snapshots(copying& work);
   reply<void> build_graphs(const copying& work);
   /// CONFLICT: the writes did not wait for long enough.
   reply<void> cut_over(copying& work);
@@ -49,6 +59,7 @@ class spreader {
   shard_calls& calls_;
   shard_lines& lines_;
   spread_writer& writer_;
+  shard_retention& retention_;
 };
 
 }  // namespace waggle

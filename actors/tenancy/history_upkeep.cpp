@@ -5,6 +5,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -16,9 +17,10 @@ void history_upkeep::start() { tasks_.supervise([this] { return run(); }); }
 
 bool history_upkeep::is_due(const kept_history& past) const {
   if (past.window_ms != wanted_.window_ms) return true;
+  if (past.window_ms != 0 && !past.extended && node_.all_speak(format_gate::release_0_3)) return true;
   if (past.first == past.next) return false;
   const auto age_ms = node_.time.unix_ms() - past.first_ms;
-  return age_ms >= static_cast<std::int64_t>(past.window_ms) || (wanted_.bytes_max != 0 && past.bytes > wanted_.bytes_max);
+  return age_ms >= static_cast<std::int64_t>(past.window_ms) || past.exceeds(wanted_.bytes_max);
 }
 
 result<std::optional<tenant_id>> history_upkeep::find_kept(const std::optional<tenant_id>& after) const {
@@ -68,7 +70,9 @@ boost::asio::awaitable<void> history_upkeep::run() {
     if (after) {
       log_entry entry;
       entry.owner = *after;
-      entry.parts.push_back({shard_id{}, {set_policy(wanted_)}});
+      auto policy = wanted_;
+      policy.extended = node_.all_speak(format_gate::release_0_3);
+      entry.parts.push_back({shard_id{}, {set_policy(policy)}});
       // What is refused comes again in the next round.
       const auto done = co_await book_.enter(std::move(entry), false);
       busy = busy || done;

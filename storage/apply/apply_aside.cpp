@@ -2,6 +2,7 @@
 // tenant's, all at once.
 #include <utility>
 
+#include "storage/apply/annex.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/runner.hpp"
 
@@ -26,8 +27,10 @@ result<void> state_machine::runner::operator()(const carry_graph_op& op) {
 }
 
 result<void> state_machine::runner::operator()(const import_snapshot_op& op) {
-  if (!collection_->aside()) return refuse(ec::conflict, "The collection is no longer staged: it is already in service");
-  if (op.ids.size() != op.values.size() || !decode_snapshot(op.snapshot, op.record)) return refuse(ec::bad_request);
+  if (!collection_->aside() && !is_annex(entry_.owner)) return refuse(ec::conflict, "The collection is no longer staged: it is already in service");
+  const auto record = decode_snapshot(op.snapshot, op.record);
+  if (op.ids.size() != op.values.size() || !record) return refuse(ec::bad_request);
+  if (is_annex(entry_.owner)) out_.bytes_added += record->bytes;
   for (std::size_t i = 0; i < op.ids.size(); ++i)
     tx_.overlay.put(kv_family::points, keys_.snapshot_point(collection_->id, shard_, op.snapshot, op.ids[i]), op.values[i]);
   tx_.overlay.put(meta, keys_.snapshot_record(collection_->id, shard_, op.snapshot), op.record);

@@ -7,6 +7,8 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/apply/runner.hpp"
+#include "storage/apply/shard_history.hpp"
+#include "storage/apply/snapshot_handover.hpp"
 
 namespace waggle {
 namespace {
@@ -42,11 +44,12 @@ holding leased_by(const spread_state& state) {
 result<void> state_machine::runner::operator()(const spread_op& op) {
   const auto step = decode_step(op);
   const bool fences = step && (step->what == kind::fence || step->what == kind::unfence);
-  const bool of_annex = fences || (step && (step->what == kind::found || step->what == kind::drop));
+  const bool of_annex = fences || (step && (step->what == kind::found || step->what == kind::drop || step->what >= kind::retain));
   if (!step || of_annex != is_annex(entry_.owner)) return refuse(ec::bad_request, "The resharding step is malformed, or was sent to the wrong replication group");
   if (step->what == kind::found) return found_shard(*step);
   if (step->what == kind::drop) return drop_shard(step->which);
   if (fences) return fence_shard(*step);
+  if (of_annex) return change_shard_history(*step);
   if (step->what == kind::begin || step->what == kind::reshard) return begin_spreading(*step);
   auto found = find_spread_state(tx_.overlay, entry_.owner, step->which);
   if (!found) return found.error();
@@ -115,12 +118,19 @@ result<void> state_machine::runner::finish_spreading(const spread_step& step, sp
   if (!found) return found.error();
   if (!*found) return refuse(ec::collection_not_found);
   auto record = **found;
-  if (record.spread.has_value() != (state.shards_before != 0) || past_.window_ms != 0 || step.lines.size() != state.shards.size()) return refuse(ec::conflict);
+  const bool recoverable = past_.extended && std::ranges::all_of(step.lines, [](const auto& line) { return line.told.is_recoverable(); });
+  if (record.spread.has_value() != (state.shards_before != 0) || (past_.window_ms != 0 && !recoverable) || step.lines.size() != state.shards.size()) return refuse(ec::conflict);
   bool has_snapshots = false;
   const auto [begin, end] = keys_.range(record.id, shard_id{}, 'z');
   if (auto scanned = tx_.overlay.scan(meta, begin, end, [&](auto, auto) { has_snapshots = true; }); !scanned) return scanned;
   std::uint64_t last_seqs = 0;
   holding before, after;
+  if (!step.snapshots.empty()) {
+    const auto copied = hand_over_snapshots(tx_.overlay, keys_, record, step.snapshots);
+    if (!copied) return copied.error();
+    has_snapshots = !*copied;
+    before.bytes = copied->value_or(0);
+  }
   for (std::uint32_t s = 0; s < record.config.shard_count; ++s) {
     const auto counters = tx_.counters(record, shard_id(s));
     if (!counters) return counters.error();
@@ -174,6 +184,7 @@ void state_machine::runner::settle_shards(const spread_step& step, spread_state&
     if (const auto before = shard.told; told.position > before.position) {
       add_difference(before.counters.points, told.counters.points, before.points_inserted, told.points_inserted, out_.inserted, out_.deleted);
       add_difference(before.bytes, told.bytes, before.bytes_added, told.bytes_added, out_.bytes_added, out_.bytes_freed);
+      keep_shard_report(tx_.history, state, id, told);
       mirror(state, id, told);
     }
     if (shard.told.void_upto >= shard.lease.number) shard.lease = {shard.told.void_upto, false, {}};
@@ -200,10 +211,12 @@ void state_machine::runner::settle_shards(const spread_step& step, spread_state&
 }
 
 void state_machine::runner::sweep_home(spread_state& state) {
+  const bool for_history = state.has_old_points && tx_.history.on() && past_.extended;
+  if (for_history) tx_.history.keep_vacated(state.collection);
   for (std::uint32_t s = 0; state.has_old_points && s < state.shards_before; ++s) {
     const auto kind_range = [&](char of) { return keys_.range(state.collection, shard_id(s), of); };
     tx_.overlay.erase_range(kv_family::points, kind_range('A').first, kind_range('N').first);
-    tx_.overlay.erase_range(kv_family::points, kind_range('N').second, kind_range('Z').second);
+    tx_.overlay.erase_range(kv_family::points, kind_range(for_history ? 'Q' : 'N').second, kind_range('Z').second);
   }
   state.has_old_points = false;
 }
@@ -214,6 +227,7 @@ result<void> state_machine::runner::retire_shards(const spread_place& of) {
   auto& state = **found;
   tenant_->leased = tenant_->leased.beyond(leased_by(state));
   for (auto& shard : state.shards) shard.lease.open = false;
+  keep_retired_shards(tx_.history, state);
   state.now = phase::retired;
   tx_.overlay.put(meta, keys_.spread_record(state.first), encode_spread_state(state));
   return {};
@@ -258,7 +272,7 @@ result<void> state_machine::runner::fence_shard(const spread_step& step) {
   bool has_snapshots = false;
   const auto [begin, end] = keys_.range(step.which, shard_id{}, 'z');
   if (auto scanned = tx_.overlay.scan(meta, begin, end, [&](auto, auto) { has_snapshots = true; }); !scanned) return scanned;
-  if (has_snapshots && !wanted.lifted) return refuse(ec::conflict, "The collection has snapshots; delete them to let it be resharded");
+  if (has_snapshots && !wanted.lifted && step.snapshots.empty()) return refuse(ec::conflict, "The collection has snapshots; delete them to let it be resharded");
   const auto running = find_snapshot_progress(tx_.overlay, keys_, step.which);
   if (!running) return running.error();
   if (*running && !wanted.lifted) return refuse(ec::conflict, std::string(snapshot_task_running));
@@ -269,12 +283,18 @@ result<void> state_machine::runner::fence_shard(const spread_step& step) {
 }
 
 result<void> state_machine::runner::drop_shard(collection_id id) {
+  const auto account = account_of_shard(id);
+  if (!account) return account.error();
   tx_.overlay.erase(meta, keys_.shard_fence(id));
   tenant_->last_collection = std::max(tenant_->last_collection, id);
   ++tenant_->now.position;  // so that this is written
   tx_.overlay.erase(meta, keys_.shard_account(id));
   const auto record = machine_.find_collection(tx_, entry_.owner, id);
   if (!record) return record.error();
+  if (*account && !*record) {  // it was archived
+    const auto [begin, end] = keys_.collection_range(id);
+    tx_.overlay.erase_range(kv_family::points, begin, end);
+  }
   return *record ? drop_collection(*record, false) : result<void>();
 }
 
@@ -318,6 +338,7 @@ result<void> state_machine::runner::count_for_shard() {
   if (!counters) return counters.error();
   ++account.position;
   account.counters = *counters;
+  end_shard_history(account);
   account.bytes += out_.bytes_added - out_.bytes_freed;
   account.points_inserted += out_.inserted;
   account.bytes_added += out_.bytes_added;

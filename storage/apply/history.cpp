@@ -5,12 +5,13 @@
 
 #include "base/codec.hpp"
 #include "storage/apply/stored_point.hpp"
+#include "storage/apply/annex.hpp"
 
 namespace waggle {
 namespace {
 using kv_family::points;
 using kv_family::meta;
-constexpr std::uint8_t version = 1;
+constexpr std::uint8_t version = 1, extended_version = 2;
 constexpr std::size_t forgotten_points_max = 10'000;  ///< in one entry, and what one change has beyond that
 constexpr std::string_view history_space = "history";
 constexpr char mirror_kind = 'H';
@@ -32,21 +33,32 @@ std::vector<collection_id> get_ids(byte_reader& r) {
 }
 }  // namespace
 
+bool kept_history::exceeds(std::uint64_t bytes_max) const {
+  constexpr std::uint64_t free_copies = 3;  // so that a mistake outlives two restores to the wrong time
+  return bytes_max != 0 && bytes > bytes_max + std::min(freed, free_copies * peak);
+}
+
 std::string encode_history(const kept_history& h) {
   std::string out;
   byte_writer w(out);
-  w.fixed(version);
+  w.fixed(h.extended ? extended_version : version);
   for (const auto v : {h.window_ms, h.since, h.first, h.next, h.bytes}) w.varint(v);
   for (const auto v : {h.since_ms, h.last_ms, h.first_ms}) w.fixed(v);
+  if (h.extended)
+    for (const auto v : {h.freed, h.peak}) w.varint(v);
   return out;
 }
 
 result<kept_history> decode_history(std::string_view bytes) {
   byte_reader r(bytes);
-  if (r.fixed<std::uint8_t>() != version) return corrupt("version");
+  const auto written = r.fixed<std::uint8_t>();
+  if (written != version && written != extended_version) return corrupt("version");
   kept_history h;
+  h.extended = written == extended_version;
   for (auto* v : {&h.window_ms, &h.since, &h.first, &h.next, &h.bytes}) *v = r.varint();
   for (auto* v : {&h.since_ms, &h.last_ms, &h.first_ms}) *v = r.fixed<std::int64_t>();
+  if (h.extended)
+    for (auto* v : {&h.freed, &h.peak}) *v = r.varint();
   return r.done() ? result<kept_history>(h) : corrupt("what is kept");
 }
 
@@ -83,6 +95,7 @@ operation set_policy(const history_policy& policy) {
   byte_writer w(op.value);
   w.varint(policy.window_ms);
   w.varint(policy.bytes_max);
+  if (policy.extended) w.fixed(extended_version);
   return op;
 }
 
@@ -94,6 +107,8 @@ std::optional<history_policy> policy_in(const log_entry& entry) {
   history_policy policy;
   policy.window_ms = r.varint();
   policy.bytes_max = r.varint();
+  policy.extended = r.left() > 0;
+  if (policy.extended && r.fixed<std::uint8_t>() != extended_version) r.fail();
   return r.done() ? std::optional(policy) : std::nullopt;
 }
 
@@ -116,7 +131,7 @@ std::pair<std::string, std::string> history_keys::mirrors() {
 std::string encode_change(const past_change& change) {
   std::string out;
   byte_writer w(out);
-  w.fixed(version);
+  w.fixed(change.freed != 0 ? extended_version : version);
   w.varint(change.position);
   w.fixed(change.time_ms);
   w.varint(change.bytes);
@@ -132,13 +147,15 @@ std::string encode_change(const past_change& change) {
   }
   put_ids(w, change.collections);
   put_ids(w, change.dropped);
+  if (change.freed != 0) w.varint(change.freed);
   return out;
 }
 
 result<past_change> decode_change(std::string_view bytes) {
   byte_reader r(bytes);
   past_change change;
-  const bool known = r.fixed<std::uint8_t>() == version;
+  const auto written = r.fixed<std::uint8_t>();
+  const bool known = written == version || written == extended_version;
   change.position = r.varint();
   change.time_ms = r.fixed<std::int64_t>();
   change.bytes = r.varint();
@@ -153,6 +170,7 @@ result<past_change> decode_change(std::string_view bytes) {
   }
   change.collections = get_ids(r);
   change.dropped = get_ids(r);
+  if (written == extended_version) change.freed = r.varint();
   return known && r.done() ? result<past_change>(std::move(change)) : corrupt("change");
 }
 
@@ -176,6 +194,7 @@ past_change::part& history_writer::part_of(collection_id collection, shard_id sh
 }
 
 void history_writer::keep_seq(collection_id collection, shard_id shard, seq_no last) {
+  if (is_annex(owner_)) return;
   const auto parts = now_.parts.size();
   part_of(collection, shard);
   if (now_.parts.size() > parts) put(keys_.seq(collection, shard, now_.position), tenant_keyspace::be64(last.value));
@@ -189,7 +208,7 @@ void history_writer::keep_point(collection_id collection, shard_id shard, const 
 }
 
 result<void> history_writer::keep_collection(collection_id collection) {
-  if (!on() || std::ranges::find(now_.collections, collection) != now_.collections.end()) return {};
+  if (!on() || is_annex(owner_) || std::ranges::find(now_.collections, collection) != now_.collections.end()) return {};
   auto before = overlay_.get(meta, tenant_keyspace::of_verified_owner(owner_).collection_record(collection));
   if (!before) return before.error();
   put(keys_.collection(collection, now_.position), std::move(*before).value_or(""));
@@ -208,6 +227,13 @@ void history_writer::keep_dropped(const collection_record& record, std::uint64_t
   now_.dropped.push_back(record.id);
 }
 
+void history_writer::count_freed(std::uint64_t bytes, std::uint64_t stored, kept_history& kept) {
+  if (!kept.extended || bytes == 0) return;
+  now_.freed = bytes;
+  kept.peak = kept.freed == 0 ? stored : std::max(kept.peak, stored);
+  kept.freed += bytes;
+}
+
 void history_writer::finish(std::int64_t time_ms, kept_history& kept) {
   kept.last_ms = std::max(kept.last_ms, time_ms);
   if (kept.first == kept.next) kept.first_ms = kept.last_ms;
@@ -220,7 +246,7 @@ void history_writer::finish(std::int64_t time_ms, kept_history& kept) {
 }
 
 namespace {
-void forget(write_overlay& overlay, const tenant_id& owner, const past_change& change) {
+result<void> forget(write_overlay& overlay, const tenant_id& owner, const past_change& change) {
   const history_keys keys(owner);
   for (const auto& part : change.parts) {
     overlay.erase(points, keys.seq(part.collection, part.shard, change.position));
@@ -228,9 +254,22 @@ void forget(write_overlay& overlay, const tenant_id& owner, const past_change& c
   }
   for (const auto id : change.collections) overlay.erase(points, keys.collection(id, change.position));
   for (const auto id : change.dropped) {
-    const auto [begin, end] = tenant_keyspace::of_verified_owner(owner).collection_range(id);
-    overlay.erase_range(points, begin, end);
+    const auto space = tenant_keyspace::of_verified_owner(owner);
+    const auto distributed = overlay.get(meta, space.collection_record(id));
+    if (!distributed) return distributed.error();
+    if (!*distributed) {
+      const auto [begin, end] = space.collection_range(id);
+      overlay.erase_range(points, begin, end);
+      continue;
+    }
+    const auto record = decode_collection(**distributed);
+    if (!record) return record.error();
+    for (std::uint32_t s = 0; record->spread && s < record->config.shard_count; ++s) {
+      const auto [begin, end] = space.range(id, shard_id(s), 'P');
+      overlay.erase_range(points, begin, end);
+    }
   }
+  return {};
 }
 }  // namespace
 
@@ -245,13 +284,14 @@ result<void> forget_history(write_overlay& overlay, const tenant_id& owner, std:
     const auto change = decode_change(**bytes);
     if (!change) return change.error();
     kept.first_ms = change->time_ms;
-    const bool too_much = bytes_max != 0 && kept.bytes > bytes_max;
+    const bool too_much = kept.exceeds(bytes_max);
     if (count >= forgotten_points_max || (change->time_ms > horizon_ms && !too_much)) return {};
-    forget(overlay, owner, *change);
+    if (auto forgotten = forget(overlay, owner, *change); !forgotten) return forgotten;
     overlay.erase(points, key);
     kept.since = std::max(kept.since, change->position);
     kept.since_ms = std::max(kept.since_ms, change->time_ms);
     kept.bytes -= std::min(kept.bytes, change->bytes);
+    kept.freed -= std::min(kept.freed, change->freed);
     ++count;
     for (const auto& part : change->parts) count += 1 + part.points.size();
   }

@@ -26,6 +26,13 @@ struct kept_history {
   std::uint64_t next = 0;    ///< of the next one
   std::int64_t first_ms = 0;
   std::uint64_t bytes = 0;  ///< of all that is kept; not part of the tenant's storage
+  // Version 2 (ADR 0092).
+  bool extended = false;    ///< it covers distributed collections, and counts the next two
+  std::uint64_t freed = 0;  ///< logical bytes that the kept changes deleted
+  std::uint64_t peak = 0;   ///< the most that the tenant stored before a deletion, since `freed` was 0
+
+  /// Deleted data needs no new space, so a bounded amount of it does not count. 0: unlimited.
+  bool exceeds(std::uint64_t bytes_max) const;
   bool operator==(const kept_history&) const = default;
 };
 std::string encode_history(const kept_history& kept);
@@ -40,6 +47,7 @@ result<void> mirror_history(write_overlay& store, const tenant_id& owner);
 struct history_policy {
   std::uint64_t window_ms = 0;  ///< 0: nothing, and what there is goes
   std::uint64_t bytes_max = 0;  ///< beyond that the oldest goes earlier; 0: unlimited
+  bool extended = false;        ///< from protocol 19; a history stays so until it ends
 };
 operation set_policy(const history_policy& policy);
 /// None: the entry is about something else.
@@ -80,6 +88,7 @@ struct past_change {
   std::vector<part> parts;                 ///< shards that it wrote to
   std::vector<collection_id> collections;  ///< whose record it changed
   std::vector<collection_id> dropped;      ///< whose points are still there
+  std::uint64_t freed = 0;                 ///< logical bytes that it deleted; only in an extended history
 };
 std::string encode_change(const past_change& change);
 result<past_change> decode_change(std::string_view bytes);
@@ -91,7 +100,7 @@ class history_writer {
   /// An entry of a tenant begins, whose changes will be known by `position`; 0: nothing is kept of it.
   void begin(const tenant_id& owner, std::uint64_t position);
   bool on() const { return now_.position != 0; }
-  bool empty() const { return now_.parts.empty() && now_.collections.empty(); }
+  bool empty() const { return now_.parts.empty() && now_.collections.empty() && now_.dropped.empty(); }
 
   /// Before each version that the entry gives in a shard; `last` is the one before.
   void keep_seq(collection_id collection, shard_id shard, seq_no last);
@@ -100,6 +109,14 @@ class history_writer {
   result<void> keep_collection(collection_id collection);
   /// The points stay, and nothing else of it. `bytes`: logical ones.
   void keep_dropped(const collection_record& record, std::uint64_t bytes);
+  /// The points that a collection had here before it was distributed stay.
+  void keep_vacated(collection_id collection) { now_.dropped.push_back(collection); }
+  /// Counts what the shards of a distributed collection keep for this change.
+  void charge(std::uint64_t bytes) { now_.bytes += bytes; }
+  /// `stored`: the tenant's bytes before the change.
+  void count_freed(std::uint64_t bytes, std::uint64_t stored, kept_history& kept);
+  /// Instead of `finish`, in an annex: there only old points are kept, shard by shard.
+  past_change take() { return std::exchange(now_, {}); }
   /// Writes down the change, and enters it into what is kept.
   void finish(std::int64_t time_ms, kept_history& kept);
 

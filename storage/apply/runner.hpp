@@ -94,6 +94,10 @@ class state_machine::runner {
   result<void> drop_shard(collection_id id);
   /// Refuses what grows beyond the entry's terms; enters the rest into the shard's account.
   result<void> count_for_shard();
+  // apply_shard_history.cpp
+  result<void> begin_shard_history();
+  void end_shard_history(shard_account& account);
+  result<void> change_shard_history(const spread_step& step);
   // apply_graph.cpp
   bool about_graph() const { return collection_ && collection_->config.is_graph(); }
   bool may_change_graph(const operation& op) const;

@@ -12,7 +12,9 @@
 
 namespace waggle {
 namespace {
-constexpr std::uint8_t version = 1, resharding_step_version = 2, resharded_state_version = 2;
+constexpr std::uint8_t version = 1, resharding_step_version = 2, resharded_state_version = 2, recovery_step_version = 3;
+/// An embedded account has no version byte, so this bit of its position announces the fields of the history.
+constexpr std::uint64_t account_with_history = std::uint64_t{1} << 63;
 
 /// `write(w, out)` behind the version.
 template <class Write>
@@ -71,10 +73,12 @@ tenant_id annex_of(const tenant_id& owner, group_id group, std::uint32_t groups)
 
 void write_account(byte_writer& w, const shard_account& a) {
   const auto& c = a.counters;
-  for (const auto n : {a.position, c.last_seq.value, c.points, c.documents, c.bytes, c.payload_bytes, c.expiring, a.bytes, a.points_inserted,
+  for (const auto n : {a.position | (a.keeps_history ? account_with_history : 0), c.last_seq.value, c.points, c.documents, c.bytes, c.payload_bytes, c.expiring, a.bytes, a.points_inserted,
                        a.bytes_added, a.revision, a.void_upto})
     w.varint(n);
   w.fixed(a.founded_ms);
+  if (a.keeps_history)
+    for (const auto n : {a.history_floor.value, a.history_bytes}) w.varint(n);
 }
 
 shard_account read_account(byte_reader& r) {
@@ -84,6 +88,10 @@ shard_account read_account(byte_reader& r) {
                   &a.bytes_added, &a.revision, &a.void_upto})
     *n = r.varint();
   a.founded_ms = r.fixed<std::int64_t>();
+  a.keeps_history = (a.position & account_with_history) != 0;
+  a.position &= ~account_with_history;
+  if (a.keeps_history)
+    for (auto* n : {&a.history_floor.value, &a.history_bytes}) *n = r.varint();
   return a;
 }
 
@@ -178,6 +186,7 @@ result<std::vector<spread_state>> spread_states_of(const write_overlay& store, c
 }
 
 spread_op encode_step(const spread_step& s) {
+  const bool recovers = s.what > spread_step::kind::unfence || !s.snapshots.empty();
   return {encoded([&](byte_writer& w, std::string& out) {
     w.fixed(static_cast<std::uint8_t>(s.what));
     w.varint(s.which.value);
@@ -192,25 +201,28 @@ spread_op encode_step(const spread_step& s) {
       w.varint(line.wants.bytes);
     }
     w.text(s.outcome);
+    if (recovers) w.text(s.snapshots);
     if (s.what != spread_step::kind::found) return;
     encode_config(out, s.config);
     w.fixed(s.founded_ms);
-  }, s.what > spread_step::kind::drop ? resharding_step_version : version)};
+  }, recovers ? recovery_step_version : s.what > spread_step::kind::drop ? resharding_step_version : version)};
 }
 
 result<spread_step> decode_step(const spread_op& op) {
   const bool reshards = op.step.starts_with(static_cast<char>(resharding_step_version));
-  return decoded<spread_step>(op.step, "step of a spread collection", [reshards](byte_reader& r, spread_step& s) {
-    s.what = read_choice(r, reshards ? spread_step::kind::unfence : spread_step::kind::drop);
+  const bool recovers = op.step.starts_with(static_cast<char>(recovery_step_version));
+  return decoded<spread_step>(op.step, "step of a spread collection", [reshards, recovers](byte_reader& r, spread_step& s) {
+    s.what = read_choice(r, recovers ? spread_step::kind::archive : reshards ? spread_step::kind::unfence : spread_step::kind::drop);
     s.which = read_id<collection_id>(r);
     for (auto n = r.varint(); n > 0 && r.ok(); --n) s.groups.push_back(read_id<group_id>(r));
     s.seq = r.varint();
     for (auto n = r.varint(); n > 0 && r.ok(); --n) s.lines.push_back({read_id<shard_id>(r), read_account(r), {r.varint(), r.varint()}});
     s.outcome = r.text();
+    if (recovers) s.snapshots = r.text();
     if (s.what != spread_step::kind::found) return;
     s.config = decode_config(r);
     s.founded_ms = r.fixed<std::int64_t>();
-  }, reshards ? resharding_step_version : version);
+  }, recovers ? recovery_step_version : reshards ? resharding_step_version : version);
 }
 
 shard_terms_op encode_terms(const shard_terms& t) {

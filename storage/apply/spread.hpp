@@ -21,7 +21,12 @@ struct shard_account {
   std::uint64_t revision = 0;   ///< of the collection's settings that it has
   std::uint64_t void_upto = 0;  ///< leases up to this number let nothing grow any more
   std::int64_t founded_ms = 0;  ///< `spread_state::since_ms` of whoever made it
+  // For point-in-time recovery (ADR 0092).
+  bool keeps_history = false;
+  seq_no history_floor = {};        ///< the oldest version at which it can be read
+  std::uint64_t history_bytes = 0;  ///< ever kept
 
+  bool is_recoverable() const { return keeps_history && history_floor <= counters.last_seq; }
   holding held() const { return {counters.points, bytes}; }
 };
 void write_account(byte_writer& w, const shard_account& account);
@@ -99,6 +104,10 @@ struct spread_step {
     reshard,  ///< as `begin`, to replace the shards that start at `seq`; one attempt at a time
     fence,    ///< the shard takes no writes, for the attempt whose `first` is `seq`. CONFLICT if it has snapshots or a task, which is all that 0 asks
     unfence,  ///< ends that for good
+    // Version 3, in an annex (ADR 0092).
+    retain,   ///< the shard keeps its history, but none from before version `seq`
+    release,  ///< it keeps none
+    archive,  ///< as `drop`, but its points, history and account stay until that
   };
   struct line {
     shard_id shard;
@@ -113,6 +122,8 @@ struct spread_step {
   std::string outcome = {};  ///< `encode_outcome` of the client's write: the home remembers it under the entry's request id
   collection_config config = {};
   std::int64_t founded_ms = 0;
+  /// Version 3. For `finish` and `fence`, the digest of the copied snapshots; without it there must be none.
+  std::string snapshots = {};
 };
 spread_op encode_step(const spread_step& step);
 result<spread_step> decode_step(const spread_op& op);

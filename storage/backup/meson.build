@@ -15,6 +15,6 @@ backup_files_lib = static_library('waggle_backup_files',
     'canonical_json.cpp', 'collection_settings.cpp', 'export_file.cpp', 'json_archive_reader.cpp',
     'tenant_view.cpp']),
   custom_target(kwargs: core_unit, output: 'exports.unity.cpp', input: [
-    'cluster_encryption.cpp', 'copy_job.cpp', 'export_folder.cpp', 'migration_plan.cpp']),
+    'cluster_encryption.cpp', 'copy_job.cpp', 'export_folder.cpp', 'migration_plan.cpp', 'past_shards.cpp']),
   include_directories: root_inc, dependencies: backup_files_deps)
 backup_files_dep = declare_dependency(link_with: backup_files_lib, dependencies: backup_files_deps)

@@ -10,9 +10,9 @@ result<archive_part> past_reader::next() {
   part.end = at_ == view_->collections().size();
   if (part.end) return part;
   const auto& now = view_->collections()[at_];
-  if (now.record.spread) {
+  if (now.record.spread && !now.line) {
     part.ended = finish_collection();
-    part.ended->problem = "A distributed collection has no point-in-time recovery; restore it from a backup";
+    part.ended->problem = "This distributed collection has no point-in-time recovery for that time, which is before the upgrade was finalized or has just left the window; choose a later one, or restore a backup";
     return part;
   }
   if (!points_) points_.emplace(*view_, now);

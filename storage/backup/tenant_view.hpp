@@ -38,6 +38,8 @@ class tenant_view {
   /// shard as it is then. From there on reading waits for other nodes, as this does.
   bool has_spread() const;
   result<void> pin(const std::function<result<std::shared_ptr<const shard_line>>(const collection_record&)>& how);
+  /// For a view of the past. A collection gets no line if its shards have no history of that position, or `how` gives null.
+  result<void> pin_past(const std::function<result<std::shared_ptr<const shard_line>>(const collection_record&)>& how);
   collection_store store_of(const collection_record& of) const;
 
   /// Verifies one of its collections, and from then on shows it without the points whose vectors are lost.

@@ -25,10 +25,10 @@ struct snapshot_indexes_op {
 struct delete_snapshot_op {
   std::string snapshot;
 };
-/// Adds a page of another collection's snapshot to a shard of a staging collection.
+/// Adds a page of another collection's snapshot to a shard of a staging collection, or to a new shard of a split.
 struct import_snapshot_op {
   std::string snapshot;
-  std::string record;  ///< the encoded `snapshot_record` of all pages so far
+  std::string record;  ///< the encoded `snapshot_record` of all pages so far; in a split, of size 0 until the last
   std::vector<std::string> ids;
   std::vector<std::string> values;  ///< the encoded point of each id
 };

@@ -390,20 +390,3 @@ def test_an_erased_tenant_leaves_the_other_groups_too(company):
     make_spread(cluster, client, "docs", 6)
     client.ok("POST", "/collections/docs/points", some(0, 30))
     assert len(points_of(client)) == client.ok("GET", "/cluster/usage")["vectors"] == 30
-
-
-def test_where_users_can_go_back_it_stays_at_home(make_cluster):
-    cluster = make_cluster()
-    make_spread(cluster, cluster.any(), "before")
-    cluster.any().ok("POST", "/collections/before/points", some(0, 10))
-    for node in cluster.nodes:
-        node.settings |= {"backup.pitr.enabled": "true"}
-        node.restart()
-    client = cluster.any()
-    cluster.wait_until(lambda: client.get("/hub/restore-points").json().get("earliest"))
-    client.ok("POST", "/collections", {"name": "docs", "dimension": 2, "sharding": {"shard_count": 4}})
-    client.ok("POST", "/collections/docs/points", some(0, 10))
-    assert not groups_of(client)
-    done = client.post("/hub/backups/restore", {"lsn": client.ok("GET", "/hub/restore-points")["latest"]["lsn"], "overwrite": True}).json()["restore_result"]
-    assert done["collections_restored"] == ["docs"] and "has no point-in-time recovery" in done["errors"][0]
-    assert len(points_of(client, "before")) == 10

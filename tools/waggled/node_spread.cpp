@@ -1,18 +1,20 @@
 // Collections over several groups: who has a part in them.
 #include "actors/operations/shard_questions.hpp"
+#include "storage/format_gate.hpp"
 #include "tools/waggled/node.hpp"
 
 namespace waggle {
 
 void node::open_spread() {
   constexpr std::uint32_t known_since = 9;  // peer_wire::speaks
-  // Shards keep no past (ADR 0028): where users are promised one, collections stay at home.
-  auto may_spread = [this] { return kept_.past.window_ms == 0 && groups_->control().status->members().size() > 1 && services_->all_speak(known_since); };
+  const bool keeps_history = kept_.past.window_ms != 0;
+  const auto since = keeps_history ? format_gate::release_0_3 : known_since;
+  auto may_spread = [this, since] { return groups_->control().status->members().size() > 1 && services_->all_speak(since); };
   auto is_left_alone = [this](const tenant_id& tenant) { return known_.restoring.on() || known_.standings.state_of(tenant) == tenant_state::deleting; };
   // With HiveHub, what has no owner waits for a migration, which reads it at home.
   auto stays_at_home = [this](const collection_record& record) { return record.config.is_graph() || is_unfinished_name(record.config.name) || (config_.hub.enabled && record.owner.is_nil()); };
   cluster_->sharding = std::make_unique<spread_collections>(spread_collections::parts{*services_, *data_->db, *data_->entries, *data_->grants, *cluster_->rpc, metrics_, &ops::answer_for_shard,
-                                                                           split_policy{{kept_.split_points, kept_.split_bytes}}, may_spread, is_left_alone, stays_at_home});
+                                                                           split_policy{{kept_.split_points, kept_.split_bytes}}, may_spread, is_left_alone, stays_at_home, keeps_history});
   data_->db->reach_shards_by(*cluster_->sharding);
   data_->entries->reach_shards_by(*cluster_->sharding);
   services_->pin_shards = [this](const collection_record& record) { return cluster_->sharding->pin(record); };

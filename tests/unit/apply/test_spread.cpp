@@ -5,6 +5,8 @@
 #include "storage/apply/collection_store.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/apply/shard_history.hpp"
+#include "storage/apply/snapshot_handover.hpp"
 #include "storage/apply/spread.hpp"
 #include "tests/unit/apply/machine_world.hpp"
 
@@ -269,4 +271,41 @@ TEST_CASE("the outcome of a write outlasts its shard") {
   REQUIRE(w.one(keyed).code == ec::ok);
   REQUIRE(w.step(w.annex(0), {kind::drop, w.shard(0)}).code == ec::ok);
   CHECK(write_overlay(w.kv()).get(kv_family::meta, key)->has_value());
+}
+
+TEST_CASE("the window opens when all shards keep history, and no restore point lies inside a rewrite") {
+  spread_world w;
+  w.begin();
+  REQUIRE(w.tell_all(kind::finish).code == ec::ok);
+  const auto open_window = [&w] { return w.one(entry(who, {}, set_policy({1000, 0, true}))).code; };
+  CHECK(open_window() == ec::not_ready);
+  for (std::uint32_t s = 0; s < shards; ++s) w.step(w.annex(s), {kind::retain, w.shard(s)});
+  w.tell_all(kind::settle);
+  REQUIRE(open_window() == ec::ok);
+  const auto version_after = [&w](operation op) {
+    REQUIRE(w.one(w.in_shard(0, {}, std::move(op))).code == ec::ok);
+    w.tell_all(kind::settle);
+    return shard_versions_at(write_overlay(w.kv()), who, w.state(), account(w, who).now.position)->at(0).value;
+  };
+  using action = snapshot_task_op::action;
+  std::vector<point> points;
+  for (int n = 0; n < 3000; ++n) points.push_back(make_point(std::to_string(n), 1));
+  CHECK(version_after(create_snapshot_op{"empty"}) == 0);
+  CHECK(version_after(upsert(points)) == 3000);
+  CHECK(version_after(snapshot_task_op{action::restore, 0, "empty", 1000, 1000, {restored_size{}}}) == 3000);
+  CHECK(version_after(snapshot_task_op{action::step, 1}) == 3000);
+  CHECK(version_after(snapshot_task_op{action::step, 2}) == 6000);
+}
+
+TEST_CASE("the cutover is refused if a snapshot was taken after the copy") {
+  spread_world w;
+  w.begin();
+  w.one(entry(who, w.docs, create_snapshot_op{"late"}));
+  spread_step finish{kind::finish, w.first};
+  for (std::uint32_t s = 0; s < shards; ++s) finish.lines.push_back({shard_id(s), w.account_of(s)});
+  CHECK(w.step(who, finish).code == ec::conflict);
+  finish.snapshots = digest_of_snapshots({});
+  CHECK(w.step(who, finish).code == ec::conflict);
+  finish.snapshots = digest_of_snapshots({snapshot_record{"late", 1000}});
+  CHECK(w.step(who, finish).code == ec::ok);
 }

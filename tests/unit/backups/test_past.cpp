@@ -339,6 +339,14 @@ TEST_CASE("past: records have the bytes that are documented") {
   };
   check("kept_history_v1.bin", encode_history(now));
   check("history_change_v1.bin", encode_change(change));
+  auto extended = now;
+  extended.extended = true;
+  extended.freed = change.freed = 500;
+  extended.peak = 900;
+  check("kept_history_v2.bin", encode_history(extended));
+  check("history_change_v2.bin", encode_change(change));
+  check("history_policy_v2.bin", std::get<put_record_op>(set_policy({1000, 5000, true})).value);
+  CHECK(decode_history(encode_history(extended)).value() == extended);
   CHECK(decode_history(encode_history(now)).value() == now);
   CHECK(encode_change(decode_change(encode_change(change)).value()) == encode_change(change));
   CHECK_FALSE(decode_change(encode_change(change).substr(1)).has_value());

@@ -309,3 +309,45 @@ TEST_CASE("the cutover is refused if a snapshot was taken after the copy") {
   finish.snapshots = digest_of_snapshots({snapshot_record{"late", 1000}});
   CHECK(w.step(who, finish).code == ec::ok);
 }
+
+TEST_CASE("old points stay while the history needs them, in the primary group and in shards, and then nothing is left") {
+  spread_world w;
+  const auto stored = [&w](const tenant_id& at, collection_id in, char of) {
+    int count = 0;
+    const auto [begin, end] = tenant_keyspace::of_verified_owner(at).range(in, {}, of);
+    REQUIRE(write_overlay(w.kv()).scan(kv_family::points, begin, end, [&count](auto, auto) { ++count; }).has_value());
+    return count;
+  };
+  const auto in_shard = [&](char of) { return stored(w.annex(0), w.shard(0), of); };
+  const auto limit_to = [&w](std::uint64_t bytes) { w.one(entry(who, {}, set_policy({1000, bytes, true}))); };
+  limit_to(0);
+  w.one(entry(who, w.docs, upsert({make_point("a", 1)})));
+  w.begin();
+  w.one(w.in_shard(0, {}, upsert({make_point("a", 1)})));
+  CHECK(w.tell_all(kind::finish, 1).code == ec::conflict);
+  for (std::uint32_t s = 0; s < shards; ++s) w.step(w.annex(s), {kind::retain, w.shard(s)});
+  REQUIRE(w.tell_all(kind::finish, 1).code == ec::ok);
+  w.step(who, {kind::sweep, w.first});
+  CHECK(stored(who, w.docs, 'P') == 1);
+  limit_to(1);
+  CHECK(stored(who, w.docs, 'P') == 0);
+  CHECK(w.counters(who, w.docs).points == 1);
+
+  for (const float x : {2.0F, 3.0F, 4.0F}) w.one(w.in_shard(0, {}, upsert({make_point("a", x)})));
+  CHECK(in_shard('O') == 3);
+  w.step(w.annex(0), {kind::retain, w.shard(0), {}, 3});
+  CHECK(in_shard('O') == 1);
+
+  const auto is_needed = [&w] {
+    const write_overlay store(w.kv());
+    return history_needs(store, who, w.state(), load_history(store, who).value()).value();
+  };
+  w.one(entry(who, w.docs, delete_collection_op{}));
+  CHECK(is_needed());
+  w.step(w.annex(0), {kind::archive, w.shard(0)});
+  CHECK((in_shard('P') == 1 && in_shard('O') == 1 && in_shard('S') == 0));
+  limit_to(1);
+  CHECK_FALSE(is_needed());
+  w.step(w.annex(0), {kind::drop, w.shard(0)});
+  CHECK(in_shard('P') + in_shard('O') + in_shard('Q') == 0);
+}

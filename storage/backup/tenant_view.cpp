@@ -176,7 +176,8 @@ result<const point*> point_cursor::next() {
 }
 
 result<std::optional<point>> point_cursor::read(const lane& one, std::string_view key, std::string_view value) const {
-  if (value.starts_with(lost_vector_marks::mark)) return std::optional<point>();
+  const bool lost = lost_vector_marks::remove(value);
+  if (lost && lanes_.back().kind != 'O') return std::optional<point>();
   auto id = tenant_keyspace::rest(key);
   if (one.kind == 'O') {
     constexpr std::size_t version_bytes = 8;
@@ -188,6 +189,7 @@ result<std::optional<point>> point_cursor::read(const lane& one, std::string_vie
   auto record = decode_point(id, value);
   if (!record) return record.error();
   if (record->seq > one.last || record->data.expired(now_ms_)) return std::optional<point>();
+  if (lost) return failure(ec::tenant_unavailable, "The vectors that point '" + std::string(id) + "' had then were lost to damage on disk; choose another time");
   return std::optional(std::move(record->data));
 }
 
@@ -198,7 +200,8 @@ result<void> point_cursor::fill(lane& one) {
   one.at = 0;
   std::size_t bytes = 0;
   result<void> bad;
-  const auto scanned = store_.scan(
+  // For a point in time, only the versions of that moment must be sound.
+  const auto scanned = (lanes_.back().kind == 'O' ? store_.marking_lost() : store_).scan(
       kv_family::points, begin, end,
       [&](std::string_view key, std::string_view value) {
         if (stop_ && *stop_) {

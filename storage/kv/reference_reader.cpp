@@ -64,7 +64,7 @@ result<std::string_view> reference_reader::resolve(std::string_view key, std::st
   if (!reference) return unresolved("a reference to vectors is malformed");
   const link_id link{std::string(key.substr(0, shard_prefix_bytes)), reference->file};
   reference->expand(value_);
-  const bool marks = lost_vector_marks::wanted() && is_point_key(key);
+  const bool marks = lost_vector_marks::wanted() && key[shard_prefix_bytes] != snapshot_key_kind;
   const auto marked = [&] {
     reference->expand(value_);
     return std::string_view(value_.insert(0, 1, lost_vector_marks::mark));

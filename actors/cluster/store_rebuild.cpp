@@ -10,7 +10,6 @@
 #include "base/clock.hpp"
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/copied_state.hpp"
-#include "cluster/raft/log_codec.hpp"
 #include "storage/apply/residence.hpp"
 #include "storage/log/entry_codec.hpp"
 
@@ -45,7 +44,8 @@ result<std::uint32_t> inspect_snapshot(const std::filesystem::path& node_directo
 boost::asio::awaitable<result<store_rebuild::barrier>> store_rebuild::commit_barrier(group_id group) {
   constexpr std::chrono::milliseconds pause{200};
   constexpr int call_ms_max = 5000;
-  for (const auto until = std::chrono::steady_clock::now() + with_.patience; std::chrono::steady_clock::now() < until;) {
+  for (const auto until = std::chrono::steady_clock::now() + with_.patience;
+       std::chrono::steady_clock::now() < until;) {
     for (const auto peer : with_.peers) {
       auto asking = with_.rpc.call(peer, "propose", barrier_proposal(group), call_ms_max);
       const auto reply = co_await std::move(asking);
@@ -56,7 +56,8 @@ boost::asio::awaitable<result<store_rebuild::barrier>> store_rebuild::commit_bar
     const bool goes_on = co_await with_.tasks.sleep(pause);
     if (!goes_on) co_return failure(ec::shutting_down);
   }
-  co_return failure(ec::no_quorum, "replication group " + std::to_string(group.value) + " has no quorum without this node");
+  co_return failure(ec::no_quorum,
+                    "replication group " + std::to_string(group.value) + " has no quorum without this node");
 }
 
 boost::asio::awaitable<result<fetched_group>> store_rebuild::fetch(group_id group) {
@@ -69,10 +70,7 @@ boost::asio::awaitable<result<fetched_group>> store_rebuild::fetch(group_id grou
   for (const auto source : sources) {
     fetched_group found{group};
     const state_copy::position_check is_wanted = [&](std::string_view key, std::string_view value) {
-      const auto position = raft_log_codec::decode_snapshot(key, value);
-      if (!position || position->index < committed->index) return false;
-      found.term = position->term;
-      found.is_member = std::ranges::count(position->members, with_.rpc.self(), &raft_member::id) > 0;
+      found = read_log_position(group, key, value, with_.rpc.self(), committed->index);
       return found.is_member;
     };
     auto copying = with_.snapshots.copy(source, group, false, &is_wanted);

@@ -1,5 +1,6 @@
 #include "cluster/control/store_replacement.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 #include <utility>
@@ -61,6 +62,13 @@ bool is_store_lost(const std::filesystem::path& node_directory) {
   };
   // `kv.old` belongs to an ordinary snapshot installation, which the start completes.
   return has(replacing_mark_name) || (has(known_peers_name) && !has("kv/CURRENT") && !has("kv.old"));
+}
+
+fetched_group read_log_position(group_id group, std::string_view key, std::string_view value, std::uint64_t self,
+                                std::uint64_t barrier) {
+  const auto position = raft_log_codec::decode_snapshot(key, value);
+  if (!position || position->index < barrier) return {group};
+  return {group, position->term, std::ranges::count(position->members, self, &raft_member::id) > 0};
 }
 
 result<void> replace_store(const std::filesystem::path& data_dir, const peer_card& self,

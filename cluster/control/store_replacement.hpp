@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/error.hpp"
@@ -28,6 +29,9 @@ struct fetched_group {
   std::uint64_t term = 0;
   bool is_member = false;  ///< then its snapshot lies beside the store
 };
+/// From that record of a snapshot. The term is 0 if it is malformed, or from before the barrier.
+fetched_group read_log_position(group_id group, std::string_view key, std::string_view value, std::uint64_t self,
+                                std::uint64_t barrier);
 /// Deletes the store, and installs the snapshots in a new one. `groups` are all of the cluster's.
 result<void> replace_store(const std::filesystem::path& data_dir, const peer_card& self,
                            const std::vector<fetched_group>& groups);

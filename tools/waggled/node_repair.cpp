@@ -1,6 +1,9 @@
 // How a node heals itself: vectors from other replicas, and a damaged store by a rebuild (ADR 0090).
+#include <dirent.h>
 #include <pthread.h>
+#include <sys/file.h>
 
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <future>
@@ -65,6 +68,10 @@ result<void> rebuild_from(const std::vector<peer_address>& peers, const peer_car
 
 result<void> node::rebuild_store() {
   const auto directory = std::filesystem::path(config_.data_dir) / "_node";
+  // During a rebuild, no open store keeps a second process out.
+  const std::unique_ptr<DIR, int (*)(DIR*)> locked(::opendir(directory.c_str()), &::closedir);
+  if (locked && ::flock(::dirfd(locked.get()), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+    return failure(ec::not_ready, "data_dir '" + config_.data_dir + "' is already in use by another process");
   if (!take_store_rebuild_request(directory) && !is_store_lost(directory)) return {};
   const auto card = load_card(directory);
   if (!card) return card.error();

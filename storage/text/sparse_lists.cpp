@@ -4,6 +4,7 @@
 #include <chrono>
 #include <thread>
 
+#include "base/mapping_guard.hpp"
 #include "base/work_limit.hpp"
 
 namespace waggle {
@@ -24,6 +25,14 @@ void sparse_lists::complete() const {
       count_uses();
       if (starts_.empty()) place_lists();
       fill_lists();
+      // Searches rely on the order of rows, which only a damaged file breaks.
+      const auto misordered = [](const item& a, const item& b) { return a.row >= b.row; };
+      for (std::size_t i = 0; i < indices_.size(); ++i) {
+        const auto list = std::span(items_).subspan(starts_[i], starts_[i + 1] - starts_[i]);
+        if (std::ranges::adjacent_find(list, misordered) == list.end()) continue;
+        mapping_guard::mark_address_damaged(offsets_.data());
+        indices_.clear();
+      }
       next_ = {};
       whole_.store(true, std::memory_order_release);
     }
@@ -56,7 +65,8 @@ void sparse_lists::fill_lists() const {
   for (; filled_ + 1 < offsets_.size(); ++filled_) {
     if (filled_ % steps_between_checks == 0) work_limit::check();
     // The mapped offsets and indices may have been damaged since they were checked and counted.
-    const auto end = std::min<std::uint64_t>(offsets_[filled_ + 1], items_.size());
+    const auto end = offsets_[filled_ + 1];
+    if (end > items_.size()) continue;
     for (auto i = offsets_[filled_]; i < end; ++i)
       if (const auto at = next_[row_indices_[i]]++; at < items_.size()) items_[at] = {static_cast<std::uint32_t>(filled_), row_values_[i]};
   }

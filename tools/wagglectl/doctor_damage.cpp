@@ -18,7 +18,7 @@ std::string damage_remedy(json_value report, bool has_peers) {
   const std::string runbook = "; see docs/operations/runbooks.md#";
   const auto kind = shown(report["kind"]);
   if (kind == "corrupt_file")
-    return "check the disk, and run `wagglectl scrub --wait`" + runbook + "a-node-reports-damage";
+    return "check the disk, and run `wagglectl scrub`" + runbook + "a-node-reports-damage";
   const std::string first = has_peers ? "wait for the repair from a replica. If none has the data, " : "";
   if (kind == "store" && report["tenant"].is_string())
     return first + "restore the tenant" + runbook + "a-tenant-is-quarantined";

@@ -48,7 +48,7 @@ void handover_gate::close(group_id group, wait_time duration) {
 }
 
 wait_time handover_gate::defer(group_id group, const tenant_id& tenant) {
-  constexpr std::int64_t forgotten_after_us = 15'000'000;  // the controller asks at least every 6 s
+  static constexpr std::int64_t forgotten_after_us = 15'000'000;  // the controller asks at least every 6 s
   const auto now = gate_now_us();
   std::erase_if(deferred_, [now](const auto& one) { return now - one.second.last_us > forgotten_after_us; });
   const auto [entry, is_first] = deferred_.try_emplace({group, tenant}, deferral{now, now});

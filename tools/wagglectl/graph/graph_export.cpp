@@ -17,6 +17,7 @@
 #include "tools/wagglectl/import/record_reader.hpp"
 #include "tools/wagglectl/import/text_values.hpp"
 #include "tools/wagglectl/json_access.hpp"
+#include "tools/wagglectl/json_fields.hpp"
 
 namespace waggle::ctl {
 namespace {

@@ -13,13 +13,13 @@ namespace {
 /// Earlier releases take all but `get` for `scan`.
 enum class asked : std::uint8_t { get, scan, scan_marking_lost };
 /// Owner, collection and shard: each end of a line has its own, and only what follows travels.
-constexpr std::size_t shard_prefix_bytes = tenant_keyspace::prefix_bytes - 1;
+constexpr std::size_t own_prefix_bytes = tenant_keyspace::prefix_bytes - 1;
 constexpr std::size_t first_page_bytes = 32u << 10, page_bytes_max = 4u << 20;
 
-std::string_view within_shard(std::string_view key) { return key.substr(shard_prefix_bytes); }
+std::string_view within_shard(std::string_view key) { return key.substr(own_prefix_bytes); }
 
 shard_id shard_in(std::string_view key) {
-  return shard_id(static_cast<std::uint32_t>(tenant_keyspace::read_be64(key.substr(shard_prefix_bytes - 8, 8))));
+  return shard_id(static_cast<std::uint32_t>(tenant_keyspace::read_be64(key.substr(own_prefix_bytes - 8, 8))));
 }
 }  // namespace
 
@@ -101,7 +101,7 @@ result<void> collection_store::scan(kv_family family, const std::string& begin, 
     const auto page = ask({std::move(question)});
     if (!page) return page.error();
     for (byte_reader r(page->front()); r.left() > 0;) {
-      key.resize(shard_prefix_bytes);
+      key.resize(own_prefix_bytes);
       key += r.text();
       const auto stored = r.text();
       if (!r.ok()) return failure(ec::corrupt_data);
@@ -114,7 +114,7 @@ result<void> collection_store::scan(kv_family family, const std::string& begin, 
 
 result<std::string> collection_store::answer(const kv_store& kv, const kv_snapshot* at, const tenant_id& annex, collection_id collection,
                                              std::string_view question) {
-  const auto prefix = tenant_keyspace::of_verified_owner(annex).counters(collection, shard_id{}).substr(0, shard_prefix_bytes);
+  const auto prefix = tenant_keyspace::of_verified_owner(annex).counters(collection, shard_id{}).substr(0, own_prefix_bytes);
   byte_reader r(question);
   const auto next_key = [&] { return std::string(prefix).append(r.text()); };
   std::string out;

@@ -48,9 +48,10 @@ void handover_gate::close(group_id group, wait_time duration) {
 }
 
 wait_time handover_gate::defer(group_id group, const tenant_id& tenant) {
-  static constexpr std::int64_t forgotten_after_us = 15'000'000;  // the controller asks at least every 6 s
+  constexpr std::int64_t forgotten_after_us = 15'000'000;  // the controller asks at least every 6 s
   const auto now = gate_now_us();
-  std::erase_if(deferred_, [now](const auto& one) { return now - one.second.last_us > forgotten_after_us; });
+  const auto oldest_us = now - forgotten_after_us;
+  std::erase_if(deferred_, [oldest_us](const auto& one) { return one.second.last_us < oldest_us; });
   const auto [entry, is_first] = deferred_.try_emplace({group, tenant}, deferral{now, now});
   if (is_first) log_event(log_level::info, "cluster", "a handover waits for a job", {{"group", group.value}});
   entry->second.last_us = now;

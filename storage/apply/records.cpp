@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint8_t version = 1;
 constexpr std::uint8_t expiring_version = 2;  // of points that have an end, and of what counts them
 // 3 for one that is not spread, 2 if it has no aliases, notes and end of its points either, as earlier versions read them.
-constexpr std::uint8_t collection_version = 4;
+constexpr std::uint8_t collection_version_with_spread = 4;
 constexpr std::uint8_t collection_version_with_task = 5;
 constexpr std::uint8_t indexed_snapshot_version = 2;
 constexpr std::uint8_t point_version_with_vectors = 3;
@@ -101,7 +101,7 @@ std::string encode_collection(const collection_record& record) {
   std::string out;
   byte_writer w(out);
   const bool plain = record.aliases.empty() && record.notes.empty() && record.ttl_seconds == 0 && !record.spread && !record.task;
-  w.fixed<std::uint8_t>(plain ? 2 : record.task ? collection_version_with_task : record.spread ? collection_version : 3);
+  w.fixed<std::uint8_t>(plain ? 2 : record.task ? collection_version_with_task : record.spread ? collection_version_with_spread : 3);
   w.raw({reinterpret_cast<const char*>(record.owner.bytes.data()), 16});
   w.fixed(record.id.value);
   encode_config(out, record.config);
@@ -152,7 +152,7 @@ result<collection_record> decode_collection(std::string_view bytes) {
     task.position = r.varint();
     while (task.last_seqs.size() < record.config.shard_count && r.ok()) task.last_seqs.emplace_back(r.varint());
   }
-  if (found == collection_version) {
+  if (found == collection_version_with_spread) {
     auto& place = record.spread.emplace();
     place.first = collection_id(r.varint());
     place.revision = r.varint();

@@ -23,10 +23,11 @@ std::string store_damage_text(const std::string& file, const std::string& detail
 /// RocksDB names files only in the text of a status. "" if it names none.
 std::string file_named_in(std::string_view text) {
   constexpr std::string_view digits = "0123456789", manifest = "MANIFEST-";
-  for (const std::string_view extension : {".sst", ".log"})
+  for (const std::string_view extension : {".sst", ".ldb", ".log"})
     if (const auto dot = text.find(extension); dot != std::string_view::npos) {
       const auto begin = text.substr(0, dot).find_last_not_of(digits) + 1;
-      if (begin < dot) return std::string(text.substr(begin, dot + extension.size() - begin));
+      // It looks for a missing table under LevelDB's name last.
+      if (begin < dot) return std::string(text.substr(begin, dot - begin)) + (extension == ".log" ? ".log" : ".sst");
     }
   if (const auto at = text.find(manifest); at != std::string_view::npos)
     return std::string(text.substr(at, text.find_first_not_of(digits, at + manifest.size()) - at));

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <tuple>
 #include <vector>
 
@@ -116,6 +117,7 @@ class replica {
   void tick();
   std::int64_t beat_us() const;
   bool is_quiet() const;
+  void watch_progress();
   void tick_later();
 
   const group_services& node_;
@@ -165,6 +167,8 @@ class replica {
   std::uint64_t ticks_planned_ = 0;  ///< only the last one takes place
   std::uint64_t ticked_index_ = 0;   ///< where the log ended when it was planned
   bool dozes_ = false;               ///< that one is the next heartbeat's
+  std::uint64_t watched_index_ = 0;
+  std::optional<std::int64_t> waits_since_us_;  ///< to apply what follows that index
   std::int64_t led_us_ = 0;  ///< somebody was known to lead
 };
 

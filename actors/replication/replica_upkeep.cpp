@@ -5,6 +5,7 @@
 #include "actors/protocol/peer_network.hpp"
 #include "actors/replication/refusals.hpp"
 #include "actors/replication/replica.hpp"
+#include "base/log.hpp"
 
 namespace waggle {
 namespace {
@@ -85,7 +86,21 @@ void replica::tick() {
       show_members(status_, *core_);
       if (state_wanted && to_apply_.empty() && !applying_) give_state(*node_.peers, node_.kv, group_, *core_);
     });
+  watch_progress();
   tick_later();
+}
+
+/// The commit index would not tell: Raft's own entries are never applied.
+void replica::watch_progress() {
+  constexpr std::int64_t patience_us = 60'000'000;
+  const auto now_us = node_.time.steady_us();
+  const std::uint64_t applied = status_.applied;
+  const bool has_work = !status_.disk_full && (status_.failed || applying_);
+  if (std::exchange(watched_index_, applied) != applied || !has_work) waits_since_us_.reset();
+  if (has_work && !waits_since_us_) waits_since_us_ = now_us;
+  const bool overdue = has_work && now_us - *waits_since_us_ >= patience_us;
+  if (!status_.overdue.exchange(overdue) && overdue)
+    log_event(log_level::error, "group", "a replication group has applied nothing for a minute", {{"group", group_.value}, {"applied", applied}});
 }
 
 /// Nothing was written since the last tick, and no election can be due before the next heartbeat.

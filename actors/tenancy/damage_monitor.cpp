@@ -10,7 +10,6 @@
 #include "actors/data/segment_vectors.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/checksum.hpp"
-#include "base/log.hpp"
 #include "base/text_out.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/apply/lost_points.hpp"
@@ -19,7 +18,6 @@
 namespace waggle {
 namespace {
 constexpr std::chrono::milliseconds monitor_interval(500);
-constexpr auto steps_until_stalled = std::chrono::seconds(60) / monitor_interval;
 
 /// Changes when the file is replaced or written; "" if it is missing.
 std::string file_stamp(const std::string& file) {
@@ -66,25 +64,10 @@ void damage_monitor::stop() {
 }
 
 task_group::task damage_monitor::step() {
-  watch_groups();
   const bool has_reports = !node_.kv.damage().empty();
   if (!std::exchange(had_reports_, has_reports) && !has_reports) co_return;
   auto work = [this] { review(); };
   static_cast<void>(co_await run_on(node_.rt, pool_kind::blocking, work));
-}
-
-void damage_monitor::watch_groups() {
-  for (const auto& group : groups_) {
-    auto& status = *group.status;
-    const std::uint64_t applied = status.applied;
-    const bool has_work = !status.elsewhere && !status.disk_full && (status.failed || status.committed > applied);
-    auto& [index, steps] = waits_[group.id];
-    steps = std::exchange(index, applied) == applied && has_work ? steps + 1 : 0;
-    status.overdue = steps >= steps_until_stalled;
-    if (steps == steps_until_stalled)
-      log_event(log_level::error, "group", "a replication group has applied nothing for a minute",
-                {{"group", group.id.value}, {"applied", applied}});
-  }
 }
 
 void damage_monitor::review() {

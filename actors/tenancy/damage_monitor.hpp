@@ -1,6 +1,6 @@
 #pragma once
 // Keeps the node's damage registry true: it ends the reports of damage that is gone, and carries the others over a
-// restart. It also notices groups that apply nothing. Owned by the node; any thread.
+// restart. Owned by the node; any thread.
 #include <filesystem>
 #include <map>
 #include <mutex>
@@ -34,7 +34,6 @@ class damage_monitor {
   };
 
   task_group::task step();
-  void watch_groups();
   void review();
   bool is_over(const damage_report& report);
   bool has_lost_points(const collection_record& of);
@@ -44,7 +43,6 @@ class damage_monitor {
 
   node_services& node_;
   const group_set& groups_;
-  std::map<group_id, std::pair<std::uint64_t, int>> waits_;  ///< applied index, and for how many steps it has stood
   bool had_reports_ = false;
 
   std::mutex mutex_;  ///< of the next four

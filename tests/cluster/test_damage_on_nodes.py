@@ -1,13 +1,16 @@
 """Vectors that no replica has, and what an operator learns from any node."""
 
+import time
+
 import pytest
 
-from lost_vectors import check_the_rest_is_served, compact, health, lose_two
+from lost_vectors import check_the_rest_is_served, compact, health, lose_two, names, sample
 from operator_commands import doctor, wagglectl
-from shared_vectors import DIMENSION, check, fill, links, random_rows, write
+from shared_vectors import DIMENSION, ROWS, check, fill, links, random_rows, write
 from spread_collections import make_spread
 
 
+@pytest.mark.full
 def test_any_node_shows_the_damage_of_another_and_its_status_without_a_quorum(make_cluster):
     cluster = make_cluster(2, **{"cluster.groups": "1"})
     rows = fill(cluster.any())
@@ -32,7 +35,7 @@ def test_any_node_shows_the_damage_of_another_and_its_status_without_a_quorum(ma
 
 @pytest.mark.full
 def test_a_distributed_collection_serves_and_backs_up_the_rest(make_cluster):
-    cluster = make_cluster(1, **{"cluster.groups": "2"})
+    cluster = make_cluster(1, **{"cluster.groups": "3"})
     (node,) = cluster.nodes
     client, rows = node.client(), random_rows(count=9000)
     make_spread(
@@ -52,3 +55,28 @@ def test_a_distributed_collection_serves_and_backs_up_the_rest(make_cluster):
     write(client, {n: rows[n] for n in lost})
     check(client, rows)
     cluster.wait_until(lambda: health(client) == "healthy")
+
+
+def test_a_replica_that_applies_nothing_is_neither_healthy_nor_ready(make_cluster):
+    """One of two voters cannot leave to rebuild its store."""
+    cluster = make_cluster(2, **{"cluster.groups": "1", "durability.store_vectors_once": "false"})
+    leader = cluster.leader()
+    ((client, data_dir),) = ((node.client(), node.data_dir) for node in cluster.nodes if node is not leader)
+    fill(leader.client())
+    compact(client)
+    for table in data_dir.glob("_node/kv/*.sst"):
+        if b"raft_log" not in (content := table.read_bytes()) and len(content) > 4 << 20:
+            with table.open("r+b") as file:
+                file.seek(1 << 20)
+                file.write(bytes(2 << 20))
+    leader.client().ok("POST", "/batch_delete", {"collection": "docs", "ids": names(range(0, ROWS, 7))})
+    cluster.wait_until(lambda: sample(client, "waggle_groups_stalled") == 1)
+    assert {(client.get("/readyz").status, health(client)) for _ in range(20)} == {(503, "degraded")}
+    assert any("group 0 applies no writes" in finding["detail"] for finding in doctor(leader, "", "damage"))
+
+
+@pytest.mark.full
+def test_an_idle_group_is_not_stalled(make_cluster):
+    client = make_cluster(1, **{"cluster.groups": "2"}).any()
+    time.sleep(65)
+    assert (client.get("/readyz").status, health(client)) == (200, "healthy")

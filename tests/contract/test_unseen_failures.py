@@ -3,10 +3,13 @@
 import json
 import subprocess
 
+import pytest
+
 from client import Client
 from lost_vectors import sample
 
 
+@pytest.mark.full
 def test_dropped_log_lines_are_counted(make_node):
     command = make_node({"logging.level": "debug"}).command()
     with subprocess.Popen(command, stderr=subprocess.PIPE) as process:

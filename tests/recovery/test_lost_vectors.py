@@ -135,19 +135,3 @@ def test_a_link_is_restored_from_the_segments(node, rows, fault):
     shutil.rmtree(segment.parent)
     assert lost_ids(node.start().client()) == []
     check(node.client(), rows)
-
-
-def test_a_group_that_applies_nothing_is_neither_healthy_nor_ready(make_node):
-    node = make_node({"durability.store_vectors_once": "false"}).start()
-    fill(node.client())
-    compact(node.client())
-    node.stop()
-    for table in node.data_dir.glob("_node/kv/*.sst"):
-        if b"raft_log" not in (content := table.read_bytes()) and len(content) > 4 << 20:
-            table.write_bytes(content[: 2 << 20] + bytes(64) + content[(2 << 20) + 64 :])
-    client = node.start().client()
-    batches = ({"collection": "docs", "ids": names(range(first, first + 600))} for first in range(0, ROWS, 600))
-    assert any(client.post("/batch_delete", batch).status == 503 for batch in batches)
-    assert {(client.get("/readyz").status, health(client)) for _ in range(20)} == {(503, "degraded")}
-    assert sample(client, "waggle_groups_stalled") == 1
-    assert any("group 0 applies no writes" in finding["detail"] for finding in doctor(node, "", "damage"))

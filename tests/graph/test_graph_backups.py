@@ -109,7 +109,7 @@ def test_wagglectl_says_what_becomes_of_the_graph(world, graph):
     add_collection(graph.client)
     backup = back_up(graph.client)
     drilled = backup_command("drill", backup)
-    assert "1 collections with 1 vectors were restored" in drilled and "graph was read, but not restored" in drilled
+    assert "1 collections with 1 vectors were restored" in drilled and "was restored and verified" in drilled
     assert "unless you pass --overwrite" in backup_command("restore", backup)
     assert collections(graph.client) == {"docs": 1}
     assert_same(graph, saved)

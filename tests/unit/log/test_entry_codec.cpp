@@ -177,6 +177,8 @@ TEST_CASE("version 4 reads and writes the golden bytes") {
                                                      {"/log_entry_v4_encoding.bin", entry_with(set_encoding_op{"binary"})},
                                                      {"/log_entry_v4_graph.bin", entry_with(carry_graph_op{70000, "links"})},
                                                      {"/log_entry_v4_trim_changes.bin", entry_with(trim_changes_op{7, 300})},
+                                                     {"/log_entry_v4_precondition.bin", entry_with(precondition_op{"docs", "d", collection_version{collection_id(7), 9, 300}})},
+                                                     {"/log_entry_v4_import_snapshot.bin", entry_with(import_snapshot_op{"s", "r", {"a"}, {"v"}})},
                                                      {"/log_entry_v4_spread.bin", entry_with(spread_op{"step"})},
                                                      {"/log_entry_v4_snapshot_indexes.bin", entry_with(snapshot_indexes_op{"s", R"({"t":"text"})"})},
                                                      {"/log_entry_v4_terms.bin", entry_with(shard_terms_op{"terms"})}};

@@ -8,6 +8,7 @@
 #include "cluster/control/copied_state.hpp"
 #include "cluster/raft/log_codec.hpp"
 #include "cluster/raft/offline_log.hpp"
+#include "storage/apply/home_group.hpp"
 #include "storage/kv/directory.hpp"
 
 namespace waggle {
@@ -15,6 +16,11 @@ namespace {
 constexpr auto known_peers_name = "known_peers.json";
 constexpr auto rebuild_request_name = "store.damaged";
 constexpr auto replacing_mark_name = "store.replacing";
+
+result<void> mark_store_lost(const std::filesystem::path& node_directory) {
+  if (auto marked = write_file(node_directory / replacing_mark_name, "\n"); !marked) return marked;
+  return sync_directory(node_directory);
+}
 
 result<void> install_fetched(kv_store& store, const std::filesystem::path& data_dir, const peer_card& self,
                              const fetched_group& group) {
@@ -64,6 +70,18 @@ bool is_store_lost(const std::filesystem::path& node_directory) {
   return has(replacing_mark_name) || (has(known_peers_name) && !has("kv/CURRENT") && !has("kv.old"));
 }
 
+result<void> discard_fetched_snapshots(const std::filesystem::path& node_directory) {
+  for (std::uint32_t number = 0; number < replication_groups_max; ++number) {
+    const auto snapshot = incoming_state(node_directory, group_id(number));
+    const auto begun = std::filesystem::path(snapshot).concat(".begun");
+    if (std::error_code ignored; std::filesystem::exists(begun, ignored))
+      if (auto marked = mark_store_lost(node_directory); !marked) return marked;
+    for (const auto& path : {incoming_mark(node_directory, group_id(number)), begun, snapshot})
+      if (auto removed = remove_directory(path); !removed) return removed;
+  }
+  return {};
+}
+
 fetched_group read_log_position(group_id group, std::string_view key, std::string_view value, std::uint64_t self,
                                 std::uint64_t barrier) {
   const auto position = raft_log_codec::decode_snapshot(key, value);
@@ -74,8 +92,7 @@ fetched_group read_log_position(group_id group, std::string_view key, std::strin
 result<void> replace_store(const std::filesystem::path& data_dir, const peer_card& self,
                            const std::vector<fetched_group>& groups) {
   const auto directory = data_dir / "_node";
-  if (auto marked = write_file(directory / replacing_mark_name, "\n"); !marked) return marked;
-  if (auto synced = sync_directory(directory); !synced) return synced;
+  if (auto marked = mark_store_lost(directory); !marked) return marked;
   kv_store::options options;
   options.directory = directory / "kv";
   if (auto removed = remove_directory(options.directory); !removed) return removed;

@@ -22,6 +22,8 @@ result<void> request_store_rebuild(const std::filesystem::path& node_directory, 
 bool take_store_rebuild_request(const std::filesystem::path& node_directory);
 /// The store is gone or half replaced. The node has forgotten its votes, and must not start without a rebuild.
 bool is_store_lost(const std::filesystem::path& node_directory);
+/// Deletes the snapshots beside the store. If one was half installed, the store counts as lost.
+result<void> discard_fetched_snapshots(const std::filesystem::path& node_directory);
 
 /// A group as it was after a barrier that it committed without this node.
 struct fetched_group {

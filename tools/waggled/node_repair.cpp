@@ -37,9 +37,11 @@ result<void> rebuild_from(const std::vector<peer_address>& peers, const peer_car
   runtime rt(options);
   std::unique_ptr<liveness_server> liveness;
   if (const auto& address = config.server.liveness_listen; !address.empty())
-    if (auto served = liveness_server::start(rt.context(0), address, [] { return false; })) liveness = std::move(*served);
+    if (auto served = liveness_server::start(rt.context(0), address, [] { return false; }))
+      liveness = std::move(*served);
   peer_lines rpc(rt, members, card.member, mode_of(config), std::move(*tls), metrics);
-  state_copy snapshots(rt, rpc, card.groups, directory, config.cluster.copy_bytes_per_second, nullptr, nullptr, metrics);
+  state_copy snapshots(rt, rpc, card.groups, directory, config.cluster.copy_bytes_per_second, nullptr, nullptr,
+                       metrics);
   const task_group tasks(rt, "store_rebuild");
   std::vector<std::uint64_t> ids;
   for (const auto& peer : peers)
@@ -80,7 +82,9 @@ result<void> node::rebuild_store() {
   result<void> rebuilt = failure(ec::no_quorum, "this node knows of no other");
   if (*card && !peers.empty()) {
     log_event(log_level::warn, "cluster", "rebuilding the store from the other nodes");
-    rebuilt = rebuild_from(peers, **card, config_);
+    rebuilt = discard_fetched_snapshots(directory);
+    if (rebuilt) rebuilt = rebuild_from(peers, **card, config_);
+    if (!rebuilt) static_cast<void>(discard_fetched_snapshots(directory));
   }
   rebuild_succeeded_ = rebuilt.has_value();
   if (rebuilt) {
@@ -91,7 +95,8 @@ result<void> node::rebuild_store() {
   log_event(log_level::error, "cluster", "the store could not be rebuilt",
             {{"why", why.log_text.empty() ? why.message : why.log_text}});
   if (!is_store_lost(directory)) return {};
-  return explain_unopened_store(directory / "kv", failure::internal("CURRENT is missing, or a rebuild was interrupted"));
+  return explain_unopened_store(directory / "kv",
+                                failure::internal("CURRENT is missing, or a rebuild was interrupted"));
 }
 
 result<void> node::start_repairs() {
@@ -117,10 +122,14 @@ void node::stop_repairs() {
 failure node::after_failed_start(failure why) {
   if (const auto damage = kv_ ? known_store_damage(kv_->damage()) : std::string(); !damage.empty())
     why.log_text = (why.log_text.empty() ? why.message : why.log_text) + ": " + damage;
-  if (!is_store_damage(why) || rebuild_succeeded_.has_value() || told_to_stop()) return why;
   const auto directory = std::filesystem::path(config_.data_dir) / "_node";
+  // Some steps read the store before the node owns it.
+  if (!is_store_damage(why) && is_file_damage(why) && why.log_text.find("_node/kv/") != std::string::npos)
+    why = explain_unopened_store(directory / "kv", why);
+  if (!is_store_damage(why) || rebuild_succeeded_.has_value() || told_to_stop()) return why;
   if (const auto card = load_card(directory); card && *card && request_store_rebuild(directory, why.log_text)) {
-    log_event(log_level::error, "cluster", "restarting to rebuild the store from the other nodes", {{"why", why.log_text}});
+    log_event(log_level::error, "cluster", "restarting to rebuild the store from the other nodes",
+              {{"why", why.log_text}});
     wants_restart_ = true;
   }
   return why;

@@ -19,6 +19,8 @@ def test_install(shell):
     assert found.index("east") < found.index("north")
     shell.run(block("runbooks", "wagglectl compact"))
     assert call(shell, "/cluster/compaction")["finished"] == 1
+    shell.run(block("scrub", "wagglectl scrub"))
+    assert call(shell, "/cluster/scrub")["finished"] == 1
     shell.run("echo secret >operator.key")
     shell.run(block("install", "waggled.env"))
     for name in ("waggled.env", "operator.key"):

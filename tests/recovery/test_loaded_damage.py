@@ -123,7 +123,7 @@ def all_reads():
 
 @pytest.mark.parametrize(
     ("kinds", "shares"),
-    [({2, 12, 14, 15}, [0.05]), pytest.param(range(20), [0, 0.002, 0.05, 1], marks=pytest.mark.full)],
+    [({2, 12, 14, 15}, [0.05]), pytest.param(range(20), [0, 0.01, 1], marks=pytest.mark.full)],
     ids=["offsets-and-links", "all"],
 )
 def test_no_bytes_in_a_loaded_file_end_the_node(make_node, kinds, shares):

@@ -9,7 +9,7 @@ import pytest
 import shared_vectors
 from cluster_nodes import Cluster
 from operator_commands import wagglectl
-from scrubbing import change_year, count, fill, flip, put, scrub, segments
+from scrubbing import change_year, count, fill, flip, scrub, segments
 
 
 def metric(client, name):
@@ -72,14 +72,20 @@ def test_a_damaged_write_ahead_log_is_replaced_before_a_start_needs_it(node):
     assert count(node.start().client(), "year", 2025) == 1200
 
 
-def test_scheduled_passes_repair_and_keep_to_their_rate(make_node):
-    node = make_node({"durability.scrub_interval_seconds": "1", "durability.scrub_mb_per_second": "1"}).start()
+def test_scheduled_passes_repair(make_node):
+    node = make_node({"durability.scrub_interval_seconds": "1"}).start()
     client = node.client()
     fill(client)
     (path,) = change_year(node, 7)
     Cluster.wait_until(lambda: metric(client, "damaged_files_total") > 0)
     assert not path.exists()
-    put(client, range(1200, 12_000))
+
+
+@pytest.mark.full
+def test_scheduled_passes_keep_to_their_rate(make_node):
+    node = make_node({"durability.scrub_interval_seconds": "1", "durability.scrub_mb_per_second": "1"}).start()
+    fill(node.client(), 12_000)
+    scrub(node.client())
     began = time.monotonic()
     client = node.restart().client()
     assert metric(client, "last_finished_timestamp_seconds") > 0

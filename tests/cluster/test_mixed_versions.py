@@ -1,7 +1,5 @@
 """A node and a cluster of an earlier build go on with this one. `./waggle upgrade REVISION` builds that one and runs this; the check doesn't."""
-import os
 import pathlib
-import subprocess
 import time
 
 import pytest
@@ -9,6 +7,7 @@ import pytest
 import shared_vectors
 from cluster_nodes import Cluster
 from disk_usage import stored_bytes
+from earlier_release import BEFORE, is_first_release, needs_earlier_release
 from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_placement import SHARDS, Writers
@@ -16,15 +15,13 @@ from test_shards import spread
 from test_tenant_moves import assert_alike
 from tools.dev.version import project_version
 
-BEFORE = os.environ.pop("WAGGLE_BEFORE", None)  # its waggled; no node would know the name
-pytestmark = pytest.mark.skipif(not BEFORE, reason="./waggle upgrade REVISION runs it")
+pytestmark = needs_earlier_release
 
 
 @pytest.fixture
 def from_first_release():
-    """For tests of what waits for a node of 0.1.0. Release 0.2.0 reports the same version, but knows more keys."""
-    probe = [BEFORE, "--check-config", "--set", "durability.store_vectors_once=false"]
-    if subprocess.run(probe, env={}, capture_output=True).returncode == 0:
+    """For tests of what waits for a node of 0.1.0."""
+    if not is_first_release():
         pytest.skip("the earlier build has this feature already")
 
 
@@ -34,6 +31,10 @@ def replace(node, **more):
     node.program = "tools/waggled/waggled"
     node.settings |= more
     node.start()
+
+
+def finalize(operator):
+    Cluster.wait_until(lambda: operator.post("/cluster/upgrade/finalize").status == 200)
 
 
 def test_a_nodes_data_open(make_node):
@@ -79,6 +80,7 @@ def test_vectors_of_the_earlier_build_are_stored_once_without_a_request(make_nod
     before = points_of(client)
     assert len(before) == shared_vectors.ROWS - 1
     replace(node)
+    finalize(node.client())
     Cluster.wait_until(lambda: stored_bytes(node) < 1.4 * shared_vectors.RAW_BYTES, 120)
     node.kill9()
     assert points_of(node.start().client()) == before
@@ -97,6 +99,7 @@ def test_a_large_snapshot_of_the_earlier_build_is_restored_in_steps_and_deleted(
     client.ok("POST", f"{docs}/points", {"points": [{"id": n, "vector": [1, 2]} for n in (7, "late")]})
     replace(node)
     client = node.client()
+    finalize(client)
     client.ok("POST", f"{docs}/snapshots/{snapshot}/restore")
     # This build stages the retry, and must discard it for the earlier build's outcome.
     assert client.ok(*delete)["results"] == deleted
@@ -122,6 +125,7 @@ def test_filters_and_snapshots_of_a_distributed_collection_during_an_upgrade(fro
         cluster.wait_until(lambda: all(count(one) == 0 for one in cluster.nodes))
         cluster.wait_until(lambda: world.client("acme").post("/collections/docs/snapshot").status == 200)
         replace(node)
+    finalize(cluster.any())
     cluster.wait_until(lambda: all(count(one) == 50 for one in cluster.nodes))
 
 
@@ -144,6 +148,7 @@ def test_added_groups_and_resharding_wait_for_the_last_old_node(from_first_relea
     assert metric(cluster, 'waggle_collections_spread_total{result="failed"}') == 0
 
     replace(cluster.nodes[2])
+    finalize(operator)
     cluster.wait_until(lambda: operator.post("/cluster/nodes/3/undrain").status == 200)
     cluster.wait_until(lambda: len(groups_of(client)) == 4, 120)
     operator.ok("POST", "/cluster/groups", {"total": 4})
@@ -166,6 +171,7 @@ def test_named_vectors_wait_for_the_last_old_node(from_first_release, company):
              ("PUT", "/qdrant/collections/docs/vectors/s", {"sparse": {}})]
     assert [client.request(*one).code for one in asked] == ["CONFLICT"] * len(asked)
     replace(cluster.nodes[2])
+    finalize(operator)
     for one in asked:
         cluster.wait_until(lambda one=one: client.request(*one).status == 200)
 
@@ -206,6 +212,8 @@ def test_request_ids_hold_through_an_upgrade(company):
     for step, node in enumerate([None, *world.cluster.nodes]):
         if node:
             replace(node)
+        if node is world.cluster.nodes[-1]:
+            finalize(world.cluster.any())
         for n in range(step + 1):  # without its id, a repeated creation is a conflict
             create = ("/collections", {"name": f"c{n}", "dimension": 2})
             world.cluster.wait_until(lambda: world.client("acme").post(*create, headers={"X-Waggle-Request-Id": f"c{n}"}).status < 300)

@@ -36,7 +36,12 @@ def test_upgrade_and_rollback(shell):
     shell.run(block("upgrade", "wagglectl version"))
     write(shell, "docs", "after")
     assert contents(shell) == {"docs": ["after", "before"]}
-    shell.run(block("upgrade", "--allow-downgrades"))
+    shell.run(block("upgrade", "upgrade hold"))
+    shell.run(block("upgrade", "wagglectl --version"))
+    shell.wait_for_node()
+    assert call(shell, "/cluster/upgrade")["held"] and contents(shell) == {"docs": ["after", "before"]}
+    assert "is finalized" in shell.run(block("upgrade", "upgrade finalize")).of("finalize")
+    shell.run(block("upgrade", "waggle.upgraded"))
     shell.wait_for_node()
     assert contents(shell) == {"docs": ["before"]}
 

@@ -93,6 +93,7 @@ def test_a_collection_keeps_its_text_analysis_until_it_is_reindexed(upgraded):
     dancing = found("dances")
     assert dancing and not found("creme")
     assert client.ok("GET", "/collections/texts")["text_analysis"]["tokenizer"] == "basic"
+    upgraded.operator().ok("POST", "/cluster/upgrade/finalize")
     client.ok("POST", "/collections/texts/reindex", {"text_analysis": {}})
     wait_for(lambda: found("creme") == {"accent"}, "the reindex")
     assert found("dances") == dancing

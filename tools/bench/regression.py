@@ -38,6 +38,8 @@ def node_of(build: str, data_dir: str) -> Iterator[Any]:
         with patch.object(harness, "BUILD", build):
             node = harness.Node(f"{root}/data", port=harness.free_port())
         with node:
+            if build == harness.BUILD:
+                node.call("POST", "/cluster/upgrade/finalize", {})
             node.call("POST", "/collections", {"name": "w", "dimension": WRITE_DIMENSION})
             yield node
 

@@ -46,7 +46,7 @@ def check(full: bool) -> Tally:
     RELEASE.build()
     lint = catalog.THOROUGH_LINT if full else catalog.LINT
     tally = run_suites([lint, *catalog.native_suites(RELEASE, full)], LOGS, CORES)
-    tests = ["tests", f"--ignore={UPGRADE_TESTS}", "--durations=30"]
+    tests = ["tests", *catalog.WITHOUT_UPGRADE_TESTS, "--durations=30"]
     if not catalog.TCK_FOLDER.is_dir():
         print(f"The openCypher TCK is not run: {catalog.TCK_FOLDER} does not exist. Set OPENCYPHER_TCK to its folder.")
         tests.append(f"--ignore={catalog.TCK_TESTS}")
@@ -78,7 +78,7 @@ def tsan(tests: Sequence[str]) -> Tally:
     reports = TSAN.path / "reports"
     shutil.rmtree(reports, ignore_errors=True)
     reports.mkdir()
-    chosen = [*(tests or tsan_tests.FOLDERS), *tsan_tests.DESELECTIONS, f"--ignore={UPGRADE_TESTS}"]
+    chosen = [*(tests or tsan_tests.FOLDERS), *tsan_tests.DESELECTIONS, *catalog.WITHOUT_UPGRADE_TESTS]
     tally = run_suite(catalog.tsan_server_suite(reports, chosen), TSAN.path / "suites")
     texts = [file.read_text(errors="replace") for file in reports.iterdir()]
     if texts:
@@ -90,7 +90,7 @@ def tsan(tests: Sequence[str]) -> Tally:
 def upgrade(revision: str) -> Tally:
     env = {"WAGGLE_BEFORE": str(_node_of(revision))}
     RELEASE.build(PROGRAMS)
-    return run_suite(catalog.pytest_suite([UPGRADE_TESTS], workers=1, env=env), LOGS)
+    return run_suite(catalog.pytest_suite([*UPGRADE_TESTS], workers=1, env=env), LOGS)
 
 
 def _build_and_run(tree: BuildTree, suites: Sequence[Suite]) -> Tally:

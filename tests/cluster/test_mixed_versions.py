@@ -9,6 +9,7 @@ from cluster_nodes import Cluster
 from disk_usage import stored_bytes
 from earlier_release import BEFORE, is_first_release, needs_earlier_release
 from mock_hub import bearer
+from node import NodeFailed
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_placement import SHARDS, Writers
 from test_shards import spread
@@ -218,3 +219,18 @@ def test_request_ids_hold_through_an_upgrade(company):
             create = ("/collections", {"name": f"c{n}", "dimension": 2})
             world.cluster.wait_until(lambda: world.client("acme").post(*create, headers={"X-Waggle-Request-Id": f"c{n}"}).status < 300)
         assert_alike(world.cluster)
+
+
+def test_either_release_joins_until_the_upgrade_is_finalized(make_cluster):
+    old = {"program": pathlib.Path(BEFORE)}
+    cluster = make_cluster(2, each=[old, {}, old, old], **{"cluster.groups": 1})
+    operator = cluster.nodes[1].client()
+    cluster.wait_until(lambda: operator.ok("POST", "/cluster/upgrade/hold")["rollback_to"] == ("0.1.0" if is_first_release() else "0.2.0"))
+    replace(cluster.nodes[0])
+    cluster.wait_until(lambda: operator.ok("GET", "/cluster/upgrade")["state"] == "pending")
+    third = cluster.add(cluster.token())
+    cluster.wait_until(lambda: len(cluster.voters()) == 3)
+    replace(third)
+    finalize(operator)
+    with pytest.raises(NodeFailed, match="newer version"):
+        cluster.add(cluster.token())

@@ -173,7 +173,7 @@ class Journey:
 @pytest.mark.parametrize("unpacked", [f"{REVISION}/{mode}" for mode in MODES], indirect=True)
 def test_a_single_node(unpacked):
     unpacked.node.program = OLD
-    unpacked.node.settings |= NO_LIMITS
+    unpacked.node.settings |= NO_LIMITS | {"backup.pitr.enabled": "true"}
     with unpacked:
         journey = Journey(unpacked, [unpacked.node], "final", [3])
         journey.client().ok("POST", "/collections", {"name": "load", "dimension": 2, "metric": "euclidean"})

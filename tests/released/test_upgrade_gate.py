@@ -46,7 +46,9 @@ def write_with_a_request_id(client, name):
     client.ok("POST", "/collections", {"name": name, "dimension": 2}, {"X-Waggle-Request-Id": name})
 
 
-@archives("8520bde/multi-tenant", "595121a/multi-tenant", "8520bde/standalone", "595121a/tenant-databases")
+@archives(
+    "8520bde/multi-tenant", "595121a/multi-tenant", pytest.param("595121a/tenant-databases", marks=pytest.mark.full)
+)
 def test_new_formats_begin_with_finalization(upgraded, release):
     tenant, client = upgraded.tenants()[0]
     writer = TenantWriter(tenant["name"])

@@ -1,5 +1,6 @@
 """Point-in-time recovery and snapshots of collections that are distributed, split and resharded."""
 
+import os
 import pathlib
 import secrets
 import shutil
@@ -245,3 +246,47 @@ def test_coverage_begins_when_an_upgrade_is_finalized(make_node):
     assert restored(client, lsn=mark["lsn"]) == points
     done = client.post("/hub/backups/restore", {"lsn": early, "overwrite": True}).json()["restore_result"]
     assert done["collections_restored"] == ["new"] and "has no point-in-time recovery" in done["errors"][0]
+
+
+@pytest.mark.full
+def test_vectors_that_are_stored_once_outlive_their_segments(make_cluster):
+    count = 10_000
+    cluster = make_cluster(**RECOVERY, **{"cluster.groups": 3, "limits.shard_split_points": count})
+    client = cluster.any()
+    client.ok("POST", "/collections", {"name": "docs", "dimension": 16, "metric": "euclidean"})
+    await_window(client)
+
+    def write(first, turn):
+        points = [{"id": n, "vector": [n] + [turn] * 15} for n in range(first, first + 1000)]
+        client.ok("POST", f"{DOCS}/points", {"points": points})
+
+    def has_files(suffix):
+        return any(
+            name.endswith(suffix) for node in cluster.nodes for _, _, names in os.walk(node.data_dir) for name in names
+        )
+
+    def compact():
+        for own in (node.client() for node in cluster.nodes):
+            own.ok("POST", "/cluster/compaction")
+            cluster.wait_until(lambda own=own: not own.ok("GET", "/cluster/compaction")["running"])
+
+    for first in range(0, count, 1000):
+        write(first, 1)
+    client.seal("docs")
+    compact()
+    assert has_files(".vectors") and has_files(".segment")
+    moments, snapshot = [moment(client)], client.ok("POST", f"{DOCS}/snapshot")["id"]
+    write(count - 500, 2)
+    await_shards(client, 2)
+    client.seal("docs")
+    compact()
+    moments.append(moment(client))
+    client.ok("POST", f"{DOCS}/snapshots/{snapshot}/restore")  # It is large, so it goes in steps.
+    moments.append(moment(client))
+    assert moments[2][1] == moments[0][1]
+    client.ok("DELETE", DOCS)
+    cluster.wait_until(lambda: not has_files(".segment"))
+    compact()
+    await_window(restart_with(cluster, {}))
+    for mark, points in moments:
+        assert restored(cluster.any(), lsn=mark["lsn"]) == points

@@ -34,7 +34,8 @@ def render() -> str:
     for found in objects:
         del found["metadata"]["labels"]["helm.sh/chart"]
         if found["kind"] == "StatefulSet":
-            # Without Helm, nothing updates the configuration's checksum.
+            # Without Helm, nothing updates the checksums.
+            del found["metadata"]["annotations"]
             del found["spec"]["template"]["metadata"]["annotations"]
     yaml.SafeDumper.add_representer(str, represent_text)
     return header() + str(yaml.safe_dump_all(objects, sort_keys=False))

@@ -36,7 +36,11 @@ class ControlPlane:
         )
         key = self.directory / "apiserver.key"
         create_certificate(self._certificate, key, "IP:127.0.0.1")
-        (self.directory / "tokens.csv").write_text(f"{self._token},admin,admin,system:masters\n")
+        controllers = secrets.token_hex(16)
+        users = {self._token: "admin", controllers: "system:kube-controller-manager"}
+        (self.directory / "tokens.csv").write_text(
+            "".join(f"{token},{name},{name},system:masters\n" for token, name in users.items())
+        )
         self._spawn(
             "kube-apiserver",
             f"--etcd-servers={etcd}",
@@ -56,7 +60,7 @@ class ControlPlane:
         wait_until(self._is_ready, (self.directory / "kube-apiserver.log").read_text, 600)
         self._spawn(
             "kube-controller-manager",
-            f"--kubeconfig={self.write_kubeconfig(self.directory, 'default')}",
+            f"--kubeconfig={self.write_kubeconfig(self.directory, 'default', controllers)}",
             f"--controllers={CONTROLLERS}",
             "--leader-elect=false",
             "--secure-port=0",
@@ -83,13 +87,13 @@ class ControlPlane:
         assert answer.status in (200, 201, 404), f"{method} {path}: {answer!r}"
         return None if answer.status == 404 else answer.json()
 
-    def write_kubeconfig(self, directory, namespace):
+    def write_kubeconfig(self, directory, namespace, token=None):
         cluster = {"server": f"https://127.0.0.1:{self._port}", "certificate-authority": str(self._certificate)}
         config = {
             "apiVersion": "v1",
             "kind": "Config",
             "clusters": [{"name": "test", "cluster": cluster}],
-            "users": [{"name": "admin", "user": {"token": self._token}}],
+            "users": [{"name": "admin", "user": {"token": token or self._token}}],
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "admin", "namespace": namespace}}],
             "current-context": "test",
         }

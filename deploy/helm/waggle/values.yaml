@@ -114,6 +114,8 @@ shutdown:
 
 # A rolling update waits for so long after a pod is ready, so that its replicas catch up before the next one stops.
 minReadySeconds: 15
+# An upgrade is refused if it would stop a pod while another is not ready, unless that one is listed here, as in [waggle-0].
+upgradeDespite: []
 
 service:
   type: ClusterIP

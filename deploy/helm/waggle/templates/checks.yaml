@@ -22,8 +22,26 @@
 {{- end -}}
 
 {{- /* Stopped members still count towards a quorum, and an upgrade that omits `replicas` falls back to the default. */ -}}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $running := $live | dig "spec" "replicas" 0 | int -}}
 {{- $wanted := int .Values.replicas -}}
 {{- if and (lt $wanted $running) (ne $wanted (int .Values.scaleDownTo)) -}}
   {{- fail (printf "replicas would drop from %d to %d. Drain and remove the last nodes with wagglectl, then set scaleDownTo=%d" $running $wanted $wanted) -}}
+{{- end -}}
+
+{{- /* A rolling update goes from the last pod to the first, and does not look at those that it has yet to reach. */ -}}
+{{- $restarts := ne (dig "metadata" "annotations" "checksum/pods" "" $live) (include "waggle.podTemplate" . | sha256sum) -}}
+{{- if and $restarts (lt (dig "status" "readyReplicas" 0 $live | int) $running) -}}
+  {{- $down := "" -}}
+  {{- range until (min $running $wanted | int) -}}
+    {{- $podName := printf "%s-%d" $name . -}}
+    {{- $ready := false -}}
+    {{- range lookup "v1" "Pod" $.Release.Namespace $podName | dig "status" "conditions" list -}}
+      {{- if and (eq .type "Ready") (eq .status "True") }}{{ $ready = true }}{{ end -}}
+    {{- end -}}
+    {{- if and $ready $down -}}
+      {{- fail (printf "%s is not ready, and this upgrade would stop %s too, which can cost the quorum. Repair it first, or list it in upgradeDespite" $down $podName) -}}
+    {{- end -}}
+    {{- if not (or $ready (has $podName ($.Values.upgradeDespite | default list))) }}{{ $down = $podName }}{{ end -}}
+  {{- end -}}
 {{- end -}}

@@ -9,23 +9,10 @@ securityContext:
     drop: [ALL]
 {{- end }}
 
+{{- define "waggle.podTemplate" }}
 {{- $name := include "waggle.name" . }}
 {{- $selector := include "waggle.selector" . }}
 {{- $files := include "waggle.secretFiles" . | fromJson }}
-apiVersion: apps/v1
-kind: StatefulSet
-metadata:
-  name: {{ toJson $name }}
-  labels: {{ include "waggle.labels" (list . dict) }}
-spec:
-  replicas: {{ int .Values.replicas }}
-  serviceName: {{ printf "%s-peers" $name | toJson }}
-  {{- /* Pod 0 creates the cluster only when all the others are waiting, and no pod is ready without a quorum. */}}
-  podManagementPolicy: Parallel
-  minReadySeconds: {{ int .Values.minReadySeconds }}
-  selector:
-    matchLabels: {{ $selector }}
-  template:
     metadata:
       labels: {{ merge (fromJson $selector) .Values.podLabels | toJson }}
       annotations: {{ merge (dict "checksum/config" (print (include "waggle.config" .) (include "waggle.providers" .) | sha256sum)) .Values.podAnnotations | toJson }}
@@ -142,6 +129,27 @@ spec:
           persistentVolumeClaim:
             claimName: {{ toJson . }}
         {{- end }}
+{{- end }}
+
+{{- $name := include "waggle.name" . }}
+{{- $selector := include "waggle.selector" . }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ toJson $name }}
+  labels: {{ include "waggle.labels" (list . dict) }}
+  annotations:
+    checksum/pods: {{ include "waggle.podTemplate" . | sha256sum | toJson }}
+spec:
+  replicas: {{ int .Values.replicas }}
+  serviceName: {{ printf "%s-peers" $name | toJson }}
+  {{- /* Pod 0 creates the cluster only when all the others are waiting, and no pod is ready without a quorum. */}}
+  podManagementPolicy: Parallel
+  minReadySeconds: {{ int .Values.minReadySeconds }}
+  selector:
+    matchLabels: {{ $selector }}
+  template:
+    {{- include "waggle.podTemplate" . }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -34,7 +34,7 @@ waggle ($version) bookworm; urgency=medium
 
   * See CHANGELOG.md in /usr/share/doc/waggle.
 
- -- $(sed -n 's/^Maintainer: //p' deploy/debian/control)  $(date -u -R -d "@$seconds")
+ -- $MAINTAINER  $(date -u -R -d "@$seconds")
 TEXT
 }
 
@@ -43,11 +43,14 @@ if (($#)); then
   exit 2
 fi
 
+MAINTAINER=$(deploy/maintainer.sh)
 # Meson applies a native file only to a new build directory.
 rm -rf "$BUILD" "$OUTPUT"
 compile
 mkdir -p "$STAGING"
 cp -r deploy/debian "$STAGING"
+control=$(<deploy/debian/control)
+echo "${control/@MAINTAINER@/"$MAINTAINER"}" >"$STAGING/debian/control"
 print_changelog >"$STAGING/debian/changelog"
 (cd "$STAGING" && MESON_BUILD_DIR=$ROOT/$BUILD dpkg-buildpackage --build=binary --no-sign --no-pre-clean)
 rm -rf "$STAGING"

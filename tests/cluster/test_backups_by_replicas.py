@@ -343,7 +343,11 @@ def test_a_restore_that_another_leader_has_done_is_not_done_again(make_cluster):
     asking = threading.Thread(target=lambda: answers.append(old.client().post("/hub/backups/restore", wish, headers=same)))
     asking.start()
     time.sleep(0.2)
-    let_lead(cluster, new)
+    old.freeze()  # a planned handover would wait for the backup
+    try:
+        cluster.wait_until(lambda: any(cluster.role(node) == "leader" for node in cluster.nodes if node is not old))
+    finally:
+        old.thaw()
 
     def restored():
         job = new.client().post("/hub/backups/restore", wish, headers=same).json().get("job")

@@ -12,7 +12,7 @@ from mock_hub import bearer
 from spread_collections import groups_of, make_spread, metric, points_of
 from test_erasure import erase, traces
 from test_placement import on_two_of_three, replicas
-from test_tenant_moves import SETTINGS, assert_alike, company, leaders_rest, move  # noqa: F401
+from test_tenant_moves import SETTINGS, assert_alike, leaders_rest, move
 from test_tenants_together import FAST, insist
 from traces import VECTOR, found
 
@@ -378,7 +378,6 @@ def test_another_tenant_gets_it(company):
 def test_an_erased_tenant_leaves_the_other_groups_too(company):
     world = company(**SETTINGS)
     cluster, client, mark = world.cluster, world.client("acme"), secrets.token_hex(8)
-    cluster.wait_until(lambda: leaders_rest(cluster))  # an erasure that loses its leader is answered with 503
     for name in ("deleted_before", "docs"):
         make_spread(cluster, client, name, 3, dimension=4)
         client.ok("POST", f"/collections/{name}/points", {"points": [{"id": f"id-{mark}-{n}", "vector": VECTOR, "payload": {"note": f"payload-{mark}"}} for n in range(50)]})

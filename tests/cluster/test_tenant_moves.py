@@ -18,6 +18,8 @@ from traces import found, leave
 
 # So many that each node leads some beside shard 0.
 SETTINGS = {**FAST, "cluster.groups": "7"}
+# A group of two replicas loses its leader when either stalls for an election timeout, and the writes in flight get 503.
+OUTLASTS_STALLS = {"cluster.election_timeout_ms": "3000"}
 
 
 def everywhere(company, **settings):
@@ -74,17 +76,6 @@ def leaders_rest(cluster):
     leaders = list(cluster.shards().values())
     counts = [leaders.count(str(number)) for number in range(1, len(cluster.nodes) + 1)]
     return len(leaders) == int(SETTINGS["cluster.groups"]) and max(counts) - min(counts) <= 1
-
-
-@pytest.fixture
-def company(company):
-    """With SETTINGS alone, it waits for the leaders to spread out: a long request whose leader hands over gets 503."""
-    def start(**settings):
-        world = company(**settings)
-        if settings == SETTINGS:
-            world.cluster.wait_until(lambda: leaders_rest(world.cluster))
-        return world
-    return start
 
 
 def move(cluster, user):
@@ -176,7 +167,7 @@ def test_a_month_goes_on_where_it_comes_back(company):
 
 
 def test_its_data_travel_to_other_nodes_and_leave_the_old_ones(company):
-    world = on_two_of_three(company, **FAST, **{"cluster.compare_after_seconds": "2"})
+    world = on_two_of_three(company, **FAST, **OUTLASTS_STALLS, **{"cluster.compare_after_seconds": "2"})
     cluster, has = world.cluster, replicas(world.cluster)
     name, user = next(iter(world.users.items()))
     with Writers(world, cluster.nodes) as writers:
@@ -197,7 +188,7 @@ def test_its_data_travel_to_other_nodes_and_leave_the_old_ones(company):
 
 
 def test_one_that_is_cancelled_stays_and_the_replicas_go_back(company):
-    world = on_two_of_three(company, **FAST)
+    world = on_two_of_three(company, **FAST, **OUTLASTS_STALLS)
     cluster, has, user = world.cluster, replicas(world.cluster), next(iter(world.users.values()))
 
     def is_cancelled():

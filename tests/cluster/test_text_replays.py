@@ -4,10 +4,10 @@ from embedding_server import embedding
 from model_server import ModelServer, providers_setting
 from spread_collections import make_spread
 from test_spread import COMPARED
-from test_tenant_moves import SETTINGS, assert_alike, company  # noqa: F401
+from test_tenant_moves import SETTINGS, assert_alike
 
 
-def test_a_replay_to_a_distributed_collection(company, tmp_path):  # noqa: F811
+def test_a_replay_to_a_distributed_collection(company, tmp_path):
     with ModelServer() as models:
         world = company(**SETTINGS, **COMPARED, **providers_setting(tmp_path, models.embedder(batch_max=2)))
         client = world.client("acme")

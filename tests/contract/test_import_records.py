@@ -161,6 +161,15 @@ def test_a_second_file_without_ids_overwrites_nothing(importer, kind):
     assert importer.vectors()["1"] == importer.vectors()["2"] == importer.vectors()["b1"]
 
 
+def test_a_resumed_import_without_ids_overwrites_nothing(importer):
+    importer.load("first.jsonl", jsonl({"id": "2", "vector": [1, 0]}))
+    importer.load("second.jsonl", jsonl({"vector": [0, 1]}, {"vector": [0, 1]}), "--limit", "1")
+    assert "--overwrite" in importer.run("second.jsonl", "--resume", code=6)
+    assert importer.vectors()["2"] == [1, 0]
+    importer.run("second.jsonl", "--resume", "--overwrite")
+    assert importer.vectors()["2"] == [0, 1]
+
+
 def test_another_metric_is_reported(importer):
     assert "warning" not in importer.load("r.jsonl", jsonl(*insects()), "--metric", "dot")
     assert "warning" not in importer.run("r.jsonl") + importer.run("r.jsonl", "--metric", "dot")

@@ -15,7 +15,7 @@ namespace {
 enum class question : std::uint8_t { write = 3, give_up = 4, graph = 5 };
 enum class state : std::uint8_t { at_work, done, failed };
 
-constexpr std::int64_t answered_after_us = 1'000'000;  ///< that it goes on
+constexpr std::int64_t answered_after_us = 100'000;    ///< that it goes on; a job must stop within a move's cutover
 constexpr std::int64_t forgotten_us = 15'000'000;      ///< so long after the last question nobody wants it
 constexpr std::int64_t stuck_us = 300'000'000;         ///< so long without a point, another one does it; reading back counts none
 constexpr std::size_t errands_max = 2;                 ///< whoever has so many is not free

@@ -8,6 +8,7 @@
 #include "base/codec.hpp"
 #include "shard_world.hpp"
 #include "storage/index/checked_graph.hpp"
+#include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/text/word_lists.hpp"
 #include "tests/support/segment_file_bytes.hpp"
@@ -136,7 +137,7 @@ TEST_CASE("a segment file gives back what was written") {
         const auto made = (codes ? codes->bytes() : 0) + ((*opened)->text() ? (*opened)->text()->notes_bytes() : 0) +
                           ((*opened)->sparse() ? (*opened)->sparse()->bytes() : 0) +
                           ((*opened)->checked() ? (*opened)->checked()->duplicates().bytes() : 0);
-        CHECK(parts.vectors + parts.payload + parts.index == bytes.size() + made);
+        CHECK(parts.vectors + parts.payload + parts.index == bytes.size() + made + (*opened)->checksums().bytes());
         CHECK(written(s, directory.path() + "/again") == bytes);
       }
     }

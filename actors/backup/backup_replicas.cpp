@@ -203,7 +203,7 @@ backup_replicas::reply<std::string> backup_replicas::answer(std::uint64_t from, 
     }
     return !told.empty();
   };
-  const wait_time patience((what == question::give_up ? 5 : 1) * answered_after_us);
+  const wait_time patience(what == question::give_up ? 5'000'000 : answered_after_us);
   if (const bool ended = co_await changed_.wait(has_ended, patience); ended) co_return told;
   co_return answer_of(state::at_work, mine->points);
 }

@@ -1,0 +1,275 @@
+"""The table of features. Each row is combined with every other one.
+
+A feature's scenario is a generator: it prepares, yields while the data changes and other features act, and then uses
+what it prepared. It receives the names of the features that have acted meanwhile.
+"""
+
+import contextlib
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from backup_steps import (
+    back_up,
+    back_up_to_bucket,
+    cluster_job,
+    ctl_ok,
+    lose_backup_files,
+    new_master_key,
+    restore_over,
+    run_job,
+)
+from cluster_nodes import PATIENCE, Cluster
+from cypher_client import RefusedError
+from feature_deployment import MARKER, POINTS, Tenant
+from qdrant_routes import Qdrant
+
+
+def eventually_passes(check):
+    deadline = time.monotonic() + PATIENCE
+    while time.monotonic() < deadline:
+        with contextlib.suppress(AssertionError, RefusedError):
+            return check()
+        time.sleep(0.05)
+    return check()
+
+
+def migrate(tenant, kind, **options):
+    body = {"migration_type": kind, **options}
+    return run_job(tenant.deployment.operator(), f"/hub/tenant/{tenant.id}/migrate", body)
+
+
+def tenants(tenant):
+    neighbour = Tenant(tenant.deployment, tenant.features)
+    neighbour.check_empty()
+    neighbour.writes = 10
+    neighbour.create()
+    yield
+    neighbour.check()
+    neighbour.clear()
+
+
+def encryption(tenant):
+    yield
+    deployment = tenant.deployment
+    tenant.client().seal("docs")
+    for file in deployment.directory.rglob("*"):
+        with contextlib.suppress(FileNotFoundError, IsADirectoryError):
+            assert "exports" in file.parts or MARKER.encode() not in file.read_bytes(), file
+    for name, content in list(deployment.s3.objects.items()):
+        assert "/keys/" in name or content.startswith(b"WGLFILE2"), name
+
+
+def key_rotation(tenant):
+    yield
+    deployment = tenant.deployment
+    new_master_key(deployment.key_file)
+    for node in deployment.nodes:
+        rotated = deployment.operator(node).ok("POST", "/cluster/encryption/rotate", {})
+        assert rotated["key_id"] != rotated["previous_key_id"]
+
+
+def distributed(tenant):
+    yield
+    tenant.wait_until_distributed()
+
+
+def split(tenant):
+    """The collection outgrows its shards, and is distributed or resharded."""
+    yield
+    api = Qdrant(tenant.client())
+    large = [point | {"payload": {"text": "x" * 80_000}} for point in tenant.points(tenant.points_version)]
+    api.ok("PUT", "/collections/docs/points", {"points": large})
+    Cluster.wait_until(lambda: len(api.client.ok("GET", "/collections/docs")["sharding"].get("groups", [])) >= 4)
+    tenant.write()
+
+
+def quotas(tenant):
+    def set_limit():
+        tenant.deployment.operator().ok("PUT", f"/hub/tenant/{tenant.id}/quota", {"limits": {"vector_count": POINTS}})
+
+    def check_usage():
+        assert tenant.client().ok("GET", "/hub/usage/quota")["quota"]["vectors"]["used"] == POINTS
+
+    set_limit()
+    if "erasure" in (yield):
+        set_limit()
+    eventually_passes(check_usage)
+    refused = Qdrant(tenant.client()).request("PUT", "/collections/docs/points", {"points": tenant.points(1000)[:1]})
+    assert refused.code == "QUOTA_EXCEEDED", refused
+
+
+def recovery(tenant):
+    client = tenant.client()
+    Cluster.wait_until(lambda: client.ok("GET", "/hub/restore-points")["earliest"])
+    tenant.write()
+    saved, position = tenant.state, client.ok("GET", "/hub/restore-points")["latest"]["lsn"]
+    if "erasure" in (yield):
+        refused = tenant.client().post("/hub/backups/restore", {"lsn": position, "overwrite": True})
+        assert refused.code == "VALIDATION_ERROR", refused
+        return
+    restore_over(tenant.client(), lsn=position)
+    tenant.state = saved
+
+
+def snapshots(tenant):
+    saved, name = tenant.points_version, Qdrant(tenant.client()).ok("POST", "/collections/docs/snapshots")["name"]
+    acted = yield
+    api = Qdrant(tenant.client())
+    if acted & {"erasure", "transfer"}:
+        assert api.ok("GET", "/collections/docs/snapshots") == []
+        return
+    api.ok("PUT", "/collections/docs/snapshots/recover", {"location": name})
+    tenant.points_version = saved
+
+
+def backups(tenant):
+    saved, backup = tenant.state, back_up(tenant.client(), format="json")
+    yield
+    restore_over(tenant.client(), backup_id=backup)
+    tenant.state = saved
+
+
+def incremental_backups(tenant):
+    base = back_up(tenant.client(), format="native")
+    yield
+    saved, increment = tenant.state, back_up(tenant.client(), format="native", mode="incremental", base_id=base)
+    tenant.write()
+    restore_over(tenant.client(), backup_id=increment)
+    tenant.state = saved
+
+
+def bucket(tenant):
+    saved, backup = tenant.state, back_up_to_bucket(tenant.client())
+    yield
+    lose_backup_files(tenant.deployment.nodes, backup)
+    restore_over(tenant.client(), backup_id=backup)
+    tenant.state = saved
+
+
+def cluster_backups(tenant):
+    deployment = tenant.deployment
+    saved, backup = tenant.state, cluster_job(deployment.operator())["backup_id"]
+    yield
+    with deployment.replacement() as node:
+        cluster_job(deployment.operator(node), f"/{backup}/restore")
+        tenant.check(tenant.client(node), saved)
+    deployment.operator().ok("DELETE", f"/cluster/backups/{backup}")
+
+
+def stale_reads(tenant):
+    def check_replicas():
+        for node in tenant.deployment.nodes:
+            tenant.check(tenant.client(node, **{"X-Waggle-Consistency": "eventual"}))
+
+    eventually_passes(check_replicas)  # Whatever the replicas cache now must not outlive the other feature's changes.
+    yield
+    eventually_passes(check_replicas)
+
+
+def clone(tenant):
+    yield
+    target = Tenant(tenant.deployment, tenant.features)
+    migrate(tenant, "clone", target_tenant_id=target.id)
+    tenant.check(target.client())
+    target.clear()
+
+
+def transfer(tenant):
+    yield
+    target = Tenant(tenant.deployment, tenant.features)
+    migrate(tenant, "transfer_ownership", target_tenant_id=target.id)
+    tenant.check(target.client())
+    tenant.check_empty()
+    migrate(target, "transfer_ownership", target_tenant_id=tenant.id)
+    target.check_empty()
+
+
+def export(tenant):
+    yield
+    path = migrate(tenant, "export", format="jsonl")["export_path"]
+    target = Tenant(tenant.deployment, tenant.features)
+    as_target = {"node": tenant.deployment.nodes[0], "token": target.key["key"]}
+    ctl_ok("import", path, "--collection", "docs", "--create", **as_target)
+    if "graph" in tenant.features:
+        ctl_ok("graph", "import", path, **as_target)
+    tenant.check(target.client(), settings=False)
+    target.clear()
+
+
+def erasure(tenant):
+    yield
+    run_job(tenant.deployment.operator(), "/hub/tenant/cleanup", {"tenant_id": tenant.id, "confirm": True})
+    tenant.check_empty()
+    tenant.create()
+
+
+def hibernation(tenant):
+    def hibernate():
+        tenant.deployment.operator().ok("POST", f"/hub/tenant/{tenant.id}/hibernate")
+
+    tenant.client().seal("docs")
+    eventually_passes(hibernate)
+    yield
+    eventually_passes(hibernate)
+
+
+def crash(tenant):
+    yield
+    nodes = tenant.deployment.nodes
+    for node in nodes:
+        node.kill9()
+    for node in nodes:
+        node.spawn()
+    for node in nodes:
+        node.wait_ready()
+    for node in nodes:
+        Cluster.wait_until(lambda node=node: tenant.deployment.operator(node).get("/readyz").status == 200)
+
+
+@dataclass(frozen=True)
+class Feature:
+    # None if its options, or what `Tenant` writes and checks under its name, are all there is to it.
+    scenario: Callable | None = None
+    # What `Deployment` must configure.
+    options: tuple = ()
+    # A request that uses it, if it needs multi-tenant mode.
+    tenant_request: tuple | None = None
+
+
+MIGRATE = ("POST", "/hub/tenant/{id}/migrate")
+FEATURES = {
+    "standalone": Feature(options=("standalone",)),
+    "cluster": Feature(options=("cluster",)),
+    "tenant_databases": Feature(options=("tenant_databases",)),
+    "graph": Feature(),
+    "named_vectors": Feature(),
+    "quantization": Feature(),
+    "aliases": Feature(),
+    "key_rotation": Feature(key_rotation, ("encryption",)),
+    "split": Feature(split, ("cluster", "split")),
+    "crash": Feature(crash),
+    "backups": Feature(backups),
+    "shared_backups": Feature(backups, ("shared_backups",)),
+    "incremental_backups": Feature(incremental_backups),
+    "bucket": Feature(bucket, ("bucket",)),
+    "recovery": Feature(recovery, ("recovery",)),
+    "snapshots": Feature(snapshots),
+    "distributed": Feature(distributed, ("cluster",)),
+    "encryption": Feature(encryption, ("encryption",)),
+    "cluster_backups": Feature(cluster_backups),
+    "stale_reads": Feature(stale_reads, ("cluster",)),
+    "hibernation": Feature(hibernation, tenant_request=("POST", "/hub/tenant/{id}/hibernate")),
+    "clone": Feature(clone, tenant_request=MIGRATE),
+    "export": Feature(export, tenant_request=MIGRATE),
+    "transfer": Feature(transfer, tenant_request=MIGRATE),
+    "quotas": Feature(quotas, tenant_request=("PUT", "/hub/tenant/{id}/quota")),
+    "erasure": Feature(erasure, tenant_request=("POST", "/hub/tenant/cleanup")),
+    "tenants": Feature(tenants, tenant_request=("GET", "/cluster/tenants")),
+}
+
+# Options with which no node starts, and what it says.
+REFUSED = {
+    frozenset({"cluster", "tenant_databases"}): "can't be storage in a cluster",
+    frozenset({"encryption", "shared_backups"}): "can't be combined with tenancy.encryption.enabled",
+}

@@ -53,9 +53,24 @@ def test_an_encrypted_node_becomes_a_cluster_through_its_backup(shell):
     write(shell, "docs", "a")
     shell.run("wagglectl cluster backup create")
     shell.stop_last_job()
+    shell.run("export WAGGLE_TENANCY__ENCRYPTION__ENABLED=true WAGGLE_TENANCY__ENCRYPTION__KEY_FILE=master.key")
     shell.run(block("cluster", "--data-dir n1"))
     shell.wait_for_node()
     shell.run("wagglectl cluster restore $(ls share)")
+    assert contents(shell) == {"docs": ["a"]}
+    shell.run(block("encryption", "backup upload"), replace={"BACKUP_FILE": "share/*/tenants/*.wgb"})
+    assert [backup["vector_count"] for backup in shell.ctl("backup list")["backups"]] == [1]
+
+
+def test_an_encrypted_node_becomes_a_cluster_in_place(shell):
+    shell.run(block("encryption", "openssl rand"))
+    shell.wait_for_node()
+    write(shell, "docs", "a")
+    shell.stop_last_job()
+    shell.run(block("encryption", "--to collection"))
+    shell.wait_for_node()
+    shell.run("export WAGGLE_TENANCY__ENCRYPTION__ENABLED=true")
+    join_two_nodes(shell)
     assert contents(shell) == {"docs": ["a"]}
 
 

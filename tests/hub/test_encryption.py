@@ -95,8 +95,8 @@ def test_backups_are_what_they_were(place):
     assert answer.json()["backup"]["checksum"] == backup["checksum"]
 
 
-def test_backups_of_the_cluster_are_all_that_lies_in_clear(place):
-    """They have to open without this node's keys. Nothing else is left by making them, whether they come to their end or not."""
+def test_backups_of_the_cluster_leave_no_plaintext(place):
+    """Nothing else is left by making them, whether they come to their end or not."""
     at = place()
     mark, operator, folder = secrets.token_hex(8), at.world.service(), at.data_dir / "cluster_backups"
     leave(at.world.client("acme"), mark, 5000)
@@ -108,7 +108,7 @@ def test_backups_of_the_cluster_are_all_that_lies_in_clear(place):
 
     operator.post("/cluster/backups")
     made = end()
-    assert made["state"] == "completed" and {path for _, path in found(folder, mark)} == {f"{made['backup_id']}/tenants/{at.world.users['acme']}.wgb"}
+    assert made["state"] == "completed" and found(folder, mark) == set()
     states = set()
     for n in range(8):
         operator.post("/cluster/backups")
@@ -126,7 +126,7 @@ def test_backups_of_the_cluster_are_all_that_lies_in_clear(place):
     while (job := next(j for j in operator.ok("GET", "/cluster/backups")["jobs"] if j["kind"] == "verify"))["state"] == "running":
         time.sleep(0.02)
     assert job["state"] == "completed"
-    assert {path.split("/")[0] for _, path in found(at.data_dir, mark)} == {"cluster_backups"}
+    assert found(at.data_dir, mark) == set()
     assert at.world.client("acme").ok("GET", "/collections/docs")["vector_count"] == 5001
 
 

@@ -228,7 +228,8 @@ void visited_set::begin(std::size_t rows) {
     std::fill(tags_.begin(), tags_.end(), std::uint8_t{0});
     epoch_ = 1;
   }
-  insert(rows_ = static_cast<std::uint32_t>(rows));
+  rows_ = static_cast<std::uint32_t>(rows);
+  insert(no_row);
 }
 
 walk_result walk_graph(const graph_view& graph, const row_distances& distances, const walk_bounds& bounds, const row_filter& accept,

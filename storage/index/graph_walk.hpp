@@ -14,10 +14,11 @@
 //                        rows alone: it passes through a refused neighbour to the neighbours of that (ACORN, arXiv 2403.04871)
 //
 // Where the query lies among refused rows and the accepted ones are elsewhere, both miss some of the nearest. The first rows seen tell.
-#include <algorithm>
 #include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <limits>
 #include <span>
 #include <utility>
@@ -36,29 +37,40 @@ class visited_set {
  public:
   void begin(std::size_t rows);
   /// True the first time that `row` is asked about.
-  bool insert(std::uint32_t row) { return std::exchange(tags_[row], epoch_) != epoch_; }
+  bool insert(std::uint32_t row) { return std::exchange(tags_[row + 1], epoch_) != epoch_; }
   /// Of a list that is filled up to `slots` with `no_row`: those asked about for the first time go to `out`, which has as many; returns how many.
   std::size_t insert_all(const std::uint32_t* list, std::size_t slots, std::uint32_t* out) {
     // Whether a row was seen, or is the last, no processor can guess: the first is decided without a branch, the second seldom asked.
     constexpr std::size_t at_once = 8;
-    std::uint8_t* const tags = tags_.data();
+    std::uint8_t* const tags = tags_.data() + 1;
     const std::uint32_t rows = rows_;
     const std::uint8_t epoch = epoch_;
     std::size_t n = 0, i = 0;
     const auto look_at = [&](std::uint32_t row) {
       out[n] = row;
-      n += std::exchange(tags[std::min(row, rows)], epoch) < epoch;
+      n += std::exchange(tags[static_cast<std::int32_t>(row)], epoch) < epoch;
     };
     for (; i + at_once <= slots; i += at_once) {
       if (list[i] == no_row) return n;
+      if (has_damaged_link(list + i, rows)) [[unlikely]] return n;
       WAGGLE_EACH_ROW(j, at_once) look_at(list[i + j]);
     }
-    for (; i < slots; ++i) look_at(list[i]);
+    for (; i < slots && list[i] < rows; ++i) look_at(list[i]);
     return n;
   }
 
  private:
-  std::vector<std::uint8_t> tags_;  ///< the one behind the rows counts as seen, and stands for `no_row` and for damaged links
+  /// Whether one of eight mapped links is neither a row nor `no_row`. Checked one by one, they would slow a search down.
+  static bool has_damaged_link(const std::uint32_t* links, std::uint32_t rows) {
+    using four_links = std::uint32_t __attribute__((vector_size(16)));
+    four_links first, second;
+    std::memcpy(&first, links, sizeof first);
+    std::memcpy(&second, links + 4, sizeof second);
+    const auto outside = std::bit_cast<std::array<std::uint64_t, 2>>((first + 1 > rows) | (second + 1 > rows));
+    return (outside[0] | outside[1]) != 0;
+  }
+
+  std::vector<std::uint8_t> tags_;  ///< first that of `no_row`, which counts as seen
   std::uint32_t rows_ = 0;
   std::uint8_t epoch_ = 0;
 };

@@ -35,20 +35,21 @@ def test_any_node_shows_the_damage_of_another_and_its_status_without_a_quorum(ma
 
 @pytest.mark.full
 def test_a_distributed_collection_serves_and_backs_up_the_rest(make_cluster):
-    cluster = make_cluster(1, **{"cluster.groups": "3"})
-    (node,) = cluster.nodes
+    cluster = make_cluster(2, **{"cluster.groups": "3"})
+    node = cluster.nodes[0]
     client, rows = node.client(), random_rows(count=9000)
     make_spread(
         cluster, client, shards=2, dimension=DIMENSION, metric="euclidean", hnsw={"m": 4, "ef_construction": 16}
     )
     write(client, rows)
     client.seal("docs")
-    compact(client)
-    node.stop()
-    lost = [n for link in links(node) for n in lose_two(link, rows)]
-    client = node.start().client()
+    for one in cluster.nodes:
+        cluster.wait_until(lambda one=one: compact(one.client()) or len(links(one)) == 2)
+    lost, same = ([n for link in links(one) for n in lose_two(link, rows)] for one in cluster.nodes)
+    assert lost == same
+    assert wagglectl(node, "", "scrub").returncode == 1
     check_the_rest_is_served(client, rows, lost)
-    assert ["collection docs" in finding["detail"] for finding in doctor(node, "", "damage")] == [True, True]
+    assert {"collection docs" in finding["detail"] for finding in doctor(node, "", "damage")} == {True}
     backup = client.ok("POST", "/hub/backups", {"name": "rest", "format": "json", "skip_lost": True})["backup"]
     path = f"/hub/backups/{backup['id']}"
     cluster.wait_until(lambda: client.get(path).json().get("backup", {}).get("lost_points") == {"docs": 4})

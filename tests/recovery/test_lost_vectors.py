@@ -135,3 +135,18 @@ def test_a_link_is_restored_from_the_segments(node, rows, fault):
     shutil.rmtree(segment.parent)
     assert lost_ids(node.start().client()) == []
     check(node.client(), rows)
+
+
+@pytest.mark.full
+def test_a_loaded_shard_gets_its_vectors_back_with_the_file(node, rows):
+    node.stop()
+    (link,) = links(node)
+    intact = link.read_bytes()
+    lose_two(link, rows)
+    client = node.start().client()
+    assert search(client, rows[0]).status == 503
+    with link.open("r+b") as file:
+        file.write(intact)
+    Cluster.wait_until(lambda: search(client, rows[0]).status == 200)
+    assert search(client, rows[0]).json()["results"][0]["id"] == "p0"
+    Cluster.wait_until(lambda: health(client) == "healthy")

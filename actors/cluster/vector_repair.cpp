@@ -8,6 +8,7 @@
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "storage/kv/damage_registry.hpp"
+#include "storage/kv/linked_files.hpp"
 #include "storage/kv/quarantined_records.hpp"
 #include "storage/kv/value_reference.hpp"
 #include "storage/kv/value_sharing.hpp"
@@ -16,7 +17,9 @@ namespace waggle {
 namespace {
 
 void report_quarantine(damage_registry& registry, const shard_key& shard, char kind) {
-  const std::string where = kind == point_key_kind ? "points" : kind == snapshot_key_kind ? "a snapshot" : "the history";
+  const std::string where = kind == point_key_kind      ? "points"
+                            : kind == snapshot_key_kind ? "a snapshot"
+                                                        : "the history";
   if (registry.report({damage_kind::quarantined, shard.owner, shard.collection, "", "lost vectors in " + where}))
     log_event(log_level::error, "store", "records with lost vectors are quarantined",
               {{"tenant", to_string(shard.owner)}, {"collection", to_string(shard.collection)}, {"in", where}});
@@ -61,7 +64,8 @@ task_group::task vector_repair::repair_damaged() {
   }
   // An attempt reads the whole shard, so futile ones get a tenth of the time.
   const auto took = std::chrono::duration_cast<wait_time>(std::chrono::steady_clock::now() - began);
-  if (!damaged_.empty() || settled_changes_ != changes) co_await tasks_.sleep(std::min<wait_time>(10 * took, std::chrono::minutes(5)));
+  if (!damaged_.empty() || settled_changes_ != changes)
+    co_await tasks_.sleep(std::min<wait_time>(10 * took, std::chrono::minutes(5)));
 }
 
 boost::asio::awaitable<bool> vector_repair::end_quarantines() {
@@ -99,7 +103,9 @@ boost::asio::awaitable<bool> vector_repair::repair(std::string shard, std::optio
   const auto members = groups_.home_of(key.owner).status->members();
   std::uint64_t found = 0, left = 0;
   for (std::string after; !tasks_.cancelled();) {
-    auto find = [&] { return kind ? quarantined_records(kv_).keys(shard, *kind, after) : value_sharing(kv_).damaged_keys(shard, after); };
+    auto find = [&] {
+      return kind ? quarantined_records(kv_).keys(shard, *kind, after) : value_sharing(kv_).damaged_keys(shard, after);
+    };
     auto keys = co_await run_on(rt_, pool_kind::long_work, find);
     if (!keys) co_return false;
     if (keys->empty()) break;
@@ -110,6 +116,14 @@ boost::asio::awaitable<bool> vector_repair::repair(std::string shard, std::optio
       if (!keys->empty() && member.id != rpc_->self()) co_await repair_from(member.id, *keys, kind.has_value());
     left += keys->size();
   }
+  // Sooner than the monitor would notice. The report about quarantined points names no file.
+  if (found != 0 && left == 0 && !tasks_.cancelled())
+    kv_.damage().clear_if([&](const damage_report& one) {
+      if (one.kind != damage_kind::lost_vectors || one.tenant != key.owner || one.collection != key.collection)
+        return false;
+      const auto link = linked_files::id_of(one.file);
+      return link ? !kind && link->shard == shard : kind == point_key_kind;
+    });
   if (found != left)
     log_event(log_level::warn, "cluster", "damaged vectors were repaired from a replica",
               {{"tenant", to_string(key.owner)},

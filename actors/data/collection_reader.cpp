@@ -80,6 +80,9 @@ bool collection_reader::shows_damaged_file() const {
 }
 
 bool collection_reader::is_late() const {
+  for (const auto& cell : cells_)
+    if (const auto view = cell && cell->degraded ? cell->view() : nullptr; view && view->live().lost != 0)
+      if (!value_sharing::has_lost_vectors(*kv_, record_->owner, record_->id)) return true;  // they have been repaired
   if (shows_damaged_file()) return true;
   auto until = std::numeric_limits<std::int64_t>::max();
   for (const auto& cell : cells_)
@@ -146,7 +149,6 @@ void look_at(const view_cell& cell, collection_summary& shard) {
   shard.touched_ms = std::max(shard.build_ended_ms, cell.changed_ms.load());
   const auto view = cell.view();
   if (!view) return;
-  shard.degraded |= view->live().lost != 0;
   shard.index_bytes = view->memory().index;
   for (const auto& part : view->parts()) {
     shard.awake_points += part.live;

@@ -77,6 +77,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     unloading_ = false;
     resting_ = false;
     reload_if_damaged();
+    if (phase_ == phase::awake && core_->has_incomplete_runs() && !store_has_lost_vectors()) reload();
     if (phase_ == phase::awake && core_->next_end_ms() > node_.time.unix_ms()) {
       promise.deliver(wake_reply(cell_));
       return promise;
@@ -306,6 +307,8 @@ class shard_state final : public shard_actor::base, public tenanted {
     show_size(nullptr);
   }
 
+  bool store_has_lost_vectors() const { return node_.kv.damage().has(damage_kind::lost_vectors, key_.owner, key_.collection); }
+
   /// A shard that lacks vectors loads again when they have been repaired, overwritten or deleted.
   void watch_lost_vectors() {
     constexpr std::chrono::microseconds interval(500'000);
@@ -313,7 +316,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     if (now_us < next_watch_us_) return;
     next_watch_us_ = now_us + interval.count();
     delayed_send(this, interval + std::chrono::milliseconds(10), look_for_builds{});
-    if (!node_.kv.damage().has(damage_kind::lost_vectors, key_.owner, key_.collection)) {
+    if (!store_has_lost_vectors()) {
       refresh_due_ = true;
       resting_ = false;
     }
@@ -397,6 +400,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     if (coming_.is_partly_applied()) return;  // at the end of that delta
     core_->hide_ended(node_.time.unix_ms());
     auto view = core_->publish();
+    if (core_->has_incomplete_runs()) cell_->degraded = view->live().lost != 0;
     show_size(view.get());
     cell_->publish(std::move(view));
     if (cell_->memory.measure(*node_.memory, *cell_)) node_.loaded->add(key_, cell_);

@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 result<std::unique_ptr<kv_store>> open_store(const fs::path& directory) {
   kv_store::options options;
   options.directory = directory;
-  options.marks_syncs = true;  // or an installation's writes would hide that the WAL has lost its end
+  options.marks_syncs = directory.filename() == "kv";  // or an installation's writes would hide that the WAL has lost its end
   return kv_store::open(options);
 }
 

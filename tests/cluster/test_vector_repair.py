@@ -23,5 +23,7 @@ def test_a_new_replica_gets_all_vectors_and_a_damaged_one_is_repaired(make_clust
     for node in cluster.nodes:
         if node is not follower:
             node.kill9()
+    # The shard had loaded without the lost vectors, and loads again.
+    cluster.wait_until(lambda: local.post("/collections/docs/search", {"vector": rows[0].tolist()}).status == 200)
     check(local, rows)
     assert local.ok("GET", "/collections/docs")["status"] != "degraded"

@@ -16,7 +16,11 @@ PYTEST_WORKERS = min(16, 3 * CORES)
 # The long runs keep the cores busy, and more of them at once starve the nodes' low-priority index builds.
 LONG_RUN_WORKERS = min(16, CORES + 1)
 PYTEST_SECONDS_MAX = 5400
-UPGRADE_TESTS = ("tests/cluster/test_mixed_versions.py", "tests/released/test_rollback.py")
+UPGRADE_TESTS = (
+    "tests/cluster/test_mixed_versions.py",
+    "tests/released/test_rollback.py",
+    "tests/recovery/test_stuck_node.py",
+)
 WITHOUT_UPGRADE_TESTS = [f"--ignore={path}" for path in UPGRADE_TESTS]
 # The openCypher TCK is not part of this repository.
 TCK_FOLDER = Path(os.environ.get("OPENCYPHER_TCK", ROOT.parent / "shared/tck"))

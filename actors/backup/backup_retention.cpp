@@ -63,6 +63,10 @@ boost::asio::awaitable<void> backup_retention::retire(tenant_id user, std::strin
   for (const auto& one : *all) needed.insert(one.base_id);
   std::size_t kept = but.empty() ? 0 : 1;
   const auto whole = std::ranges::find(*all, backup_status::active, &backup_record::status);
+  // It may have the only copy of vectors that the later ones left out.
+  const auto complete = std::ranges::find_if(
+      *all, [](const backup_record& one) { return one.status == backup_status::active && one.lost_points.empty(); });
+  if (complete != all->end()) needed.insert(complete->id);
   bool forgotten = false;
   for (const auto& one : *all) {
     if (one.id == but || one.status == backup_status::failed) continue;

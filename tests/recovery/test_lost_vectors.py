@@ -76,7 +76,9 @@ def test_no_segment_file_hides_the_loss(node, rows):
 
 
 def test_a_backup_leaves_out_lost_points_on_request(node, rows):
+    complete = node.client().ok("POST", "/hub/backups", {"name": "complete", "format": "native"})["backup"]
     node.stop()
+    node.settings["backup.max_backups_per_user"] = 1
     lost = lose_two(links(node)[0], rows)
     client = node.start().client()
     refused = client.post("/hub/backups", {"name": "all", "format": "native"})
@@ -85,6 +87,7 @@ def test_a_backup_leaves_out_lost_points_on_request(node, rows):
     assert made.returncode == 0 and "left out" in made.stderr, made
     backup = client.ok("GET", f"/hub/backups/{json.loads(made.stdout)['backup']['id']}")["backup"]
     assert (backup["lost_points"], backup["vector_count"]) == ({"docs": 2}, ROWS - 2)
+    assert client.get(f"/hub/backups/{complete['id']}").status == 200, "retention must spare it"
     for option in ({"base_id": backup["id"]}, {"skip_lost": True}):
         assert client.post("/hub/backups", {"name": "more", "mode": "incremental"} | option).status == 400
     client.ok("POST", "/hub/backups/restore", {"backup_id": backup["id"], "overwrite": True})

@@ -66,7 +66,7 @@ result<std::shared_ptr<key_ring>> key_ring::open(const fs::path& data_dir, sourc
   const std::shared_ptr<key_ring> ring(new key_ring(data_dir, std::move(from), named(*key)));
   const auto directory = ring->directory_of({});
   std::error_code failed;
-  const bool begun = fs::exists(file_in(directory), failed);
+  const bool begun = has_key(directory);
   if (!over_clear && is_clear(directory / "kv"))
     return told(ec::conflict, begun ? "the data in '" + data_dir.string() + "' is not encrypted as a whole: repeat 'wagglectl tenancy encrypt'"
                                     : "the data in '" + data_dir.string() + "' is not encrypted: encrypt it with 'wagglectl tenancy encrypt', or set "
@@ -84,8 +84,7 @@ result<std::shared_ptr<key_ring>> key_ring::open(const fs::path& data_dir, sourc
   return ring;
 }
 
-result<secret_key> key_ring::read(const tenant_id& owner, const std::vector<master>& with) const {
-  const auto file = file_in(directory_of(owner));
+result<secret_key> key_ring::unwrap(const fs::path& file, const tenant_id& owner, const std::vector<master>& with) {
   const auto text = key_file::read(file);
   if (!text) return text.error();
   const auto all = key_file::decode(*text);
@@ -127,6 +126,7 @@ result<secret_key> key_ring::make(const tenant_id& owner) {
     fs::create_directories(directory_of(owner), failed);
     made = key_file::create(file_in(directory_of(owner)), text);
   }
+  if (made && keeps_copies_) static_cast<void>(key_file::create(copy_in(directory_of(owner)), text));  // else at the next start
   if (made) return key;
   if (made.error().code == ec::conflict) return read(owner, with);
   return made.error();
@@ -135,6 +135,7 @@ result<secret_key> key_ring::make(const tenant_id& owner) {
 result<void> key_ring::destroy(const tenant_id& owner) {
   const std::lock_guard one(changing_);
   if (owner.is_nil()) return told(ec::internal_error, "the node's key is never destroyed");
+  if (auto gone = key_file::destroy(copy_in(directory_of(owner))); !gone) return gone;
   return key_file::destroy(file_in(directory_of(owner)));
 }
 
@@ -143,8 +144,7 @@ result<std::vector<tenant_id>> key_ring::owners() const {
   std::error_code failed;
   for (fs::directory_iterator entry(data_dir_, failed), end; !failed && entry != end; entry.increment(failed)) {
     tenant_id owner;
-    std::error_code unknown;
-    if (parse_uuid(entry->path().filename().string(), owner.bytes) && !owner.is_nil() && fs::exists(file_in(entry->path()), unknown)) all.push_back(owner);
+    if (parse_uuid(entry->path().filename().string(), owner.bytes) && !owner.is_nil() && has_key(entry->path())) all.push_back(owner);
   }
   if (failed) return told(ec::io_error, data_dir_.string() + " can't be read: " + failed.message());
   return all;
@@ -161,6 +161,7 @@ result<void> key_ring::wrap_all(const std::vector<tenant_id>& owners, const std:
     std::vector<key_file::wrapping> wrapped;
     for (const auto& m : with) wrapped.push_back({m.id, seal(m.key.bytes(), key->bytes(), bound_to(owner))});
     files.emplace_back(file_in(directory_of(owner)), key_file::encode(wrapped));
+    if (std::error_code unknown; fs::exists(copy_in(directory_of(owner)), unknown)) files.emplace_back(copy_in(directory_of(owner)), key_file::encode(wrapped));
   }
   return key_file::replace(files);
 }

@@ -47,6 +47,8 @@ class key_ring {
   result<std::vector<tenant_id>> owners() const;
   /// Overwrites and removes it: what it has encrypted is noise from then on. Ok when there is none.
   result<void> destroy(const tenant_id& owner);
+  /// Gives each key, also each later one, a second file, and replaces a damaged file from the other. Not for offline tools.
+  result<void> keep_copies();
 
   /// Asks for the operator's key again and wraps all data keys with it. A crash leaves all of them readable with the key that was in force
   /// before or with the new one, and the same call goes on.
@@ -66,6 +68,9 @@ class key_ring {
   static master named(const secret_key& key);
   std::filesystem::path directory_of(const tenant_id& owner) const;
   std::vector<master> masters() const;
+  static std::filesystem::path copy_in(const std::filesystem::path& directory) { return directory / "data.key.copy"; }
+  static bool has_key(const std::filesystem::path& directory);
+  static result<secret_key> unwrap(const std::filesystem::path& file, const tenant_id& owner, const std::vector<master>& with);
   result<secret_key> read(const tenant_id& owner, const std::vector<master>& with) const;
   result<void> wrap_all(const std::vector<tenant_id>& owners, const std::vector<master>& with) const;
 
@@ -73,6 +78,7 @@ class key_ring {
   const source from_;
   std::mutex rotating_;            ///< before `changing_`: who makes or destroys a key doesn't wait for the operator's
   std::mutex changing_;            ///< one change of the files at a time
+  bool keeps_copies_ = false;      ///< under `changing_`
   mutable std::mutex masters_lock_;
   std::vector<master> masters_;    ///< the one in force first; a second one while it changes
 };

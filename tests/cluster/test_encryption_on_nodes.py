@@ -119,7 +119,8 @@ def test_a_damaged_key_is_mended_from_the_others(company, tmp_path):
     number = next(m["id"] for m in cluster.members() if m["name"] == bad.settings["cluster.node_id"])
     bad.stop()
     key = bad.data_dir / world.users[hurt] / "data.key"
-    key.write_text("nonsense")
+    for file in key.parent.glob("data.key*"):
+        file.write_text("nonsense")
     bad.start()
 
     def own(id):

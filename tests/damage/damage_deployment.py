@@ -2,6 +2,7 @@
 
 import contextlib
 import random
+import secrets
 import subprocess
 
 from client import Disconnected
@@ -33,21 +34,25 @@ class Template:
                 return self.nodes[-1]
 
             settings = hub.settings(**SETTINGS)
-            if shape == "cluster":
+            if shape == "encrypted":
+                (key := directory / "master.key").touch(0o600)
+                key.write_text(secrets.token_hex(32))
+                settings |= {"tenancy.encryption.enabled": "true", "tenancy.encryption.key_file": key}
+            if shape in ("cluster", "encrypted"):
                 Cluster(make, 3, {**settings, "cluster.groups": 2}, headers=OPERATOR)
             else:
                 make(settings | ({"hub.tenant_isolation": "storage"} if shape == "databases" else {})).start()
             self.world = World(hub, self.nodes[0])
-            self._fill()
+            self._fill(stored_once=shape != "encrypted")
             for node in self.nodes:
                 assert node.stop() == 0
 
-    def _fill(self):
+    def _fill(self, stored_once):
         rng = random.Random(1)
         acme, birch = (Tenant(lambda who=who: self.world.client(who), {}, rng, True) for who in ("acme", "birch"))
         birch.create(40)
         acme.create(ROWS)
-        for node in self.nodes:
+        for node in self.nodes if stored_once else []:
             Cluster.wait_until(lambda node=node: any(link.with_suffix(".parity").exists() for link in links(node)), 180)
         acme.upsert([f"fresh{n}" for n in range(20)])
         self.backup = acme.call("POST", "/hub/backups", {"name": "before", "format": "native"})["backup"]["id"]

@@ -13,9 +13,11 @@ FILES = {
     "backup_meta": ["hub_backups/{tenant}/*.meta.json"],
     "audit": ["_node/audit/*"],
     "identity": ["_node/peer.json", "_node/cluster_id"],
+    "keys": ["*/data.key"],
     "hints": [
+        "*/*.copy",
         *(f"*/kv/{name}" for name in ("OPTIONS-*", "IDENTITY", "SYNCED")),
-        *(f"_node/{name}" for name in ("*.copy", "format_version", "damage_reports", "known_peers.json")),
+        *(f"_node/{name}" for name in ("format_version", "damage_reports", "known_peers.json")),
     ],
     **SHARED_STORE,
     **TENANT_STORE,

@@ -16,8 +16,13 @@ from tenant_model import DOCS, UnavailableError, assert_same
 
 SEED = os.environ.get("DAMAGE_SEED", "1")
 STATES = ("loaded", "hibernated", "stopped")
-COMMON = [kind for kind in FILES if kind not in TENANT_STORE]
-KINDS = {"single": COMMON, "databases": ["vectors", *TENANT_STORE], "cluster": COMMON}
+COMMON = [kind for kind in FILES if kind not in (*TENANT_STORE, "keys")]
+KINDS = {
+    "single": COMMON,
+    "databases": ["vectors", *TENANT_STORE],
+    "cluster": COMMON,
+    "encrypted": ["keys", "segment", "table"],
+}
 QUICK = [
     ("single", "vectors", "zero", "stopped"),
     ("single", "segment", "truncate", "loaded"),
@@ -53,7 +58,7 @@ def prepare(world, kind, state, rng):
     elif state == "stopped":
         node.kill9()  # leaves writes in the WAL
     found = files_of(node, kind, world.tenant)
-    if kind in ("identity", "hints"):
+    if kind in ("identity", "keys", "hints"):
         return node, found
     return node, rng.choices(found, [path.stat().st_size for path in found]) if found else []
 
@@ -135,7 +140,7 @@ def hit_points(world, before, path):
 @pytest.mark.parametrize(("shape", "kind", "fault", "state"), list(cases()))
 def test_damage(template, make_node, shape, kind, fault, state):
     rng = random.Random(f"{SEED} {shape} {kind} {fault} {state}")
-    world, alone = Deployment(template(shape), make_node, rng), shape != "cluster"
+    world, alone = Deployment(template(shape), make_node, rng), len(template(shape).nodes) == 1
     node, paths = prepare(world, kind, state, rng)
     if not paths:
         pytest.skip("a closed database has an empty WAL")
@@ -160,7 +165,7 @@ def test_damage(template, make_node, shape, kind, fault, state):
         return
     if kind.startswith("backup"):
         check_old_backup(world, may_fail=alone)
-    if kind == "identity":
+    if kind in ("identity", "keys"):
         assert {path: path.read_bytes() for path in paths} == before
     if not alone:
         check_replicas(world)
@@ -169,9 +174,12 @@ def test_damage(template, make_node, shape, kind, fault, state):
 
 
 def check_store_is_reported(world, node, path, kind):
+    # Nothing records the number of the newest WAL.
+    name = str(path.with_stem("*")) if kind.endswith("wal") and not list(path.parent.glob("*.log")) else path.name
+
     def is_named():
         lines = node.log_path.read_text(errors="replace").splitlines()
-        return any(path.name in line and "runbooks.md" in line for line in lines)
+        return any(name in line and "runbooks.md" in line for line in lines)
 
     Cluster.wait_until(is_named, 20)
     if kind in TENANT_STORE:
@@ -181,7 +189,9 @@ def check_store_is_reported(world, node, path, kind):
         world.birch.check()
 
 
-@pytest.mark.parametrize("shape", ["single", pytest.param("databases", marks=pytest.mark.full), "cluster"])
+@pytest.mark.parametrize(
+    "shape", ["single", "cluster", *(pytest.param(one, marks=pytest.mark.full) for one in ("databases", "encrypted"))]
+)
 def test_every_file_is_of_a_kind_that_is_damaged(template, shape):
     made = template(shape)
     for node in made.nodes:

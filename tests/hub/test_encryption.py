@@ -194,7 +194,8 @@ def test_a_damaged_key_is_its_tenants_own_trouble(place):
     leave(at.world.client("acme"), "a")
     leave(at.world.client("birch"), "b")
     at.node.stop()
-    (at.home("acme") / "data.key").write_text("nonsense")
+    for file in at.home("acme").glob("data.key*"):
+        file.write_text("nonsense")
     at.node.start()
     assert at.world.client("acme").get("/collections").code == "TENANT_UNAVAILABLE"
     check(at.world.client("birch"), "b")

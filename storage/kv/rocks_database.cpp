@@ -76,17 +76,22 @@ namespace {
 
 // ---- RocksDB's own log ----------------------------------------------------------------------------------------------
 
+thread_local bool inside_compact_range = false;
+
 /// RocksDB's warnings and errors, into the node's log. Its own log file must not be: when a line can't be written there
 /// (a full disk), the next line aborts the process, because the packaged library has its assertions compiled in.
 class node_log final : public rocksdb::Logger {
  public:
   node_log() : rocksdb::Logger(rocksdb::WARN_LEVEL) {}
   using rocksdb::Logger::Logv;
-  rocksdb::InfoLogLevel GetInfoLogLevel() const override { return wal_gate::wants_log() ? rocksdb::INFO_LEVEL : rocksdb::WARN_LEVEL; }
+  // No event says that a compaction has needed no switch. But it logs nothing before that point, and a line before it waits.
+  rocksdb::InfoLogLevel GetInfoLogLevel() const override {
+    if (inside_compact_range) wal_gate::end_switch();
+    return rocksdb::WARN_LEVEL;
+  }
   void LogHeader(const char*, va_list) override {}
   void Logv(const char* format, va_list values) override { write(log_level::warn, format, values); }
   void Logv(const rocksdb::InfoLogLevel level, const char* format, va_list values) override {
-    wal_gate::hear_log(format);
     if (level < rocksdb::WARN_LEVEL || level >= rocksdb::HEADER_LEVEL) return;
     write(level >= rocksdb::ERROR_LEVEL ? log_level::error : log_level::warn, format, values);
   }
@@ -326,7 +331,12 @@ rocksdb::Status rocks_database::compact(kv_family family, std::string_view begin
   how.allow_write_stall = true;
   how.canceled = stop;
   const rocksdb::Slice from(begin.data(), begin.size()), to(end.data(), end.size());
-  const auto run = [&] { return db->CompactRange(how, of(family), end.empty() ? nullptr : &from, end.empty() ? nullptr : &to); };
+  const auto run = [&] {
+    inside_compact_range = true;
+    auto done = db->CompactRange(how, of(family), end.empty() ? nullptr : &from, end.empty() ? nullptr : &to);
+    inside_compact_range = false;
+    return done;
+  };
   return rewriter->compact_with(rewrite, [&] { return gate.switching(run, [&] { return has_only_sealed_memtables(*db, of(family)); }); });
 }
 

@@ -160,13 +160,6 @@ void wal_gate::end_switch() {
   gate->changed_.notify_all();
 }
 
-bool wal_gate::wants_log() { return held_gate != nullptr; }
-
-// No event says that a compaction has needed no switch. This line comes before it waits for its turn.
-void wal_gate::hear_log(std::string_view format) {
-  if (format.find("Manual compaction starting") != format.npos) end_switch();
-}
-
 // RocksDB appends to a log without any lock that a sync needs.
 rocksdb::IOStatus wal_gate::close_if_failed(rocksdb::IOStatus appended) {
   if (appended.ok()) return appended;

@@ -8,7 +8,6 @@
 #include <condition_variable>
 #include <memory>
 #include <mutex>
-#include <string_view>
 
 #include "storage/kv/function_ref.hpp"
 
@@ -28,9 +27,8 @@ class wal_gate {
   /// when no write is running and none has failed, and new writes wait until it is past its switch.
   /// It is put off while `would_wait`, which says that it would wait for another flush before that.
   rocksdb::Status switching(function_ref<rocksdb::Status()> call, function_ref<bool()> would_wait);
-  /// For the logger. While this thread holds writes back, `hear_log` needs RocksDB's informational lines.
-  static bool wants_log();
-  static void hear_log(std::string_view format);
+  /// Releases the writes that wait for this thread, if any.
+  static void end_switch();
 
  private:
   class watched_log;
@@ -40,7 +38,6 @@ class wal_gate {
   rocksdb::IOStatus close_if_failed(rocksdb::IOStatus appended);
   rocksdb::IOStatus note_sync(const rocksdb::IOStatus& synced);
   rocksdb::IOStatus sync_error();
-  static void end_switch();
 
   std::mutex mutex_;
   std::condition_variable no_syncs_, changed_;

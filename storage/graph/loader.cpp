@@ -8,6 +8,7 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/graph_header.hpp"
 #include "storage/graph/analyzers.hpp"
+#include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {
 namespace {
@@ -97,10 +98,15 @@ result<graph_version_ptr> read_graph_points(const kv_store& kv, const kv_snapsho
   std::optional<std::string> malformed;
   const auto range = keys.range(collection, shard_id{}, 'P');
   const auto visit = [&](std::string_view key, std::string_view bytes) {
+    lost_vector_marks::remove(bytes);
     if (!assembler.take(tenant_keyspace::rest(key), bytes)) malformed = tenant_keyspace::rest(key);
     return !malformed;
   };
-  const auto scan = [&] { return kv.scan(kv_family::points, range.first, range.second, visit, at); };
+  const auto scan = [&] {
+    // The vectors are copies of properties, so the graph is complete without them.
+    const lost_vector_marks marks;
+    return kv.scan(kv_family::points, range.first, range.second, visit, at);
+  };
   if (const auto scanned = within_memory(assembler, fits, scan); !scanned) return scanned.error();
   if (malformed) return malformed_graph(*malformed);
   return assembler.finish(stamp);

@@ -17,16 +17,21 @@ std::vector<json_value> items_of_list(json_value list) {
 std::string damage_remedy(json_value report, bool has_peers) {
   const std::string runbook = "; see docs/operations/runbooks.md#";
   const auto kind = shown(report["kind"]);
-  if (kind == "corrupt_file")
-    return "check the disk, and run `wagglectl scrub`" + runbook + "a-node-reports-damage";
+  if (kind == "corrupt_file") return "check the disk, and run `wagglectl scrub`" + runbook + "a-node-reports-damage";
   const std::string first = has_peers ? "wait for the repair from a replica. If none has the data, " : "";
   if (kind == "store" && report["tenant"].is_string())
     return first + "restore the tenant" + runbook + "a-tenant-is-quarantined";
   if (kind == "store") return first + "restore the node" + runbook + "the-store-is-damaged";
+  const auto tenant = shown(report["tenant"]);
+  const bool has_tenant = tenant.find_first_not_of("0-") != std::string::npos;
+  if (text_of(report["collection"]) == ":graph")
+    return first +
+           "drop the graph's vector indexes and create them again, which loses nothing, or run `wagglectl backup " +
+           (has_tenant ? "--user " + tenant + " " : "") + "restore ID --overwrite --collections :graph`" + runbook +
+           "vectors-of-the-graph-are-damaged";
   auto command =
       "wagglectl collections lost " + (report["collection"].is_string() ? shown(report["collection"]) : "NAME");
-  if (const auto tenant = shown(report["tenant"]); tenant.find_first_not_of("0-") != std::string::npos)
-    command += " --tenant " + tenant;
+  if (has_tenant) command += " --tenant " + tenant;
   return first + "overwrite or delete the points that `" + command + "` lists" +
          (kind == "quarantined" ? ", and delete the snapshots that hold them" : ", or restore a backup") + runbook +
          "vectors-are-damaged";

@@ -50,14 +50,19 @@ void describe(backup_record& about, const selection& what) {
   for (const auto* one : what.what) about.collections.push_back(one->record.config.name);
 }
 
-/// Not of the graph, whose relationships would lose their nodes.
+/// A graph with lost points is left out whole, because its relationships would lose their nodes.
 result<void> leave_out_lost(selection& what, backup_record& about, const std::atomic<bool>& stop) {
   for (const auto* one : what.what) {
-    if (one->record.config.is_graph()) continue;
     if (auto skipped = what.view.skip_lost(one->record.id, stop); !skipped) return skipped;
-    about.vectors -= one->lost;
-    if (one->lost != 0) about.lost_points[one->record.config.name] = one->lost;
+    if (one->lost == 0) continue;
+    const auto left_out = one->lost + (one->record.config.is_graph() ? one->points : 0);
+    about.vectors -= left_out;
+    about.lost_points[one->record.config.name] = left_out;
   }
+  if (std::erase_if(what.what, [](const auto* one) { return one->record.config.is_graph() && one->lost != 0; }) == 0) return {};
+  if (what.what.empty())
+    return failure(ec::tenant_unavailable, "The graph's vector indexes are damaged on disk; drop them and create them again, which loses nothing");
+  std::erase(about.collections, graph_collection_name);
   return {};
 }
 
@@ -134,6 +139,7 @@ backup_reply<backup_record> backup_creator::make(backup_record about, backup_wis
       auto verify = [&] { return leave_out_lost(**chosen, about, mine.stop); };
       const auto verified = co_await with_.threads.run(about.user, what.bytes, std::move(verify), mine.stop);
       if (!verified) facts = verified.error();
+      job.collections = about.collections;
       job.points = about.vectors;
     }
     if (!wish.skip_lost && what.bytes >= worth_sending_bytes) there = co_await is_written_elsewhere(about, wish, now_ms, mine);
@@ -148,7 +154,7 @@ backup_reply<backup_record> backup_creator::make(backup_record about, backup_wis
   const auto has_lost = [this](const auto* one) { return with_.node.kv.damage().has(damage_kind::lost_vectors, one->record.owner, one->record.id); };
   if (!facts && facts.error().code == ec::corrupt_data && !wish.skip_lost && std::ranges::any_of(what.what, has_lost)) {
     auto why = facts.error();
-    why.message += ": some vectors are damaged on disk; `skip_lost` backs up the other points";
+    why.message += "; `skip_lost` backs up the rest";
     facts = why;
   }
   chosen->reset();  // the snapshot of the store

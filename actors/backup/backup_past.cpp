@@ -36,12 +36,13 @@ backup_reply<saved_points> backup_restorer::find_saved(tenant_context who, const
     }
     view->end_when(stop);
     for (const auto& one : view->collections()) {
+      if (wish.collections && std::ranges::count(*wish.collections, one.record.config.name) == 0) continue;
       from.collections.push_back(one.record.config.name);
       from.points += one.points;
       from.bytes += one.bytes;
     }
-    from.open = [past = std::make_shared<const tenant_view>(std::move(*view))](const archive_reader::bounds& bounds) -> result<std::unique_ptr<archive_reader>> {
-      return std::unique_ptr<archive_reader>(std::make_unique<past_reader>(past, bounds.hash));
+    from.open = [past = std::make_shared<const tenant_view>(std::move(*view)), only = wish.collections](const archive_reader::bounds& bounds) -> result<std::unique_ptr<archive_reader>> {
+      return std::unique_ptr<archive_reader>(std::make_unique<past_reader>(past, bounds.hash, only));
     };
     co_return from;
   }

@@ -191,8 +191,10 @@ backup_reply<restore_report> backup_restorer::carry_out(tenant_id user, running_
   backup_job job{.id = running.job, .user = user, .kind = backup_job_kind::restore, .backup_id = wish.backup_id, .collections = from->collections};
   job.begun_ms = running.begun_ms;
   job.points = from->points;
-  if (!wish.suffix.empty())
-    for (const auto& name : from->collections) job.collections.push_back(name + wish.suffix);
+  for (const auto& name : from->collections) {
+    const bool wanted = !wish.collections || std::ranges::count(*wish.collections, name) != 0;
+    if (wanted && !wish.suffix.empty() && !wish.rename.contains(name) && name != graph_collection_name) job.collections.push_back(name + wish.suffix);
+  }
   for (const auto& [old, fresh] : wish.rename) job.collections.push_back(fresh);
   if (!wish.graph_as.empty()) job.collections.push_back(wish.graph_as);
   if (const auto begun = co_await journal_.begin_job(user, &job, mine); !begun) co_return begun.error();

@@ -72,6 +72,13 @@ void write_parameter(json_writer& w, std::string_view name, std::string_view in,
   w.end_object();
 }
 
+/// Every read accepts `allow_partial`; it is listed for those that search or page through a collection.
+bool can_be_partial(const route& r) {
+  constexpr std::string_view others[] = {"list_vectors", "discover", "broad_discovery", "semantic_focus", "file_related"};
+  if (r.function == "knn_search" || r.path.ends_with("/lost_points")) return false;
+  return r.permission == static_cast<char>(needs::read) && (r.function.find("search") != r.function.npos || std::ranges::count(others, r.function) != 0);
+}
+
 void write_parameters(json_writer& w, const route& r, const route_schema& schema) {
   w.key("parameters").begin_array();
   for (const auto name : parameters(r.path)) write_parameter(w, name, "path", true, R"({"type":"string"})", example_of_part(r.path, name));
@@ -85,6 +92,7 @@ void write_parameters(json_writer& w, const route& r, const route_schema& schema
                       example.present() ? example.as_string() : "");
     }
   }
+  if (can_be_partial(r)) write_parameter(w, "allow_partial", "query", false, R"({"type":"boolean"})", "");
   w.end_array();
 }
 

@@ -1,5 +1,7 @@
 #include "storage/backup/past_reader.hpp"
 
+#include <algorithm>
+
 #include "base/codec.hpp"
 #include "storage/backup/native_codec.hpp"
 
@@ -10,6 +12,10 @@ result<archive_part> past_reader::next() {
   part.end = at_ == view_->collections().size();
   if (part.end) return part;
   const auto& now = view_->collections()[at_];
+  if (only_ && std::ranges::count(*only_, now.record.config.name) == 0) {
+    part.ended = finish_collection();
+    return part;
+  }
   if (now.record.spread && !now.line) {
     part.ended = finish_collection();
     part.ended->problem = "This distributed collection has no point-in-time recovery for that time, which is before the upgrade was finalized or has just left the window; choose a later one, or restore a backup";

@@ -8,8 +8,9 @@ namespace waggle {
 
 class past_reader final : public archive_reader {
  public:
-  /// `hash`: with the Merkle root of each collection.
-  past_reader(std::shared_ptr<const tenant_view> view, bool hash) : view_(std::move(view)), hash_(hash) {}
+  /// `hash`: with the Merkle root of each collection. `only`: the other collections are not read, and come without points.
+  past_reader(std::shared_ptr<const tenant_view> view, bool hash, std::optional<std::vector<std::string>> only = std::nullopt)
+      : view_(std::move(view)), hash_(hash), only_(std::move(only)) {}
   result<archive_part> next() override;
 
  private:
@@ -17,6 +18,7 @@ class past_reader final : public archive_reader {
 
   const std::shared_ptr<const tenant_view> view_;
   const bool hash_;
+  const std::optional<std::vector<std::string>> only_;
   std::size_t at_ = 0;                 ///< the collection that is being read
   std::optional<point_cursor> points_;  ///< of it
   merkle_root root_;

@@ -24,6 +24,8 @@ failure outside(const restore_point& to, const restore_points& window) {
   const std::string_view field = to.at_ms ? "at" : "lsn";
   const std::string_view reason = window.earliest ? "is outside the range available for point-in-time recovery" : "cannot be restored: there are no restore points; check backup.pitr.enabled";
   failure why(ec::validation_error, std::string(field).append(": ").append(reason));
+  const auto shown = [&to](const restore_points::mark& mark) { return to.at_ms ? format_rfc3339(mark.time_ms) : std::to_string(mark.position); };
+  if (window.earliest && window.latest) why.message += ", which is " + shown(*window.earliest) + " to " + (to.at_ms ? "now" : shown(*window.latest));
   json_writer w(why.details);
   w.begin_object().member("field", field).member("reason", reason).key("earliest");
   write_mark(w, window.earliest);

@@ -53,6 +53,8 @@ failure unreadable(std::string_view collection, const failure& why) {
   named.message = "Collection '" + std::string(collection) + "' can't be read";
   json_writer(named.details).begin_object().member("collection", collection).end_object();
   named.log_text = named.message + ": " + (why.log_text.empty() ? why.message : why.log_text);
+  if (why.code == ec::corrupt_data) named.message += ": its data is damaged on disk";
+  if (why.code == ec::tenant_unavailable) named.message += ". " + why.message;
   return named;
 }
 

@@ -16,7 +16,7 @@ def test_it_is_named(node):
     client = node.start().client()
     refused = client.post("/hub/backups", {"name": "daily"})
     assert refused.status == 500 and refused.code == "BACKUP_CREATE_ERROR" and refused.json()["details"] == {"collection": "docs"}
-    assert refused.json()["message"] == "The backup could not be made: Collection 'docs' can't be read"
+    assert refused.json()["message"] == "The backup could not be made: Collection 'docs' can't be read: its data is damaged on disk"
     begun = client.post("/hub/backups", {"name": "daily"}, headers={"Prefer": "respond-async"}).json()["job"]
     while (job := client.ok("GET", f"/hub/jobs/{begun['id']}")["job"])["state"] == "running":
         pass

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <ostream>
 #include <utility>
 #include <vector>
 
@@ -101,6 +102,11 @@ outcome<bool> was_changed(reader& from, const users_collection& original, const 
 outcome<search_comparison> compare_searches(const command_context& context, const users_collection& original, const users_collection& copy) {
   reader from(context);
   search_comparison out;
+  const auto is_damaged = [&](const command_failure& why) {
+    if (!why.message.ends_with("(TENANT_UNAVAILABLE)")) return false;
+    context.io.err << "warning: searches of " << printable(original.name) << " were not compared, because the original is damaged or unavailable\n";
+    return true;
+  };
   std::uint64_t total = samples;
   for (std::uint64_t i = 0; i < std::min(samples, total); ++i) {
     const auto point = from.sample(copy, total > samples ? i * total / samples : i, total);
@@ -108,7 +114,7 @@ outcome<search_comparison> compare_searches(const command_context& context, cons
     if (!*point) break;
     const auto& [id, vector] = **point;
     const auto before = from.search(original, vector);
-    if (!before && before.error().code == exit_code::not_found) return out;
+    if (!before && (before.error().code == exit_code::not_found || is_damaged(before.error()))) return out;
     if (!before) return before.error();
     const auto after = from.search(copy, vector);
     if (!after) return after.error();
@@ -117,6 +123,7 @@ outcome<search_comparison> compare_searches(const command_context& context, cons
       continue;
     }
     const auto changed = was_changed(from, original, copy, *before, *after);
+    if (!changed && is_damaged(changed.error())) return out;
     if (!changed) return changed.error();
     if (*changed)
       ++out.changed;

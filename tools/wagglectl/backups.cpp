@@ -28,6 +28,7 @@ void print_backup(std::ostream& out, json_value b) {
                     {"collections", names_in(b["collections"])}, {"vectors", std::to_string(number_of(b["vector_count"]))},
                     {"size", format_bytes(number_of(b["size_bytes"]))}, {"format", shown(b["format"])}, {"kind", shown(b["kind"])},
                     {"base", shown(b["base_id"])}, {"checksum", shown(b["checksum"])}});
+  if (const auto lost = b["lost_points"]; lost.present()) print_pairs(out, {std::pair<std::string, std::string>("lost points", printable(lost.to_text()))});
   if (const auto warnings = b["warnings"]; warnings.is_array())
     for (const auto one : warnings.as_array()) print_pairs(out, {std::pair<std::string, std::string>("warning", shown(json_value(one)))});
 }
@@ -95,6 +96,8 @@ outcome<exit_code> tell_made(command_context& context, const outcome<json_value>
     print_backup(context.io.out, (*job)["backup"]);
   if (const auto lost = (*job)["backup"]["lost_points"]; !lost.missing())
     context.io.err << "warning: lost points were left out: " << printable(lost.to_text()) << '\n';
+  if ((*job)["backup"]["lost_points"][":graph"].present())
+    context.io.err << "warning: the whole graph was left out; drop its vector indexes, create them again, and make another backup\n";
   return exit_code::ok;
 }
 }  // namespace
@@ -212,7 +215,7 @@ outcome<exit_code> backup_commands::list(command_context& context) const {
   if (all.is_array())
     for (const auto one : all.as_array()) {
       const json_value b(one);
-      rows.push_back({shown(b["id"]), shown(b["created_at"]), shown(b["status"]), std::to_string(number_of(b["vector_count"])),
+      rows.push_back({shown(b["id"]), shown(b["created_at"]), shown(b["status"]) + (b["lost_points"].present() ? ",partial" : ""), std::to_string(number_of(b["vector_count"])),
                       format_bytes(number_of(b["size_bytes"])), shown(b["name"])});
     }
   print_table(context.io.out, {"ID", "CREATED", "STATUS", "VECTORS", "SIZE", "NAME"}, rows);

@@ -20,6 +20,7 @@
 #include "tools/wagglectl/import_arguments.hpp"
 #include "tools/wagglectl/migrate.hpp"
 #include "tools/wagglectl/moves.hpp"
+#include "tools/wagglectl/search.hpp"
 #include "tools/wagglectl/tenancy.hpp"
 #include "tools/wagglectl/tenant_arguments.hpp"
 #include "tools/wagglectl/tenant_copies.hpp"
@@ -349,6 +350,7 @@ struct command_line {
     c->add_flag("--rerank", search.rerank, "Reorder the best candidates for --text with the node's reranker");
     c->add_flag("--keyword-only", search.keyword_only, "Search for --text by BM25, even if the collection has an embedding model");
     c->add_flag("--vectors", search.vectors, "Include the vectors in JSON output");
+    c->add_flag("--allow-partial")->description("Search the other points if some vectors are damaged on disk")->disable_flag_override();
   }
 };
 
@@ -433,7 +435,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.listed_tenant, line.collection, line.snapshot_id);
   if (line.remove->parsed()) return run_collections_delete(*context, line.collection);
   if (line.collections->parsed()) return run_collections_list(*context, line.listed_tenant);
-  if (line.search_command->parsed()) return run_search(*context, line.search);
+  if (line.search_command->parsed()) return (line.search_command->count("--allow-partial") > 0 ? run_partial_search : run_search)(*context, line.search);
   if (line.audit_verify_command->parsed()) return run_audit_verify(*context, line.audit_verify);
   if (line.audit_tail_command->parsed()) return run_audit_tail(*context, line.audit_tail);
   if (line.keys_create->parsed()) return run_keys_create(*context, line.key);

@@ -78,7 +78,8 @@ outcome<exit_code> move_commands::drain(command_context& context) const {
   const auto target = "/cluster/nodes/" + encode_segment(*node) + (undo_ ? "/undrain" : "/drain");
   const auto left = [&](json_value root) -> std::string {
     if (undo_ || text_of(root["status"]) == "removable") return "";
-    return name + " still leads, or has " + number_in(root["shards_to_move"]) + " replicas to move";
+    if (const auto replicas = number_in(root["shards_to_move"]); replicas != "0") return name + " has " + replicas + " replicas to move";
+    return name + " still leads; a handover waits for running jobs, such as backups, and for a replica that can take over";
   };
   return follow(context, [&](node_api& a) { return a.post(target, "{}"); }, left,
                 undo_ ? name + " may lead and receive replicas again" : name + " is drained and can be stopped or removed");

@@ -1,4 +1,6 @@
 // `wagglectl search`: by vector, by text, or hybrid.
+#include "tools/wagglectl/search.hpp"
+
 #include <cmath>
 #include <fstream>
 #include <iomanip>
@@ -98,13 +100,17 @@ std::string score_text(json_value score) {
     out << std::fixed << std::setprecision(4) << value;
   return out.str();
 }
-}  // namespace
 
-outcome<exit_code> run_search(command_context& context, const search_options& options) {
+outcome<exit_code> search_and_print(command_context& context, const search_options& options, bool allow_partial) {
   auto request = compose(context, options);
   if (!request) return request.error();
   auto api = context.api();
-  auto root = api.post(request->target, std::move(request->body));
+  auto root = api.post(request->target, request->body);
+  if (!root && root.error().message.find("`allow_partial=true`") != std::string::npos) {
+    if (!allow_partial) return command_failure(root.error().code, root.error().message, "add --allow-partial to search the rest");
+    root = api.post(request->target + "?allow_partial=true", std::move(request->body));
+    if (root) context.io.err << "warning: lost vectors were not searched; `wagglectl collections lost` lists their points\n";
+  }
   if (!root) return root.error();
   if (context.json()) {
     context.io.out << root->to_text() << '\n';
@@ -122,5 +128,9 @@ outcome<exit_code> run_search(command_context& context, const search_options& op
   print_table(context.io.out, {"#", "SCORE", "ID", "PAYLOAD"}, rows);
   return exit_code::ok;
 }
+}  // namespace
+
+outcome<exit_code> run_search(command_context& context, const search_options& options) { return search_and_print(context, options, false); }
+outcome<exit_code> run_partial_search(command_context& context, const search_options& options) { return search_and_print(context, options, true); }
 
 }  // namespace waggle::ctl

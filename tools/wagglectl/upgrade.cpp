@@ -27,6 +27,14 @@ std::string describe_upgrade(json_value status) {
   return text;
 }
 
+/// Scripts need no --yes, unless somebody has held the upgrade.
+outcome<void> confirm_finalization(command_context& context, json_value status) {
+  const bool held = status["held"].is_bool() && status["held"].as_bool();
+  if (shown(status["state"]) == "finalized" || (!held && !context.io.in_is_terminal)) return {};
+  return confirm(context.io, std::string("Finalize the ") + (held ? "held " : "") + "upgrade and rule out a rollback",
+                 context.global.yes);
+}
+
 }  // namespace
 
 CLI::App* add_upgrade_commands(CLI::App& app) {
@@ -44,7 +52,10 @@ outcome<exit_code> run_upgrade(command_context& context, const CLI::App& command
   if (given.size() != 1) return command_failure(exit_code::usage, "'upgrade' takes exactly one command");
   const auto& action = given.front()->get_name();
   auto api = context.api();
-  const auto status = action == "status" ? api.get("/cluster/upgrade") : api.post("/cluster/upgrade/" + action, "{}");
+  auto status = api.get("/cluster/upgrade");
+  if (status && action == "finalize")
+    if (auto agreed = confirm_finalization(context, *status); !agreed) return agreed.error();
+  if (status && action != "status") status = api.post("/cluster/upgrade/" + action, "{}");
   if (!status) {
     auto why = status.error();
     if (why.code == exit_code::not_found) why.remedy = "name a node that is already upgraded with --endpoint";

@@ -136,6 +136,7 @@ def test_what_is_not_kept_is_refused(past, make_node):
         answer = client.post("/hub/backups/restore", to)
         assert answer.status == 400 and answer.code == "VALIDATION_ERROR", answer
         assert answer.error["details"]["earliest"] == points["earliest"] and answer.error["details"]["latest"] == points["latest"]
+        assert f"which is {points['earliest'][next(iter(to))]} to " in answer.text
     for body in ({"at": "yesterday"}, {"at": "2999-01-01T00:00:00Z", "lsn": 1}, {"lsn": 1, "backup_id": "x"}, {"lsn": -1}, {}):
         assert client.post("/hub/backups/restore", body).code == "VALIDATION_ERROR"
     off = make_node().start().client()

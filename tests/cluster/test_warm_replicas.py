@@ -11,6 +11,7 @@ import pytest
 from cluster_nodes import Cluster
 from cluster_world import INBOUND_SECRET, World
 from mock_hub import MockHub
+from operator_commands import wagglectl
 
 POINTS = 4200  # enough for a graph
 ONE_GROUP = {"cluster.groups": "1"}
@@ -198,6 +199,7 @@ def test_a_drain_waits_for_a_warm_successor(make_cluster):
     with oversized_files(old):
         new = join(cluster)
         assert old.client().ok("POST", "/cluster/nodes/1/drain")["status"] == "running"
+        assert "still leads; a handover waits" in wagglectl(old, "", "drain", "1", "--no-wait").stdout
         wait_for_log(old, "a handover waits for a warm replica")
     cluster.wait_until(lambda: cluster.leader() is new)
     assert metric(new, SEALED) == POINTS

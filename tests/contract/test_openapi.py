@@ -27,6 +27,8 @@ def test_the_document_describes_itself(node):
         named = re.findall(r"\{(\w+)\}", path)
         assert [p["name"] for p in operation.get("parameters", []) if p["in"] == "path"] == named, path
         assert {"200", "202", "204"} & operation["responses"].keys(), path
+    partial = {path for _, path, one in routes(document) if any(p["name"] == "allow_partial" for p in one["parameters"])}
+    assert {"/search", "/qdrant/collections/{name}/points/scroll"} <= partial and "/batch_delete" not in partial
     error = document["components"]["schemas"]["Error"]
     answer = client.get("/collections/none").json()
     assert set(error["required"]) <= answer.keys()

@@ -13,6 +13,16 @@ def backups(shell):
     return {each["name"]: each for each in shell.ctl("backup list")["backups"]}
 
 
+def test_restore_without_tenants(shell):
+    start_node(shell)
+    write(shell, "docs", "a")
+    backup = shell.ctl("backup create daily")["backup"]["id"]
+    write(shell, "docs", "mistake")
+    shell.run(block("runbooks", "cluster backup create &&"), replace={"BACKUP_ID": backup})
+    assert contents(shell) == {"docs": ["a"]}
+    assert len(shell.ctl("cluster backup list")["backups"]) == 1
+
+
 def test_backups(shell):
     start_node(shell)
     write(shell, "docs", "a")

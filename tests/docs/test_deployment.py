@@ -148,7 +148,7 @@ def restore_acme(site, acme, birch):
     operator.run(block("runbooks", "--suffix _restored"), replace=uploaded)
     assert "smoke_restored" in operator.last_output
     assert contents(operator, acme) == {"smoke": ["a", "mistake"], "smoke_restored": ["a"]}
-    operator.run(block("runbooks", "--overwrite"), replace=uploaded)
+    operator.run(block("runbooks", "tenant export"), replace=uploaded)
     assert contents(operator, acme) == {"smoke": ["a"], "smoke_restored": ["a"]}
     operator.run(
         'curl -s -X DELETE $WAGGLE_ENDPOINT/collections/smoke_restored -H "Authorization: Bearer $WAGGLE_TOKEN"'

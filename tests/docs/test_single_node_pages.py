@@ -144,3 +144,6 @@ def test_encryption(shell):
     assert not in_plain_text(shell.directory / "data")
     start_node(shell, options)
     assert contents(shell, key) == {"docs": [MARKER]}
+    shell.run(block("authentication", "tenancy decrypt"))
+    login = {"username": "root", "password": shell.output("cat password")}
+    assert call(shell, "/auth/login", body=login)["access_token"]

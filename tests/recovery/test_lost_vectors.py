@@ -45,6 +45,10 @@ def test_the_rest_is_served_and_the_operator_is_told(node, rows):
     (finding,) = doctor(node, "", "damage")
     assert str(link) in finding["detail"] and "`wagglectl collections lost docs`" in finding["remedy"]
     assert wagglectl(node, "", "collections", "lost", "docs").stdout.split() == names(lost)
+    refused = wagglectl(node, "", "search", "docs", json.dumps(vector))
+    assert refused.returncode == 1 and "--allow-partial" in refused.stderr
+    partial = wagglectl(node, "", "search", "docs", json.dumps(vector), "--allow-partial")
+    assert len(partial.stdout.splitlines()) == 11 and "not searched" in partial.stderr
 
     client.ok("POST", f"{POINTS}/delete", {"filter": {"must": [{"key": "n", "match": {"value": lost[0]}}]}})
     del rows[lost[0]]
@@ -88,11 +92,33 @@ def test_a_backup_leaves_out_lost_points_on_request(node, rows):
     backup = client.ok("GET", f"/hub/backups/{json.loads(made.stdout)['backup']['id']}")["backup"]
     assert (backup["lost_points"], backup["vector_count"]) == ({"docs": 2}, ROWS - 2)
     assert client.get(f"/hub/backups/{complete['id']}").status == 200, "retention must spare it"
+    listed = wagglectl(node, "", "backup", "list").stdout.splitlines()
+    assert [line.split()[-1] for line in listed if "partial" in line] == ["rest"]
+    drill = wagglectl(node, "", "backup", "drill", backup["id"])
+    assert drill.returncode == 0 and "not compared" in drill.stderr, drill
     for option in ({"base_id": backup["id"]}, {"skip_lost": True}):
         assert client.post("/hub/backups", {"name": "more", "mode": "incremental"} | option).status == 400
     client.ok("POST", "/hub/backups/restore", {"backup_id": backup["id"], "overwrite": True})
     check(client, {n: row for n, row in rows.items() if n not in lost})
     Cluster.wait_until(lambda: health(client) == "healthy")
+
+
+@pytest.mark.full
+def test_damage_is_named_and_spares_the_restore_of_other_collections(make_node):
+    node = make_node({"backup.pitr.enabled": "true"}).start()
+    client = node.client()
+    rows = fill(client)
+    compact(client)
+    client.ok("POST", "/collections", {"name": "t", "dimension": 2})
+    client.ok("PUT", "/collections/t/points", {"points": [{"id": "a", "vector": [1, 2]}]})
+    lose_two(links(node)[0], rows)
+    restore = ["backup", "restore", "--at", client.ok("GET", "/hub/restore-points")["latest"]["at"], "--suffix", "_a"]
+    for command in (restore, ["cluster", "backup", "create"]):
+        failed = wagglectl(node, "", *command)
+        assert failed.returncode == 1 and "damage" in failed.stdout + failed.stderr, failed
+    assert wagglectl(node, "", *restore, "--collections", "t").returncode == 0
+    assert client.ok("GET", "/collections/t_a")["vector_count"] == 1
+    assert client.ok("GET", "/hub/jobs")["jobs"][0]["collections"] == ["t", "t_a"]
 
 
 def test_lost_points_with_uuids_can_be_overwritten_and_deleted(node):

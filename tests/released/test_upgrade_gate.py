@@ -1,7 +1,9 @@
 """A node on a release's data writes only that release's formats until the upgrade is finalized."""
 
 import json
+import os
 import shutil
+import subprocess
 import time
 from datetime import datetime
 from pathlib import Path
@@ -10,7 +12,7 @@ import pytest
 
 from deployment import seal, wait_for
 from identity_world import IdentityWorld
-from node import Node, NodeFailed
+from node import Node, NodeFailed, built
 from operator_commands import doctor, wagglectl
 from released_checks import check_deployment
 from stored_formats import unreadable_by
@@ -137,6 +139,31 @@ def test_it_finalizes_by_itself_unless_it_is_held(tmp_path):
         assert (metric(client, "finalized"), metric(client, "held")) == (0, 1)
         assert not upgrade("release")["held"]
         wait_for(lambda: metric(client, "finalized") == 1, "the automatic finalization")
+
+
+@pytest.mark.parametrize("consent", [{"typed": b"y\n"}, {"flags": ["--yes"]}, {}])
+def test_finalize_asks_on_a_terminal_and_while_held(tmp_path, consent):
+    with Node(tmp_path) as node:
+
+        def finalize(typed=b"", flags=()):
+            command = [built("tools/wagglectl/wagglectl"), "--endpoint", f"http://127.0.0.1:{node.port}"]
+            keyboard, terminal = os.openpty()
+            os.write(keyboard, typed)
+            stdin = terminal if typed else subprocess.DEVNULL
+            code = subprocess.call([*command, "upgrade", "finalize", *flags], stdin=stdin)
+            os.close(keyboard)
+            os.close(terminal)
+            return code, client.ok("GET", "/cluster/upgrade")["state"]
+
+        version_file(node).parent.mkdir(parents=True)
+        shutil.copy(GOLDEN_FILE, version_file(node))
+        client = node.start().client()
+        assert finalize(b"n\n") == (1, "pending")
+        client.ok("POST", "/cluster/upgrade/hold")
+        assert finalize() == (2, "pending")
+        if not consent:
+            client.ok("POST", "/cluster/upgrade/release")
+        assert finalize(**consent) == (0, "finalized")
 
 
 def test_a_new_directory_is_finalized_and_that_of_a_later_release_is_refused(tmp_path):

@@ -7,6 +7,7 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "storage/format_gate.hpp"
 
 namespace waggle {
 namespace {
@@ -103,6 +104,9 @@ boost::asio::awaitable<std::optional<std::map<std::uint64_t, std::string>>> stat
   };
   co_await for_each_at_once(members, ask_one);
   if (answered < members.size()) co_return std::nullopt;
+  // Replicas that have lost different vectors are comparable once they have healed each other.
+  const auto lost_keys = [](const auto& one) { return one.second.substr(std::min(one.second.size(), sizeof(state_digest))); };
+  if (std::ranges::adjacent_find(told, std::ranges::not_equal_to(), lost_keys) != told.end()) co_return std::nullopt;
   co_return told;
 }
 
@@ -134,9 +138,11 @@ state_comparison::reply<std::string> state_comparison::digest(std::string questi
   if (!shown) co_return shown.error();
   if (!*seen) co_return failure(ec::not_ready);
   auto work = [this, at = std::move(*seen), id = group->id]() -> result<std::string> {
-    const auto digest = digest_of_group(with_.kv, at.get(), id, groups().hashed(), [this] { return tasks_.cancelled() || with_.kv.failed(); });
+    std::string lost;
+    const auto digest = digest_of_group(with_.kv, at.get(), id, groups().hashed(), [this] { return tasks_.cancelled() || with_.kv.failed(); },
+                                        format_gate::allows(format_gate::release_0_3) ? &lost : nullptr);
     if (!digest) return digest.error();
-    return std::string(digest->begin(), digest->end());
+    return std::string(digest->begin(), digest->end()) + lost;
   };
   co_return co_await run_on(with_.rt, pool_kind::long_work, std::move(work));
 }

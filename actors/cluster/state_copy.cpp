@@ -10,6 +10,7 @@
 #include "cluster/control/copied_state.hpp"
 #include "storage/apply/group_scan.hpp"
 #include "storage/apply/home_group.hpp"
+#include "storage/kv/lost_record_transfer.hpp"
 #include "storage/log/lz4_block.hpp"
 
 namespace waggle {
@@ -18,6 +19,7 @@ namespace fs = std::filesystem;
 
 constexpr std::uint8_t version = 3;  ///< 1: without groups; 2: records are not packed
 constexpr std::size_t part_bytes_max = 4u << 20;
+constexpr std::int64_t part_us_max = 3'000'000;  ///< lost vectors are slow to read, and fill no part
 constexpr std::size_t unpacked_bytes_max = std::size_t{1} << 30;  ///< the last record of a part may be a large one
 constexpr std::int64_t ticket_us_max = 60'000'000;
 constexpr std::size_t tickets_max = 64;
@@ -58,6 +60,11 @@ std::string write_request(const request& asked) {
 }
 
 std::int64_t now_us() { return system_clock().steady_us(); }
+
+failure log_unsent(group_id group, failure why) {
+  log_event(log_level::warn, "cluster", "a snapshot could not be sent", {{"group", group.value}, {"why", why.log_text.empty() ? why.message : why.log_text}});
+  return why;
+}
 }  // namespace
 
 // ---- giving -------------------------------------------------------------------------------------------------------------
@@ -80,7 +87,7 @@ boost::asio::awaitable<result<std::string>> state_copy::open_ticket(group_id gro
   wish* its = nullptr;
   {
     const std::lock_guard guard(lock_);
-    if (tickets_.size() >= tickets_max) co_return failure(ec::not_ready);
+    if (tickets_.size() >= tickets_max) co_return failure(ec::not_ready, "Too many transfers are open");
     its = &wishes_[group];
     its->latest.reset();
     ++its->waiting;
@@ -96,7 +103,7 @@ boost::asio::awaitable<result<std::string>> state_copy::open_ticket(group_id gro
   co_await std::move(waiting);
   const std::lock_guard guard(lock_);
   if (--its->waiting == 0) its->latest.reset();
-  if (ticket.empty()) co_return failure(ec::not_ready);
+  if (ticket.empty()) co_return failure(ec::not_ready, "This node has no replica of the group that is ready");
   co_return ticket;
 }
 
@@ -104,17 +111,18 @@ boost::asio::awaitable<result<std::string>> state_copy::part(std::string body) {
   auto asked = read_request(body);
   if (!asked) co_return asked.error();
   if (asked->group.value >= replication_groups_max) co_return failure(ec::corrupt_data);
+  const auto group = asked->group;
   const bool first = asked->ticket.empty();
   if (first) {
     auto ticket = co_await open_ticket(asked->group);
-    if (!ticket) co_return ticket.error();
+    if (!ticket) co_return log_unsent(group, ticket.error());
     asked->ticket = std::move(*ticket);
   }
   state_snapshot state;
   {
     const std::lock_guard guard(lock_);
     const auto found = tickets_.find(asked->ticket);
-    if (found == tickets_.end() || found->second.group != asked->group) co_return failure(ec::not_found);
+    if (found == tickets_.end() || found->second.group != asked->group) co_return log_unsent(group, failure(ec::not_found, "The transfer has expired"));
     found->second.used_us = now_us();
     state = found->second.state;
   }
@@ -127,8 +135,9 @@ boost::asio::awaitable<result<std::string>> state_copy::part(std::string body) {
       w.text(state.log_value);
     }
     bool more = false;
+    const auto until_us = now_us() + part_us_max;
     const auto visit = [&](std::string_view key, std::string_view value) {
-      if (records.size() >= part_bytes_max) {
+      if (records.size() >= part_bytes_max || (!last.empty() && now_us() > until_us)) {
         more = true;
         return false;
       }
@@ -150,7 +159,8 @@ boost::asio::awaitable<result<std::string>> state_copy::part(std::string body) {
     return out;
   };
   auto part = co_await run_blocking(rt_, std::move(read));
-  if (part) given_bytes_.add(part->size());
+  if (!part) co_return log_unsent(group, part.error());
+  given_bytes_.add(part->size());
   co_return part;
 }
 
@@ -246,12 +256,15 @@ boost::asio::awaitable<result<void>> state_copy::copy(std::uint64_t from, group_
       if (!head.ok() || !records) co_return failure(ec::corrupt_data);
       byte_reader r(*records);
       kv_batch batch;
+      quarantined_shards lost;
       while (r.ok() && r.left() > 0) {
         const auto kind = r.fixed<std::uint8_t>();
         const auto key = r.text(), value = r.text();
         if (is_wanted && kind == static_cast<std::uint8_t>(kv_family::raft_log) && !(*is_wanted)(key, value)) co_return failure(ec::conflict);
         if (r.ok() && kind < kv_family_count) batch.put(static_cast<kv_family>(kind), key, value);
+        lost.note(static_cast<kv_family>(kind), key, value);
       }
+      lost.mark(batch);
       if (!r.done()) co_return failure(ec::corrupt_data);
       auto write = [into, batch = std::move(batch)] { return into->write(batch, kv_sync::no); };
       if (auto written = co_await run_blocking(rt_, std::move(write)); !written) co_return written.error();

@@ -7,6 +7,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "storage/kv/archived_shard.hpp"
 #include "storage/kv/damage_registry.hpp"
 #include "storage/kv/linked_files.hpp"
 #include "storage/kv/quarantined_records.hpp"
@@ -14,18 +15,6 @@
 #include "storage/kv/value_sharing.hpp"
 
 namespace waggle {
-namespace {
-
-void report_quarantine(damage_registry& registry, const shard_key& shard, char kind) {
-  const std::string where = kind == point_key_kind      ? "points"
-                            : kind == snapshot_key_kind ? "a snapshot"
-                                                        : "the history";
-  if (registry.report({damage_kind::quarantined, shard.owner, shard.collection, "", "lost vectors in " + where}))
-    log_event(log_level::error, "store", "records with lost vectors are quarantined",
-              {{"tenant", to_string(shard.owner)}, {"collection", to_string(shard.collection)}, {"in", where}});
-}
-
-}  // namespace
 
 void vector_repair::start() {
   tasks_.every(std::chrono::seconds(1), [this] { return repair_damaged(); });
@@ -72,30 +61,49 @@ boost::asio::awaitable<bool> vector_repair::end_quarantines() {
   auto list = [this] { return quarantined_records(kv_).marks(); };
   const auto marks = co_await run_on(rt_, pool_kind::long_work, list);
   if (!marks) co_return false;
-  // A single node's history cannot be repaired, and ends by itself.
-  std::string kinds{point_key_kind, snapshot_key_kind};
-  if (rpc_) kinds += history_key_kind;
+  bool settled = true;
   std::set<std::pair<tenant_id, collection_id>> left;
   for (const auto& mark : *marks) {
     bool sound = true;
-    for (const char kind : kinds) {
+    const auto key = shard_of_prefix(mark.first);
+    for (const char kind : {point_key_kind, snapshot_key_kind, history_key_kind}) {
       const bool repaired = co_await repair(mark.first, kind);
-      if (!repaired) report_quarantine(kv_.damage(), shard_of_prefix(mark.first), kind);
-      sound = sound && repaired;
+      if (repaired) continue;
+      sound = false;
+      const bool reported = co_await report(mark.first, kind);
+      if (reported) left.emplace(key.owner, key.collection);
+      // A single node's history cannot be repaired, and ends by itself.
+      if (reported || rpc_) settled = false;
     }
     if (tasks_.cancelled()) co_return false;
     if (sound) {
       auto unmark = [&] { return quarantined_records(kv_).unmark(mark.first, mark.second); };
       const auto unmarked = co_await run_on(rt_, pool_kind::long_work, unmark);
-      sound = unmarked.has_value();
+      if (!unmarked) settled = false;
+      logged_history_.erase(mark.first);
     }
-    if (const auto key = shard_of_prefix(mark.first); !sound) left.emplace(key.owner, key.collection);
   }
   kv_.damage().clear_if([&left](const damage_report& one) {
     return one.kind == damage_kind::quarantined && one.tenant && one.collection &&
            !left.contains({*one.tenant, *one.collection});
   });
-  co_return left.empty();
+  co_return settled;
+}
+
+boost::asio::awaitable<bool> vector_repair::report(std::string shard, char kind) {
+  auto work = [&]() -> result<bool> {
+    const auto key = shard_of_prefix(shard);
+    const bool in_use = !is_history_only(kv_, shard, kind);
+    std::string where = "the history";
+    if (in_use) where = kind == point_key_kind ? "points" : "a snapshot";
+    const damage_report found{damage_kind::quarantined, key.owner, key.collection, "", "lost vectors in " + where};
+    if (in_use ? kv_.damage().report(found) : logged_history_.insert(shard).second)
+      log_event(in_use ? log_level::error : log_level::warn, "store", "records with lost vectors are quarantined",
+                {{"tenant", to_string(key.owner)}, {"collection", to_string(key.collection)}, {"in", where}});
+    return in_use;
+  };
+  const auto reported = co_await run_on(rt_, pool_kind::long_work, work);
+  co_return !reported || *reported;
 }
 
 boost::asio::awaitable<bool> vector_repair::repair(std::string shard, std::optional<char> kind) {

@@ -29,8 +29,10 @@ class vector_repair {
 
  private:
   task_group::task repair_damaged();
-  /// False if some records are still quarantined.
+  /// False if some quarantined records need another look.
   boost::asio::awaitable<bool> end_quarantines();
+  /// True if the records make a damage report, which those of the history do not.
+  boost::asio::awaitable<bool> report(std::string shard, char kind);
   /// The quarantined records of one kind of key, or without a kind the linked files. False if some are still damaged.
   boost::asio::awaitable<bool> repair(std::string shard, std::optional<char> kind);
   /// Removes the keys that it has repaired.
@@ -40,7 +42,8 @@ class vector_repair {
   kv_store& kv_;
   const group_set& groups_;
   peer_rpc* rpc_;
-  std::set<std::string> damaged_;  ///< only the task uses it
+  std::set<std::string> damaged_;                 ///< only the task uses it
+  std::set<std::string> logged_history_;          ///< likewise
   std::optional<std::uint64_t> settled_changes_;  ///< of the quarantine marks, when none was left
   task_group tasks_{rt_, "vector_repair"};
 };

@@ -10,6 +10,7 @@
 #include "actors/protocol/peer_rpc.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/tenancy/quarantine_scrub.hpp"
 #include "actors/tenancy/segment_scrub.hpp"
 #include "base/log.hpp"
 #include "base/mapping_guard.hpp"
@@ -27,7 +28,7 @@ constexpr char begin_scrub = 'B';
 std::filesystem::path last_scrub_file(const node_services& node) { return node.data_dir / "_node" / "last_scrub"; }
 
 std::string_view outcome_name(scrub_outcome outcome) {
-  constexpr std::array<std::string_view, 3> names{"repaired", "rebuilding", "damaged"};
+  constexpr std::array<std::string_view, 4> names{"repaired", "rebuilding", "damaged", "history_only"};
   return names[static_cast<std::size_t>(outcome)];
 }
 
@@ -129,6 +130,8 @@ task_group::task scrubber::step() {
   note_error(co_await run_on(with_.node.rt, scrub_pool, shared));
   for (const auto& owner : tenants)
     if (pacer_.admit(0)) co_await scrub_tenant(owner);
+  auto quarantined = [this] { return scrub_quarantined_records(with_.node.kv, with_.node.data_dir, observer()); };
+  note_error(co_await run_on(with_.node.rt, scrub_pool, quarantined));
   auto touch = [this] { std::ofstream(last_scrub_file(with_.node)).close(); };
   if (pacer_.admit(0)) note_error(co_await run_on(with_.node.rt, scrub_pool, touch));
 
@@ -144,7 +147,9 @@ task_group::task scrubber::step() {
 }
 
 result<void> scrubber::scrub_database(std::optional<tenant_id> owner) {
-  return store_scrub(with_.node.kv, owner, observer()).run(!with_.groups.any(&group_status::disk_full));
+  auto to = observer();
+  to.found = [this](scrub_finding found) { note_finding(classify_finding(with_.node.kv, std::move(found))); };
+  return store_scrub(with_.node.kv, owner, to).run(!with_.groups.any(&group_status::disk_full));
 }
 
 task_group::task scrubber::scrub_tenant(tenant_id owner) {

@@ -12,6 +12,8 @@
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/kv/kv_store.hpp"
+#include "storage/kv/lost_record_transfer.hpp"
+#include "storage/kv/quarantined_records.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {
@@ -81,6 +83,7 @@ result<bool> exchange_stores(const fs::path& data_dir) {
     const auto newer = has_gone_on(**mine, **copy, group_id{});
     if (!newer) return newer.error();
     if (*newer) return false;
+    if (auto salvaged = salvage_vectors(**mine, **copy); !salvaged) return salvaged.error();
     mine->reset();
     copy->reset();
     fs::remove_all(old, failed);
@@ -113,6 +116,7 @@ fs::path begun_mark(const fs::path& node_directory, group_id group) {
 
 /// Every byte of it can be read, and there is room for it once more.
 result<void> look_through(const kv_store& copy, const fs::path& data_dir, const std::function<bool()>& give_up) {
+  const lost_vectors_as_references carried;
   std::uint64_t bytes = 64u << 20;
   for (const auto family : {kv_family::points, kv_family::meta}) {
     const auto count = [&](std::string_view key, std::string_view value) {
@@ -135,6 +139,7 @@ void erase_log(group_id group, kv_batch& batch) {
 
 /// But for what it knows of tenants that have moved.
 result<void> erase_state(const kv_store& own, group_id group, std::uint32_t groups, const tenant_choice& tenants, kv_batch& batch) {
+  const lost_vectors_as_references discarded;
   const auto moved = group_keys::residences(group);
   for (const auto family : {kv_family::points, kv_family::meta}) {
     const auto erase = [&](std::string_view key, std::string_view) -> std::optional<std::string> {
@@ -176,6 +181,8 @@ result<void> replace_group(kv_store& own, const kv_store& copy, const copied_ten
   const auto moved = group_keys::residences(group);
   constexpr std::size_t batch_bytes_max = 4u << 20;
   const auto life = own.life();
+  const lost_vectors_as_references carried;
+  quarantined_shards lost;
   kv_batch batch;
   if (own_begin == 0) erase_log(group, batch);
   if (auto erased = erase_state(own, group, tenants.groups, std::cref(tenants), batch); !erased) return erased;
@@ -190,6 +197,7 @@ result<void> replace_group(kv_store& own, const kv_store& copy, const copied_ten
     const auto put = [&](std::string_view key, std::string_view value) {
       if (!place_of_key(key, tenants.groups).is_of(group, tenants) || key.starts_with(moved)) return true;
       batch.put(family, key, value);
+      lost.note(family, key, value);
       if (batch.bytes() < batch_bytes_max) return true;
       written = give_up() ? result<void>(failure(ec::shutting_down)) : own.write(batch, kv_sync::no, life);
       batch.clear();
@@ -212,7 +220,9 @@ result<void> replace_group(kv_store& own, const kv_store& copy, const copied_ten
   }
   for (const auto& [tenant, step] : tenants.copied.moved) batch.put(kv_family::meta, group_keys::residence(group, tenant), encode_residence(step));
   batch.put(kv_family::raft_log, log_record, value);
+  lost.mark(batch);
   if (auto last = own.write(batch, kv_sync::yes, life); !last) return last;
+  quarantined_records(own).note_change();
   return own.sync_wal();
 }
 
@@ -249,6 +259,7 @@ result<bool> take_over(kv_store& own, const fs::path& data_dir, group_id group, 
     if (auto sound = look_through(**copy, data_dir, give_up); !sound)
       return sound.error().code == ec::shutting_down ? result<bool>(sound.error()) : unusable(sound.error());
     if (auto kept = keep_votes(own, **copy, group); !kept) return kept.error();
+    if (auto salvaged = salvage_vectors(own, **copy); !salvaged) return unusable(salvaged.error());
   }
   const bool anew = is_anew(incoming_mark(directory, group));
   auto follows = goes_on && !anew ? result<succession>(succession{true, 0}) : what_follows(own, **copy, group, anew);

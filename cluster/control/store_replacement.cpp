@@ -10,6 +10,8 @@
 #include "cluster/raft/offline_log.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/kv/directory.hpp"
+#include "storage/kv/lost_record_transfer.hpp"
+#include "storage/kv/quarantined_records.hpp"
 
 namespace waggle {
 namespace {
@@ -36,6 +38,20 @@ result<void> install_fetched(kv_store& store, const std::filesystem::path& data_
   if (group.is_member && end->index == 0)
     return failure(ec::io_error, "the snapshot of group " + std::to_string(group.id.value) + " was not installed");
   return {};
+}
+
+/// A damaged store that still opens may have vectors that the sender has lost.
+result<void> salvage_for(const std::filesystem::path& node_directory, const fetched_group& group) {
+  std::error_code ignored;
+  if (!group.is_member || !std::filesystem::exists(node_directory / "kv" / "CURRENT", ignored)) return {};
+  kv_store::options options;
+  options.directory = incoming_state(node_directory, group.id);
+  const auto snapshot = kv_store::open(options);
+  if (!snapshot) return snapshot.error();
+  if (const auto marks = quarantined_records(**snapshot).marks(); marks && marks->empty()) return {};
+  options.directory = node_directory / "kv";
+  const auto damaged = kv_store::open(options);
+  return damaged ? salvage_vectors(**damaged, **snapshot) : result<void>();
 }
 }  // namespace
 
@@ -92,6 +108,8 @@ fetched_group read_log_position(group_id group, std::string_view key, std::strin
 result<void> replace_store(const std::filesystem::path& data_dir, const peer_card& self,
                            const std::vector<fetched_group>& groups) {
   const auto directory = data_dir / "_node";
+  for (const auto& group : groups)
+    if (auto salvaged = salvage_for(directory, group); !salvaged) return salvaged;
   if (auto marked = mark_store_lost(directory); !marked) return marked;
   kv_store::options options;
   options.directory = directory / "kv";

@@ -8,6 +8,8 @@
 #include "storage/apply/group_keys.hpp"
 #include "storage/apply/layout_mark.hpp"
 #include "storage/kv/directory.hpp"
+#include "storage/kv/lost_record_transfer.hpp"
+#include "storage/kv/quarantined_records.hpp"
 #include "storage/kv/tenant_route.hpp"
 #include "storage/kv/value_sharing.hpp"
 
@@ -32,8 +34,9 @@ result<void> for_each_key(const kv_store& kv, const tenant_id& owner, Visit visi
   const auto [begin, end] = tenant_keyspace::of_verified_owner(owner).owner_range();
   for (const auto family : {points, meta}) {
     result<void> bad;
+    std::string buffer;
     const auto scanned = kv.scan(family, begin, end, [&](std::string_view key, std::string_view value) {
-      if (!is_of_own_only(family, key)) bad = visit(family, key, value);
+      if (!is_of_own_only(family, key)) bad = visit(family, key, portable_value(family, key, value, buffer));
       return bad.has_value();
     });
     if (!scanned || !bad) return scanned ? bad : scanned;
@@ -162,17 +165,22 @@ class converter {
   }
 
   /// Copies what is the owner's in batches, and says how much that was.
-  static result<digest> copy(const kv_store& from, kv_store& to, const tenant_id& owner) {
+  result<digest> copy(const kv_store& from, kv_store& to, const tenant_id& owner) {
     constexpr std::size_t batch_bytes = 4u << 20;
     kv_batch batch;
+    quarantined_shards lost;
     auto copied = for_each_key(from, owner, [&](kv_family family, std::string_view key, std::string_view value) -> result<void> {
       batch.put(family, key, value);
+      lost.note(family, key, value);
       if (batch.bytes() < batch_bytes) return {};
       auto written = to.write(batch, kv_sync::no);
       batch.clear();
       return written;
     });
     if (copied && !batch.empty()) copied = to.write(batch, kv_sync::no);
+    batch.clear();
+    lost.mark(batch);
+    if (copied && !batch.empty()) copied = shared_.write(batch, kv_sync::no);
     if (!copied) return copied.error();
     auto before = digest_of(from, owner), after = digest_of(to, owner);
     if (!before || !after) return before ? after : before;
@@ -317,6 +325,7 @@ result<conversion> convert_layout(const fs::path& data_dir, group_id group, tena
   if (*mark == (apart ? layout_mark::apart : layout_mark::together)) return conversion{0, 0, true};
   if (*mark == (apart ? layout_mark::to_together : layout_mark::to_apart))
     return failure(ec::conflict, "A conversion in the opposite direction is unfinished; finish it first");
+  const lost_vectors_as_references carried;
   converter work(data_dir, group, **shared, step);
   return apart ? work.to_apart() : work.to_together();
 }

@@ -167,8 +167,9 @@ result<void> snapshot_planner::measure() {
     from_ = key.substr(range.first.size());
     auto record = decode_stored_point(from_, value);
     if (record && !record->missing.by_name.empty())
-      record = failure(ec::tenant_unavailable, "The snapshot's vectors of point '" + from_ +
-                                                   "' were lost to damage on disk; restore another snapshot or a backup");
+      record =
+          failure(ec::tenant_unavailable, "The snapshot's vectors of point '" + from_ +
+                                              "' were lost to damage on disk; restore another snapshot or a backup");
     if (!record) {
       decoded = record.error();
       return false;

@@ -192,11 +192,22 @@ result<bool> kv_store::impl::replace_if(kv_family family, std::string_view key, 
   const auto base = use();
   if (!base) return store_is_closed();
   if (parts.watch->failed()) return parts.watch->why();
+  const auto owner = values ? tenant_values::owner_of(family, key) : std::nullopt;
+  const auto sealing = owner ? std::shared_lock(values->writing()) : std::shared_lock<std::shared_mutex>();
   const std::lock_guard alone(base->conditional_write);
-  std::string stored;
+  std::string stored, room;
   auto s = base->db->Get(rocksdb::ReadOptions(), base->of(family), to_slice(key), &stored);
   if (!s.ok() && !s.IsNotFound()) return blame({base, std::nullopt}, s, "get");
-  if (!s.ok() || stored != expected) return false;
+  if (!s.ok()) return false;
+  value_reader plain(values.get());
+  const auto present = plain(family, key, stored);
+  if (!present) return present.error();
+  if (*present != expected) return false;
+  if (owner && value) {
+    const auto sealed = values->seal(*owner, *value, room);
+    if (!sealed) return sealed.error();
+    value = *sealed;
+  }
   rocksdb::WriteBatch out;
   s = add_write(out, *base, value ? kv_batch::op::put : kv_batch::op::erase, family, key, value.value_or(""));
   if (s.ok()) s = base->gate.write([&] { return write_unobserved(*base->db, out); });

@@ -147,7 +147,6 @@ void linked_files::note_broken(const link_id& link) {
 }
 
 void linked_files::note_damage(const link_id& link, bool lost) {
-  if (lost) report_lost(link);
   mapping_guard::mark_file_damaged(path_of(link));  // a loaded segment may be the same file
   std::unique_lock lock(mutex_);
   links_.insert(link);  // it may have been missing since the start

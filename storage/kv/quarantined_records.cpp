@@ -19,7 +19,8 @@ constexpr std::string_view quarantine_mark_prefix = "\xff\xff\xff\xff\xff\xff\xf
 bool is_copy_of(const value_reference& reference, std::string_view stored, std::string_view copy) {
   const auto matches = [copy](const value_reference::extent& extent) {
     return extent.position + extent.size <= copy.size() &&
-           (extent.crc == value_reference::unknown_crc || extent.crc == crc32c(copy.substr(extent.position, extent.size)));
+           (extent.crc == value_reference::unknown_crc ||
+            extent.crc == crc32c(copy.substr(extent.position, extent.size)));
   };
   return std::ranges::all_of(reference.extents, matches) &&
          value_reference::encode(reference.file, reference.extents, copy) == stored;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/checksum.hpp"
+#include "storage/kv/archived_shard.hpp"
 #include "storage/kv/file_parity.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/quarantined_records.hpp"
@@ -19,6 +20,18 @@ failure unresolved(std::string why) {
   failure f(ec::corrupt_data);
   f.log_text = std::move(why);
   return f;
+}
+
+void report_unless_archived(rocks_database& in, const link_id& link) {
+  std::string counters;
+  const auto s =
+      in.db->Get(rocksdb::ReadOptions(), in.of(kv_family::points), shard_counters_key(link.shard), &counters);
+  if (!s.IsNotFound()) in.links.report_lost(link);
+}
+
+void note_damaged_link(rocks_database& in, const link_id& link, bool lost) {
+  if (lost) report_unless_archived(in, link);
+  in.links.note_damage(link, lost);
 }
 }  // namespace
 
@@ -72,7 +85,7 @@ result<std::string_view> reference_reader::resolve(std::string_view key, std::st
   if (reference->file == value_reference::no_file) {
     if (reads_lost_as_zeros) return std::string_view(value_);
     if (lost_vectors_as_references::active()) return stored;
-    if (is_point_key(key)) base_.links.report_lost(link);
+    if (is_point_key(key)) report_unless_archived(base_, link);
     if (marks) return marked();
     return unresolved("the record is quarantined, because its vectors were lost");
   }
@@ -92,7 +105,7 @@ result<std::string_view> reference_reader::resolve(std::string_view key, std::st
       continue;
     }
     const bool lost = !recover(link, extent.offset, part) || !is_right();
-    if (!lost || is_current(key, stored)) base_.links.note_damage(link, lost);
+    if (!lost || is_current(key, stored)) note_damaged_link(base_, link, lost);
     if (lost && lost_vectors_as_references::active())
       missing.push_back(extent);
     else if (lost && marks)

@@ -16,7 +16,7 @@ namespace waggle {
 struct link_id;
 struct rocks_database;
 
-enum class scrub_outcome : std::uint8_t { repaired, rebuilding, damaged };
+enum class scrub_outcome : std::uint8_t { repaired, rebuilding, damaged, history_only };
 
 struct scrub_finding {
   std::string file;

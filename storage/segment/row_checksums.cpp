@@ -78,7 +78,8 @@ bool row_checksums::all_intact() const {
 
 bool row_checksums::keys_intact() const {
   verifier blocks(*this);
-  return std::ranges::all_of(key_sections, [&](section kind) { return blocks.intact(layout_.find(kind).value_or("")); });
+  return std::ranges::all_of(key_sections,
+                             [&](section kind) { return blocks.intact(layout_.find(kind).value_or("")); });
 }
 
 bool row_checksums::rows_intact(std::span<const std::uint32_t> rows) const {

@@ -1,6 +1,7 @@
 #pragma once
 // Checksums of each 4 KiB of the sections that filters read: seqs, ids and payloads. The file has only one checksum per
-// section; these are taken when it is opened, so that single rows can be verified later. Owned by a segment; any thread.
+// section; these are taken when it is opened, so that single rows can be verified later. Owned by a segment; any
+// thread.
 #include <atomic>
 #include <cstdint>
 #include <span>

@@ -36,7 +36,7 @@ def full(*values):
 
 
 def assert_equal_replicas(cluster):
-    """A digest covers counters, accounts, request outcomes, snapshots and history, and fails on a lost vector."""
+    """A digest covers counters, accounts, request outcomes, snapshots and history, and which vectors are lost."""
     cluster.wait_until(lambda: all(is_healthy(node.client()) for node in cluster.nodes))
     since = datetime.datetime.now(datetime.UTC)
 

@@ -29,8 +29,10 @@ std::string damage_remedy(json_value report, bool has_peers) {
            "drop the graph's vector indexes and create them again, which loses nothing, or run `wagglectl backup " +
            (has_tenant ? "--user " + tenant + " " : "") + "restore ID --overwrite --collections :graph`" + runbook +
            "vectors-of-the-graph-are-damaged";
-  auto command =
-      "wagglectl collections lost " + (report["collection"].is_string() ? shown(report["collection"]) : "NAME");
+  if (!report["collection"].is_string())
+    return first + "find the distributed collection whose searches fail, which this node cannot name" + runbook +
+           "a-node-reports-damage";
+  auto command = "wagglectl collections lost " + shown(report["collection"]);
   if (has_tenant) command += " --tenant " + tenant;
   return first + "overwrite or delete the points that `" + command + "` lists" +
          (kind == "quarantined" ? ", and delete the snapshots that hold them" : ", or restore a backup") + runbook +

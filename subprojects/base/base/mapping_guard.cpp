@@ -35,7 +35,7 @@ slot* unused_slots = nullptr;
 std::atomic<std::int64_t> damaged_slots{0};
 std::atomic<std::uint64_t> damage_epoch{0};
 std::array<std::atomic<std::uint64_t>, 4096> tags_by_epoch{};
-struct sigaction earlier_handler {};
+struct sigaction earlier_handler{};
 std::uintptr_t page_bytes = 0;
 
 slot* slot_at(std::uintptr_t address) {
@@ -84,7 +84,7 @@ void on_bus_error(int number, siginfo_t* info, void* /*context*/) {
 
 void install_handler() {
   page_bytes = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_sigaction = on_bus_error;
   action.sa_flags = SA_SIGINFO;
   ::sigaction(SIGBUS, &action, &earlier_handler);
@@ -92,7 +92,7 @@ void install_handler() {
 }  // namespace
 
 mapping_guard::mapping_guard(std::string_view bytes, int fd) {
-  struct stat status {};
+  struct stat status{};
   if (fd >= 0) ::fstat(fd, &status);
   const std::lock_guard lock(slots_mutex);
   if (page_bytes == 0) install_handler();
@@ -122,14 +122,14 @@ bool mapping_guard::damaged() const { return slot_->damaged; }
 void mapping_guard::mark_damaged() const { mark(*slot_); }
 
 bool mapping_guard::shows(const std::string& path) const {
-  struct stat status {};
+  struct stat status{};
   return ::stat(path.c_str(), &status) == 0 && slot_->file == std::pair(status.st_dev, status.st_ino);
 }
 
 void mapping_guard::set_tag(std::uint64_t tag) const { slot_->tag = tag; }
 
 void mapping_guard::mark_file_damaged(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0) return;
   const std::lock_guard lock(slots_mutex);
   for (slot* one = all_slots; one != nullptr; one = one->next)

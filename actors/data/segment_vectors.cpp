@@ -21,8 +21,9 @@ bool name_covers(std::string_view name, seq_no row) {
   constexpr std::size_t digits = 16;
   if (name.size() <= 2 * digits) return false;
   std::uint64_t first = 0, last = 0;
-  std::from_chars(name.data(), name.data() + digits, first, 16);
-  std::from_chars(name.data() + digits + 1, name.data() + 2 * digits + 1, last, 16);
+  const auto from = name.substr(0, digits), to = name.substr(digits + 1, digits);
+  std::from_chars(from.data(), from.data() + from.size(), first, 16);
+  std::from_chars(to.data(), to.data() + to.size(), last, 16);
   return first <= row.value && row.value <= last;
 }
 

@@ -38,6 +38,7 @@ answer list_damage(damage_context& c) {
 }
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): constinit runs it at compile time
 constinit const route_group<damage_context> damage_routes = {
     {"GET", "/cluster/damage", needs::node_operator, "store.damage", list_damage,
      "List the unrepaired damage on every node", ""},

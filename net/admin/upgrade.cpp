@@ -44,6 +44,7 @@ answer release_upgrade(upgrade_context& c) { return change_upgrade(c, c.upgrade.
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): constinit runs it at compile time
 constinit const route_group<upgrade_context> upgrade_routes = {
     {"GET", "/cluster/upgrade", needs::node_operator, "upgrade.status", show_upgrade,
      "Show whether the upgrade is finalized", ""},

@@ -113,8 +113,9 @@ result<backup_record> decode_backup(std::string_view json) {
   b.from_lsn = r.number<std::uint64_t>("from_lsn");
   if (const auto remote = std::ranges::find(remotes, r.text_or_none("remote")); remote != remotes.end())
     b.remote = static_cast<backup_remote>(remote - remotes.begin());
-  for (const auto& name : b.collections)
-    if (std::uint64_t count = 0; r["lost_points"][name].get_uint64(count)) b.lost_points[name] = count;
+  if (const auto lost = r["lost_points"]; lost.is_object())
+    for (const auto [name, value] : lost.as_object())
+      if (std::uint64_t count = 0; json_value(value).get_uint64(count)) b.lost_points[std::string(name)] = count;
   const auto nodes = r["nodes"];
   std::array<std::uint8_t, 16> id;
   if (!parse_uuid(b.id, id) || !nodes.is_array()) r.fail();

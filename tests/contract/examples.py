@@ -184,7 +184,9 @@ class Encrypted:
     def __init__(self, make_node, _):
         made = make_node(settings={"cluster.enabled": "true", "cluster.trust": "local", "hub.tenant_isolation": "storage",
                                    "tenancy.encryption.enabled": "true", "tenancy.encryption.key_command": "printf %064d 7"})
-        self.client = IdentityWorld(made).start().root()
+        made.environment["VECTORIZER_ADMIN_PASSWORD"] = password = "the first password"
+        world = IdentityWorld(made).start()
+        self.client = world.client(world.token("root", password))
 
     @staticmethod
     def has(example):

@@ -167,6 +167,13 @@ tenant_copies::reply<copy_job> tenant_copies::plan(tenant_id from, copy_wish wis
     if (!granted) co_return granted.error();
     target = *granted;
     limits = co_await with_.limits.find(wish.target);
+    // This node may only follow the target's group, and must not plan with names or quota that were freed before the request.
+    const auto& groups = with_.book.groups();
+    const auto& home = groups.home_of(wish.target);
+    const auto is_current = [&groups, &home, asked_us = with_.node.time.steady_us()] { return groups.leads(home) || home.status->fresh_us >= asked_us; };
+    auto waiting = home.status->progressed.wait(is_current, std::chrono::seconds(10));
+    co_await std::move(waiting);
+    if (!is_current()) co_return failure(ec::not_ready, "This node's replica of the target tenant lags; retry");
   }
   auto look = [this, &source, &target, &limits] { return moves_for(with_.node, *source, target, limits.quota); };
   auto moves = co_await run_blocking(with_.node.rt, std::move(look));

@@ -71,7 +71,7 @@ outcome<exit_code> print_node_secret(command_context& context, const std::string
 outcome<std::unique_ptr<std::streambuf>> open_encrypted_backup(const std::string& file) {
   const auto header = header_of_file(file);
   if (!portable_file::is_encrypted(header)) return std::unique_ptr<std::streambuf>();
-  const auto node = config_of_node(".");
+  const auto node = config_of_node(".", config_use::master_key);
   if (!node) return node.error();
   if (node->text("tenancy.encryption.key_file").empty() && node->text("tenancy.encryption.key_command").empty())
     return command_failure(

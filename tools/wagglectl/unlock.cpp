@@ -29,10 +29,12 @@ result<void> unlock_data(const config& node, const std::string& data_dir, bool o
   return {};
 }
 
-outcome<config> config_of_node(const std::string& data_dir) {
+outcome<config> config_of_node(const std::string& data_dir, config_use use) {
   config_sources sources;
   sources.environment = system_environment();
   sources.command_line.emplace_back("data_dir", data_dir);
+  // The rules for enabling encryption involve settings that the node may have on its command line.
+  if (use == config_use::master_key) sources.command_line.emplace_back("tenancy.encryption.enabled", "false");
   auto loaded = config::load(sources);
   if (loaded) return std::move(*loaded);
   const auto& problems = loaded.error().list;
@@ -43,7 +45,7 @@ outcome<config> config_of_node(const std::string& data_dir) {
 outcome<void> unlock_stopped(const std::string& data_dir) {
   std::error_code unknown;
   if (!fs::exists(key_ring::file_in(fs::path(data_dir) / "_node"), unknown)) return outcome<void>();
-  const auto node = config_of_node(data_dir);
+  const auto node = config_of_node(data_dir, config_use::master_key);
   if (!node) return node.error();
   if (node->text("tenancy.encryption.key_file").empty() && node->text("tenancy.encryption.key_command").empty())
     return command_failure(exit_code::usage, "The data in '" + data_dir + "' is encrypted",

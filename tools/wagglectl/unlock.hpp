@@ -10,6 +10,8 @@
 
 namespace waggle::ctl {
 
+enum class config_use : bool { everything, master_key };
+
 /// Reads the master key that `tenancy.encryption` names.
 key_ring::source master_key_source(const config& node);
 /// From here on this process reads and writes what lies in `data_dir` and in the directory of backups as ciphertext; exports stay in clear.
@@ -19,6 +21,6 @@ result<void> unlock_data(const config& node, const std::string& data_dir, bool o
 /// The same by `config.yml` and the environment, if the data in there is encrypted at all.
 outcome<void> unlock_stopped(const std::string& data_dir);
 /// What those say for a node with this directory; a failure names the first problem.
-outcome<config> config_of_node(const std::string& data_dir);
+outcome<config> config_of_node(const std::string& data_dir, config_use use = config_use::everything);
 
 }  // namespace waggle::ctl

@@ -20,7 +20,17 @@ std::string store_damage_text(const std::string& file, const std::string& detail
          std::string(store_runbook);
 }
 
-/// RocksDB names files only in the text of a status. "" if it names none.
+/// The last name with `part` in it, or "".
+std::string newest_file(const std::filesystem::path& directory, std::string_view part) {
+  std::string newest;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator it(directory, failed), end; !failed && it != end; it.increment(failed))
+    if (const auto name = it->path().filename().string(); name.find(part) != std::string::npos)
+      newest = std::max(newest, name);
+  return newest;
+}
+}  // namespace
+
 std::string file_named_in(std::string_view text) {
   constexpr std::string_view digits = "0123456789", manifest = "MANIFEST-";
   for (const std::string_view extension : {".sst", ".ldb", ".log"})
@@ -33,17 +43,6 @@ std::string file_named_in(std::string_view text) {
     return std::string(text.substr(at, text.find_first_not_of(digits, at + manifest.size()) - at));
   return text.find("CURRENT") != std::string_view::npos ? "CURRENT" : "";
 }
-
-/// The last name with `part` in it, or "".
-std::string newest_file(const std::filesystem::path& directory, std::string_view part) {
-  std::string newest;
-  std::error_code failed;
-  for (std::filesystem::directory_iterator it(directory, failed), end; !failed && it != end; it.increment(failed))
-    if (const auto name = it->path().filename().string(); name.find(part) != std::string::npos)
-      newest = std::max(newest, name);
-  return newest;
-}
-}  // namespace
 
 bool is_file_damage(const failure& why) {
   const auto says = [&why](std::string_view words) { return why.log_text.find(words) != std::string::npos; };

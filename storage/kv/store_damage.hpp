@@ -9,6 +9,8 @@
 
 namespace waggle {
 
+/// RocksDB names files only in the text of a status. "" if it names none.
+std::string file_named_in(std::string_view text);
 /// A file is corrupt, missing or unreadable. A disk that takes no writes is something else.
 bool is_file_damage(const failure& why);
 /// CORRUPT_DATA if RocksDB would take the remains of a database for a new or a complete one. Blocking.

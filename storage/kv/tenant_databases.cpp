@@ -82,7 +82,8 @@ failure tenant_databases::shut_out(const tenant_id& owner, const failure& why) {
   }
   if (news)
     log_event(log_level::error, "tenant", "the tenant's database can't be used; the tenant is quarantined",
-              {{"tenant", to_string(owner)}, {"why", why.log_text}, {"runbook", "docs/operations/runbooks.md#a-tenant-is-quarantined"}});
+              {{"tenant", to_string(owner)}, {"file", file_named_in(why.log_text)}, {"why", why.log_text},
+               {"runbook", "docs/operations/runbooks.md#a-tenant-is-quarantined"}});
   failure told(ec::tenant_unavailable);
   told.log_text = why.log_text;
   return told;

@@ -4,6 +4,7 @@ import contextlib
 import random
 import secrets
 import subprocess
+import time
 
 from client import Disconnected
 from cluster_nodes import PATIENCE, Cluster
@@ -52,8 +53,14 @@ class Template:
         acme, birch = (Tenant(lambda who=who: self.world.client(who), {}, rng, True) for who in ("acme", "birch"))
         birch.create(40)
         acme.create(ROWS)
-        for node in self.nodes if stored_once else []:
-            Cluster.wait_until(lambda node=node: any(link.with_suffix(".parity").exists() for link in links(node)), 180)
+
+        def has_parity_everywhere():
+            acme.seal()  # A new cluster is still spreading its leaders, and followers fetch only their leader's files.
+            time.sleep(0.5)
+            return all(any(link.with_suffix(".parity").exists() for link in links(node)) for node in self.nodes)
+
+        if stored_once:
+            Cluster.wait_until(has_parity_everywhere, 180)
         acme.upsert([f"fresh{n}" for n in range(20)])
         self.backup = acme.call("POST", "/hub/backups", {"name": "before", "format": "native"})["backup"]["id"]
         self.points = {"acme": acme.points, "birch": birch.points}

@@ -156,7 +156,10 @@ def test_the_quota_has_the_graph_if_the_server_sends_it(sdk, serve):
 
 
 def test_no_cookie_is_kept(sdk, serve):
-    server = serve(response({"stats": {"total_vectors": 3}}, 200, "Set-Cookie: session=acme; Path=/\r\n"))
+    counters = ["total_collections", "total_vectors", "total_storage", "api_requests", "search_count"]
+    counters += ["vectors_inserted", "vectors_deleted", "bytes_in", "bytes_out", "cpu_us"]
+    stats = {"user_id": "acme", **dict.fromkeys(counters, 3)}
+    server = serve(response({"stats": stats}, 200, "Set-Cookie: session=acme; Path=/\r\n"))
     sdk.connect(server.url, api_key=KEY)
     sdk.ok("usage")
     sdk.ok("usage")

@@ -11,6 +11,7 @@
 #include "storage/seal/guard.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
+#include "storage/segment/link_reuse.hpp"
 #include "storage/segment/segment.hpp"
 #include "storage/segment/space_rows.hpp"
 #include "storage/text/document_terms.hpp"
@@ -50,7 +51,7 @@ class writer {
     header.extended = !column || !spaces.empty() || plan_.measure == metric::manhattan;
     header.spaces = static_cast<std::uint32_t>(spaces.size());
     if (column && plan_.graph)
-      if (auto done = write_graph(header, {}, *plan_.graph, plan_.earlier, plan_.product_codes); !done) return done;
+      if (auto done = write_graph(header, {"", default_layout(plan_.measure, plan_.dimension), *plan_.graph}, plan_.earlier, plan_.product_codes); !done) return done;
     end_container(header);
     for (const auto& space : spaces)
       if (auto done = write_space(space); !done) return done;
@@ -93,10 +94,8 @@ class writer {
     if (layout.kind == vector_kind::dense && layout.measure == metric::cosine)
       each(section::inverse_norms, [](auto&& out, const entry& e) { out(bytes_of(inverse_norm(e.values))); });
     const segment_header header{plan_.key, layout.measure, layout.dimension, rows.entries.size(), plan_.range, true};
-    if (rows.has_graph) {
-      const auto earlier = graph_to_continue(plan_, rows);
-      if (auto done = write_graph(header, rows.space.name, rows.space.hnsw, earlier ? &*earlier : nullptr, rows.space.quantization == "pq"); !done) return done;
-    }
+    if (rows.has_graph)
+      if (auto done = write_graph(header, rows.space, nullptr, rows.space.quantization == "pq"); !done) return done;
     end_container(header);
     return {};
   }
@@ -197,6 +196,7 @@ class writer {
   }
 
   result<graph_data> build_with_checkpoints(const graph_checkpoint::subject& of, const earlier_graph* earlier) {
+    if (auto same = earlier ? renumbered(*earlier, of.block.count) : std::nullopt) return std::move(*same);
     if (plan_.checkpoint_rows == 0) return build_graph(of.block, of.params, cancel_, earlier);
     graph_checkpoint checkpoint(directory_, of);
     const auto saved = checkpoint.load();
@@ -211,7 +211,7 @@ class writer {
   }
 
   /// Builds over the vectors where they already lie in the file, so that a large merge needs no second copy in memory.
-  result<void> write_graph(const segment_header& of, const std::string& space, const hnsw_params& params, const earlier_graph* earlier, bool with_codes) {
+  result<void> write_graph(const segment_header& of, const vector_space& space, const earlier_graph* earlier, bool with_codes) {
     if (of.rows == 0) return {};
     if (auto done = file_.flush(); !done) return done;
     for (const auto* source : plan_.sources) source->drop_pages();
@@ -228,7 +228,8 @@ class writer {
     block.dimension = of.dimension;
     block.measure = of.measure;
     const std::span seqs(reinterpret_cast<const std::uint64_t*>(at(section::seqs)), block.count);
-    auto graph = build_with_checkpoints({plan_.key, space, params, seqs, block}, earlier);
+    const auto reused = plan_.reuse ? plan_.reuse->find(space, seqs, block) : std::nullopt;
+    auto graph = build_with_checkpoints({plan_.key, space.name, space.hnsw, seqs, block}, reused ? &*reused : earlier);
     if (!graph) return graph.error();
     const auto parts = graph->sections();
     write_section(section::graph_header, [&](auto&& out) { out(bytes_of(parts.header)); });

@@ -14,6 +14,7 @@
 namespace waggle {
 
 struct earlier_graph;
+class link_reuse;
 class segment;
 
 /// A row to be written. The source outlives the call.
@@ -28,15 +29,16 @@ struct segment_plan {
   std::uint32_t dimension = 0;
   seq_range range;                   ///< every row's seq lies in it
   std::optional<hnsw_params> graph;  ///< absent: no graph
-  const earlier_graph* earlier = nullptr;  ///< of some of the rows
+  const earlier_graph* earlier = nullptr;  ///< of some of the rows, if `reuse` has no graph of the default column
   bool product_codes = false;              ///< beside the graph
   /// Those that are dense get a graph, if they have `graph_rows_min` rows. Without a name: the default vector, where some rows lack it.
   std::span<const vector_space> indexed = {};
   std::size_t graph_rows_min = 0;
-  std::span<const segment* const> sources = {};  ///< files with some of the rows: a space's graph begins with one of theirs
+  std::span<const segment* const> sources = {};  ///< files with some of the rows
   text_analysis analysis = {};
   /// A graph is saved beside the file each time at least so many more rows are linked, and continues from what was saved. 0: neither.
   std::size_t checkpoint_rows = 0;
+  link_reuse* reuse = nullptr;  ///< is asked once for each graph
 };
 
 /// Whether files in this directory are encrypted, and so are held on the heap.

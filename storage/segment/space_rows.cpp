@@ -1,26 +1,10 @@
 #include "storage/segment/space_rows.hpp"
 
-#include "base/work_limit.hpp"
-#include "storage/segment/segment.hpp"
+#include <algorithm>
+
+#include "base/time_slice.hpp"
 
 namespace waggle {
-namespace {
-
-/// For each of `old_seqs` its place among the entries, or `no_row`. Returns how many have one.
-std::size_t map_rows(std::span<const std::uint64_t> old_seqs, const space_rows& rows,
-                     std::vector<std::uint32_t>& places) {
-  places.assign(old_seqs.size(), no_row);
-  std::size_t kept = 0, at = 0;
-  for (std::size_t old = 0; old < old_seqs.size(); ++old) {
-    while (at < rows.entries.size() && rows.entries[at].seq < old_seqs[old]) ++at;
-    if (at == rows.entries.size() || rows.entries[at].seq != old_seqs[old]) continue;
-    places[old] = static_cast<std::uint32_t>(at);
-    ++kept;
-  }
-  return kept;
-}
-
-}  // namespace
 
 std::vector<space_rows> rows_by_space(const segment_plan& plan, std::span<const picked_row> rows, bool with_default) {
   std::vector<space_rows> all;
@@ -45,24 +29,6 @@ std::vector<space_rows> rows_by_space(const segment_plan& plan, std::span<const 
       one.has_graph = wanted.layout.kind == vector_kind::dense && one.entries.size() >= plan.graph_rows_min;
     }
   return all;
-}
-
-std::optional<earlier_graph> graph_to_continue(const segment_plan& plan, const space_rows& rows) {
-  std::optional<earlier_graph> best;
-  std::size_t best_kept = 0;
-  for (const auto* file : plan.sources)
-    for (const auto& old : file->spaces()) {
-      const auto &was = old->space(), &is = rows.space;
-      if (old->graph() == nullptr || was.name != is.name || was.layout != is.layout || was.hnsw.m != is.hnsw.m ||
-          was.hnsw.ef_construction != is.hnsw.ef_construction)
-        continue;
-      std::vector<std::uint32_t> places;
-      const auto kept = map_rows(old->seqs(), rows, places);
-      if (kept <= best_kept || 2 * kept <= old->rows()) continue;
-      best = earlier_graph{*old->graph(), std::move(places)};
-      best_kept = kept;
-    }
-  return best;
 }
 
 }  // namespace waggle

@@ -1,6 +1,5 @@
 #pragma once
 // Sorts the vectors of a build's rows by vector space. Private to storage/segment; one background thread.
-#include "storage/index/graph_build.hpp"
 #include "storage/segment/segment_writer.hpp"
 
 namespace waggle {
@@ -18,8 +17,5 @@ struct space_rows {
 
 /// In the order of their first rows. `with_default`: the default vector is one of them.
 std::vector<space_rows> rows_by_space(const segment_plan& plan, std::span<const picked_row> rows, bool with_default);
-
-/// The largest graph of that space among the plan's sources that has its parameters, and most of whose rows stay.
-std::optional<earlier_graph> graph_to_continue(const segment_plan& plan, const space_rows& rows);
 
 }  // namespace waggle

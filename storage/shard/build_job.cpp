@@ -7,6 +7,7 @@
 #include "base/work_limit.hpp"
 #include "storage/segment/carried_graph.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
+#include "storage/segment/link_reuse.hpp"
 #include "storage/segment/segment_verify.hpp"
 #include "storage/segment/segment_writer.hpp"
 #include "storage/shard/space_indexes.hpp"
@@ -22,6 +23,13 @@ result<void> verify_sources(const std::vector<build_job::source>& sources, const
       if (auto sound = verify_segment(*file, [&cancel](std::uint64_t) { return !cancel; }); !sound) return sound;
   return {};
 }
+
+/// After the build, or damage from its time would keep the valid checksums of the new file at `path`.
+result<void> verify_or_discard(const std::vector<build_job::source>& sources, const std::string& path, const std::atomic<bool>& cancel) {
+  auto sound = verify_sources(sources, cancel);
+  if (std::error_code ignored; !sound) std::filesystem::remove(path, ignored);
+  return sound;
+}
 }  // namespace
 
 std::size_t build_job::rows() const {
@@ -32,25 +40,25 @@ std::size_t build_job::rows() const {
 
 result<bool> build_job::write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const {
   std::vector<picked_row> rows;
-  std::optional<earlier_graph> earlier;
   std::vector<const segment*> files;
+  link_reuse reuse;
+  const bool continues = std::ranges::any_of(sources_, &source::keeps_links);
   for (const auto& source : sources_) {
     end_slice_if_over();
-    const std::size_t first = rows.size();
     for_each_stretch(*source.run, source.rows, [&](const row_run::stretch& s, std::size_t n) {
-      // Dead at whatever seq: no view that is published after the install can see the row.
+      // A row may go at whatever seq it died: no view that is published after the install can see it.
       for (std::size_t i = 0; i < n; ++i)
-        if (s.deleted_at(i) == 0)
+        if (continues && dead_by_ ? s.visible(i, *dead_by_) : s.deleted_at(i) == 0)
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
-    if (const auto* file = source.run->file()) files.push_back(file);
-    if (!source.keeps_links || !source.run->file()->graph()) continue;
-    earlier = earlier_graph{*source.run->file()->graph(), std::vector(source.rows, no_row)};
-    for (std::size_t i = first; i < rows.size(); ++i) earlier->rows[rows[i].number] = static_cast<std::uint32_t>(i);
+    if (const auto* file = source.run->file()) reuse.offer(*files.emplace_back(file), source.keeps_links);
   }
   if (rows.empty()) return false;
+  for (const auto& donor : donors_)
+    if (const auto* file = donor.run->file(); file && !file->damaged()) reuse.offer(*file, donor.keeps_links);
+  std::optional<earlier_graph> earlier;
   result<carried_graph> carried;
-  if (carried_ && !earlier) {
+  if (carried_ && !continues) {
     carried = carried_graph::join(*carried_, config_.hnsw);
     if (carried) earlier = carried->laid_over(rows);
     if (carried && !earlier) carried = failure(ec::conflict, "Most of its points have changed");
@@ -65,10 +73,15 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   plan.sources = files;
   plan.analysis = config_.analysis;
   plan.checkpoint_rows = checkpoint_rows;
+  plan.reuse = &reuse;
   const auto written = write_segment(path, plan, rows, cancel);
-  for (const auto& source : sources_)
-    if (const auto* file = source.run->file()) file->let_go();
+  auto lenders = donors_;
+  std::erase_if(lenders, [&reuse](const source& donor) { return !donor.run->file() || !reuse.used(*donor.run->file()); });
+  for (const auto* file : files) file->let_go();
+  for (const auto& lender : lenders) lender.run->file()->let_go();
   if (!written) return written.error();
+  if (auto sound = verify_or_discard(lenders, path, cancel); !sound) return sound.error();
+  built.rows_linked = reuse.rows_without_links();
   return true;
 }
 
@@ -105,12 +118,8 @@ result<built_segment> build_job::run(const std::atomic<bool>& cancel) const {
   for (const auto& space : file.spaces())
     if (!space->values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
   if (!file.values().declare(config_.indexes, cancel)) return failure(ec::shutting_down);
-  // Again, or damage from the time of the build would keep the new file's valid checksums.
-  if (auto sound = kind_ == job_kind::build ? verify_sources(sources_, cancel) : result<void>(); !sound) {
-    std::error_code ignored;
-    std::filesystem::remove(path, ignored);
-    return sound.error();
-  }
+  if (kind_ == job_kind::build)
+    if (auto sound = verify_or_discard(sources_, path, cancel); !sound) return sound.error();
   if (is_spill(target_.file)) file.drop_pages();
   return built;
 }

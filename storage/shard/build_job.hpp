@@ -26,6 +26,7 @@ struct built_segment {
   segment_ref ref;
   std::vector<std::shared_ptr<const row_run>> sources;
   std::optional<result<std::size_t>> carried;  ///< where a graph was carried: how many rows have its links, or why none has
+  std::size_t rows_linked = 0;                 ///< in all graphs: those that inherited no links from a segment
 };
 
 class build_job {
@@ -33,7 +34,7 @@ class build_job {
   struct source {
     std::shared_ptr<const row_run> run;
     std::size_t rows = 0;
-    bool keeps_links = false;  ///< its graph is where the new one begins; of one source at most
+    bool keeps_links = false;  ///< its graph has the present parameters, so the new one may begin with it
   };
   build_job(job_kind kind, shard_config config, segment_ref target, std::vector<source> sources)
       : kind_(kind), config_(std::move(config)), target_(std::move(target)), sources_(std::move(sources)) {}
@@ -41,6 +42,10 @@ class build_job {
   using graph_pieces = std::shared_ptr<const std::vector<std::string>>;
   /// A carried graph of the rows, for want of a source's; may be null.
   void begin_with(graph_pieces graph) { carried_ = std::move(graph); }
+  /// Sealed runs beside the sources, whose dead rows may have the vectors of this build's rows.
+  void borrow_links_from(std::vector<source> donors) { donors_ = std::move(donors); }
+  /// In a build that continues a graph, rows that die after `seq` stay in the file: their successors will want their links.
+  void keep_rows_deleted_after(seq_no seq) { dead_by_ = seq.value; }
 
   const segment_ref& target() const { return target_; }
   std::size_t rows() const;
@@ -58,6 +63,8 @@ class build_job {
   shard_config config_;
   segment_ref target_;
   std::vector<source> sources_;
+  std::vector<source> donors_;
+  std::optional<std::uint64_t> dead_by_;
   graph_pieces carried_;
 };
 

@@ -64,6 +64,7 @@ void shard_memory::measure_indexes(const view_cell& cell) {
   std::uint64_t bytes = 0;
   for (const auto& part : view->parts())
     if (const auto* file = part.rows->file()) bytes += part.rows->bytes().total() - file->evictable_bytes();
+  for (const auto& part : view->parts()) bytes += part.rows->shared_index_bytes();
   indexes_.resize(bytes);
 }
 

@@ -5,6 +5,7 @@
 
 #include "storage/payload/filter_reader.hpp"
 #include "storage/payload/id_hash.hpp"
+#include "storage/payload/read_counters.hpp"
 #include "storage/payload/uuid.hpp"
 
 namespace waggle {
@@ -29,6 +30,7 @@ class tested_row {
     thread_local json_parser parser;
     read_ = true;
     if (text_.empty()) return;
+    count_payloads_parsed(1);
     const auto parsed = padded_ ? parser.parse_padded(text_) : parser.parse(text_);
     if (parsed)
       payload_ = *parsed;

@@ -66,6 +66,12 @@ result<payload_path> payload_path::parse(std::string_view key, std::string_view 
   return path;
 }
 
+payload_path payload_path::followed_by(const payload_path& rest) const {
+  auto out = *this;
+  out.steps_.insert(out.steps_.end(), rest.steps_.begin(), rest.steps_.end());
+  return out;
+}
+
 payload_path payload_path::every_element() const {
   auto path = *this;
   if (path.steps_.back().kind != step_kind::every_element) path.steps_.push_back({step_kind::every_element, {}, 0});

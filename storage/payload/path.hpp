@@ -31,6 +31,8 @@ class payload_path {
 
   /// The same path with a last step `[]`, unless it has one.
   payload_path every_element() const;
+  /// The path that goes on with `rest` from where this one leads.
+  payload_path followed_by(const payload_path& rest) const;
 
   /// True when `accept(value)` is true for one of the values reached from `root`; stops at the first.
   template <class Accept>

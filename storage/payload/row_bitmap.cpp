@@ -31,6 +31,14 @@ void row_bitmap::select(row_bits& out) const {
   }
 }
 
+std::size_t row_bitmap::size() const { return roaring_bitmap_get_cardinality(rows_.get()); }
+
+std::vector<std::uint32_t> row_bitmap::rows() const {
+  std::vector<std::uint32_t> all(size());
+  roaring_bitmap_to_uint32_array(rows_.get(), all.data());
+  return all;
+}
+
 std::size_t row_bitmap::bytes() const { return sizeof *rows_ + roaring_bitmap_portable_size_in_bytes(rows_.get()); }
 
 }  // namespace waggle

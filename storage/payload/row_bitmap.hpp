@@ -15,6 +15,9 @@ class row_bitmap {
   explicit row_bitmap(std::span<const std::uint32_t> rows);
   /// Sets their bits; `out` has room for them.
   void select(row_bits& out) const;
+  std::size_t size() const;
+  /// Ascending.
+  std::vector<std::uint32_t> rows() const;
   std::size_t bytes() const;
 
  private:

@@ -51,14 +51,14 @@ row_list::row_list(std::vector<std::uint32_t> rows, std::uint32_t rows_of_segmen
     bits_[i / stretch_ * words_ + rows_[i] / 64] |= std::uint64_t{1} << (rows_[i] % 64);
 }
 
-void row_list::select(std::uint32_t first, std::uint32_t end, row_bits& out) const {
+void row_list::select(std::uint32_t first, std::uint32_t end, row_collector& out) const {
   while (first < end) {
     const auto next = std::min(end, (first / stretch_ + 1) * stretch_);
-    if (!bits_.empty() && next - first == stretch_) {
-      unite(out, std::span(bits_).subspan(first / stretch_ * words_, words_));
-      first = next;
-    }
-    for (; first < next; ++first) set_bit(out, rows_[first]);
+    if (!bits_.empty() && next - first == stretch_)
+      out.add_bits(std::span(bits_).subspan(first / stretch_ * words_, words_));
+    else
+      out.add(std::span(rows_).subspan(first, next - first));
+    first = next;
   }
 }
 
@@ -97,6 +97,21 @@ void value_collector::add(std::string text, std::size_t more_bytes) {
     other_bytes_ += value_bytes + more_bytes;
   }
   if (found_.empty() || found_.back() != std::pair{at->second, next_}) found_.emplace_back(at->second, next_);
+}
+
+void value_collector::add_column(const value_column& earlier) {
+  const auto resume_at = next_;
+  several_strings_ |= earlier.several_strings_;
+  for (std::uint32_t value = 0, first = 0; value < earlier.values(); first = earlier.row_ends_[value++]) {
+    auto rows = std::span(earlier.rows_).subspan(first, earlier.row_ends_[value] - first);
+    std::vector<std::uint32_t> frequent;
+    if (rows.empty()) rows = frequent = earlier.frequent_.at(value).rows();
+    next_ = rows.front();
+    add(std::string(earlier.text(value)), 0);
+    const auto number = found_.back().first;
+    for (const auto row : rows.subspan(1)) found_.emplace_back(number, row);
+  }
+  next_ = resume_at;
 }
 
 value_column value_collector::take() {
@@ -168,20 +183,20 @@ std::string_view value_column::text(std::uint32_t value) const {
   return std::string_view(texts_).substr(begin, text_ends_[value] - begin);
 }
 
-void value_column::select(std::uint32_t value, row_bits& out) const {
+void value_column::select(std::uint32_t value, row_collector& out) const {
   const auto first = value == 0 ? 0 : row_ends_[value - 1];
-  if (first == row_ends_[value]) frequent_.at(value).select(out);
-  for (auto i = first; i < row_ends_[value]; ++i) set_bit(out, rows_[i]);
+  if (first == row_ends_[value]) return out.add(frequent_.at(value));
+  out.add(std::span(rows_).subspan(first, row_ends_[value] - first));
 }
 
-void value_column::select_text(std::string_view wanted, row_bits& out, bool as_prefix) const {
+void value_column::select_text(std::string_view wanted, row_collector& out, bool as_prefix) const {
   const auto value_of = [this](const std::uint32_t& end) { return static_cast<std::uint32_t>(&end - text_ends_.data()); };
   auto at = std::partition_point(text_ends_.begin(), text_ends_.end(), [&](const std::uint32_t& end) { return text(value_of(end)) < wanted; });
   const auto matches = [&](std::string_view value) { return as_prefix ? value.starts_with(wanted) : value == wanted; };
   for (; at != text_ends_.end() && matches(text(value_of(*at))); ++at) select(value_of(*at), out);
 }
 
-bool value_column::select_words(const has_words& test, row_bits& out) const {
+bool value_column::select_words(const has_words& test, row_collector& out) const {
   if (test.how == has_words::mode::except) {
     for (std::uint32_t value = 0; value < values(); ++value) {
       if (value % rows_between_checks == 0) work_limit::check();
@@ -191,21 +206,23 @@ bool value_column::select_words(const has_words& test, row_bits& out) const {
   }
   const bool prefixes = test.tokens.matches_prefixes();
   const bool one_will_do = test.how == has_words::mode::any || test.words.size() <= 1;
+  row_collector found(out.universe());
   for (const auto& word : test.words) {
     work_limit::check();
     if (one_will_do || &word == &test.words.front()) {
-      select_text(word, out, prefixes);
+      select_text(word, found, prefixes);
       continue;
     }
-    row_bits with_word(out.size());
+    row_collector with_word(out.universe());
     select_text(word, with_word, prefixes);
-    intersect(out, with_word);
+    found.retain(std::move(with_word));
   }
+  out.add(found);
   return one_will_do || (test.how == has_words::mode::every && (test.across_values || !several_strings_));
 }
 
 template <class T, class Read>
-void value_column::select_range(const sorted_range& all, const bounds<T>& range, Read read, row_bits& out) const {
+void value_column::select_range(const sorted_range& all, const bounds<T>& range, Read read, row_collector& out) const {
   const bounds<T> from{range.gt, range.gte, {}, {}};
   const auto begin = std::partition_point(all.values.begin(), all.values.end(), [&](std::uint32_t value) { return !from.hold(*read(text(value))); });
   const auto end = std::partition_point(begin, all.values.end(), [&](std::uint32_t value) { return range.hold(*read(text(value))); });
@@ -213,17 +230,17 @@ void value_column::select_range(const sorted_range& all, const bounds<T>& range,
   all.rows.select(rows_before(begin), rows_before(end), out);
 }
 
-bool value_column::select_by(const is_one_of& test, row_bits& out) const {
+bool value_column::select_by(const is_one_of& test, row_collector& out) const {
   for (const auto& wanted : test.set.texts()) select_text(wanted, out);
   return true;
 }
 
-bool value_column::select_by(const in_number_range& test, row_bits& out) const { return select_range(numbers_, test.range, number_in, out), true; }
+bool value_column::select_by(const in_number_range& test, row_collector& out) const { return select_range(numbers_, test.range, number_in, out), true; }
 
-bool value_column::select_by(const in_time_range& test, row_bits& out) const { return select_range(times_, test.range, time_in, out), true; }
+bool value_column::select_by(const in_time_range& test, row_collector& out) const { return select_range(times_, test.range, time_in, out), true; }
 
 template <class Area>
-bool value_column::select_by(const is_within<Area>& test, row_bits& out) const {
+bool value_column::select_by(const is_within<Area>& test, row_collector& out) const {
   const latitudes band = test.area.band();
   auto at = std::partition_point(places_.begin(), places_.end(), [&](const place& p) { return p.at.lat < band.south; });
   for (std::uint32_t asked = 0; at != places_.end() && at->at.lat <= band.north; ++at) {
@@ -234,7 +251,7 @@ bool value_column::select_by(const is_within<Area>& test, row_bits& out) const {
 }
 
 template <class Test>
-bool value_column::select_by(const Test& test, row_bits& out) const {
+bool value_column::select_by(const Test& test, row_collector& out) const {
   thread_local json_parser parser;
   const auto all = parser.parse_padded(std::string_view(texts_).substr(0, texts_.size() - json_parser::padding));
   if (!all) return false;
@@ -251,7 +268,7 @@ bool value_column::is_looked_up(const predicate& test) {
   return std::visit([]<class T>(const T&) { return std::is_same_v<T, is_one_of> || requires { &T::range; } || requires { &T::area; }; }, test);
 }
 
-bool value_column::select(const predicate& test, row_bits& out) const {
+bool value_column::select(const predicate& test, row_collector& out) const {
   return std::visit([&](const auto& one) { return select_by(one, out); }, test);
 }
 

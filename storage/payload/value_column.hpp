@@ -18,7 +18,7 @@
 
 #include "storage/payload/path.hpp"
 #include "storage/payload/predicate.hpp"
-#include "storage/payload/row_bitmap.hpp"
+#include "storage/payload/selected_rows.hpp"
 
 namespace waggle {
 
@@ -31,8 +31,8 @@ class row_list {
   row_list() = default;
   /// Rows are below `rows_of_segment`.
   row_list(std::vector<std::uint32_t> rows, std::uint32_t rows_of_segment);
-  /// Sets the bits of those from place `first` to before `end`.
-  void select(std::uint32_t first, std::uint32_t end, row_bits& out) const;
+  /// Adds those from place `first` to before `end`.
+  void select(std::uint32_t first, std::uint32_t end, row_collector& out) const;
   std::size_t bytes() const { return rows_.size() * sizeof(std::uint32_t) + bits_.size() * sizeof(std::uint64_t); }
   /// What it takes for each row, at most.
   static constexpr std::size_t bytes_per_row = 6;
@@ -51,10 +51,12 @@ class value_column {
 
   std::size_t bytes() const;
   bool can_tell(const predicate& test) const { return is_looked_up(test) || texts_.size() <= asked_text_max; }
-  /// Sets the bits of rows with a value for which `test` holds. False: nothing is known, for want of memory. Requires can_tell.
-  bool select(const predicate& test, row_bits& out) const;
-  /// Of a column of words, into bits of which none is set. False: these rows have the words, but maybe not in one string or side by side.
-  bool select_words(const has_words& test, row_bits& out) const;
+  /// Adds rows with a value for which `test` holds. False: nothing is known, for want of memory. Requires can_tell.
+  bool select(const predicate& test, row_collector& out) const;
+  /// Of a column of words. False: these rows have the words, but maybe not in one string or side by side.
+  bool select_words(const has_words& test, row_collector& out) const;
+  /// Adds the rows of the value with this text, or of all that begin with it.
+  void select_text(std::string_view wanted, row_collector& out, bool as_prefix = false) const;
   /// Whether values are found by order instead of being asked one by one.
   static bool is_looked_up(const predicate& test);
 
@@ -74,17 +76,16 @@ class value_column {
 
   std::uint32_t values() const { return static_cast<std::uint32_t>(text_ends_.size()); }
   std::string_view text(std::uint32_t value) const;
-  void select(std::uint32_t value, row_bits& out) const;
-  void select_text(std::string_view wanted, row_bits& out, bool as_prefix = false) const;
+  void select(std::uint32_t value, row_collector& out) const;
   template <class T, class Read>
-  void select_range(const sorted_range& all, const bounds<T>& range, Read read, row_bits& out) const;
-  bool select_by(const is_one_of& test, row_bits& out) const;
-  bool select_by(const in_number_range& test, row_bits& out) const;
-  bool select_by(const in_time_range& test, row_bits& out) const;
+  void select_range(const sorted_range& all, const bounds<T>& range, Read read, row_collector& out) const;
+  bool select_by(const is_one_of& test, row_collector& out) const;
+  bool select_by(const in_number_range& test, row_collector& out) const;
+  bool select_by(const in_time_range& test, row_collector& out) const;
   template <class Area>
-  bool select_by(const is_within<Area>& test, row_bits& out) const;
+  bool select_by(const is_within<Area>& test, row_collector& out) const;
   template <class Test>
-  bool select_by(const Test& test, row_bits& out) const;
+  bool select_by(const Test& test, row_collector& out) const;
 
   std::string texts_;                     ///< of the values, ascending by bytes: one JSON array (but for words), and padding
   std::vector<std::uint32_t> text_ends_;  ///< in texts_, of each value
@@ -104,6 +105,10 @@ class value_collector {
   value_collector(payload_path path, tokenizer words, std::uint32_t rows, const payload_of_row& payload, std::size_t bytes_max)
       : path_(std::move(path)), words_(words), rows_(rows), payload_(payload), bytes_max_(bytes_max) {}
 
+  /// Skips the payloads before this row.
+  void start_at(std::uint32_t row) { next_ = row; }
+  /// Takes skipped rows from a column of the same key: in the order of rows, and before `go_on`.
+  void add_column(const value_column& earlier);
   /// Until then, or until there is more text than `text_max`. Calls `work_limit::check`; what was collected stays.
   state go_on(std::chrono::steady_clock::time_point until, std::size_t text_max);
   std::size_t text_bytes() const { return text_bytes_; }

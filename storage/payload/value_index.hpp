@@ -1,33 +1,33 @@
 #pragma once
-// Which rows of a segment a filter accepts, without reading their payloads: from the values of the keys that it asks for. A key's values are
-// collected when filters ask for it, for some time in each search until all are there, and kept with the segment; those of a declared index
-// are collected in the background. Any thread; who can't have them yet does without.
+// The payload index of one segment, sealed or mutable: which rows a filter accepts, and the columns of a key
+// (ADR 0030, 0098). Any thread; a reader that cannot have a column yet does without, and never waits.
 #include <atomic>
-#include <chrono>
-#include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "storage/payload/declared_index.hpp"
 #include "storage/payload/filter.hpp"
 #include "storage/payload/filter_tree.hpp"
+#include "storage/payload/selected_rows.hpp"
 #include "storage/payload/value_column.hpp"
 
 namespace waggle {
 
-/// Rows that a filter may accept.
-struct selected_rows {
-  row_bits bits;
-  std::size_t count = 0;  ///< of bits that are set
-  bool exact = true;      ///< false: the filter has to be asked about each of them, and accepts no other
-  bool has(std::uint32_t row) const { return bits[row / 64] >> (row % 64) & 1; }
-};
+class column_store;
 
-/// How much of a key's missing values one question collects.
+using id_of_row = std::function<std::string_view(std::uint32_t row)>;
+
+/// The values of one key in the rows from `first` to before `end`. The column uses the segment's row numbers.
+struct column_block {
+  std::uint32_t first = 0, end = 0;
+  std::shared_ptr<const value_column> values;
+};
+/// Consecutive, from row 0 on. A sealed segment has one block.
+using column_blocks = std::shared_ptr<const std::vector<column_block>>;
+
+/// How much of a key's missing values one request collects.
 enum class collecting : std::uint8_t {
   a_share,  ///< for a search, which may need few rows
   all,      ///< for a caller that would otherwise read every payload itself
@@ -35,49 +35,42 @@ enum class collecting : std::uint8_t {
 
 class value_index {
  public:
-  /// At most `bytes_max` are kept.
-  value_index(std::uint32_t rows, payload_of_row payload, std::size_t bytes_max);
+  using selected = std::shared_ptr<const selected_rows>;
+
+  /// The columns take at most `bytes_max`. Without `id`, conditions on ids are left to the caller.
+  value_index(std::uint32_t rows, payload_of_row payload, std::size_t bytes_max, id_of_row id = nullptr);
   ~value_index();
 
-  /// Null when the values don't narrow the rows down. The rows of the last filters are kept: the next search often has the same. Calls
-  /// `work_limit::check`.
-  std::shared_ptr<const selected_rows> select(const filter& accept, collecting missing = collecting::a_share) const;
-  /// Collects these keys, as far as there is room, and forgets those that are declared no longer. Reads all payloads once for each: one
-  /// background thread at a time. False: cancelled.
+  /// Among the first `rows` rows; null if the index excludes none. Calls `work_limit::check`.
+  selected select(const filter& accept, std::size_t rows, collecting missing) const;
+  selected select(const filter& accept, collecting missing = collecting::a_share) const { return select(accept, rows_, missing); }
+  /// Blocks that cover the first `rows` rows, and maybe later ones. Null if there is no room or they are not complete
+  /// yet. With `words`, the values are the tokens of the key's strings. Calls `work_limit::check`.
+  column_blocks columns(const payload_path& path, std::size_t rows, collecting missing, const tokenizer& words = nullptr) const;
+
+  /// Collects these keys, as far as there is room, and forgets those that are no longer declared. Reads all payloads
+  /// once per key: one background thread at a time. False if cancelled.
   bool declare(const std::vector<declared_index>& indexes, const std::atomic<bool>& cancel) const;
-  /// Whether these were the last that `declare` has done.
+  /// Whether these are the last that `declare` completed.
   bool has_declared(const std::vector<declared_index>& indexes) const;
-  std::size_t bytes() const { return bytes_.load(std::memory_order_relaxed) + kept_bytes_.load(std::memory_order_relaxed); }
+
+  /// For the writer of a mutable segment: one more row can be read. Indexes the declared keys in small batches.
+  void append(std::size_t payload_bytes, std::span<const declared_index> indexes);
+
+  std::size_t bytes() const;
 
  private:
-  class selection;
-  struct key;
-  using column = std::shared_ptr<const value_column>;
-  using selected = std::shared_ptr<const selected_rows>;
-  struct kept_filter {
-    std::string text;
-    selected rows;
-    std::size_t bytes() const { return text.size() + rows->bits.size() * sizeof(std::uint64_t); }
-  };
-  selected kept(std::string_view text) const;
-  void keep(std::string_view text, const selected& rows) const;
-  /// Null: it can't tell, or not yet. With `words`: the column of these.
-  column column_of(const payload_path& path, const predicate& test, collecting missing, tokenizer words = nullptr) const;
-  /// Null: not yet, or never. Goes on collecting for so long, or until there is more text than `text_max`, unless somebody else does.
-  column collected(const payload_path& path, tokenizer words, std::size_t text_max, std::chrono::microseconds at_most) const;
-  /// Under `mutex_`. Null: nobody has asked for it, or there was no room.
-  key* find(const payload_path& path, tokenizer words) const;
+  using cached_filter = std::pair<std::string, selected>;
+  selected cached(std::string_view text) const;
+  void cache(std::string_view text, const selected& rows) const;
 
-  const std::uint32_t rows_;
-  const payload_of_row payload_;
-  const std::size_t bytes_max_;
-  mutable std::atomic<std::size_t> bytes_{0};
-  mutable std::mutex mutex_;
-  mutable std::vector<std::unique_ptr<key>> keys_;  ///< guarded by mutex_
-  mutable std::vector<declared_index> declared_;    ///< likewise
-  mutable std::atomic<std::size_t> kept_bytes_{0};
-  mutable std::mutex kept_mutex_;
-  mutable std::vector<kept_filter> kept_;  ///< the last used first; guarded by kept_mutex_
+  std::atomic<std::uint32_t> rows_;
+  const std::unique_ptr<column_store> columns_;
+  std::uint32_t batch_rows_ = 0;  ///< the writer's: appended since it last indexed
+  std::size_t batch_bytes_ = 0;   ///< their payloads
+  mutable std::mutex mutex_;      ///< guards what follows
+  mutable std::vector<declared_index> declared_;
+  mutable std::vector<cached_filter> cached_;  ///< the most recently used first
 };
 
 }  // namespace waggle

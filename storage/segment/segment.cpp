@@ -406,8 +406,9 @@ result<void> segment::load(const std::string& path) {
     checksums_->note_index_read();
     return row(number).payload;
   };
+  const auto id_of = [this](std::uint32_t number) { return row(number).id; };
   values_.emplace(static_cast<std::uint32_t>(rows()), payload_of,
-                  (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes);
+                  (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes, id_of);
   check_graph(path);
   leave_on_disk(path);
   if (const auto locked = locks_segments ? lock() : result<void>(); !locked)

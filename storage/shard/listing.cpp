@@ -2,24 +2,37 @@
 #include <algorithm>
 
 #include "base/checksum.hpp"
+#include "storage/payload/read_counters.hpp"
 #include "storage/shard/id_order.hpp"
 #include "storage/shard/match_cache.hpp"
+#include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/scatter.hpp"
-#include "storage/text/row_set.hpp"
 
 namespace waggle {
 namespace {
 
-// Smaller segments are scanned.
-constexpr std::size_t listed_rows_min = 1024;
+// Fewer candidates are scanned, so a tiny segment has no id order and caches nothing.
+constexpr std::size_t listed_rows_min = 128;
+// Reading a row's id costs about as much as passing over this many rows in the id order.
+constexpr std::size_t skips_per_id = 16;
 constexpr std::size_t listed_rows_per_check = 256;
 // A page scans the segments that are still unsorted after this time.
-constexpr std::chrono::seconds sorting_per_page{1};
+constexpr std::chrono::milliseconds sorting_per_page{1000}, sorting_per_first_page{100};
 
-/// Null if the part is always scanned.
+/// Null if the part has no `match_cache`.
 const sealed_run* large_segment(const searched_part& part) {
   return part.count() >= listed_rows_min ? part.rows().as_sealed() : nullptr;
+}
+
+std::size_t candidate_count(const searched_part& part) { return part.selected ? part.selected->count : part.count(); }
+
+/// Calls f(row) for the rows that the payload index does not exclude, deleted ones too.
+template <class F>
+void for_each_candidate(const searched_part& part, const F& f) {
+  count_rows_read(candidate_count(part));
+  if (part.selected) return part.selected->for_each(f);
+  for (std::uint32_t number = 0; number < part.count(); ++number) f(number);
 }
 
 /// The parts of some views, and what is known about their rows that match a filter.
@@ -33,11 +46,10 @@ class listed_parts {
     key_ = sha256(accept->text());
     for (auto& part : parts_) {
       const auto* sealed = large_segment(part);
-      if (sealed == nullptr) continue;
-      part.selected = sealed->matches().find(key_);
+      if (sealed != nullptr) part.selected = sealed->matches().find(key_);
       if (part.selected && (part.selected->exact || continues)) continue;
-      part.selected = sealed->file()->values().select(*accept, missing);
-      if (part.selected) sealed->matches().put(key_, part.selected);
+      part.selected = select_rows(part, *accept, missing);
+      if (sealed != nullptr && part.selected) sealed->matches().put(key_, part.selected);
     }
   }
 
@@ -49,13 +61,13 @@ class listed_parts {
     for (const auto& part : parts_) {
       if (acceptor_.accepts_all()) {
         total += part.live();
+      } else if (part.selected && part.selected->exact) {
+        total += live_selected(part);
       } else if (const auto* sealed = large_segment(part)) {
-        const auto found = exact_matches(part, *sealed);
-        total += found->count;
-        if (part.live() != part.count())
-          total -= sealed->dead_rows(part.count(), part.live(), part.as_of)->count_in(found->bits);
+        total += live_selected({part.part, part.as_of, exact_matches(part, *sealed)});
       } else {
-        part.for_each_visible([&](std::uint32_t number) { total += accepts(part, number) ? 1 : 0; });
+        for_each_candidate(
+            part, [&](std::uint32_t number) { total += part.visible(number) && accepts(part, number) ? 1 : 0; });
       }
     }
     return total;
@@ -63,12 +75,11 @@ class listed_parts {
 
  private:
   match_cache::matches exact_matches(const searched_part& part, const sealed_run& sealed) const {
-    if (part.selected && part.selected->exact) return part.selected;
-    auto found = std::make_shared<selected_rows>();
-    found->bits.resize((part.count() + 63) / 64);
-    for (std::size_t n = 0; n < part.count(); ++n)
-      if (const auto number = static_cast<std::uint32_t>(n); accepts(part, number)) set_bit(found->bits, number);
-    found->count = count_bits(found->bits);
+    row_collector accepted(static_cast<std::uint32_t>(part.count()));
+    for_each_candidate(part, [&](std::uint32_t number) {
+      if (accepts(part, number)) accepted.add(std::span(&number, 1));
+    });
+    auto found = std::make_shared<const selected_rows>(std::move(accepted), true);
     sealed.matches().put(key_, found);
     return found;
   }
@@ -87,7 +98,7 @@ class page_collector {
 
   std::vector<found_row> run() {
     if (query_.limit == 0) return {};
-    const auto until = std::chrono::steady_clock::now() + sorting_per_page;
+    const auto until = std::chrono::steady_clock::now() + (query_.from ? sorting_per_page : sorting_per_first_page);
     for (const auto& part : parts_.all()) {
       if (part.selected && part.selected->count == 0) continue;
       if (const auto sorted = sorted_rows(part, until); !sorted.empty())
@@ -119,19 +130,29 @@ class page_collector {
     bool operator<(const cursor& other) const { return other.head < head; }
   };
 
-  /// Only a page with a cursor pays for sorting: most first pages have no second.
-  std::span<const std::uint32_t> sorted_rows(const searched_part& part, work_limit::time_point until) const {
-    const auto* sealed = large_segment(part);
-    if (sealed == nullptr || query_.limit >= part.count()) return {};
+  /// Empty if the part is to be scanned.
+  std::span<const std::uint32_t> sorted_rows(const searched_part& part, work_limit::time_point until) {
+    const auto candidates = candidate_count(part);
+    if (candidates < listed_rows_min || candidates <= query_.limit) return {};
+    if (candidates * skips_per_id <= query_.limit * part.count() / candidates) return {};
+    const auto* sealed = part.rows().as_sealed();
+    if (sealed == nullptr)
+      return *orders_.emplace_back(part.rows().lists()->by_id.rows(part.rows(), part.count(), query_.by));
     auto& order = sealed->sorted_by(query_.by);
-    if (query_.from) order.build(until);
+    order.build(until);
     return order.rows();
   }
 
+  /// The id order of a mutable segment may have rows of a later view.
+  static bool is_candidate(const searched_part& part, std::uint32_t number) {
+    return number < part.count() && (!part.selected || part.selected->has(number)) &&
+           (part.live() == part.count() || part.visible(number));
+  }
+
   void scan_part(const searched_part& part) {
-    part.for_each_visible([&](std::uint32_t number) {
+    for_each_candidate(part, [&](std::uint32_t number) {
       step();
-      if (part.selected && !part.selected->has(number)) return;
+      if (!part.visible(number)) return;
       const auto one = candidate_at(part, number);
       if (!before_cursor(one) && fits(one)) offer(one);
     });
@@ -148,7 +169,7 @@ class page_collector {
     if (rest.empty()) return;
     const auto last = std::min(rest.size(), listed_rows_per_check) - 1;
     std::size_t at = 0;
-    while (at < last && part.selected && !part.selected->has(rest[at])) ++at;
+    while (at < last && !is_candidate(part, rest[at])) ++at;
     cursors_.push_back({candidate_at(part, rest[at]), rest.subspan(at + 1)});
     std::push_heap(cursors_.begin(), cursors_.end());
   }
@@ -159,7 +180,8 @@ class page_collector {
       std::pop_heap(cursors_.begin(), cursors_.end());
       const auto next = cursors_.back();
       cursors_.pop_back();
-      if (next.head.part->visible(next.head.number)) offer(next.head);
+      count_rows_read(1);
+      if (is_candidate(*next.head.part, next.head.number)) offer(next.head);
       advance(*next.head.part, next.rest);
     }
   }
@@ -187,8 +209,9 @@ class page_collector {
 
   const listing_query& query_;
   listed_parts parts_;
-  std::vector<candidate> page_;  ///< once full, a heap with the greatest id on top
-  std::vector<cursor> cursors_;  ///< a heap with the least id on top
+  std::vector<candidate> page_;                   ///< once full, a heap with the greatest id on top
+  std::vector<cursor> cursors_;                   ///< a heap with the least id on top
+  std::vector<growing_id_order::sorted> orders_;  ///< keeps what the cursors point to
   std::size_t steps_ = 0;
 };
 

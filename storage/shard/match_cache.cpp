@@ -21,7 +21,9 @@ void match_cache::put(const key& filter_key, matches rows) {
 
 std::size_t match_cache::bytes() const {
   const std::lock_guard hold(mutex_);
-  return entries_.empty() ? 0 : entries_.size() * entries_.front().second->bits.size() * sizeof(std::uint64_t);
+  std::size_t total = 0;
+  for (const auto& known : entries_) total += known.second->bytes();
+  return total;
 }
 
 }  // namespace waggle

@@ -18,7 +18,7 @@ constexpr std::size_t moves_per_key = 64;
 // The rows that a sketch leaves lie far apart: memory is asked for so many of a batch before the first is measured, and by the kernel for the others.
 constexpr std::size_t asked_first = 32;
 
-const std::uint64_t* selected_in(const searched_part& part) { return part.selected ? part.selected->bits.data() : nullptr; }
+const std::uint64_t* selected_in(const searched_part& part) { return part.selected ? part.selected->bits().data() : nullptr; }
 
 /// use(rows) for all that are selected, `batch_rows` at a time at most.
 template <class Use>

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "storage/index/coded_bounds.hpp"
+#include "storage/shard/growing_id_order.hpp"
 #include "storage/text/bm25.hpp"
 #include "storage/text/growing_lists.hpp"
 
@@ -15,6 +16,7 @@ struct memory_lists {
   growing_lists<float> sparse;  ///< by index of the sparse vector
   /// Of the vectors, for each stretch of the run in turn; empty where codes save nothing.
   std::vector<std::unique_ptr<coded_bounds>> bounds;
+  growing_id_order by_id;  ///< readers build it, so it is not in `bytes`
   std::size_t bytes() const { return words.bytes() + as_written.bytes() + sparse.bytes(); }
 };
 

@@ -4,8 +4,10 @@ shard_lib = static_library('waggle_shard',
     'vector_search.cpp']),
   custom_target(kwargs: core_unit, output: 'shard.unity.cpp', input: [
     'build_job.cpp', 'build_plan.cpp', 'byte_arena.cpp', 'match_scan.cpp', 'mutable_segment.cpp', 'row_run.cpp',
-    'shard_core.cpp', 'shard_view.cpp', 'sparse_search.cpp', 'stored_vectors.cpp', 'text_search.cpp',
-    'paging.cpp', 'spill.cpp', 'id_order.cpp', 'listing.cpp', 'match_cache.cpp', 'value_order.cpp',
+    'shard_core.cpp', 'shard_view.cpp', 'stored_vectors.cpp',
+    'paging.cpp', 'spill.cpp', 'value_order.cpp',
     'incomplete_rows.cpp', 'space_indexes.cpp', 'space_search.cpp', 'view_damage.cpp']),
+  custom_target(kwargs: core_unit, output: 'listing.unity.cpp', input: [
+    'growing_id_order.cpp', 'id_order.cpp', 'listing.cpp', 'match_cache.cpp', 'sparse_search.cpp', 'text_search.cpp']),
   dependencies: [segment_dep], include_directories: root_inc)
 shard_dep = declare_dependency(link_with: shard_lib, dependencies: [segment_dep])

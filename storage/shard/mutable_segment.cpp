@@ -53,7 +53,8 @@ mutable_segment::mutable_segment(metric measure, std::size_t dimension, std::siz
       chunk_rows_(rows_per_chunk(dimension_, rows_max_)),
       chunks_((rows_max_ + chunk_rows_ - 1) / chunk_rows_),
       layout_(default_layout(measure, dimension)),
-      analysis_(std::move(analysis)) {}
+      analysis_(std::move(analysis)),
+      values_(0, [this](std::uint32_t number) { return row(number).payload; }, 0, [this](std::uint32_t number) { return row(number).id; }) {}
 
 mutable_segment::~mutable_segment() = default;
 
@@ -132,7 +133,7 @@ std::vector<vector_view> mutable_segment::all_named(seq_no row) const {
   return all;
 }
 
-void mutable_segment::append(waggle::row&& r) {
+void mutable_segment::append(waggle::row&& r, std::span<const declared_index> indexes) {
   const auto number = static_cast<std::uint32_t>(rows());
   if (!has_default_column() && !r.data.vector.empty()) append_to_space(r.seq, number, {"", layout_, std::exchange(r.data.vector, {}), {}});
   for (auto& v : r.data.named) append_to_space(r.seq, number, std::move(v));
@@ -155,6 +156,17 @@ void mutable_segment::append(waggle::row&& r) {
                   segment_payload_padding + e.sparse.indices.size() * (sizeof(std::uint32_t) + sizeof(float)) +
                   e.terms.terms.size() * sizeof(term_frequency);
   rows_.store(number + 1, std::memory_order_release);
+  values_.append(e.payload.size(), indexes);
+  for (const auto& space : spaces_) {
+    const auto last = space->rows() - 1;
+    if (space->chunk_for(last).seqs[last % space->chunk_rows_] == r.seq.value) space->values_.append(e.payload.size(), indexes);
+  }
+}
+
+std::size_t mutable_segment::shared_index_bytes() const {
+  std::size_t bytes = 0;
+  for (const auto* run = this; run; run = run->next()) bytes += run->values_.bytes() + run->lists_.by_id.bytes();
+  return bytes;
 }
 
 row_fields mutable_segment::row(std::size_t number) const {

@@ -19,7 +19,7 @@ class mutable_segment final : public row_run, private named_vector_source {
   ~mutable_segment() override;
 
   /// `r.seq` is greater than every seq before; the vector has `dimension` floats, or none; not full().
-  void append(waggle::row&& r);
+  void append(waggle::row&& r, std::span<const declared_index> indexes = {});
   std::size_t rows() const { return rows_.load(std::memory_order_acquire); }
   bool full() const { return rows() == rows_max_; }
   std::vector<space_run> spaces() const override;
@@ -29,6 +29,8 @@ class mutable_segment final : public row_run, private named_vector_source {
   const document_terms* terms(std::size_t number) const override;
   stretch stretch_at(std::size_t row) const override;
   const segment* file() const override { return nullptr; }
+  const value_index& values() const override { return values_; }
+  std::size_t shared_index_bytes() const override;
   const memory_lists* lists() const override { return &lists_; }
   std::uint32_t text_length(std::size_t row) const override;
   const text_analysis* analysis() const override { return &analysis_; }
@@ -65,6 +67,7 @@ class mutable_segment final : public row_run, private named_vector_source {
   std::string name_;                                      ///< likewise
   vector_layout layout_;                                  ///< of a space; else of the default vector
   text_analysis analysis_;
+  value_index values_;
 };
 
 }  // namespace waggle

@@ -4,11 +4,12 @@
 #include <limits>
 
 #include "storage/shard/stored_vectors.hpp"
+#include "storage/text/row_set.hpp"
 
 namespace waggle {
 namespace {
 // Of fewer rows each is asked sooner than their values are collected.
-constexpr std::size_t indexed_rows_min = 1024;
+constexpr std::size_t indexed_rows_min = 32;
 constexpr float infinity = std::numeric_limits<float>::infinity();
 
 /// The largest distance whose score may equal that of `worst`, generously.
@@ -36,11 +37,19 @@ std::vector<searched_part> parts_of(std::span<const shard_view* const> shards, c
     for (const auto& part : view->parts())
       if (part.live != 0) parts.push_back({&part, view->as_of().value});
   if (!accept || accept->matches_all()) return parts;
-  for (auto& p : parts) {
-    const auto* file = p.rows().file();
-    if (file && file->rows() >= indexed_rows_min) p.selected = file->values().select(*accept);
-  }
+  for (auto& p : parts) p.selected = select_rows(p, *accept, collecting::a_share);
   return parts;
+}
+
+std::shared_ptr<const selected_rows> select_rows(const searched_part& part, const filter& accept, collecting missing) {
+  return part.count() < indexed_rows_min ? nullptr : part.rows().values().select(accept, part.count(), missing);
+}
+
+std::size_t live_selected(const searched_part& part) {
+  const auto& selected = *part.selected;
+  if (part.live() == part.count()) return selected.count;
+  if (selected.is_list()) return static_cast<std::size_t>(std::ranges::count_if(selected.list(), [&part](auto row) { return part.visible(row); }));
+  return selected.count - part.rows().dead_rows(part.count(), part.live(), part.as_of)->count_in(selected.bits());
 }
 
 float ranking::score(metric measure, float distance) {

@@ -42,6 +42,11 @@ inline bool hit_precedes(const search_hit& a, const search_hit& b) { return a.sc
 /// Parts without a live row are left out. `accept`: the user's filter, or null.
 std::vector<searched_part> parts_of(std::span<const shard_view* const> shards, const filter* accept);
 
+/// What the part's payload index says about a filter; null if it has to be evaluated on every row.
+std::shared_ptr<const selected_rows> select_rows(const searched_part& part, const filter& accept, collecting missing);
+/// How many rows of `part.selected`, which is not null, are visible.
+std::size_t live_selected(const searched_part& part);
+
 /// The user's filter; counts how often it is asked.
 class row_acceptor {
  public:

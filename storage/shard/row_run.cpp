@@ -31,6 +31,11 @@ void row_run::mark_deleted(std::size_t row, std::uint64_t at) {
   marked_.push_back(static_cast<std::uint32_t>(row));
 }
 
+std::vector<std::uint32_t> row_run::marked_since(std::size_t known) const {
+  const std::lock_guard hold(marked_mutex_);
+  return {marked_.begin() + static_cast<std::ptrdiff_t>(known), marked_.end()};
+}
+
 struct row_run::known_dead {
   row_set rows;
   std::size_t read = 0;  ///< of the marked rows; those after it may be missing
@@ -43,13 +48,8 @@ std::shared_ptr<const row_set> row_run::dead_rows(std::size_t count, std::size_t
   const bool grows = known && known->rows.size() < dead;
   const std::shared_ptr<known_dead> made(grows ? new known_dead{row_set(known->rows, count), known->read}
                                                : new known_dead{row_set(count)});
-  std::vector<std::uint32_t> marked;
-  {
-    const std::lock_guard hold(marked_mutex_);
-    marked.assign(marked_.begin() + static_cast<std::ptrdiff_t>(made->read), marked_.end());
-  }
   bool all = true;
-  for (const auto row : marked) {
+  for (const auto row : marked_since(made->read)) {
     const auto s = stretch_at(row);
     const bool is_dead = row < count && !s.visible(row - s.first, as_of);
     if (is_dead) made->rows.insert(row);

@@ -51,6 +51,10 @@ class row_run : public row_source {
   virtual stretch stretch_at(std::size_t row) const = 0;
   /// The file behind the rows; null while they are in memory only.
   virtual const segment* file() const = 0;
+  /// Its payload index. A reader passes the row count of its view.
+  virtual const value_index& values() const = 0;
+  /// Heap that readers add to and that `bytes` leaves out. Any thread.
+  virtual std::size_t shared_index_bytes() const { return 0; }
   /// Words of the row's text; 0 = no text.
   virtual std::uint32_t text_length(std::size_t row) const = 0;
   /// What made the terms of its texts; null for a file without any.
@@ -84,6 +88,9 @@ class row_run : public row_source {
   /// rows only get more, so sets of the same size are the same, and a larger one starts with those of a smaller one.
   std::shared_ptr<const row_set> dead_rows(std::size_t count, std::size_t live, std::uint64_t as_of) const;
 
+  /// The deleted rows after the first `known`, in the order of marking. A view may still see some, or not have them yet.
+  std::vector<std::uint32_t> marked_since(std::size_t known) const;
+
   /// The row with this seq among the first `count`.
   std::optional<std::size_t> find(seq_no seq, std::size_t count) const;
 
@@ -105,6 +112,7 @@ class sealed_run final : public row_run {
   const document_terms* terms(std::size_t) const override { return nullptr; }
   stretch stretch_at(std::size_t row) const override;
   const segment* file() const override { return file_.get(); }
+  const value_index& values() const override { return file_->values(); }
   const std::shared_ptr<const segment>& shared_file() const { return file_; }
   const memory_lists* lists() const override { return nullptr; }
   sketch_excerpts* excerpts() const override { return excerpts_.get(); }

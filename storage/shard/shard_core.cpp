@@ -155,7 +155,7 @@ result<void> shard_core::insert(row&& r) {
   last_row_ = r.seq;
   last_seq_ = std::max(last_seq_, r.seq);
   if (r.data.expires_ms != 0) note_end(r.seq, r.data.expires_ms);
-  active_->append(std::move(r));
+  active_->append(std::move(r), config_.indexes);
   ++active_unit_.rows;
   count_row(*active_, active_unit_.rows - 1, true);
   if (active_is_full()) freeze();

@@ -32,7 +32,7 @@ void sketch_excerpts::count_scan(const matches& of, const row_distances& codes) 
   BOOST_SCOPE_EXIT_ALL(&) { keep(of, std::move(made)); };
   std::vector<std::uint32_t> rows;
   rows.reserve(of->count);
-  row_filter(of->bits).for_each(rows_max_, [&](std::uint32_t row) {
+  row_filter(of->bits()).for_each(rows_max_, [&](std::uint32_t row) {
     if (rows.size() % rows_between_checks == 0) work_limit::check();
     rows.push_back(row);
   });

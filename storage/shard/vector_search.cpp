@@ -139,7 +139,9 @@ class vector_search {
     }
     if (!walked) {
       const stopwatch scanning(query_.time);
-      if (parts_[p].selected || is_thinned(parts_[p]))
+      if (!file && matches_known(parts_[p]))
+        scan_matching(p);
+      else if ((file && parts_[p].selected) || is_thinned(parts_[p]))
         scan_selected(p);
       else if (accept_.accepts_all() || sample.matched != 0)
         scan(p);
@@ -159,8 +161,7 @@ class vector_search {
   std::optional<std::size_t> count_matches(const searched_part& part) const {
     if (accept_.accepts_all()) return part.live();
     if (!matches_known(part)) return std::nullopt;
-    if (part.live() == part.count()) return part.selected->count;
-    return part.selected->count - part.rows().dead_rows(part.count(), part.live(), part.as_of)->count_in(part.selected->bits);
+    return live_selected(part);
   }
 
   static bool matches_known(const searched_part& part) { return part.selected && part.selected->exact; }
@@ -221,7 +222,7 @@ class vector_search {
     const auto visible = [&](std::uint32_t row) { return s.visible(row, part.as_of); };
     const row_predicate living = part.live() == part.count() ? row_predicate() : row_predicate(visible);
     const bool matches_only = matches_known(part);
-    const row_filter accept = matches_only ? row_filter(part.selected->bits, living) : row_filter(living);
+    const row_filter accept = matches_only ? row_filter(part.selected->bits(), living) : row_filter(living);
     static thread_local search_scratch scratch;
     // A filter that is asked afterwards may refuse most.
     bounds.wanted = accept_.accepts_all() || matches_only ? std::min(bounds.ef, query_.limit) : bounds.ef;

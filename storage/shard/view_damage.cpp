@@ -1,7 +1,6 @@
 #include "storage/shard/view_damage.hpp"
 
 #include <algorithm>
-#include <bit>
 
 #include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_reads.hpp"
@@ -32,10 +31,7 @@ bool hides_no_match(const segment& file, const filter& accept) {
   const auto selected = file.rows() < rows_with_index_min ? nullptr : file.values().select(accept);
   if (!selected || !checksums.index_is_verified()) return checksums.all_intact();
   std::vector<std::uint32_t> candidates;
-  for (std::size_t word = 0; word < selected->bits.size(); ++word)
-    for (auto bits = selected->bits[word]; bits != 0; bits &= bits - 1)
-      if (const auto row = word * 64 + std::countr_zero(bits); row < file.rows())
-        candidates.push_back(static_cast<std::uint32_t>(row));
+  selected->for_each([&candidates](std::uint32_t row) { candidates.push_back(row); });
   return checksums.keys_intact() && checksums.rows_intact(candidates);
 }
 }  // namespace

@@ -52,6 +52,8 @@ REQUIRED = {
     "waggle_damage_found_total": ("counter", ""),
     "waggle_groups_stalled": ("gauge", ""),
     "waggle_log_lines_dropped_total": ("counter", ""),
+    "waggle_payloads_parsed_total": ("counter", ""),
+    "waggle_rows_read_total": ("counter", ""),
     "waggle_scrub_bytes_total": ("counter", ""),
     "waggle_scrub_damaged_files_total": ("counter", ""),
     "waggle_scrub_passes_total": ("counter", ""),

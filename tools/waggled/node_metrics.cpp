@@ -4,6 +4,7 @@
 
 #include "base/log.hpp"
 #include "storage/kv/damage_registry.hpp"
+#include "storage/payload/read_counters.hpp"
 #include "storage/seal/guard.hpp"
 #include "tools/waggled/node.hpp"
 #include "tools/waggled/version.hpp"
@@ -21,6 +22,10 @@ void node::register_metrics() {
   metrics_.family(metric_kind::gauge, "waggle_build_info", "Version of the node", {"version", "commit"})
       .gauge({waggle_version, waggle_commit})
       .set(1);
+  metrics_.family(metric_kind::counter, "waggle_payloads_parsed_total", "Stored payloads that requests parsed for lack of an index")
+      .sampled({}, [] { return number(payloads_parsed()); });
+  metrics_.family(metric_kind::counter, "waggle_rows_read_total", "Rows that requests visited one by one, outside dense search")
+      .sampled({}, [] { return number(rows_read()); });
   gauge("waggle_connections_open", "Open client connections",
         [this] { return front_->server ? static_cast<double>(front_->server->stats().connections_open) : 0; });
   gauge("waggle_streams_open", "Open streamed responses",

@@ -172,7 +172,7 @@ TEST_CASE("rows by value: those of the last filters are kept, and no more") {
   for (int n = 100; n < 116; ++n) index.select(less_than(n));
   const auto again = index.select(less_than(1000));
   CHECK(again != first);
-  CHECK(again->bits == first->bits);
+  CHECK(again->bits() == first->bits());
   // A filter that is too long is answered, too.
   const auto text = "{\"must\":[{\"key\":\"kind\",\"match\":{\"value\":\"" + std::string(2000, 'k') + "\"}}]}";
   CHECK(index.select(parsed(text))->count == 0);

@@ -3,6 +3,7 @@
 #include <libstemmer.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "storage/text/analyzer.hpp"
@@ -20,6 +21,19 @@ bool is_ascii_alphanumeric(char c) { return is_ascii_digit(c) || (c >= 'a' && c 
 
 /// Most words are such, and no step but the stemmer changes them.
 bool is_plain_word(std::string_view word) { return std::ranges::all_of(word, is_ascii_alphanumeric); }
+
+/// From `from`, which is in the middle of no run, skips the ASCII runs that have no capital and no sign behind them.
+std::size_t next_marked_run(std::string_view text, std::size_t from) {
+  static constexpr auto marks = [] {
+    std::array<bool, 256> table{};
+    for (std::size_t c = 0; c < table.size(); ++c) table[c] = (c >= 'A' && c <= 'Z') || c == '+' || c == '#';
+    return table;
+  }();
+  auto at = from;
+  while (at < text.size() && !marks[static_cast<unsigned char>(text[at])]) ++at;
+  while (at > from && is_ascii_alphanumeric(text[at - 1])) --at;
+  return at;
+}
 
 /// `scan_words` folds case without regard to the language.
 void scan_cased_words(std::string_view utf8, const text_analysis& analysis, word_sink sink) {
@@ -87,6 +101,7 @@ class token_scanner {
   /// What words no longer show: capitals, and the signs behind a name.
   void scan_ascii_runs(std::string_view text) {
     for (std::size_t at = 0; at < text.size(); ++at) {
+      if (!code_) at = next_marked_run(text, at);
       const auto start = at;
       while (at < text.size() && is_ascii_alphanumeric(text[at])) ++at;
       if (at == start || at - start > identifier_bytes_max) continue;

@@ -1,7 +1,9 @@
 #include "storage/text/document_terms.hpp"
 
 #include <algorithm>
+#include <array>
 #include <limits>
+#include <numeric>
 
 #include "storage/stable_hash.hpp"
 #include "storage/text/analyzer.hpp"
@@ -52,6 +54,22 @@ term_sequence& analyze(std::string_view utf8, const text_analysis& analysis, hea
   return sequence;
 }
 
+/// Hashes are uniform, so a counting sort by their top bits leaves little for an insertion sort.
+void sort_hashes(std::vector<std::uint64_t>& hashes) {
+  constexpr std::size_t bits = 9, size_min = 32, size_max = 1024;
+  if (hashes.size() < size_min || hashes.size() > size_max) return std::sort(hashes.begin(), hashes.end());
+  std::array<std::uint32_t, 1 << bits> ends{};
+  std::array<std::uint64_t, size_max> bucketed;
+  for (const auto hash : hashes) ++ends[hash >> (64 - bits)];
+  std::partial_sum(ends.begin(), ends.end(), ends.begin());
+  for (const auto hash : hashes) bucketed[--ends[hash >> (64 - bits)]] = hash;
+  for (std::size_t i = 0; i < hashes.size(); ++i) {
+    auto at = i;
+    for (; at > 0 && hashes[at - 1] > bucketed[i]; --at) hashes[at] = hashes[at - 1];
+    hashes[at] = bucketed[i];
+  }
+}
+
 std::uint32_t length_of(const term_sequence& sequence) {
   return static_cast<std::uint32_t>(
       std::min<std::size_t>(sequence.words, std::numeric_limits<std::uint32_t>::max()));
@@ -68,14 +86,16 @@ document_terms analyze_document(std::string_view utf8, heard_word heard, const t
   document_terms out;
   out.length = length_of(sequence);
   out.fingerprint = sequence.fingerprint;
-  std::sort(sequence.terms.begin(), sequence.terms.end());
+  sort_hashes(sequence.terms);
+  std::size_t distinct = 0;
+  for (std::size_t i = 0; i < sequence.terms.size(); ++i) distinct += i == 0 || sequence.terms[i] != sequence.terms[i - 1];
+  out.terms.reserve(distinct);
   for (std::size_t i = 0; i < sequence.terms.size();) {
     std::size_t end = i + 1;
     while (end < sequence.terms.size() && sequence.terms[end] == sequence.terms[i]) ++end;
     out.terms.push_back({sequence.terms[i], static_cast<std::uint32_t>(end - i)});
     i = end;
   }
-  out.terms.shrink_to_fit();
   // The thread must not keep the buffer of a huge text.
   constexpr std::size_t kept_terms_max = 1 << 17;
   if (sequence.terms.capacity() > kept_terms_max) std::vector<std::uint64_t>().swap(sequence.terms);

@@ -1,15 +1,12 @@
 // The door to libstemmer (Snowball).
 #include <libstemmer.h>
 
-#include <array>
-#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <memory>
-#include <vector>
 
 #include "storage/text/analyzer.hpp"
+#include "storage/text/stem_cache.hpp"
 
 namespace waggle {
 namespace {
@@ -30,30 +27,6 @@ stemmer_ptr make_stemmer() {
   return stemmer;
 }
 
-/// Text repeats its words: a direct-mapped cache in front of Snowball, which takes a quarter of a microsecond per word.
-class stem_cache {
- public:
-  /// Longer words are rare; an entry fits a cache line.
-  static constexpr std::size_t word_bytes_max = 31;
-
-  struct entry {
-    std::uint8_t word_size = 0;
-    std::uint8_t stem_size = 0;
-    std::array<char, word_bytes_max> word;
-    std::array<char, word_bytes_max> stem;
-  };
-
-  entry& slot(std::string_view word) {
-    std::uint64_t h = word.size();
-    for (const char c : word) h = (h ^ static_cast<unsigned char>(c)) * 0x9E3779B97F4A7C15ull;
-    return entries_[h >> (64 - slot_bits)];
-  }
-
- private:
-  static constexpr int slot_bits = 12;
-  std::vector<entry> entries_ = std::vector<entry>(std::size_t{1} << slot_bits);
-};
-
 std::string_view run_snowball(std::string_view word) {
   thread_local const stemmer_ptr stemmer = make_stemmer();
   const auto* stem =
@@ -68,18 +41,8 @@ std::string_view run_snowball(std::string_view word) {
 
 std::string_view stem_english(std::string_view word) {
   if (word.size() > stemmed_bytes_max) return word;
-  if (word.empty() || word.size() > stem_cache::word_bytes_max) return run_snowball(word);
   thread_local stem_cache cache;
-  auto& entry = cache.slot(word);
-  if (std::string_view(entry.word.data(), entry.word_size) != word) {
-    const auto stem = run_snowball(word);
-    if (stem.size() > stem_cache::word_bytes_max) return stem;
-    std::memcpy(entry.word.data(), word.data(), word.size());
-    std::memcpy(entry.stem.data(), stem.data(), stem.size());
-    entry.word_size = static_cast<std::uint8_t>(word.size());
-    entry.stem_size = static_cast<std::uint8_t>(stem.size());
-  }
-  return {entry.stem.data(), entry.stem_size};
+  return cache.stem(word, run_snowball);
 }
 
 }  // namespace waggle

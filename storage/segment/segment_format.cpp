@@ -120,7 +120,12 @@ void section_checksum::close_piece() {
 void section_checksum::add(std::string_view bytes) {
   while (!bytes.empty()) {
     const auto part = bytes.substr(0, segment_crc_piece - piece_.size());
-    piece_.append(part);
+    if (part.size() == segment_crc_piece) {
+      end_slice_if_over();
+      byte_writer(crcs_).fixed(crc32c(part));
+    } else {
+      piece_.append(part);
+    }
     bytes.remove_prefix(part.size());
     if (piece_.size() == segment_crc_piece) close_piece();
   }

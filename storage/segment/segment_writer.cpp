@@ -7,16 +7,12 @@
 #include "storage/index/graph_build.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/vector_codec.hpp"
-#include "storage/payload/payload.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/segment/file_io.hpp"
 #include "storage/segment/graph_checkpoint.hpp"
 #include "storage/segment/link_reuse.hpp"
 #include "storage/segment/segment.hpp"
 #include "storage/segment/space_rows.hpp"
-#include "storage/text/document_terms.hpp"
-#include "storage/text/postings.hpp"
-#include "storage/text/word_lists.hpp"
 
 namespace waggle {
 namespace {
@@ -177,22 +173,8 @@ class writer {
   }
 
   void write_text() {
-    postings_builder builder;
-    word_lists_builder words;
-    bool any = false;
-    for (std::uint32_t i = 0; i < rows_.size() && !cancel_; ++i) {
-      end_slice_if_over();
-      const auto content = text_content(rows_[i].source->row(rows_[i].number).payload);
-      if (!content || !*content) continue;
-      const auto keep = [&](std::string_view word, std::uint64_t) { words.add(i, word); };
-      const auto terms = analyze_document(**content, keep, plan_.analysis);
-      if (terms.terms.empty()) continue;
-      builder.add(i, terms);
-      any = true;
-    }
-    if (!any) return;
-    const auto postings = builder.finish(words.finish(), plan_.analysis);
-    write_section(section::text, [&](auto&& out) { out(postings.bytes); });
+    const auto postings = text_section(plan_, rows_, cancel_);
+    if (!postings.empty()) write_section(section::text, [&](auto&& out) { out(postings); });
   }
 
   result<graph_data> build_with_checkpoints(const graph_checkpoint::subject& of, const earlier_graph* earlier) {

@@ -9,6 +9,7 @@
 #include "base/error.hpp"
 #include "storage/segment/row_source.hpp"
 #include "storage/segment/segment_format.hpp"
+#include "storage/segment/text_section.hpp"
 #include "storage/text/analysis.hpp"
 
 namespace waggle {
@@ -39,6 +40,7 @@ struct segment_plan {
   /// A graph is saved beside the file each time at least so many more rows are linked, and continues from what was saved. 0: neither.
   std::size_t checkpoint_rows = 0;
   link_reuse* reuse = nullptr;  ///< is asked once for each graph
+  std::span<const indexed_text> texts = {};  ///< of any of the rows' sources
 };
 
 /// Whether files in this directory are encrypted, and so are held on the heap.

@@ -10,6 +10,7 @@
 #include "storage/segment/link_reuse.hpp"
 #include "storage/segment/segment_verify.hpp"
 #include "storage/segment/segment_writer.hpp"
+#include "storage/shard/memory_lists.hpp"
 #include "storage/shard/space_indexes.hpp"
 #include "storage/shard/spill.hpp"
 
@@ -30,6 +31,11 @@ result<void> verify_or_discard(const std::vector<build_job::source>& sources, co
   if (std::error_code ignored; !sound) std::filesystem::remove(path, ignored);
   return sound;
 }
+
+indexed_text text_index_of(const row_run& run) {
+  if (const auto* file = run.file()) return {&run, run.analysis(), file->text()};
+  return {&run, run.analysis(), nullptr, &run.lists()->words, &run.lists()->as_written};
+}
 }  // namespace
 
 std::size_t build_job::rows() const {
@@ -41,6 +47,7 @@ std::size_t build_job::rows() const {
 result<bool> build_job::write(const std::string& path, built_segment& built, const std::atomic<bool>& cancel) const {
   std::vector<picked_row> rows;
   std::vector<const segment*> files;
+  std::vector<indexed_text> texts;
   link_reuse reuse;
   const bool continues = std::ranges::any_of(sources_, &source::keeps_links);
   for (const auto& source : sources_) {
@@ -52,6 +59,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
           rows.push_back({source.run.get(), static_cast<std::uint32_t>(s.first + i)});
     });
     if (const auto* file = source.run->file()) reuse.offer(*files.emplace_back(file), source.keeps_links);
+    texts.push_back(text_index_of(*source.run));
   }
   if (rows.empty()) return false;
   for (const auto& donor : donors_)
@@ -73,6 +81,7 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   plan.sources = files;
   plan.analysis = config_.analysis;
   plan.checkpoint_rows = checkpoint_rows;
+  plan.texts = texts;
   plan.reuse = &reuse;
   const auto written = write_segment(path, plan, rows, cancel);
   auto lenders = donors_;

@@ -11,6 +11,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <new>
 #include <type_traits>
@@ -21,6 +22,11 @@ namespace waggle {
 template <class Item>
 class growing_lists {
  public:
+  struct entry {
+    std::uint32_t row;
+    Item item;
+  };
+
   growing_lists() = default;
   growing_lists(const growing_lists&) = delete;
   growing_lists& operator=(const growing_lists&) = delete;
@@ -44,6 +50,37 @@ class growing_lists {
     }
   }
 
+  /// Once the writer has stopped: replaces `list` by the key's entries, rows ascending.
+  void read(std::uint64_t key, std::vector<entry>& list) const {
+    list.clear();
+    for (const slice* s = tables_.empty() ? nullptr : tables_.back()->find(key).last.load(); s; s = s->before)
+      list.insert(list.end(), std::reverse_iterator(s->entries() + s->used.load()), std::reverse_iterator(s->entries()));
+    std::reverse(list.begin(), list.end());
+  }
+  /// Likewise: f(key, what `read` gives) for every key.
+  template <class F>
+  void for_each_list(F&& f) const {
+    if (tables_.empty()) return;
+    std::vector<entry> list;
+    for (const slot& place : tables_.back()->slots) {
+      if (!place.last.load()) continue;
+      read(place.key, list);
+      f(place.key, list);
+    }
+  }
+
+  /// Writer only, before it adds to these keys. Each pass fetches what the next one reads, so the misses overlap.
+  template <class Range, class Key = std::identity>
+  void prefetch(const Range& all, Key key = {}) const {
+    if (tables_.empty()) return;
+    const table& now = *tables_.back();
+    const auto last_of = [&](const auto& one) { return now.find(std::invoke(key, one)).last.load(std::memory_order_relaxed); };
+    for (const auto& one : all) __builtin_prefetch(&now.slots[now.home_of(std::invoke(key, one))]);
+    for (const auto& one : all) __builtin_prefetch(last_of(one));
+    for (const auto& one : all)
+      if (const slice* last = last_of(one)) __builtin_prefetch(last->entries() + last->used.load(std::memory_order_relaxed) - 1);
+  }
+
   /// Writer only.
   std::size_t bytes() const { return bytes_; }
 
@@ -52,10 +89,6 @@ class growing_lists {
   static constexpr std::size_t block_bytes_min = 512, block_bytes_max = 256 * 1024;
   static constexpr std::size_t slots_min = 64;
 
-  struct entry {
-    std::uint32_t row;
-    Item item;
-  };
   static_assert(std::is_trivially_copyable_v<Item> && alignof(entry) <= alignof(void*));
 
   struct slice {  // its entries follow it
@@ -73,13 +106,13 @@ class growing_lists {
 
   struct table {
     explicit table(std::size_t size) : slots(size) {}
+    std::size_t home_of(std::uint64_t key) const { return (key * 0x9E3779B97F4A7C15ull >> 32) & (slots.size() - 1); }
     /// The key's slot, or the empty one where it would be; there is one always. The writer may give that one to another
     /// key while a reader looks, but for a row that the reader was not told of.
     template <class Self>
     static auto& find_in(Self& self, std::uint64_t key) {
       const auto mask = self.slots.size() - 1;
-      const auto spread = key * 0x9E3779B97F4A7C15ull;
-      for (std::size_t i = (spread >> 32) & mask;; i = (i + 1) & mask) {
+      for (std::size_t i = self.home_of(key);; i = (i + 1) & mask) {
         auto& s = self.slots[i];
         if (!s.last.load(std::memory_order_acquire) || s.key == key) return s;
       }

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -32,6 +33,20 @@ class growing_words {
     words_.for_each(group_of(beginning), rows, look);
   }
 
+  /// Once the writer has stopped: f(word, its rows and counts in ascending order) for every word.
+  template <class F>
+  void for_each_list(F&& f) const {
+    std::vector<growing_lists<std::uint32_t>::entry> list;
+    words_.for_each_list([&](std::uint64_t, const auto& group) {
+      for (const auto& one : group) {
+        uses_.read(one.item.hash, list);
+        f(std::string_view(*one.item.text), list);
+      }
+    });
+  }
+
+  /// Writer only, before it adds the words with these hashes.
+  void prefetch(std::span<const std::uint64_t> hashes) const { uses_.prefetch(hashes); }
   /// Writer only.
   std::size_t bytes() const { return uses_.bytes() + words_.bytes() + texts_bytes_; }
 

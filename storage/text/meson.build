@@ -3,7 +3,7 @@ stopword_lists = custom_target(input: 'stopword_lists.py', output: 'stopword_lis
   command: [find_program('/usr/bin/python3'), '-I', '@INPUT@'])
 text_lib = static_library('waggle_text', stopword_lists,
   custom_target(kwargs: core_unit, output: 'text.unity.cpp', input: [
-    'analysis.cpp', 'analysis_settings.cpp', 'word_forms.cpp',
+    'analysis.cpp', 'analysis_settings.cpp', 'document_indexing.cpp', 'word_forms.cpp',
     'analyzer.cpp', 'begun_lists.cpp', 'bm25.cpp', 'bm25_ranking.cpp', 'chunking.cpp', 'document_terms.cpp',
     'embedding.cpp', 'icu_words.cpp', 'phrases.cpp', 'postings.cpp', 'sealed_scorer.cpp', 'sparse_lists.cpp',
     'field_analyzer.cpp', 'stemmer.cpp', 'stopwords.cpp', 'token_steps.cpp', 'word_lists.cpp']),

@@ -56,16 +56,16 @@ void postings_builder::add(std::uint32_t row, const document_terms& document) {
 }
 
 postings_data postings_builder::finish(std::string_view words, const text_analysis& analysis) {
-  std::vector<const decltype(lists_)::value_type*> sorted;
+  std::vector<std::pair<std::uint64_t, const growing_postings*>> sorted;
   sorted.reserve(lists_.size());
-  for (const auto& entry : lists_) sorted.push_back(&entry);
-  std::sort(sorted.begin(), sorted.end(), [](const auto* a, const auto* b) { return a->first < b->first; });
+  for (const auto& [term, list] : lists_) sorted.emplace_back(term, &list);
+  std::sort(sorted.begin(), sorted.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
 
   std::string lists;
   std::vector<std::uint64_t> offsets{0};
   offsets.reserve(sorted.size() + 1);
-  for (const auto* entry : sorted) {
-    entry->second.write_to(lists);
+  for (const auto& entry : sorted) {
+    entry.second->write_to(lists);
     offsets.push_back(lists.size());
   }
 
@@ -83,7 +83,7 @@ postings_data postings_builder::finish(std::string_view words, const text_analys
     out.fixed(static_cast<std::uint8_t>(analysis.accent_folding));
     out.text(analysis.language);
   }
-  for (const auto* entry : sorted) out.fixed(entry->first);
+  for (const auto& entry : sorted) out.fixed(entry.first);
   for (const auto offset : offsets) out.fixed(offset);
   for (const auto fingerprint : fingerprints_) out.fixed(fingerprint);
   for (const auto length : lengths_) out.fixed(length);

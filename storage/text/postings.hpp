@@ -55,6 +55,8 @@ class postings_builder {
  public:
   /// Rows ascending, each at most once; rows left out have no text. `document` as analyze_document makes it.
   void add(std::uint32_t row, const document_terms& document);
+  /// For rows that were added without their terms. It must get a document.
+  growing_postings& list_of(std::uint64_t term) { return lists_[term]; }
   /// `words`: what a word_lists_builder made of the same texts. The builder is empty afterwards.
   postings_data finish(std::string_view words = {}, const text_analysis& analysis = {});
 
@@ -159,6 +161,11 @@ class postings_view {
   template <class F>
   void for_each(std::uint64_t term, F&& f) const {
     for (auto cursor = find(term); !cursor.done(); cursor.advance()) f(cursor.row(), cursor.count());
+  }
+  /// f(term, posting_cursor) for every term.
+  template <class F>
+  void for_each_list(F&& f) const {
+    for (std::size_t i = 0; i < terms_; ++i) f(term_at(i), posting_cursor(list_at(i)));
   }
   /// Null in a file of version 1, until somebody gives them.
   const word_lists* words() const { return words_.get(); }

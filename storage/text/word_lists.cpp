@@ -24,14 +24,26 @@ bool is_whole(posting_cursor list, std::uint32_t rows) {
 
 }  // namespace
 
-void word_lists_builder::add(std::uint32_t row, std::string_view word) {
+void word_lists_builder::entry::flush() {
+  if (count != 0) list.add(row, count);
+  count = 0;
+}
+
+word_lists_builder::entry& word_lists_builder::entry_of(std::string_view word) {
   auto found = words_.find(word);
   if (found == words_.end()) found = words_.try_emplace(std::string(word)).first;
-  auto& e = found->second;
-  if (e.count != 0 && e.row != row) {
-    e.list.add(e.row, e.count);
-    e.count = 0;
-  }
+  return found->second;
+}
+
+growing_postings& word_lists_builder::list_of(std::string_view word) {
+  auto& e = entry_of(word);
+  e.flush();
+  return e.list;
+}
+
+void word_lists_builder::add(std::uint32_t row, std::string_view word) {
+  auto& e = entry_of(word);
+  if (e.row != row) e.flush();
   e.row = row;
   ++e.count;
 }
@@ -48,7 +60,7 @@ std::string word_lists_builder::finish() {
   out_places.fixed(std::uint64_t{0});
   for (auto* word : sorted) {
     auto& e = word->second;
-    e.list.add(e.row, e.count);
+    e.flush();
     out_entries.text(word->first);
     e.list.write_to(entries);
     out_places.fixed(static_cast<std::uint64_t>(entries.size()));

@@ -24,6 +24,8 @@ class word_lists_builder {
  public:
   /// Rows don't descend; a word as often as its row has it.
   void add(std::uint32_t row, std::string_view word);
+  /// To add many rows of one word, behind all rows before. It must get a document.
+  growing_postings& list_of(std::string_view word);
   /// Empty if there was no word. The builder is empty afterwards.
   std::string finish();
 
@@ -31,7 +33,9 @@ class word_lists_builder {
   struct entry {
     growing_postings list;  // without `row`
     std::uint32_t row = 0, count = 0;
+    void flush();
   };
+  entry& entry_of(std::string_view word);
   struct hash {
     using is_transparent = void;
     std::size_t operator()(std::string_view word) const { return std::hash<std::string_view>()(word); }
@@ -58,6 +62,13 @@ class word_lists {
     const auto& all = unread_ ? complete() : *this;
     for (auto w = all.first_from(beginning); w < all.words_ && all.word_at(w).starts_with(beginning); ++w)
       f(posting_cursor(all.list_at(w)));
+  }
+  /// False for those of `later`.
+  bool stored() const { return !unread_; }
+  /// f(word, posting_cursor) for every stored word.
+  template <class F>
+  void for_each_list(F&& f) const {
+    for (std::uint64_t w = 0; w < words_; ++w) f(word_at(w), posting_cursor(list_at(w)));
   }
   /// Bytes of memory beside those of a file.
   std::size_t own_bytes() const;

@@ -7,6 +7,7 @@
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/shard/seal_policy.hpp"
 #include "storage/shard/spill.hpp"
 
 namespace waggle {
@@ -105,9 +106,13 @@ std::vector<shard_key> find_large_shards(const std::filesystem::path& data_dir) 
       names.push_back(it->path().filename().string());
     return names;
   };
-  const auto is_large = [](const std::string& file) {
-    return !fetched_name(file).empty() &&
-           std::strtoull(file.c_str() + name_field_bytes, nullptr, 16) >= limits::graph_rows_min;
+  const auto is_large = [&children](const std::filesystem::path& shard) {
+    return std::ranges::any_of(children(shard), [&shard](const std::string& file) {
+      std::error_code missing;
+      const auto bytes = std::filesystem::file_size(shard / file, missing);
+      return !fetched_name(file).empty() &&
+             is_worth_a_file(std::strtoull(file.c_str() + name_field_bytes, nullptr, 16), missing ? 0 : bytes);
+    });
   };
   std::vector<shard_key> found;
   for (const auto& tenant : children(data_dir)) {
@@ -117,7 +122,7 @@ std::vector<shard_key> find_large_shards(const std::filesystem::path& data_dir) 
       const collection_id id(std::strtoull(collection.c_str(), nullptr, 16));
       if (to_string(id) != collection) continue;
       for (const auto& shard : children(data_dir / tenant / collection))
-        if (std::ranges::any_of(children(data_dir / tenant / collection / shard), is_large))
+        if (is_large(data_dir / tenant / collection / shard))
           found.push_back({owner, id, shard_id(static_cast<std::uint32_t>(std::strtoul(shard.c_str(), nullptr, 10)))});
     }
   }

@@ -42,18 +42,18 @@ std::uint64_t shard_builder::working_bytes(const shard_core& core, const build_j
   return job.rows() * (build_bytes_per_row(core.config(), encrypted_) + visited_by_helpers) + share;
 }
 
-bool shard_builder::start_next(shard_core& core, bool new_files, const std::shared_ptr<view_cell>& cell,
-                               const shard_actor& shard) {
-  auto next = core.next_job(new_files);
-  if (const bool due = next.has_value(); cell->indexing != due) {
-    (due ? cell->build_began_ms : cell->build_ended_ms) = node_.time.unix_ms();
-    if (due) cell->build_errors = 0;
-    cell->indexing = due;
-  }
-  if (!next) return false;
-  const auto bytes = working_bytes(core, *next);
+void shard_builder::show_due(view_cell& cell, bool due) const {
+  if (cell.indexing == due) return;
+  (due ? cell.build_began_ms : cell.build_ended_ms) = node_.time.unix_ms();
+  if (due) cell.build_errors = 0;
+  cell.indexing = due;
+}
+
+void shard_builder::start(const shard_core& core, build_job next, const std::shared_ptr<view_cell>& cell,
+                          const shard_actor& shard) {
+  const auto bytes = working_bytes(core, next);
   order_ = std::make_shared<order>();
-  order_->job = std::make_unique<build_job>(std::move(*next));
+  order_->job = std::make_unique<build_job>(std::move(next));
   auto build = [&node = node_, key = key_, ordered = order_, shard,
                 weak = std::weak_ptr<view_cell>(cell)](const std::atomic<bool>& cancelled) {
     const auto job = ordered->claim();
@@ -76,7 +76,6 @@ bool shard_builder::start_next(shard_core& core, bool new_files, const std::shar
     caf::anon_send(shard, segment_built{std::make_shared<finished_build>(std::move(done))});
   };
   node_.builds.submit(key_.owner, order_->unwanted.get_token(), std::move(build), bytes);
-  return true;
 }
 
 void shard_builder::report(const finished_build& build) const {

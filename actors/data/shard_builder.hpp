@@ -24,8 +24,9 @@ class shard_builder {
   void fit_to_budget(shard_config& config) const;
   /// From the start of a build until `finish` or its withdrawal.
   bool busy() const { return order_ != nullptr; }
-  /// Submits the core's next job, and shows in the cell whether there was one. False if none is due.
-  bool start_next(shard_core& core, bool new_files, const std::shared_ptr<view_cell>& cell, const shard_actor& shard);
+  /// Shows in the cell whether a build is running or about to.
+  void show_due(view_cell& cell, bool due) const;
+  void start(const shard_core& core, build_job next, const std::shared_ptr<view_cell>& cell, const shard_actor& shard);
   /// Logs a failure, or what became of a backup's graph.
   void report(const finished_build& build) const;
   /// Finishes at once if the pool refuses.

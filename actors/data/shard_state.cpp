@@ -4,12 +4,14 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/data/build_schedule.hpp"
 #include "actors/data/delta_queue.hpp"
 #include "actors/data/shard_builder.hpp"
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
 #include "storage/kv/damage_registry.hpp"
 #include "storage/seal/guard.hpp"
+#include "storage/shard/seal_policy.hpp"
 #include "storage/shard/view_damage.hpp"
 #include "storage/text/analysis_settings.hpp"
 #include "storage/text/analyzer.hpp"
@@ -37,17 +39,17 @@ class shard_state final : public shard_actor::base, public tenanted {
         [this](const wake_shard&) { return wake(); },
         [this](const flush_shard&) { return flush(); },
         [this](const apply_delta& m) { return take(m.delta); },
-        [this](const is_at_rest&) -> result<bool> {
-          resting_ = !builder_.busy() && phase_ != phase::loading && coming_.empty();
-          return resting_;
-        },
+        [this](const is_at_rest&) { return rest(); },
         [this](const drop_shard&) { quit(); },
         [this](const reclaim_memory& m) { reclaim(m.what); },
         [this](const catalog_changed& m) { changed(m.change->record); },
         [this](const shard_loaded& m) { loaded(*m.shard); },
         [this](const segment_built& m) { built(*m.build); },
         [this](const manifest_recorded& m) { recorded(*m.manifest); },
-        [this](const look_for_builds&) { unloading_ ? unload() : look(); },
+        [this](const look_for_builds&) {
+          if (node_.time.steady_us() >= hibernating_until_us_) answer_hibernation();
+          unloading_ ? unload() : look();
+        },
         [this](const segments_fetched& m) { fetched(m.files); },
         [this](const take_more_rows&) { take_rows(); },
     };
@@ -58,6 +60,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     ended_.request_stop();
     builder_.cancel();
     unregister();
+    answer_hibernation();
     coming_.acknowledge_all();
     core_.reset();
     if (cell_) cell_->set_build_runs(false);
@@ -86,6 +89,28 @@ class shard_state final : public shard_actor::base, public tenanted {
     if (phase_ == phase::asleep) load();
     if (phase_ == phase::awake) publish();
     return promise;
+  }
+
+  /// What is worth a file is sealed first, unless builds fail. The answer waits a little for that.
+  caf::typed_response_promise<result<bool>> rest() {
+    constexpr std::chrono::microseconds patience(5'000'000);
+    auto promise = make_response_promise<result<bool>>();
+    hibernating_.push_back(promise);
+    const bool seals = phase_ == phase::awake && coming_.empty() && !(cell_->indexing && cell_->build_errors != 0);
+    resting_ = false;
+    if (seals) look();
+    if (!seals || !builder_.busy()) answer_hibernation();
+    if (hibernating_.size() == 1) {
+      hibernating_until_us_ = node_.time.steady_us() + patience.count();
+      delayed_send(this, patience + std::chrono::milliseconds(10), look_for_builds{});
+    }
+    return promise;
+  }
+
+  void answer_hibernation() {
+    if (hibernating_.empty()) return;
+    resting_ = !builder_.busy() && phase_ != phase::loading && coming_.empty();
+    for (auto& p : std::exchange(hibernating_, {})) p.deliver(result<bool>(resting_));
   }
 
   /// Deltas first: what the group applies from now on reaches this mailbox, what it applied before is in the store.
@@ -141,9 +166,9 @@ class shard_state final : public shard_actor::base, public tenanted {
     look();
   }
 
-  /// Followers fetch the files of a shard that is large enough for a graph.
+  /// Followers fetch the files of a shard that is large enough to be sealed when idle.
   void announce() {
-    if (core_->last_seq().value < limits::graph_rows_min) return;
+    if (!is_worth_a_file(core_->last_seq().value, core_->live_bytes())) return;
     auto notify = [self = shard_actor(this)](std::shared_ptr<const open_segments> files) { caf::anon_send(self, segments_fetched{std::move(files)}); };
     handle_ = std::make_shared<const shard_handle>(shard_handle{key_, cell_, std::move(notify)});
     node_.segments->note_change(key_, handle_);
@@ -186,6 +211,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     refreshing_ = false;
     core_ = std::move(shard.core);
     take_index();
+    schedule_.note_write(0);
     loaded_to_ = shard.loaded_to;
     phase_ = phase::awake;
     cell_->degraded = false;
@@ -206,6 +232,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     auto promise = make_response_promise<result<bool>>();
     resting_ = false;
     cell_->changed_ms = node_.time.unix_ms();
+    schedule_.note_write(std::max(delta->rows.size(), delta->tombstones.size()));
     if (phase_ == phase::asleep) {
       promise.deliver(result<bool>(true));  // the store has it; the next wake-up reads it
       return promise;
@@ -266,6 +293,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     record_ = std::make_shared<const collection_record>(record);
     if (!other_index || phase_ != phase::awake) return;
     take_index();
+    schedule_.force();
     publish();
     look();
   }
@@ -284,10 +312,11 @@ class shard_state final : public shard_actor::base, public tenanted {
       return unload();
     }
     const std::size_t rows_min = what == reclaim_memory::action::seal ? limits::graph_rows_min : 1;
-    if (phase_ != phase::awake || cell_->indexing || cell_->memory.now().unsealed_rows < rows_min) return;
+    if (phase_ != phase::awake || (cell_->indexing && !schedule_.defers()) || cell_->memory.now().unsealed_rows < rows_min) return;
     ++node_.memory->early_seals;
     resting_ = false;
     core_->freeze();
+    schedule_.force();
     look();
   }
 
@@ -329,7 +358,11 @@ class shard_state final : public shard_actor::base, public tenanted {
     if (!handle_) announce();
     refreshing_ = refresh_due_;
     if (refreshing_) return load();
-    if (builder_.start_next(*core_, !handle_ || !node_.segments->follows(key_), cell_, shard_actor(this))) return;
+    auto job = schedule_.next_job(*core_, *cell_, !handle_ || !node_.segments->follows(key_), !hibernating_.empty());
+    builder_.show_due(*cell_, job || schedule_.defers());
+    if (job) return builder_.start(*core_, std::move(*job), cell_, shard_actor(this));
+    if (const auto delay = schedule_.take_timer()) delayed_send(this, *delay, look_for_builds{});
+    answer_hibernation();
     for (auto& p : std::exchange(flushing_, {})) p.deliver(result<bool>(true));
   }
 
@@ -340,8 +373,9 @@ class shard_state final : public shard_actor::base, public tenanted {
     return phase_ != phase::awake;
   }
 
-  void build_failed() {
-    core_->give_up();
+  void build_failed(const failure& why) {
+    core_->give_up(why.code == ec::storage_full);
+    answer_hibernation();
     if (!node_.builds.stopped()) delayed_send(this, std::chrono::milliseconds(build_backoff_ms), look_for_builds{});
   }
 
@@ -356,7 +390,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       ++cell_->build_errors;
       cell_->changed.notify();
       if (reload_if_damaged()) return;
-      build_failed();
+      build_failed(build.outcome.error());
       return;
     }
     manifest_update update{key_, core_->config().directory, {}, build.range, build.outcome->file};
@@ -390,6 +424,7 @@ class shard_state final : public shard_actor::base, public tenanted {
       return promise;
     }
     core_->freeze();
+    schedule_.force();
     flushing_.push_back(promise);
     look();
     return promise;
@@ -437,11 +472,13 @@ class shard_state final : public shard_actor::base, public tenanted {
   bool refreshing_ = false;   ///< that is the only reason for the running load
   std::stop_source ended_;    ///< for its load
   shard_builder builder_{node_, key_};
+  build_schedule schedule_{node_.time, *node_.memory};
+  std::int64_t hibernating_until_us_ = 0;
   bool unloading_ = false;  ///< its collection has dropped the cell
   bool was_unloaded_ = false;
   bool resting_ = false;  ///< it may be ended any moment
   std::vector<caf::typed_response_promise<wake_reply>> waiting_;
-  std::vector<caf::typed_response_promise<result<bool>>> flushing_;
+  std::vector<caf::typed_response_promise<result<bool>>> flushing_, hibernating_;
   delta_queue coming_;
 };
 

@@ -212,15 +212,17 @@ class tenant_state final : public tenant_actor::base,
   }
 
   /// It makes no promise: one for the idle timer would answer this actor itself, which ends at a message that it does not know.
-  void sleep_if_at_rest(std::function<void(bool)> report) {
+  /// Shards seal their rows before they answer. The others' answers are old by then, so all are asked a second time.
+  void sleep_if_at_rest(std::function<void(bool)> report, bool sealed = false) {
     if (!loaded_ || asking_ > 0 || (graph_ && !graph_->transactions.empty())) return report(false);
     std::vector<collection_actor> awake;
     for (const auto& [name, e] : by_name_)
       if (e.actor) awake.push_back(*e.actor);
     gather<bool>(this, awake, is_at_rest{}, inner_deadline_ms,
-                 [this, report = std::move(report), before = uses_](std::vector<result<bool>> replies) {
+                 [this, report = std::move(report), sealed, before = uses_](std::vector<result<bool>> replies) {
                    const bool at_rest = uses_ == before && asking_ == 0 &&
                                         std::all_of(replies.begin(), replies.end(), [](const auto& r) { return r && *r; });
+                   if (at_rest && !sealed) return sleep_if_at_rest(report, true);
                    report(at_rest);
                    if (at_rest) quit();
                  });

@@ -11,6 +11,7 @@
 #include "base/time_slice.hpp"
 #include "storage/index/binary_codes.hpp"
 #include "storage/index/checked_graph.hpp"
+#include "storage/index/coded_bounds.hpp"
 #include "storage/index/graph_search.hpp"
 #include "storage/index/product_codes.hpp"
 #include "storage/index/spare_cores.hpp"
@@ -282,6 +283,16 @@ void segment::check_graph(const std::string& path) {
   if (saves && !saved && !damaged()) saved_calibration{checked_->duplicates().rows() != 0, checked_->calibrated()}.save(path, subject);
 }
 
+void segment::encode_bounds(const std::string& path) {
+  constexpr std::size_t rows_min = 256;  // a scan reads so many floats before it has a bound
+  const auto& v = vectors_;
+  if (graph_ || v.count <= rows_min || v.measure == metric::manhattan || !coded_bounds::suits(v.dimension)) return;
+  if (path.ends_with(segment_ending({0, 0, 0}))) return;  // a spill file is there to free the heap
+  auto bounds = std::make_shared<coded_bounds>(v.count, v.dimension);
+  for (std::size_t i = 0; i < v.count; ++i) bounds->set(i, v.row(i), v.inverse_norms ? v.inverse_norms[i] : 1.0f);
+  bounds_ = std::move(bounds);
+}
+
 void segment::leave_on_disk(const std::string& path) {
   // Without codes each search looks at too many floats to read them all.
   if (vectors_as_ == encoding::none || !file_->shows_file() || !codes_) return;
@@ -380,6 +391,7 @@ segment_bytes segment::bytes() const {
   out.index = layout_.container.size() - floats().size() - out.payload + (codes_ ? codes_->bytes() : 0) + values_->bytes() +
               (text_ ? text_->notes_bytes() : 0) + (sparse_ ? sparse_->bytes() : 0);
   if (checked_) out.index += checked_->duplicates().bytes();
+  if (bounds_) out.index += rows() * bounds_->row_bytes();
   if (packed_) out.index = out.index - links().size() + packed_->bytes();
   out.index += rows_in_whole_.size() * sizeof(std::uint32_t) + checksums_->bytes();
   for (const auto& one : spaces_) {
@@ -410,6 +422,7 @@ result<void> segment::load(const std::string& path) {
   values_.emplace(static_cast<std::uint32_t>(rows()), payload_of,
                   (whole_ ? whole_ : this)->payload_bytes_.size() + rows() * values_per_row_bytes, id_of);
   check_graph(path);
+  encode_bounds(path);
   leave_on_disk(path);
   if (const auto locked = locks_segments ? lock() : result<void>(); !locked)
     log_event(log_level::warn, "storage", "a segment can't be locked in memory; see ulimit -l", {{"file", path}, {"why", locked.error().message}});

@@ -23,6 +23,7 @@
 namespace waggle {
 
 class checked_graph;
+class coded_bounds;
 class row_checksums;
 
 /// Bytes of a segment that are or may be in memory, by what they serve.
@@ -59,6 +60,8 @@ class segment final : public row_source, private named_vector_source {
   const graph_view* graph() const { return graph_ ? &*graph_ : nullptr; }
   /// The graph as searches use it; null without one. Its groups of duplicates are in the order of their ids.
   const checked_graph* checked() const { return checked_.get(); }
+  /// What speeds up the exact scan of a segment that is too small for a graph; else null.
+  const coded_bounds* bounds() const { return bounds_.get(); }
   /// Null when no row has text.
   const postings_view* text() const { return text_ ? &*text_ : nullptr; }
   /// Null when no row has a sparse vector.
@@ -93,6 +96,7 @@ class segment final : public row_source, private named_vector_source {
   std::vector<vector_view> all_named(seq_no row) const override;
   sparse_view sparse_at(std::size_t number) const;
   void check_graph(const std::string& path);
+  void encode_bounds(const std::string& path);
   void leave_on_disk(const std::string& path);
   /// All but the vectors that are left on disk.
   result<void> lock() const;
@@ -115,6 +119,7 @@ class segment final : public row_source, private named_vector_source {
   std::shared_ptr<const row_checksums> checksums_;
   std::unique_ptr<row_codes> codes_;  ///< only beside a graph, where they keep the order
   std::shared_ptr<const checked_graph> checked_;
+  std::shared_ptr<const coded_bounds> bounds_;
   encoding vectors_as_;
   std::optional<stored_rows> stored_;  ///< of vectors that are not to be in memory
   std::vector<std::unique_ptr<segment>> spaces_;

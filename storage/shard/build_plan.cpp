@@ -21,9 +21,27 @@ std::optional<planned_build> frozen_stretch(std::span<const planned_run> runs, c
   return planned_build{static_cast<std::size_t>(begin - runs.begin()), static_cast<std::size_t>(end - runs.begin())};
 }
 
+bool is_mostly_dead(const planned_run& run, const build_bounds& bounds) {
+  return (run.rows - run.live) * 100 > run.rows * bounds.dead_percent_max;
+}
+
+std::optional<planned_build> lender_with_successors(std::span<const planned_run> runs, const build_bounds& bounds) {
+  std::optional<planned_build> oldest;
+  std::size_t live = 0, newer_sealed = 0, newer_unlinked = 0;
+  for (auto i = runs.size(); i-- > 0;) {
+    live += runs[i].live;
+    if (live > bounds.segment_rows_max) break;
+    // A small segment is no reason to rewrite larger ones.
+    if (lends_links(runs[i], bounds) && newer_unlinked != 0 && newer_sealed <= runs[i].rows) oldest = planned_build{i, runs.size()};
+    if (runs[i].sealed) newer_sealed += runs[i].live;
+    if (!runs[i].linked) newer_unlinked += runs[i].live;
+  }
+  return oldest;
+}
+
 std::optional<planned_build> mostly_dead(std::span<const planned_run> runs, const build_bounds& bounds) {
   for (std::size_t i = 0; i < runs.size(); ++i)
-    if ((runs[i].rows - runs[i].live) * 100 > runs[i].rows * bounds.dead_percent_max) return planned_build{i, i + 1};
+    if (is_mostly_dead(runs[i], bounds)) return planned_build{i, i + 1};
   return std::nullopt;
 }
 
@@ -48,34 +66,63 @@ std::optional<planned_build> surplus(std::span<const planned_run> runs, const bu
   return best;
 }
 
-bool can_keep_graph(const planned_run& run) { return run.linked && 2 * run.live > run.rows; }
+bool can_join(const planned_run& run, std::size_t newer_rows, const build_bounds& bounds) {
+  return run.linked && 2 * run.live > run.rows && run.live <= bounds.join_ratio_max * newer_rows &&
+         run.live + newer_rows <= bounds.segment_rows_max;
+}
 
-}  // namespace
-
-std::optional<planned_build> plan_build(std::span<const planned_run> runs, const build_bounds& bounds) {
-  auto build = frozen_stretch(runs, bounds);
-  if (!build) build = mostly_dead(runs, bounds);
-  if (!build) build = outdated(runs);
-  if (!build) build = surplus(runs, bounds);
-  if (!build) return std::nullopt;
+planned_build with_neighbours(planned_build build, std::span<const planned_run> runs, const build_bounds& bounds) {
   std::size_t live = 0;
-  for (auto i = build->first; i < build->last; ++i) live += runs[i].live;
+  for (auto i = build.first; i < build.last; ++i) live += runs[i].live;
+  const bool leaves_backlog = !std::ranges::all_of(runs.subspan(build.last), &planned_run::sealed);
+  const auto must_stay = [&](const planned_run& r) { return leaves_backlog && lends_links(r, bounds); };
   const auto takes = [&](const planned_run& r) {
-    if (!r.sealed || r.live > live || live + r.live > bounds.segment_rows_max) return false;
+    const bool is_small = r.live <= live || (live != 0 && r.live < bounds.absorbed_rows);
+    if (!r.sealed || !is_small || must_stay(r) || live + r.live > bounds.segment_rows_max) return false;
     live += r.live;
     return true;
   };
   for (bool grown = true; grown;) {
     grown = false;
-    if (build->first > 0 && takes(runs[build->first - 1])) --build->first, grown = true;
-    if (build->last < runs.size() && takes(runs[build->last])) ++build->last, grown = true;
+    if (build.first > 0 && takes(runs[build.first - 1])) --build.first, grown = true;
+    if (build.last < runs.size() && takes(runs[build.last])) ++build.last, grown = true;
   }
-  for (; build->first > 0; --build->first) {
-    const auto& before = runs[build->first - 1];
-    if (!can_keep_graph(before) || before.live > bounds.join_ratio_max * live || live + before.live > bounds.segment_rows_max) break;
+  for (; build.first > 0; --build.first) {
+    const auto& before = runs[build.first - 1];
+    if (!can_join(before, live, bounds) || must_stay(before)) break;
     live += before.live;
   }
   return build;
+}
+
+}  // namespace
+
+bool lends_links(const planned_run& run, const build_bounds& bounds) { return run.linked && is_mostly_dead(run, bounds); }
+
+std::optional<planned_build> plan_build(std::span<const planned_run> runs, const build_bounds& bounds) {
+  auto build = lender_with_successors(runs, bounds);
+  if (!build) build = frozen_stretch(runs, bounds);
+  if (!build) build = mostly_dead(runs, bounds);
+  if (!build) build = outdated(runs);
+  if (!build) build = surplus(runs, bounds);
+  if (!build) return std::nullopt;
+  return with_neighbours(*build, runs, bounds);
+}
+
+std::optional<planned_build> plan_shrink(std::span<const planned_run> runs, const build_bounds& bounds) {
+  std::optional<planned_build> best;
+  for (std::size_t i = 0; i < runs.size(); ++i)
+    if (runs[i].sealed && is_mostly_dead(runs[i], bounds) && (!best || runs[i].live < runs[best->first].live)) best = planned_build{i, i + 1};
+  return best;
+}
+
+std::optional<planned_build> plan_join(std::span<const planned_run> runs, const build_bounds& bounds) {
+  for (auto last = runs.size(); last >= 2; --last) {
+    const auto& older = runs[last - 2];
+    const auto& newer = runs[last - 1];
+    if (newer.live <= older.live && can_join(older, newer.live, bounds)) return with_neighbours({last - 2, last}, runs, bounds);
+  }
+  return std::nullopt;
 }
 
 std::optional<planned_build> plan_spill(std::span<const planned_run> runs, const build_bounds& bounds) {
@@ -89,13 +136,6 @@ std::optional<planned_build> plan_spill(std::span<const planned_run> runs, const
     if (bytes >= file_bytes && live >= bounds.graph_rows_min && live <= bounds.segment_rows_max) return stretch;
   }
   return std::nullopt;
-}
-
-std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, const planned_build& build) {
-  std::optional<std::size_t> best;
-  for (auto i = build.first; i < build.last; ++i)
-    if (can_keep_graph(runs[i]) && (!best || runs[i].live > runs[*best].live)) best = i;
-  return best;
 }
 
 std::optional<planned_build> plan_around_pinned(decltype(plan_build)& plan, std::span<const planned_run> runs, const build_bounds& bounds) {

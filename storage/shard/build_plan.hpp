@@ -25,19 +25,26 @@ struct planned_build {
   bool operator==(const planned_build&) const = default;
 };
 
-/// In this order: rows in memory only (the leftmost stretch of frozen runs), a segment with too many dead rows, one that
+/// In this order: a segment that `lends_links`, with all newer runs if some lack links;
+/// rows in memory only (the leftmost stretch of frozen runs), a segment with too many dead rows, one that
 /// is outdated, too many segments. What is chosen takes in neighbouring segments that are no larger than itself: so a row is rewritten
 /// only into a segment at least twice as large as its last one, n rows cost O(n log n) in all, and few large graphs
 /// remain. It also joins a much larger segment before it whose graph can be kept: those rows are copied, not linked again.
 std::optional<planned_build> plan_build(std::span<const planned_run> runs, const build_bounds& bounds);
 
+/// The segment with too many dead rows whose rewrite needs the least disk space.
+std::optional<planned_build> plan_shrink(std::span<const planned_run> runs, const build_bounds& bounds);
+
+/// Segments that `plan_build` has left apart under a smaller `join_ratio_max`.
+std::optional<planned_build> plan_join(std::span<const planned_run> runs, const build_bounds& bounds);
+
 /// Frozen runs that are large enough to leave the heap before the next graph is built, which needs memory too.
 std::optional<planned_build> plan_spill(std::span<const planned_run> runs, const build_bounds& bounds);
 
-/// The first build that one of those two finds between the pinned runs.
+/// The first build that one of those finds between the pinned runs.
 std::optional<planned_build> plan_around_pinned(decltype(plan_build)& plan, std::span<const planned_run> runs, const build_bounds& bounds);
 
-/// The run of `build` whose graph saves the most work, if any does.
-std::optional<std::size_t> graph_to_keep(std::span<const planned_run> runs, const planned_build& build);
+/// It has a graph and too many dead rows. Newer rows may be their updates, which can take their links.
+bool lends_links(const planned_run& run, const build_bounds& bounds);
 
 }  // namespace waggle

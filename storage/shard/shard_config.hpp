@@ -30,7 +30,8 @@ struct build_bounds {
   std::size_t dead_percent_max = 30;         ///< a segment with more dead rows is rewritten without them
   std::size_t segment_rows_max = 4'000'000;  ///< no build makes a larger one from several
   std::size_t join_ratio_max = 8;            ///< rows go into the graph of a segment up to so many times their number
-  std::size_t step_rows = 262'144;           ///< of a backlog in one build; or a quarter of the segment before it
+  std::size_t absorbed_rows = 0;             ///< a build takes in neighbours with fewer rows, however small it is
+  std::size_t step_rows = 1'048'576;         ///< of a backlog in one build; or a quarter of the segment before it
   std::size_t load_bytes = limits::seal_bytes;  ///< a load keeps at most this much unsealed, and at most `seal_bytes`
 };
 

@@ -3,12 +3,10 @@
 #include <algorithm>
 #include <cassert>
 #include <charconv>
-#include <cstdio>
 #include <functional>
 #include <limits>
 
 #include "storage/segment/segment_writer.hpp"
-#include "storage/shard/build_plan.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/recall_sampler.hpp"
 #include "storage/shard/space_indexes.hpp"
@@ -19,15 +17,7 @@ namespace {
 
 bool overlap(const seq_range& a, const seq_range& b) { return a.first <= b.last && b.first <= a.last; }
 
-/// "00000000000000ff-0000000000000fff-12-m16-e200.segment": unique within a shard by the third number, which only grows.
-std::string file_name(const seq_range& range, std::uint64_t number, const hnsw_params& graph) {
-  char name[96];
-  std::snprintf(name, sizeof name, "%016llx-%016llx-%llu", static_cast<unsigned long long>(range.first.value),
-                static_cast<unsigned long long>(range.last.value), static_cast<unsigned long long>(number));
-  return name + segment_ending(graph);
-}
-
-/// The number in a file's name; 0 when it was not made by file_name.
+/// The number in a file's name; 0 when it was not made by `next_build`.
 std::uint64_t file_number(std::string_view name) {
   constexpr std::size_t number_at = 2 * 17;
   std::uint64_t number = 0;
@@ -380,53 +370,13 @@ std::shared_ptr<const shard_view> shard_core::publish() {
                                             std::move(parts), live_, memory(), std::move(lessons), std::move(spaces), config_.analysis);
 }
 
-std::optional<build_job> shard_core::next_job(bool new_files) {
-  if (job_out_) return std::nullopt;
-  std::optional<build_job> job;
-  if (new_files) job = next_build();
-  if (!job) {
-    const auto lacks_indexes = [this](const unit& u) { return !u.file.empty() && !u.run->file()->values().has_declared(config_.indexes); };
-    const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) {
-      // A file that lacks its codes has to be built again; reopening it would never end.
-      return (is_opened_otherwise(one) || lacks_indexes(one)) && opens_as_wanted(*one.run->file());
-    });
-    if (u != units_.end()) job = build_job(is_opened_otherwise(*u) ? job_kind::reopen : job_kind::index, config_, {u->file, u->range}, {{u->run, u->rows}});
-  }
-  job_out_ = job.has_value();
-  return job;
-}
-
-std::optional<build_job> shard_core::next_build() {
-  std::vector<planned_run> runs;
-  for (const auto& u : units_) {
-    const auto* file = u.run->file();
-    const bool outdated = is_outdated(u), linked = file && (file->graph() || state_of_spaces(*file, config_).any_graph);
-    runs.push_back({file != nullptr && !is_spill(u.file), u.rows, u.live(), outdated || has_outdated_terms(u) || (file && !opens_as_wanted(*file)), linked && !outdated});
-    if (!file) runs.back().heap_bytes = u.run->bytes().total();
-    runs.back().pinned = u.incomplete;
-  }
-  auto bounds = config_.bounds;
-  if (carried_) bounds.step_rows = bounds.segment_rows_max;  // a carried graph is of use only as a whole
-  auto spill = plan_around_pinned(plan_spill, runs, bounds);
-  if (spill && (carried_ || holds_files_in_memory(config_.directory))) spill.reset();
-  const auto plan = spill ? spill : plan_around_pinned(plan_build, runs, bounds);
-  if (!plan) return std::nullopt;
-  std::vector<build_job::source> sources;
-  const auto kept = graph_to_keep(runs, *plan);
-  for (auto i = plan->first; i < plan->last; ++i) sources.push_back({units_[i].run, units_[i].rows, i == kept});
-  const seq_range range{units_[plan->first].range.first, units_[plan->last - 1].range.last};
-  build_job job(job_kind::build, config_, spill ? spill_of(range) : segment_ref{file_name(range, ++files_made_, config_.hnsw), range}, std::move(sources));
-  job.begin_with(carried_);
-  return job;
-}
-
 void shard_core::carry_graph(std::vector<std::string> pieces) {
   carried_ = std::make_shared<const std::vector<std::string>>(std::move(pieces));
   freeze();
 }
 
 void shard_core::install(built_segment built) {
-  job_out_ = false;
+  job_out_ = disk_full_ = false;
   if (built.kind == job_kind::index) return;
   carried_.reset();
   // A build that was given up may still arrive: it counts only while its sources are where they were.

@@ -18,8 +18,11 @@
 #include "storage/shard/mutable_segment.hpp"
 #include "storage/shard/shard_config.hpp"
 #include "storage/shard/shard_view.hpp"
+#include "storage/shard/write_pace.hpp"
 
 namespace waggle {
+
+struct shard_outline;
 
 class shard_core {
  public:
@@ -34,6 +37,7 @@ class shard_core {
   static opened open(shard_config config, std::vector<segment_ref> refs, const file_opener& opener = nullptr);
   open_segments open_files() const;
   std::uint64_t live_rows() const { return live_.rows; }
+  std::uint64_t live_bytes() const { return live_.bytes; }
 
   /// The greatest seq that was applied. Rows after it are inserted, rows of missing ranges restored.
   seq_no last_seq() const { return last_seq_; }
@@ -87,12 +91,18 @@ class shard_core {
   void carry_graph(std::vector<std::string> pieces);
   /// The next build that is due; none while one is out. Its result goes to `install`, its failure to `give_up`.
   /// Without `new_files`, only jobs on the files that it has.
-  std::optional<build_job> next_job(bool new_files = true);
+  std::optional<build_job> next_job(bool new_files = true, write_pace pace = write_pace::forced);
+  /// Whether `next_job` would make a new file at that pace.
+  bool has_build_at(write_pace pace) const;
   /// Puts the built segment in the place of its sources; publish afterwards to let searches use it. One that was given
   /// up and superseded is not installed: its file becomes obsolete.
   void install(built_segment built);
   /// The job that is out will not finish: what it was to build is due again.
-  void give_up() { job_out_ = false; }
+  /// While the disk is full, every other attempt is the one that frees space most cheaply.
+  void give_up(bool disk_full = false) {
+    job_out_ = false;
+    disk_full_ = disk_full && !disk_full_;
+  }
 
   /// What to record now.
   shard_manifest manifest() const;
@@ -125,7 +135,8 @@ class shard_core {
   bool is_opened_otherwise(const unit& u) const;
   bool has_outdated_terms(const unit& u) const;
   void count_live_rows(const unit& u, bool added);
-  std::optional<build_job> next_build();
+  shard_outline outline() const;
+  std::optional<build_job> next_build(write_pace pace);
   void adopt(segment_ref ref, std::shared_ptr<const segment> file);
   static void carry_over_deletes(const unit& from, unit& to);
   std::vector<seq_range> missing_ranges() const;
@@ -145,6 +156,7 @@ class shard_core {
   std::set<seq_no> lost_;                              // live, without their vectors
   std::uint64_t files_made_ = 0;
   bool job_out_ = false;
+  bool disk_full_ = false;
   build_job::graph_pieces carried_;
   std::shared_ptr<ef_choice> choice_;  ///< used while `hnsw.ef_search` is 0
   std::map<std::string, std::shared_ptr<ef_choice>, std::less<>> space_choices_;  ///< likewise, by name

@@ -390,13 +390,15 @@ class vector_search {
     const auto bound = ranking_.bound();
     const auto begin = static_cast<std::uint32_t>(first);
     const auto* lists = parts_[p].rows().lists();
-    if (!lists || lists->bounds.empty() || bound == std::numeric_limits<float>::infinity()) {
+    const auto* file = parts_[p].rows().file();
+    const auto* codes = file ? file->bounds() : lists->bounds.empty() ? nullptr : lists->bounds[s.first / s.block.count].get();
+    if (!codes || bound == std::numeric_limits<float>::infinity()) {
       std::iota(offsets, offsets + rows, begin);
       return rows;
     }
     if (!bounding_) bounding_.emplace(prepared_);
     float least[batch_rows];
-    bounding_->least_distances(*lists->bounds[s.first / s.block.count], first, rows, least);
+    bounding_->least_distances(*codes, first, rows, least);
     explain_.distances += rows;
     std::size_t near = 0;
     for (std::uint32_t i = 0; i < rows; ++i) {

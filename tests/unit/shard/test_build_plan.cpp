@@ -57,10 +57,9 @@ TEST_CASE("rows join a much larger segment whose graph can be kept") {
   const planned_run frozen{false, 10'000, 10'000};
   const std::vector<planned_run> joins{{true, 80'000, 80'000, false, true}, frozen};
   CHECK(plan_build(joins, {}) == planned_build{0, 2});
-  CHECK(graph_to_keep(joins, {0, 2}) == 0);
-  CHECK_FALSE(graph_to_keep(joins, {1, 2}).has_value());
   const planned_run too_large{true, 80'001, 80'001, false, true}, outdated{true, 80'000, 80'000, true, false}, half_dead{true, 80'000, 40'000, false, true};
-  for (const auto& other : {too_large, outdated, half_dead}) CHECK(plan_build(std::vector{other, frozen}, {}) == planned_build{1, 2});
+  for (const auto& other : {too_large, outdated}) CHECK(plan_build(std::vector{other, frozen}, {}) == planned_build{1, 2});
+  CHECK(plan_build(std::vector{half_dead, frozen}, {}) == planned_build{0, 2});
 }
 
 TEST_CASE("no build of several runs outgrows the bound") {

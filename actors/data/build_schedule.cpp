@@ -1,0 +1,48 @@
+#include "actors/data/build_schedule.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "actors/data/collection_reader.hpp"
+
+namespace waggle {
+
+write_pace build_schedule::pace(const view_cell& cell) const {
+  const bool searched = std::abs(time_.unix_ms() - cell.searched_ms) <= pace_meter::pause_us / 1000;
+  const auto measured = meter_.at(time_.steady_us(), searched);
+  if (measured == write_pace::trickle || measured == write_pace::idle) return measured;
+  // The budget delays a writer whose backlog takes half of the free room.
+  return memory_.has_spare(2 * cell.memory.now().unsealed) ? measured : write_pace::forced;
+}
+
+std::optional<build_job> build_schedule::next_job(shard_core& core, const view_cell& cell, bool new_files,
+                                                  bool hibernates) {
+  defers_ = false;
+  due_us_.reset();
+  if (forced_)
+    if (auto job = core.next_job(new_files, write_pace::forced)) return job;
+  forced_ = false;
+  const auto now = hibernates ? write_pace::idle : pace(cell);
+  auto job = core.next_job(new_files, now);
+  // Whatever is due at any pace is due when idle.
+  if (job || !new_files || !core.has_build_at(write_pace::idle)) return job;
+  const bool after_pause = core.has_build_at(write_pace::trickle);
+  // The memory reclaimer seals no shard that seems to be building.
+  defers_ = after_pause && now != write_pace::forced;
+  due_us_ = after_pause ? meter_.trickle_from_us() : meter_.idle_from_us();
+  return std::nullopt;
+}
+
+std::optional<std::chrono::microseconds> build_schedule::take_timer() {
+  constexpr std::int64_t margin_us = 10'000;  // a timer must not fire before its time by this clock
+  const auto due_us = std::exchange(due_us_, std::nullopt);
+  if (!due_us) return std::nullopt;
+  const auto now_us = time_.steady_us();
+  std::erase_if(timers_us_, [now_us](std::int64_t at_us) { return at_us <= now_us; });
+  if (!timers_us_.empty() && timers_us_.back() <= *due_us) return std::nullopt;
+  timers_us_.push_back(*due_us);
+  return std::chrono::microseconds(std::max<std::int64_t>(*due_us - now_us, 0) + margin_us);
+}
+
+}  // namespace waggle

@@ -1,0 +1,43 @@
+#pragma once
+// At which pace a shard builds now, and when it has to look again (ADR 0101). Owned by the shard actor, on its thread.
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/clock.hpp"
+#include "base/memory_budget.hpp"
+#include "storage/shard/shard_core.hpp"
+
+namespace waggle {
+
+class view_cell;
+
+class build_schedule {
+ public:
+  build_schedule(const clock& time, const memory_budget& memory) : time_(time), memory_(memory) {}
+
+  void note_write(std::size_t changes) { meter_.note_write(changes, time_.steady_us()); }
+  /// Nothing is deferred until the shard has run out of jobs.
+  void force() { forced_ = true; }
+  /// The core's next job at the present pace, or as if the shard were idle.
+  std::optional<build_job> next_job(shard_core& core, const view_cell& cell, bool new_files, bool hibernates);
+  /// There was no job, but one is due as soon as the bulk writes pause.
+  bool defers() const { return defers_; }
+  /// When to call `next_job` again. None if time alone brings no job, or if an earlier timer is running.
+  std::optional<std::chrono::microseconds> take_timer();
+
+ private:
+  write_pace pace(const view_cell& cell) const;
+
+  const clock& time_;
+  const memory_budget& memory_;
+  pace_meter meter_;
+  bool forced_ = false;
+  bool defers_ = false;
+  std::optional<std::int64_t> due_us_;
+  std::vector<std::int64_t> timers_us_;  ///< running, the earliest last
+};
+
+}  // namespace waggle

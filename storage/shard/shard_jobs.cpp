@@ -1,0 +1,95 @@
+// Turns the plan for a shard's runs into its next job.
+#include <algorithm>
+#include <cstdio>
+#include <utility>
+
+#include "storage/segment/segment_writer.hpp"
+#include "storage/shard/seal_policy.hpp"
+#include "storage/shard/shard_core.hpp"
+#include "storage/shard/space_indexes.hpp"
+#include "storage/shard/spill.hpp"
+
+namespace waggle {
+namespace {
+
+/// "00000000000000ff-0000000000000fff-12-m16-e200.segment": unique within a shard by the third number, which only
+/// grows.
+std::string file_name(const seq_range& range, std::uint64_t number, const hnsw_params& graph) {
+  char name[96];
+  std::snprintf(name, sizeof name, "%016llx-%016llx-%llu", static_cast<unsigned long long>(range.first.value),
+                static_cast<unsigned long long>(range.last.value), static_cast<unsigned long long>(number));
+  return name + segment_ending(graph);
+}
+
+}  // namespace
+
+std::optional<build_job> shard_core::next_job(bool new_files, write_pace pace) {
+  if (job_out_) return std::nullopt;
+  std::optional<build_job> job;
+  if (new_files) job = next_build(carried_ ? write_pace::forced : pace);
+  if (!job) {
+    const auto lacks_indexes = [this](const unit& u) {
+      return !u.file.empty() && !u.run->file()->values().has_declared(config_.indexes);
+    };
+    const auto u = std::find_if(units_.begin(), units_.end(), [&](const unit& one) {
+      // A file that lacks its codes has to be built again; reopening it would never end.
+      return (is_opened_otherwise(one) || lacks_indexes(one)) && opens_as_wanted(*one.run->file());
+    });
+    if (u != units_.end())
+      job = build_job(is_opened_otherwise(*u) ? job_kind::reopen : job_kind::index, config_, {u->file, u->range},
+                      {{u->run, u->rows}});
+  }
+  job_out_ = job.has_value();
+  return job;
+}
+
+shard_outline shard_core::outline() const {
+  shard_outline shard{{}, config_.bounds, live_.bytes / std::max<std::uint64_t>(live_.rows, 1), false, disk_full_};
+  shard.runs.reserve(units_.size() + 1);
+  for (const auto& u : units_) {
+    auto& run = shard.runs.emplace_back();
+    run.rows = u.rows;
+    run.live = u.live();
+    run.pinned = u.incomplete;
+    if (const auto* file = u.run->file()) {
+      const bool other_graph = is_outdated(u);
+      run.sealed = !is_spill(u.file);
+      run.outdated = other_graph || has_outdated_terms(u) || !opens_as_wanted(*file);
+      run.linked = !other_graph && (file->graph() || state_of_spaces(*file, config_).any_graph);
+    } else {
+      run.heap_bytes = u.run->bytes().total();
+      shard.may_spill = true;
+    }
+  }
+  shard.runs.push_back({false, active_unit_.rows, active_unit_.live()});
+  shard.may_spill = shard.may_spill && !carried_ && !holds_files_in_memory(config_.directory);
+  if (carried_) shard.bounds.step_rows = shard.bounds.segment_rows_max;  // a carried graph is of use only as a whole
+  return shard;
+}
+
+bool shard_core::has_build_at(write_pace pace) const { return plan_job(outline(), pace).has_value(); }
+
+std::optional<build_job> shard_core::next_build(write_pace pace) {
+  const auto shard = outline();
+  const auto plan = plan_job(shard, pace);
+  if (!plan) return std::nullopt;
+  const auto [first, last] = plan->runs;
+  if (last > units_.size()) freeze();
+  std::vector<build_job::source> sources, lenders;
+  for (std::size_t i = 0; i < last; ++i) {
+    const auto& run = shard.runs[i];
+    if (i >= first)
+      sources.push_back({units_[i].run, run.rows, run.linked});
+    else if (!plan->spills && run.linked && 2 * run.live < run.rows)
+      lenders.push_back({units_[i].run, run.rows, true});
+  }
+  const seq_range range{units_[first].range.first, units_[last - 1].range.last};
+  auto target = plan->spills ? spill_of(range) : segment_ref{file_name(range, ++files_made_, config_.hnsw), range};
+  build_job job(job_kind::build, config_, std::move(target), std::move(sources));
+  job.begin_with(carried_);
+  job.borrow_links_from(std::move(lenders));
+  job.keep_rows_deleted_after(last_seq_);
+  return job;
+}
+
+}  // namespace waggle

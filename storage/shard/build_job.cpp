@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/log.hpp"
 #include "base/time_slice.hpp"
 #include "base/work_limit.hpp"
 #include "storage/segment/carried_graph.hpp"
@@ -91,6 +92,9 @@ result<bool> build_job::write(const std::string& path, built_segment& built, con
   if (!written) return written.error();
   if (auto sound = verify_or_discard(lenders, path, cancel); !sound) return sound.error();
   built.rows_linked = reuse.rows_without_links();
+  if (!spills)
+    log_event(log_level::debug, "shard", "a build has linked its new vectors",
+              {{"tenant", to_string(config_.key.owner)}, {"collection", to_string(config_.key.collection)}, {"rows", rows.size()}, {"rows_linked", built.rows_linked}});
   return true;
 }
 

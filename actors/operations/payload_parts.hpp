@@ -16,6 +16,7 @@ struct payload_selection {
   bool whole = false;
   std::optional<std::vector<payload_path>> only;  ///< these keys
   std::vector<payload_path> without;              ///< all but these
+  bool is_unchanged() const { return whole && !only && without.empty(); }
   bool any() const { return whole || only || !without.empty(); }
 };
 /// An array of keys; `field` names it in errors.

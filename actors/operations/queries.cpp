@@ -7,8 +7,8 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/collections.hpp"
-#include "actors/operations/filter_dialect.hpp"
 #include "actors/operations/lost_vectors.hpp"
+#include "actors/operations/parsed_notes.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/payload/uuid.hpp"
@@ -268,9 +268,7 @@ bool all_nodes_know_dialect(const context& c) {
   return all_know_newest_operations(c, known_since).has_value();
 }
 
-filter_context open_collection::filters() const {
-  return qdrant_filter_context(reader->record().notes, shards_know_dialect);
-}
+const filter_context& open_collection::filters() const { return notes->filters(); }
 
 result<filter> open_collection::read_filter(const json_value& body) const {
   if (body["filter"].missing()) return filter();
@@ -280,11 +278,17 @@ result<filter> open_collection::read_filter(const json_value& body) const {
 reply<open_collection> open(context& c, std::string name, bool views) {
   auto reader = co_await c.db.open(c.scope, name, views);
   if (!reader) co_return reader.error();
-  open_collection opened{std::move(*reader), std::move(name), {}};
-  auto notes = notes_of(opened.reader->record());
-  if (!notes) co_return notes.error();
-  opened.vectors = catalog_of(opened.config(), *notes);
-  opened.shards_know_dialect = !opened.reader->record().spread || all_nodes_know_dialect(c);
+  auto parsed = (*reader)->parsed_notes().load();
+  if (!parsed) {
+    const auto& record = (*reader)->record();
+    const auto notes = notes_of(record);
+    if (!notes) co_return notes.error();
+    const bool dialect = !record.spread || all_nodes_know_dialect(c);
+    parsed = std::make_shared<const parsed_notes>(record.notes, catalog_of(record.config, *notes), dialect);
+    // The dialect of a distributed collection depends on the nodes' versions, too.
+    if (!record.spread) (*reader)->parsed_notes().store(parsed);
+  }
+  open_collection opened{std::move(*reader), std::move(name), parsed->vectors(), parsed};
   co_return opened;
 }
 

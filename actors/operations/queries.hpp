@@ -15,11 +15,11 @@ struct open_collection {
   reader_ptr reader;
   std::string name;  ///< as the caller gave it: perhaps an alias
   vector_catalog vectors;
-  bool shards_know_dialect = true;
+  std::shared_ptr<const parsed_notes> notes;
 
   const collection_config& config() const { return reader->record().config; }
   /// Every filter of these operations is parsed in this context.
-  filter_context filters() const;
+  const filter_context& filters() const;
   /// The member `filter`; without one, every point matches.
   result<filter> read_filter(const json_value& body) const;
 };

@@ -208,7 +208,10 @@ void write_id(json_writer& w, std::string_view id, bool integer) {
 }
 
 void write_parts(json_writer& w, const row_fields& row, const vector_catalog& vectors, const selection& show) {
-  if (show.payload.any()) w.member_raw("payload", select_payload(row.payload, show.payload));
+  if (show.payload.is_unchanged() && !row.payload.empty())
+    w.member_raw("payload", row.payload);
+  else if (show.payload.any())
+    w.member_raw("payload", select_payload(row.payload, show.payload));
   if (!show.vector) return;
   std::vector<vector_view> shown;
   for (const auto& target : vectors.all())

@@ -124,11 +124,16 @@ class reader {
   /// What a step asks for, it asks of those inside it, too.
   result<void> read_filter(const json_value& json, std::string& outer, filter& accept) {
     if (json.missing()) return {};
-    outer += (outer.empty() ? "" : ",") + json.to_text();
+    const bool outermost = outer.empty();
+    if (!outermost) outer += ',';
+    json.append_text(outer);
     // Each step with a filter of its own reads all of those around it again.
     if (filter_bytes_ += outer.size(); filter_bytes_ > filter_bytes_max) return failure::validation("filter", "is repeated by too many queries");
     // Faults name their place in the filter as it was sent.
-    if (auto alone = filter::parse(json, collection_); !alone) return alone.error();
+    auto alone = filter::parse(json, collection_);
+    if (!alone) return alone.error();
+    accept = std::move(*alone);
+    if (outermost) return {};
     json_parser parser;
     const auto root = parser.parse("{\"must\":[" + outer + "]}");
     if (!root) return root.error();

@@ -45,6 +45,13 @@ float example_scorer::operator()(const vector_view& row) const {
   }
 }
 
+float example_scorer::ceiling(std::size_t probe, const vector_view& last) const {
+  if (step_.what == query_step::kind::weighted_sum) return weighted_sum(last);
+  if (step_.what == query_step::kind::best_score)
+    return as_score(scaled_sigmoid(similarity_to(positive_[probe], last)));
+  return as_score(static_cast<double>(negative_.size()) + scaled_sigmoid(similarity_to(positive_.back(), last)));
+}
+
 float example_scorer::best_score(const vector_view& row) const {
   const auto best = [&row](const std::vector<vector_scorer>& examples) {
     double most = -std::numeric_limits<double>::infinity();

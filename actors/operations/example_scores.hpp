@@ -16,6 +16,10 @@ class example_scorer {
   /// The step outlives it, and every example has its vector.
   explicit example_scorer(const query_step& step);
   float operator()(const vector_view& row) const;
+  /// The highest score of a point that is no nearer than `last` to a searched vector: to positive number `probe` in
+  /// `best_score`, if that is its most similar one; to the target in `discover`; to the examples' weighted mean in
+  /// `weighted_sum`.
+  float ceiling(std::size_t probe, const vector_view& last) const;
 
  private:
   float best_score(const vector_view& row) const;

@@ -9,6 +9,7 @@ namespace waggle::ops {
 
 struct grouping {
   payload_path key;
+  std::string key_text;
   std::size_t size = 3;  ///< points of one group
 };
 

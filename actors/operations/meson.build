@@ -2,8 +2,9 @@
 query_deps = [json_dep, shard_dep, text_dep]
 query_lib = static_library('waggle_query',
   custom_target(kwargs: core_unit, output: 'query.unity.cpp', input: [
-    'distance_matrix.cpp', 'diversity.cpp', 'example_scores.cpp', 'formula.cpp', 'groups.cpp', 'ordering.cpp',
+    'distance_matrix.cpp', 'diversity.cpp', 'example_scores.cpp', 'formula.cpp', 'ordering.cpp',
     'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp', 'text_chunks.cpp']),
+  custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: ['example_search.cpp', 'group_search.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
 operations_deps = [query_dep, client_dep, metering_dep, tenancy_dep]

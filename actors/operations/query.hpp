@@ -1,6 +1,7 @@
 #pragma once
 // What search, recommend and query ask for, in one form: steps that find points, each perhaps among those that earlier steps have found.
 // Read once from a body; ids in it become vectors before it runs (query_run.hpp). Pure; any thread.
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <string>
@@ -84,9 +85,16 @@ struct query_step {
   bool asks_idf = false;
   filter idf_corpus;
 
-  /// It scores a point against each of its examples, which no index can do.
+  /// It scores a point against each of its examples.
   bool compares_examples() const { return what == kind::best_score || what == kind::weighted_sum || what == kind::discover || what == kind::context; }
   bool needs_vectors() const { return what == kind::nearest || what == kind::average || compares_examples(); }
+  /// Then the least score is the best.
+  bool shows_distances() const { return (what == kind::nearest || what == kind::average) && is_distance(target.space.layout.measure); }
+  /// Ids that the query itself names are no answers, unless they are of another collection.
+  bool is_example(std::string_view id) const {
+    const auto named = [id](const example& e) { return e.id && e.id->str() == id; };
+    return !lookup_from && (std::ranges::any_of(positive, named) || std::ranges::any_of(negative, named));
+  }
 };
 
 struct query_request {

@@ -5,12 +5,17 @@
 #include <limits>
 #include <map>
 #include <random>
+#include <unordered_set>
+#include <utility>
 
 #include "actors/operations/diversity.hpp"
 #include "actors/operations/example_scores.hpp"
+#include "actors/operations/example_search.hpp"
 #include "actors/operations/shard_questions.hpp"
 #include "base/work_limit.hpp"
 #include "storage/index/vector_block.hpp"
+#include "storage/shard/matching_rows.hpp"
+#include "storage/shard/paging.hpp"
 #include "storage/shard/space_search.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -47,10 +52,6 @@ named_vector average_of(const query_step& step) {
 }
 
 named_vector query_vector_of(const query_step& step) { return step.what == kind::nearest ? step.positive.front().vector : average_of(step); }
-
-bool shows_distances(const query_step& step) {
-  return (step.what == kind::nearest || step.what == kind::average) && is_distance(step.target.space.layout.measure);
-}
 
 vector_query query_for(const query_step& step, const named_vector& vector) {
   return {.vector = vector.values, .limit = step.limit, .space = step.target.named(), .indices = vector.indices, .idf_corpus = &step.idf_corpus};
@@ -93,11 +94,20 @@ void normalize(std::vector<scored_point>& list) {
   for (auto& p : list) p.score = reach > 0 ? static_cast<float>((p.score - mean + reach) / (2 * reach)) : 0.5f;
 }
 
-/// Ids that the query itself names are no answers, unless they are of another collection.
-bool is_example(const query_step& step, std::string_view id) {
-  if (step.lookup_from) return false;
-  const auto named = [id](const example& e) { return e.id && e.id->str() == id; };
-  return std::any_of(step.positive.begin(), step.positive.end(), named) || std::any_of(step.negative.begin(), step.negative.end(), named);
+result<search_hits> search_once(shard_view::views shards, vector_query query) {
+  const auto limit = std::exchange(query.limit, query.limit + query.exclude.size());
+  auto found = search_unpaged(shards, query);
+  if (!found) return found;
+  std::erase_if(found->hits, [&](const search_hit& hit) { return std::ranges::count(query.exclude, hit.row.id) != 0; });
+  if (found->hits.size() > limit) found->hits.resize(limit);
+  return found;
+}
+
+std::vector<scored_point> unscored(std::vector<found_row> rows) {
+  std::vector<scored_point> points;
+  points.reserve(rows.size());
+  for (auto& one : rows) points.push_back({std::move(one), 1, std::nullopt});
+  return points;
 }
 
 /// A weight stretches a list: with 3, its third point counts as much as the first of a list with 1.
@@ -113,6 +123,13 @@ bool accepts(const query_step& step, const row_fields& row) {
 }
 
 }  // namespace
+
+std::size_t expected_bytes(const std::vector<scored_point>& points, const selection& show) {
+  constexpr std::size_t point_bytes = 96, reserved_max = 256U << 10;
+  std::size_t bytes = 0;
+  for (const auto& p : points) bytes += point_bytes + p.row.id.size() + (show.payload.is_unchanged() ? p.row.payload.size() : 0);
+  return std::min(bytes, reserved_max);
+}
 
 struct query_run::candidate : found_row {
   std::vector<std::optional<float>> scores;  ///< by prefetch
@@ -132,12 +149,12 @@ result<query_run::list> query_run::run(const query_step& step) {
         if (!stored || !query.overlaps(*stored)) return std::nullopt;
         return shown_score(vector.layout, query.distance(*stored));
       };
-      return rescored(step, score, shows_distances(step));
+      return rescored(step, score, step.shows_distances());
     }
     case kind::best_score:
     case kind::weighted_sum:
     case kind::discover:
-    case kind::context: return step.target.space.idf ? by_examples(with_idf(step, shards_)) : by_examples(step);
+    case kind::context: return by_examples(step, 0);
     case kind::rrf:
     case kind::dbsf: return fused(step);
     case kind::formula:
@@ -179,6 +196,7 @@ result<query_run::list> query_run::run(const query_step& step) {
 result<query_run::list> query_run::page(const query_step& step, std::size_t offset) {
   if (offset == 0) return run(step);
   if (step.prefetch.empty() && !step.mmr && (step.what == kind::nearest || step.what == kind::average)) return nearest(step, offset);
+  if (step.prefetch.empty() && step.compares_examples()) return by_examples(step, offset);
   // The other queries sort a set of points that depends on neither the offset nor the limit.
   auto from_start = step;
   from_start.limit += offset;
@@ -188,8 +206,13 @@ result<query_run::list> query_run::page(const query_step& step, std::size_t offs
   return found;
 }
 
+result<query_run::list> query_run::unpaged(const query_step& step) {
+  paged_ = false;
+  return run(step);
+}
+
 result<query_run::list> query_run::nearest(const query_step& step, std::size_t offset) {
-  const bool distances = shows_distances(step);
+  const bool distances = step.shows_distances();
   const auto vector = query_vector_of(step);
   std::vector<std::string_view> examples;
   for (const auto* side : {&step.positive, &step.negative})
@@ -204,7 +227,7 @@ result<query_run::list> query_run::nearest(const query_step& step, std::size_t o
   q.vectors = vectors_ && shard_view::line_of(shards_);
   // A distance has several that round to the same score: the threshold itself is applied below.
   if (step.threshold && !distances) q.threshold = step.threshold;
-  auto hits = shard_view::search(shards_, q);
+  auto hits = paged_ || step.target.space.idf ? shard_view::search(shards_, q) : search_once(shards_, q);
   if (!hits) return hits.error();
   visited_nodes_ += hits->explain.visited_nodes;
   list found;
@@ -252,7 +275,7 @@ result<query_run::list> query_run::rescored(const query_step& step, const std::f
   list found;
   for (auto& c : *all) {
     work_limit::check();
-    if (is_example(step, c.row.id)) continue;
+    if (step.is_example(c.row.id)) continue;
     const auto value = score(c);
     if (!value) return value.error();
     if (*value) found.push_back({std::move(static_cast<found_row&>(c)), **value, std::nullopt});
@@ -270,18 +293,19 @@ result<query_run::list> query_run::fused(const query_step& step) {
     if (const auto few = check_points_found("prefetch.limit", found->size()); !few) return few.error();
     if (step.what == kind::dbsf) {
       // The least distance is the best: as a score it is the greatest.
-      if (shows_distances(source))
+      if (source.shows_distances())
         for (auto& p : *found) p.score = -p.score;
       normalize(*found);
     }
     for (std::size_t rank = 0; rank < found->size(); ++rank) {
       auto& p = (*found)[rank];
       const float part = step.what == kind::dbsf ? p.score : reciprocal_rank(step, place, rank);
-      const auto [sum, fresh] = sums.try_emplace(p.row.id, p);
+      const auto [sum, fresh] = sums.try_emplace(std::string_view(p.row.id), std::move(p));
       sum->second.score = fresh ? part : sum->second.score + part;
     }
   }
   list all;
+  all.reserve(sums.size());
   for (auto& [id, p] : sums) all.push_back(std::move(p));
   cut(all, step, false);
   return all;
@@ -289,7 +313,7 @@ result<query_run::list> query_run::fused(const query_step& step) {
 
 void query_run::look_at_rows(const query_step& step, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look) const {
   const auto* line = shard_view::line_of(shards_);
-  if (!line) return each_row(shards_, look);
+  if (!line) return each_matching_row(shards_, step.accept, look);
   for (const auto& one : candidates_of_shards(*line, step, vectors_ || step.needs_vectors())) look(one.owner, one.row);
 }
 
@@ -306,7 +330,8 @@ result<query_run::list> query_run::diverse(const query_step& step) {
   return pick_diverse(std::move(*found), vector_view::of(step.positive.front().vector), step.target, step.mmr->diversity, step.limit);
 }
 
-result<query_run::list> query_run::by_examples(const query_step& step) {
+result<query_run::list> query_run::by_examples(const query_step& step, std::size_t offset) {
+  if (step.target.space.idf) return by_examples(with_idf(step, shards_), offset);
   const example_scorer scorer(step);
   const auto score = [&](const row_fields& row) -> std::optional<float> {
     const auto stored = step.target.of(row);
@@ -314,24 +339,37 @@ result<query_run::list> query_run::by_examples(const query_step& step) {
     return scorer(*stored);
   };
   if (!step.prefetch.empty()) return rescored(step, [&](const candidate& c) { return score(c.row); }, false);
-  list found;
-  look_at_rows(step, [&](const auto& owner, const row_fields& row) {
-    if (is_example(step, row.id) || !accepts(step, row)) return;
-    if (const auto value = score(row)) found.push_back({{owner, row}, *value, std::nullopt});
-    // Now and then what can't be among the best goes.
-    if (found.size() >= 4 * step.limit + 1024) cut(found, step, false);
-  });
+  auto from_start = step;
+  from_start.limit += offset;
+  auto leading = search_by_examples(shards_, step, from_start.limit);
+  if (!leading) return leading.error();
+  visited_nodes_ += leading->visited_nodes;
+  auto found = std::move(leading->points);
+  if (!leading->complete) {
+    std::unordered_set<std::string_view> taken;
+    for (const auto& p : found) taken.insert(p.row.id);
+    list rest;
+    look_at_rows(from_start, [&](const auto& owner, const row_fields& row) {
+      if (step.is_example(row.id) || taken.contains(row.id)) return;
+      if (const auto value = score(row)) rest.push_back({{owner, row}, *value, std::nullopt});
+      // Now and then what can't be among the best goes.
+      if (rest.size() >= 4 * from_start.limit + 1024) cut(rest, from_start, false);
+    });
+    from_start.limit -= found.size();
+    cut(rest, from_start, false);
+    std::ranges::move(rest, std::back_inserter(found));
+  }
+  found.erase(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(std::min(offset, found.size())));
   cut(found, step, false);
   return found;
 }
 
 query_run::list query_run::in_order(const query_step& step) {
+  if (step.what == kind::sample && !shard_view::line_of(shards_)) return unscored(sample_matching_rows(shards_, step.accept, step.limit));
   if (step.what == kind::by_id && !shard_view::line_of(shards_)) {
     listing_query query{&step.accept, step.limit, id_collation::integers_first, std::nullopt};
     if (step.from) query.from = id_place{step.from->str(), step.from->integer()};
-    list points;
-    for (auto& one : shard_view::list(shards_, query)) points.push_back({std::move(one), 1, std::nullopt});
-    return points;
+    return unscored(shard_view::list(shards_, query));
   }
   struct placed {
     scored_point point;

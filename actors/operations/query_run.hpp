@@ -12,6 +12,9 @@ struct scored_point : found_row {
   std::optional<std::string> order_value;  ///< JSON, of points in the order of a payload's value
 };
 
+/// What to reserve for the JSON of these points. A large response grows as it is written.
+std::size_t expected_bytes(const std::vector<scored_point>& points, const selection& show);
+
 class query_run {
  public:
   /// `vectors`: somebody will read those of the points.
@@ -20,6 +23,8 @@ class query_run {
   result<std::vector<scored_point>> run(const query_step& step);
   /// The `step.limit` points after the first `offset`. The pages of one query do not overlap.
   result<std::vector<scored_point>> page(const query_step& step, std::size_t offset);
+  /// Like `run`, for a query that no later page has to continue.
+  result<std::vector<scored_point>> unpaged(const query_step& step);
 
   std::uint64_t visited_nodes() const { return visited_nodes_; }
 
@@ -31,9 +36,9 @@ class query_run {
   result<list> rescored(const query_step& step, const std::function<result<std::optional<float>>(const candidate&)>& score, bool distances);
   result<list> fused(const query_step& step);
   result<list> diverse(const query_step& step);
-  result<list> by_examples(const query_step& step);
+  result<list> by_examples(const query_step& step, std::size_t offset);
   list in_order(const query_step& step);
-  /// Every row; of shards in other groups those that may be among the step's.
+  /// Every matching row; of shards in other groups those that may be among the step's.
   void look_at_rows(const query_step& step, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look) const;
   /// What the prefetches have found, each point once, with its score in each.
   result<std::vector<candidate>> candidates(const query_step& step);
@@ -41,6 +46,7 @@ class query_run {
 
   shard_view::views shards_;
   bool vectors_;
+  bool paged_ = true;
   std::uint64_t visited_nodes_ = 0;
 };
 

@@ -5,6 +5,7 @@
 
 #include "actors/operations/query_run.hpp"
 #include "storage/vector_codec.hpp"
+#include "storage/shard/key_counts.hpp"
 #include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -124,23 +125,18 @@ counts count_values(shard_view::views shards, const std::string& key, const filt
 }
 
 counts count_keys(shard_view::views shards, const std::vector<std::string>& keys) {
-  constexpr std::uint64_t counted_rows_max = 10'000;
   counts all;
   if (keys.empty()) return all;
   if (const auto* line = shard_view::line_of(shards)) return sum_of_shards(*line, asked::keys, keys, nullptr);
-  std::vector<std::pair<std::string, payload_path>> paths;
+  std::vector<std::string> names;
+  std::vector<payload_path> paths;
   for (const auto& key : keys)
-    if (auto path = payload_path::parse(key, "field_name")) paths.emplace_back(key, std::move(*path));
-  json_parser parser;
-  std::uint64_t rows = 0;
-  each_row(shards, [&](const auto&, const row_fields& row) {
-    if (++rows > counted_rows_max) return;
-    const auto root = row.payload.empty() ? result<json_value>(json_value()) : parser.parse(row.payload);
-    for (const auto& [key, path] : paths)
-      if (root && path.any(*root, [](const json_value& v) { return !v.is_null(); })) ++all[key];
-  });
-  if (rows > counted_rows_max)
-    for (auto& [key, points] : all) points = points * rows / counted_rows_max;
+    if (auto path = payload_path::parse(key, "field_name")) {
+      names.push_back(key);
+      paths.push_back(std::move(*path));
+    }
+  const auto points = count_rows_with_values(shards, paths);
+  for (std::size_t i = 0; i < names.size(); ++i) all[names[i]] = points[i];
   return all;
 }
 
@@ -169,6 +165,7 @@ result<std::string> answer_for_shard(shard_view::views shards, std::string_view 
     auto step = read_step(r, *shards.front());
     if (!step) return step.error();
     step->accept = accept;
+    step->exact = true;  // the node that asks has tried the vector index, or was told not to
     auto found = query_run(shards, vectors).run(*step);
     if (!found) return found.error();
     if (const auto fit = scatter::rows_fit(*found, vectors, bytes_max); !fit) return fit.error();

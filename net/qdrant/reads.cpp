@@ -53,6 +53,7 @@ result<page> read_page(const json_value& body, const open_collection& in) {
 /// Where the next page begins is told: a page by id ends early rather than be too large. One by a value of the payload has no next one.
 result<std::string> write_page(call_context& scope, const scored_points& rows, const page& p, const open_collection& in) {
   std::string out;
+  out.reserve(expected_bytes(rows, p.show));
   json_writer w(out);
   w.begin_object().key("points").begin_array();
   std::size_t shown = 0;

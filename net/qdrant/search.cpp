@@ -33,7 +33,7 @@ result<grouping> read_grouping(const json_value& body) {
   if (d.failed()) return d.fault();
   auto key = payload_path::parse(text, "group_by");
   if (!key) return key.error();
-  return grouping{std::move(*key), size};
+  return grouping{std::move(*key), std::string(text), size};
 }
 
 /// `with_lookup`: a collection's name, or {collection, with_payload?, with_vectors?}.
@@ -65,7 +65,7 @@ reply<group_lookup> open_lookup(handler_context& c, json_value json) {
 
 database::reply<std::vector<query_request>> read_queries(handler_context& c, std::vector<json_value> list, query_form form, const open_collection& in) {
   return c.db.take_in(c.scope, [list = std::move(list), form, &in]() -> result<std::vector<query_request>> {
-    const auto filters = in.filters();
+    const auto& filters = in.filters();
     std::vector<query_request> queries;
     for (const auto& json : list) {
       auto asked = read_query(json, form, filters, in.vectors);
@@ -100,6 +100,7 @@ answer run_queries(handler_context& c, query_form form, bool batch) {
   if (!queries) co_return queries.error();
   const encoder<scored_points, selection> encode = [&in, form](const scored_points& points, const selection& show) {
     std::string out;
+    out.reserve(expected_bytes(points, show));
     json_writer w(out);
     if (form == query_form::query) w.begin_object().key("points");
     write_list(w, points, *in, show);

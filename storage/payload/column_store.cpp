@@ -150,6 +150,16 @@ void column_store::forget(const column_key& key) {
   std::erase_if(entries_, [&key](const auto& column) { return column->key == key; });
 }
 
+column_blocks column_store::built(const payload_path& path) const {
+  const std::lock_guard hold(mutex_);
+  column_blocks longest;
+  for (const auto& column : entries_) {
+    if (column->key.kind != column_kind::values || column->key.path != path) continue;
+    if (column->rows() > (longest ? longest->back().end : 0)) longest = column->blocks;
+  }
+  return longest;
+}
+
 bool column_store::has_blocks(const column_key& key) const {
   const std::lock_guard hold(mutex_);
   return std::ranges::any_of(entries_,

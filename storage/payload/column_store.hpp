@@ -20,6 +20,8 @@ class column_store {
   /// For the writer: indexes up to row `end`, unless rows before `first` are missing too. Never merges.
   void append(const column_key& key, std::uint32_t first, std::uint32_t end);
   void forget(const column_key& key);
+  /// As `value_index::built_columns`.
+  column_blocks built(const payload_path& path) const;
   bool has_blocks(const column_key& key) const;
 
   const indexed_rows& source() const { return source_; }

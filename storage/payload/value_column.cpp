@@ -75,6 +75,10 @@ value_collector::state value_collector::go_on(std::chrono::steady_clock::time_po
     int strings = 0;
     path_.any(*parsed, [&](const json_value& value) {
       return any_element(value, [&](const json_value& one) {
+        if (!one.is_null()) {
+          with_values_.resize(next_ / 64 + 1);
+          set_bit(with_values_, next_);
+        }
         if (!words_) {
           add(one.to_text(), one.is_object() ? sizeof(value_column::place) : 0);
         } else if (one.is_string()) {
@@ -102,6 +106,8 @@ void value_collector::add(std::string text, std::size_t more_bytes) {
 void value_collector::add_column(const value_column& earlier) {
   const auto resume_at = next_;
   several_strings_ |= earlier.several_strings_;
+  with_values_.resize(std::max(with_values_.size(), earlier.with_values_.size()));
+  unite(std::span(with_values_).first(earlier.with_values_.size()), earlier.with_values_);
   for (std::uint32_t value = 0, first = 0; value < earlier.values(); first = earlier.row_ends_[value++]) {
     auto rows = std::span(earlier.rows_).subspan(first, earlier.row_ends_[value] - first);
     std::vector<std::uint32_t> frequent;
@@ -116,6 +122,7 @@ void value_collector::add_column(const value_column& earlier) {
 
 value_column value_collector::take() {
   value_column out;
+  out.with_values_ = with_values_;
   std::vector<const std::pair<const std::string, std::uint32_t>*> sorted;
   for (const auto& value : known_) sorted.push_back(&value);
   std::sort(sorted.begin(), sorted.end(), [](const auto* a, const auto* b) { return a->first < b->first; });
@@ -173,7 +180,7 @@ value_column value_collector::take() {
 
 std::size_t value_column::bytes() const {
   auto all = texts_.size() + (text_ends_.size() + row_ends_.size() + rows_.size()) * sizeof(std::uint32_t) + numbers_.bytes() + times_.bytes() +
-             places_.size() * sizeof(place);
+             places_.size() * sizeof(place) + with_values_.size() * sizeof(std::uint64_t);
   for (const auto& [value, rows] : frequent_) all += rows.bytes();
   return all;
 }

@@ -55,6 +55,8 @@ class value_column {
   bool select(const predicate& test, row_collector& out) const;
   /// Of a column of words. False: these rows have the words, but maybe not in one string or side by side.
   bool select_words(const has_words& test, row_collector& out) const;
+  /// Those with a value that is not null, even if it has no words. It ends with the last of them.
+  const row_bits& rows_with_values() const { return with_values_; }
   /// Adds the rows of the value with this text, or of all that begin with it.
   void select_text(std::string_view wanted, row_collector& out, bool as_prefix = false) const;
   /// Whether values are found by order instead of being asked one by one.
@@ -93,6 +95,7 @@ class value_column {
   std::vector<std::uint32_t> rows_;       ///< of value 0, of value 1, …; none of a frequent one
   std::map<std::uint32_t, row_bitmap> frequent_;
   sorted_range numbers_, times_;
+  row_bits with_values_;
   std::vector<place> places_;
   bool several_strings_ = false;  ///< words: some row has
 };
@@ -128,6 +131,7 @@ class value_collector {
   bool several_strings_ = false;
   std::unordered_map<std::string, std::uint32_t> known_;
   std::vector<std::pair<std::uint32_t, std::uint32_t>> found_;  ///< value, row
+  row_bits with_values_;
   json_parser parser_;
 };
 

@@ -51,6 +51,8 @@ column_blocks value_index::columns(const payload_path& path, std::size_t rows, c
   return columns_->read({column_kind::values, path, words}, static_cast<std::uint32_t>(rows), missing);
 }
 
+column_blocks value_index::built_columns(const payload_path& path) const { return columns_->built(path); }
+
 value_index::selected value_index::cached(std::string_view text) const {
   const std::lock_guard hold(mutex_);
   const auto found = std::ranges::find(cached_, text, &cached_filter::first);

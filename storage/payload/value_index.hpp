@@ -47,6 +47,8 @@ class value_index {
   /// Blocks that cover the first `rows` rows, and maybe later ones. Null if there is no room or they are not complete
   /// yet. With `words`, the values are the tokens of the key's strings. Calls `work_limit::check`.
   column_blocks columns(const payload_path& path, std::size_t rows, collecting missing, const tokenizer& words = nullptr) const;
+  /// The blocks that the key has now, of values or of words; null if none. Collects nothing.
+  column_blocks built_columns(const payload_path& path) const;
 
   /// Collects these keys, as far as there is room, and forgets those that are no longer declared. Reads all payloads
   /// once per key: one background thread at a time. False if cancelled.

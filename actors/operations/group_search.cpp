@@ -1,0 +1,243 @@
+// Grouped queries (ADR 0100): find the best groups, then fill them by queries that are filtered to their values.
+#include <algorithm>
+#include <numeric>
+#include <unordered_map>
+#include <unordered_set>
+
+#include "actors/operations/filter_dialect.hpp"
+#include "actors/operations/groups.hpp"
+#include "base/text_out.hpp"
+#include "base/work_limit.hpp"
+#include "storage/payload/narrowed_filter.hpp"
+#include "storage/payload/read_counters.hpp"
+
+namespace waggle::ops {
+namespace {
+
+// No query asks for more points, and groups are not filled beyond so many hits in all.
+constexpr std::size_t grouped_points_max = 100'000;
+constexpr std::size_t first_depth_min = 32, first_mmr_depth_min = 64, group_depth_growth = 4;
+// Up to here a deeper graph search costs less than one whose filter rejects the nearest points.
+constexpr std::size_t unfiltered_depth_max = 512;
+constexpr std::size_t hits_per_fill_max = 8192;
+constexpr std::size_t group_condition_bytes_max = 1U << 20;
+
+std::size_t deeper(std::size_t depth) { return std::min(group_depth_growth * depth, grouped_points_max); }
+
+/// How many candidates the query ranks, if the request fixes them.
+std::optional<std::size_t> fixed_candidates(const query_step& query) {
+  if (query.mmr && query.mmr->candidates) return query.mmr->candidates;
+  if (query.prefetch.empty()) return std::nullopt;
+  std::size_t sum = 0;
+  for (const auto& source : query.prefetch) sum += source.limit;
+  return std::min(sum, grouped_points_max);
+}
+
+class group_search {
+ public:
+  group_search(shard_view::views shards, query_step query, const grouping& wanted, bool vectors)
+      : shards_(shards),
+        query_(std::move(query)),
+        user_filter_(query_.accept),
+        wanted_(wanted),
+        groups_max_(query_.limit),
+        by_score_(query_.needs_vectors() && !query_.mmr),
+        vectors_(vectors) {}
+
+  result<std::vector<point_group>> run() {
+    const auto candidates = fixed_candidates(query_);
+    if (const auto found = candidates ? group_candidates(*candidates) : discover(); !found) return found.error();
+    if (const auto few = check_points_found("limit", groups_.size()); !few) return few.error();
+    if (const auto filled = candidates ? result<void>() : fill(); !filled) return filled.error();
+    // A later search may have found a point that an earlier, approximate one missed.
+    if (by_score_)
+      std::ranges::stable_sort(groups_, [this](const auto& a, const auto& b) { return better(a.hits[0], b.hits[0]); });
+    return std::move(groups_);
+  }
+
+ private:
+  using points = std::vector<scored_point>;
+
+  std::size_t first_depth() const {
+    const auto depth = std::min(2 * groups_max_ * wanted_.size, grouped_points_max);
+    if (!query_.mmr) return std::max(depth, first_depth_min);
+    // MMR is refused if the vectors of its limit would not fit in memory.
+    return std::max(std::min(depth, shard_view::count(shards_, nullptr)), first_mmr_depth_min);
+  }
+
+  /// A filter would change the candidates, and with them the scores of a fusion. Only MMR costs more with its limit.
+  result<void> group_candidates(std::size_t count) {
+    for (auto depth = query_.mmr ? first_depth() : count;; depth = deeper(depth)) {
+      const auto found = best(std::min(depth, count));
+      if (!found) return found.error();
+      forget_groups();
+      if (open_groups(*found) || found->size() < depth || depth >= count) return {};
+    }
+  }
+
+  result<void> discover() {
+    bool excluding = false;
+    for (auto depth = first_depth();;) {
+      const auto known = groups_.size();
+      const auto found = best(depth);
+      if (!found) return found.error();
+      query_.mmr.reset();
+      open_groups(*found);
+      if (found->size() < depth) return {};
+      for (auto place = known; place < groups_.size(); ++place)
+        if (groups_[place].hits.size() < wanted_.size) unfilled_.push_back(place);
+      const bool stalled = groups_.size() == known;
+      if (groups_.size() == groups_max_ || hits_ >= grouped_points_max) return {};
+      if (stalled && depth == grouped_points_max) return {};
+      if (stalled || depth <= unfiltered_depth_max) depth = deeper(depth);
+      excluding = excluding || stalled || depth > unfiltered_depth_max;
+      if (excluding) exclude_known_groups();
+    }
+  }
+
+  /// Each query returns more points than its groups hold, so it fills one of them at least, or exhausts them all.
+  result<void> fill() {
+    for (auto surplus = group_depth_growth; !unfilled_.empty() && hits_ < grouped_points_max;) {
+      const auto batch = std::span(unfilled_).first(std::min(unfilled_.size(), hits_per_fill_max / wanted_.size));
+      const auto depth = std::min(surplus * batch.size() * wanted_.size, grouped_points_max);
+      narrow("any", batch);
+      const auto found = best(depth);
+      if (!found) return found.error();
+      auto rest = fill_batch(batch, *found);
+      if (found->size() < depth || (rest.size() == batch.size() && depth == grouped_points_max)) rest.clear();
+      if (2 * rest.size() > batch.size()) surplus = deeper(surplus);
+      rest.insert(rest.end(), unfilled_.begin() + std::ssize(batch), unfilled_.end());
+      unfilled_ = std::move(rest);
+    }
+    return {};
+  }
+
+  /// Adds the groups that are new in `found`, with their points. True: there are enough groups, and these are full.
+  bool open_groups(const points& found) {
+    const auto known = groups_.size();
+    auto missing = (groups_max_ - known) * wanted_.size;
+    for (auto point = found.begin(); point != found.end() && missing != 0; ++point)
+      for (const auto& id : values_of(*point)) {
+        if (groups_.size() < groups_max_ && places_.try_emplace(id, groups_.size()).second) groups_.push_back({id, {}});
+        const auto place = places_.find(id);
+        if (place == places_.end() || place->second < known || !append(groups_[place->second].hits, *point)) continue;
+        --missing;
+        ++hits_;
+      }
+    return missing == 0;
+  }
+
+  /// Returns the groups of which `found` has too few points.
+  std::vector<std::size_t> fill_batch(std::span<const std::size_t> batch, const points& found) {
+    std::unordered_map<std::string_view, points> by_group;
+    for (const auto place : batch) by_group.try_emplace(groups_[place].id);
+    auto missing = batch.size() * wanted_.size;
+    for (auto point = found.begin(); point != found.end() && missing != 0; ++point)
+      for (const auto& id : values_of(*point))
+        if (const auto group = by_group.find(id); group != by_group.end() && append(group->second, *point)) --missing;
+    std::vector<std::size_t> rest;
+    for (const auto place : batch) {
+      auto& group = groups_[place];
+      merge_hits(group.hits, std::move(by_group[group.id]));
+      if (group.hits.size() < wanted_.size) rest.push_back(place);
+    }
+    return rest;
+  }
+
+  void merge_hits(points& hits, points more) {
+    std::unordered_set<std::string_view> known;
+    for (const auto& hit : hits) known.insert(hit.row.id);
+    for (auto& hit : more)
+      if (!known.contains(hit.row.id)) hits.push_back(std::move(hit));
+    if (by_score_) std::ranges::stable_sort(hits, [this](const auto& a, const auto& b) { return better(a, b); });
+    hits.resize(std::min(hits.size(), wanted_.size));
+    hits_ += hits.size() - known.size();
+  }
+
+  /// A payload may repeat a value.
+  bool append(points& hits, const scored_point& point) const {
+    if (hits.size() == wanted_.size || (!hits.empty() && hits.back().row.id == point.row.id)) return false;
+    hits.push_back(point);
+    return true;
+  }
+
+  bool better(const scored_point& a, const scored_point& b) const {
+    return query_.shows_distances() ? a.score < b.score : a.score > b.score;
+  }
+
+  void forget_groups() {
+    groups_.clear();
+    places_.clear();
+    hits_ = 0;
+  }
+
+  /// Unlike `must_not`, `except` keeps a point that also has a new value, and rejects one without any.
+  void exclude_known_groups() {
+    std::vector<std::size_t> all(groups_.size());
+    std::iota(all.begin(), all.end(), 0);
+    narrow("except", all);
+  }
+
+  /// The condition only saves work. If it is too large for a filter, the queries go deeper instead.
+  void narrow(std::string_view match, std::span<const std::size_t> places) {
+    query_.accept = user_filter_;
+    std::string condition;
+    json_writer w(condition);
+    w.begin_object().member("key", wanted_.key_text).key("match").begin_object().key(match).begin_array();
+    for (const auto place : places) {
+      w.raw(groups_[place].id);
+      if (condition.size() > group_condition_bytes_max) return;
+    }
+    w.end_array().end_object().end_object();
+    if (auto both = narrowed_filter(user_filter_, condition, &word_tokens, &make_field_analyzer))
+      query_.accept = std::move(*both);
+  }
+
+  result<points> best(std::size_t depth) {
+    query_.limit = depth;
+    return query_run(shards_, vectors_).unpaged(query_);
+  }
+
+  /// As JSON; valid until the next call.
+  const std::vector<std::string>& values_of(const scored_point& point) {
+    work_limit::check();
+    values_.clear();
+    if (point.row.payload.empty()) return values_;
+    count_payloads_parsed(1);
+    const auto root = parser_.parse(point.row.payload);
+    if (!root) return values_;
+    const auto add = [this](const json_value& value) {
+      if (value.is_string() || value.is_integer()) values_.push_back(value.to_text());
+    };
+    wanted_.key.any(*root, [&](const json_value& value) {
+      add(value);
+      if (value.is_array())
+        for (const auto element : value.as_array()) add(json_value(element));
+      return false;
+    });
+    return values_;
+  }
+
+  shard_view::views shards_;
+  query_step query_;
+  filter user_filter_;
+  const grouping& wanted_;
+  std::size_t groups_max_;
+  bool by_score_;
+  bool vectors_;
+  std::vector<point_group> groups_;
+  std::unordered_map<std::string, std::size_t> places_;  ///< in `groups_`, by id
+  std::vector<std::size_t> unfilled_;                    ///< places of groups that may have more points
+  std::size_t hits_ = 0;
+  json_parser parser_;
+  std::vector<std::string> values_;
+};
+
+}  // namespace
+
+result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted,
+                                             bool vectors) {
+  return group_search(shards, std::move(query), wanted, vectors).run();
+}
+
+}  // namespace waggle::ops

@@ -5,8 +5,10 @@ import time
 from collections.abc import Sequence
 from typing import Any
 
+from support import variables
+
 #: Longer than the 5 s after which a node compacts an idle shard to store its vectors once (ADR 0084).
-IDLE_SECONDS = 7
+IDLE_SECONDS = variables.whole_numbers("BENCH_IDLE_SECONDS", "7", 1)[0]
 IDLE_CPU_SHARE, WAIT_SECONDS_MAX = 0.05, 1800
 
 

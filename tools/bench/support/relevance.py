@@ -39,7 +39,7 @@ def entry(line: str) -> tuple[str, list[str]]:
     return f"{', '.join(words)}: {gloss[:end].strip()}", [example.strip() for example in examples]
 
 
-def _entries() -> Iterator[tuple[str, list[str]]]:
+def all_entries() -> Iterator[tuple[str, list[str]]]:
     for part in ("noun", "verb", "adj", "adv"):
         with open(f"{DICTIONARY}/data.{part}", encoding="utf-8") as lines:
             yield from (entry(line) for line in lines if not line.startswith("  "))
@@ -47,7 +47,7 @@ def _entries() -> Iterator[tuple[str, list[str]]]:
 
 def wordnet(rows: int, queries: int) -> Task:
     """A sample of at most so many definitions, and one example each of at most so many of them."""
-    chance, entries = random.Random(SEED), list(_entries())
+    chance, entries = random.Random(SEED), list(all_entries())
     uses = collections.Counter(example for _, examples in entries for example in examples)
     entries = chance.sample(entries, min(rows, len(entries)))
     pairs = []

@@ -10,8 +10,11 @@
 #include "actors/operations/known_members.hpp"
 #include "storage/payload/datetime.hpp"
 #include "storage/payload/filter.hpp"
+#include "storage/payload/filter_tree.hpp"
 #include "storage/payload/geo.hpp"
 #include "storage/payload/path.hpp"
+#include "storage/payload/read_counters.hpp"
+#include "storage/shard/indexed_values.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -204,7 +207,7 @@ class formula_reader {
 /// One point's values.
 class calculator {
  public:
-  calculator(const row_fields& row, std::span<const std::optional<float>> scores) : row_(row), scores_(scores) {}
+  calculator(const row_fields& row, std::span<const std::optional<float>> scores, const row_run* run) : row_(row), scores_(scores), indexed_(run, row.seq) {}
 
   /// NaN where something is missing: `missing` says so.
   double value(const expression& e) {
@@ -217,8 +220,8 @@ class calculator {
       }
       case act::key:
       case act::geo_distance:
-      case act::datetime_key: return of_payload(e);
-      case act::condition: return e.holds.matches(row_.id, row_.payload, false, row_.vectors) ? 1 : 0;
+      case act::datetime_key: return of_key(e);
+      case act::condition: return holds(e.holds) ? 1 : 0;
       case act::sum: {
         double sum = 0;
         for (const auto& p : e.parts) sum += value(p);
@@ -266,9 +269,55 @@ class calculator {
     return std::pow(e.number, e.what == act::exp_decay ? distance : distance * distance);
   }
 
-  double of_payload(const expression& e) {
-    if (!root_.present() && !row_.payload.empty())
+  /// Valid until the next call. None for a value that is too large to stay in a thread's parser.
+  static std::optional<json_value> parse_indexed(const indexed_values::found& from, std::uint32_t ordinal) {
+    constexpr std::size_t text_max = 1024;
+    thread_local json_parser parser;
+    const auto text = from.column->text(ordinal);
+    if (text.size() > text_max) return std::nullopt;
+    const auto parsed = parser.parse_padded(text);
+    return parsed ? std::optional(*parsed) : std::nullopt;
+  }
+
+  /// None unless the filter is one match, range or area of an indexed key.
+  std::optional<bool> holds_by_index(const filter_clauses& all) {
+    const bool single = all.must.size() == 1 && all.should.empty() && all.must_not.empty() && all.min_count == 0;
+    const auto* condition = single ? std::get_if<value_condition>(&all.must.front()) : nullptr;
+    const auto found = condition && value_column::is_looked_up(condition->test) ? indexed_.at(condition->path) : std::nullopt;
+    if (!found) return std::nullopt;
+    for (const auto ordinal : found->ordinals) {
+      const auto one = parse_indexed(*found, ordinal);
+      if (!one) return std::nullopt;
+      if (std::visit([&](const auto& test) { return test.holds(*one); }, condition->test)) return true;
+    }
+    return false;
+  }
+
+  bool holds(const filter& condition) {
+    if (const auto known = condition.matches_all() ? std::nullopt : holds_by_index(*condition.clauses())) return *known;
+    return condition.matches(row_.id, row_.payload, false, row_.vectors);
+  }
+
+  double of_key(const expression& e) {
+    auto found = number_at(e);
+    if (!found) found = e.otherwise;
+    if (!found && !missing_) missing_ = &e;
+    return found.value_or(std::nan(""));
+  }
+
+  /// An array counts with its first element, which an index of several values cannot tell.
+  std::optional<double> number_at(const expression& e) {
+    const auto found = root_.present() ? std::nullopt : indexed_.at(*e.key);
+    if (found && found->ordinals.empty()) return std::nullopt;
+    const auto only = found && found->ordinals.size() == 1 ? parse_indexed(*found, found->ordinals.front()) : std::nullopt;
+    return only ? number_in(e, *only) : of_payload(e);
+  }
+
+  std::optional<double> of_payload(const expression& e) {
+    if (!root_.present() && !row_.payload.empty()) {
+      count_payloads_parsed(1);
       if (const auto root = parser_.parse(row_.payload)) root_ = *root;
+    }
     std::optional<double> found;
     e.key->any(root_, [&](const json_value& v) {
       const bool first = v.is_array() && v.size() > 0;
@@ -276,13 +325,12 @@ class calculator {
       found = number_in(e, one);
       return found.has_value();
     });
-    if (!found) found = e.otherwise;
-    if (!found && !missing_) missing_ = &e;
-    return found.value_or(std::nan(""));
+    return found;
   }
 
   const row_fields& row_;
   std::span<const std::optional<float>> scores_;
+  indexed_values indexed_;
   json_parser parser_;
   json_value root_;
   const expression* missing_ = nullptr;
@@ -300,8 +348,8 @@ result<formula> formula::parse(const json_value& query, const filter_context& fi
   return f;
 }
 
-result<float> formula::value(const row_fields& row, std::span<const std::optional<float>> scores) const {
-  calculator c(row, scores);
+result<float> formula::value(const row_fields& row, std::span<const std::optional<float>> scores, const row_run* run) const {
+  calculator c(row, scores, run);
   const auto score = static_cast<float>(c.value(*root_));
   if (const auto* e = c.missing()) {
     const std::string wanted = e->what == act::key ? "a number" : e->what == act::geo_distance ? "a geo point" : "a datetime";

@@ -8,6 +8,10 @@
 #include "storage/payload/filter_context.hpp"
 #include "storage/segment/row_source.hpp"
 
+namespace waggle {
+class row_run;
+}
+
 namespace waggle::ops {
 
 struct expression;
@@ -17,7 +21,8 @@ class formula {
   /// `query` is {formula, defaults?}.
   static result<formula> parse(const json_value& query, const filter_context& filters);
   /// `scores`: the point's in each prefetch, where it was found. VALIDATION_ERROR when a value is missing or the result is no number.
-  result<float> value(const row_fields& row, std::span<const std::optional<float>> scores) const;
+  /// `run` holds the row; its payload indexes are read where they exist.
+  result<float> value(const row_fields& row, std::span<const std::optional<float>> scores, const row_run* run = nullptr) const;
 
  private:
   std::shared_ptr<const expression> root_;

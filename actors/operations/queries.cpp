@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <set>
-#include <variant>
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/collections.hpp"
@@ -237,28 +236,17 @@ std::vector<scored_point> once_per_value(const std::vector<scored_point>& points
   return entries;
 }
 
-/// The most frequent first. Ties ascend by value: strings, then integers, then booleans.
-std::vector<const facet_hit*> sorted_facet(const counts& counted) {
-  std::map<std::variant<std::string, std::int64_t, std::uint64_t, bool>, const facet_hit*> by_value;
-  json_parser parser;
-  for (const auto& hit : counted) {
-    work_limit::check();
-    const auto value = parser.parse(hit.first);
-    if (!value) continue;
-    if (value->is_string())
-      by_value.emplace(std::string(value->as_string()), &hit);
-    else if (std::int64_t number = 0; value->get_int64(number))
-      by_value.emplace(number, &hit);
-    else if (std::uint64_t large = 0; value->get_uint64(large))
-      by_value.emplace(large, &hit);
-    else
-      by_value.emplace(hit.first == "true", &hit);
-  }
-  std::vector<const facet_hit*> hits;
-  hits.reserve(by_value.size());
-  for (const auto& [value, hit] : by_value) hits.push_back(hit);
-  std::ranges::stable_sort(hits, std::greater(), &facet_hit::second);
-  return hits;
+result<scored_points> points_of_page(shard_view::views views, const page& p) {
+  if (p.order && shard_view::line_of(views) == nullptr) return ordered_points(views, *p.order, p.accept, p.limit, true);
+  query_step step;
+  step.what = p.order ? query_step::kind::order : query_step::kind::by_id;
+  step.order = p.order;
+  step.from = p.offset;
+  step.accept = p.accept;
+  step.limit = p.order ? p.limit : p.limit + 1;
+  auto rows = query_run(views, p.show.vector).run(step);
+  if (rows && p.order) *rows = once_per_value(*rows, *p.order, p.limit);
+  return rows;
 }
 
 }  // namespace
@@ -397,15 +385,8 @@ reply<std::string> scroll(context& c, const open_collection& in, page& p, const 
     const auto views = in.reader->views();
     if (const auto usable = check_lost_vectors(c.scope, views, p.show.vector, &p.accept); !usable)
       return usable.error();
-    query_step step;
-    step.what = p.order ? query_step::kind::order : query_step::kind::by_id;
-    step.order = p.order;
-    step.from = p.offset;
-    step.accept = p.accept;
-    step.limit = p.order ? p.limit : p.limit + 1;
-    auto rows = query_run(views, p.show.vector).run(step);
+    const auto rows = points_of_page(views, p);
     if (!rows) return rows.error();
-    if (p.order) *rows = once_per_value(*rows, *p.order, p.limit);
     if (const auto few = check_points_found("limit", std::min(rows->size(), p.limit)); !few) return few.error();
     return encode(*rows);
   });
@@ -421,11 +402,19 @@ reply<std::size_t> count(context& c, const open_collection& in, const filter& ac
 }
 
 reply<std::string> facet(context& c, const open_collection& in, const std::string& key, const filter& accept,
-                         const encoder<std::vector<const facet_hit*>>& encode) {
-  return c.db.compute(c.scope, [&]() -> result<std::string> {
+                         std::size_t limit, const encoder<std::vector<facet_count>>& encode) {
+  return c.db.compute(c.scope, [&, limit]() -> result<std::string> {
     const auto views = in.reader->views();
     if (const auto usable = check_lost_vectors(c.scope, views, false, &accept); !usable) return usable.error();
-    return encode(sorted_facet(count_values(views, key, accept)));
+    const auto path = payload_path::parse(key, "key");
+    if (!path) return path.error();
+    if (shard_view::line_of(views) == nullptr)
+      return encode(most_frequent(count_facet(views, *path, accept).values, limit));
+    const auto sums = count_values(views, key, accept);
+    std::vector<facet_count> values;
+    values.reserve(sums.size());
+    for (const auto& [value, points] : sums) values.push_back({value, points});
+    return encode(most_frequent(values, limit));
   });
 }
 

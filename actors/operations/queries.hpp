@@ -5,6 +5,7 @@
 #include "actors/operations/distance_matrix.hpp"
 #include "actors/operations/groups.hpp"
 #include "actors/operations/shard_questions.hpp"
+#include "storage/shard/facets.hpp"
 
 namespace waggle::ops {
 
@@ -54,10 +55,9 @@ struct page {
 /// A page by id comes with one point more than its limit, if there is one: the next page begins there.
 reply<std::string> scroll(context& c, const open_collection& in, page& p, const encoder<scored_points>& encode);
 reply<std::size_t> count(context& c, const open_collection& in, const filter& accept);
-using facet_hit = counts::value_type;
-/// The most frequent values under `key`, a valid path, come first.
+/// The `limit` most frequent values under `key`.
 reply<std::string> facet(context& c, const open_collection& in, const std::string& key, const filter& accept,
-                         const encoder<std::vector<const facet_hit*>>& encode);
+                         std::size_t limit, const encoder<std::vector<facet_count>>& encode);
 
 /// Gives `sink` the points that exist, in the order of `ids`, outside the caller's thread.
 using point_sink = std::function<result<void>(const point_record&)>;

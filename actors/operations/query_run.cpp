@@ -159,7 +159,7 @@ result<query_run::list> query_run::run(const query_step& step) {
     case kind::dbsf: return fused(step);
     case kind::formula:
       return rescored(step, [&](const candidate& c) -> result<std::optional<float>> {
-        const auto value = step.score->value(c.row, c.scores);
+        const auto value = step.score->value(c.row, c.scores, c.owner.get());
         if (!value) return value.error();
         return std::optional(*value);
       }, false);
@@ -180,7 +180,7 @@ result<query_run::list> query_run::run(const query_step& step) {
     std::vector<std::pair<long double, scored_point>> placed;
     for (auto& p : all) {
       work_limit::check();
-      if (const auto value = step.order->value(p.row.payload)) {
+      if (const auto value = step.order->value(p)) {
         p.order_value = order_text(*value);
         placed.emplace_back(*value, std::move(p));
       }
@@ -371,6 +371,7 @@ query_run::list query_run::in_order(const query_step& step) {
     if (step.from) query.from = id_place{step.from->str(), step.from->integer()};
     return unscored(shard_view::list(shards_, query));
   }
+  if (step.what == kind::order && !shard_view::line_of(shards_)) return ordered_points(shards_, *step.order, step.accept, step.limit, false);
   struct placed {
     scored_point point;
     long double place;
@@ -391,7 +392,7 @@ query_run::list query_run::in_order(const query_step& step) {
     if (!by_value && found.size() == step.limit && !before(p, found.front())) return;
     if (!accepts(step, row)) return;
     if (by_value) {
-      const auto value = step.order->value(row.payload);
+      const auto value = step.order->value({owner, row});
       if (!value) return;
       p.place = *value;
       if (found.size() == step.limit && !before(p, found.front())) return;
@@ -405,12 +406,7 @@ query_run::list query_run::in_order(const query_step& step) {
     found.push_back(std::move(p));
     std::push_heap(found.begin(), found.end(), before);
   };
-  // A tie with the worst may still win by its id.
-  const auto wanted = [&](long double value) { return found.size() < step.limit || !step.order->before(found.front().place, value); };
-  if (step.what == kind::order && !shard_view::line_of(shards_))
-    each_leading_row(shards_, *step.order, wanted, offer);
-  else
-    look_at_rows(step, offer);
+  look_at_rows(step, offer);
   std::sort(found.begin(), found.end(), before);
   list all;
   for (auto& p : found) all.push_back(std::move(p.point));

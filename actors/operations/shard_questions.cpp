@@ -4,8 +4,10 @@
 #include <bit>
 
 #include "actors/operations/query_run.hpp"
+#include "base/work_limit.hpp"
 #include "storage/vector_codec.hpp"
 #include "storage/shard/key_counts.hpp"
+#include "storage/shard/facets.hpp"
 #include "storage/shard/scatter.hpp"
 #include "storage/shard/stored_vectors.hpp"
 
@@ -102,25 +104,11 @@ counts count_values(shard_view::views shards, const std::string& key, const filt
   counts all;
   const auto path = payload_path::parse(key, "key");
   if (!path) return all;
-  json_parser parser;
-  each_row(shards, [&](const auto&, const row_fields& row) {
-    if (row.payload.empty() || (!accept.matches_all() && !accept.matches(row.id, row.payload, true, row.vectors))) return;
-    const auto root = parser.parse(row.payload);
-    if (!root) return;
-    std::vector<std::string> seen;
-    const auto add = [&](const json_value& v) {
-      if (!v.is_string() && !v.is_integer() && !v.is_bool()) return;
-      auto text = v.to_text();
-      if (std::find(seen.begin(), seen.end(), text) == seen.end()) seen.push_back(std::move(text));
-    };
-    path->any(*root, [&](const json_value& v) {
-      add(v);
-      if (v.is_array())
-        for (const auto element : v.as_array()) add(json_value(element));
-      return false;
-    });
-    for (auto& value : seen) ++all[std::move(value)];
-  });
+  const auto counted = count_facet(shards, *path, accept);
+  for (const auto& [value, points] : counted.values) {
+    if (all.size() % 1024 == 0) work_limit::check();
+    all.emplace_hint(all.end(), value, points);
+  }
   return all;
 }
 

@@ -181,17 +181,16 @@ answer facet(handler_context& c) {
   if (!in) co_return in.error();
   const auto accept = in->read_filter(body->root());
   if (!accept) co_return accept.error();
-  const encoder<std::vector<const facet_hit*>> encode = [&](const std::vector<const facet_hit*>& hits) -> result<std::string> {
-    if (const auto few = check_points_found("limit", std::min(limit, hits.size())); !few) return few.error();
+  const encoder<std::vector<facet_count>> encode = [&](const std::vector<facet_count>& hits) -> result<std::string> {
+    if (const auto few = check_points_found("limit", hits.size()); !few) return few.error();
     std::string out;
     json_writer w(out);
     w.begin_object().key("hits").begin_array();
-    for (std::size_t i = 0; i < std::min<std::size_t>(limit, hits.size()); ++i)
-      w.begin_object().member_raw("value", hits[i]->first).member("count", hits[i]->second).end_object();
+    for (const auto& hit : hits) w.begin_object().member_raw("value", hit.value).member("count", hit.points).end_object();
     w.end_array().end_object();
     return out;
   };
-  const auto text = co_await ops::facet(c, *in, name, *accept, encode);
+  const auto text = co_await ops::facet(c, *in, name, *accept, limit, encode);
   if (!text) co_return text.error();
   co_return enveloped(c.http(), *text);
 }

@@ -160,10 +160,11 @@ column_blocks column_store::built(const payload_path& path) const {
   return longest;
 }
 
-bool column_store::has_blocks(const column_key& key) const {
+column_blocks column_store::existing(const column_key& key) const {
   const std::lock_guard hold(mutex_);
-  return std::ranges::any_of(entries_,
-                             [&key](const auto& column) { return column->key == key && column->rows() != 0; });
+  for (const auto& column : entries_)
+    if (column->key == key && column->rows() != 0) return column->blocks;
+  return nullptr;
 }
 
 std::size_t column_store::room() const {
@@ -175,7 +176,10 @@ std::size_t column_store::room() const {
 std::size_t column_store::bytes() const {
   const std::lock_guard hold(mutex_);
   std::size_t total = 0;
-  for (const auto& column : entries_) total += column->bytes;
+  for (const auto& column : entries_) {
+    total += column->bytes;
+    for (const auto& block : *column->blocks) total += sizeof(column_cache) + block.values->cache().bytes();
+  }
   return total;
 }
 

@@ -22,7 +22,9 @@ class column_store {
   void forget(const column_key& key);
   /// As `value_index::built_columns`.
   column_blocks built(const payload_path& path) const;
-  bool has_blocks(const column_key& key) const;
+  /// Null if the key has no block yet.
+  column_blocks existing(const column_key& key) const;
+  bool has_blocks(const column_key& key) const { return existing(key) != nullptr; }
 
   const indexed_rows& source() const { return source_; }
   void allow_more(std::size_t bytes) { bytes_max_ += bytes; }

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "base/work_limit.hpp"
+#include "storage/payload/order_key.hpp"
 
 namespace waggle {
 namespace {
@@ -160,6 +161,8 @@ value_column value_collector::take() {
     for (std::uint32_t value = 0; value < out.values(); ++value)
       if (const auto key = read(out.text(value))) keys.emplace_back(*key, value);
     std::sort(keys.begin(), keys.end());
+    if constexpr (std::is_same_v<T, instant>)
+      out.leap_second_ = std::ranges::any_of(keys, [](const auto& key) { return key.first.nanoseconds >= 1'000'000'000; });
     value_column::sorted_range range;
     std::vector<std::uint32_t> all;
     for (const auto& [key, value] : keys) {
@@ -188,6 +191,18 @@ std::size_t value_column::bytes() const {
 std::string_view value_column::text(std::uint32_t value) const {
   const std::size_t begin = value == 0 ? 1 : text_ends_[value - 1] + 1;
   return std::string_view(texts_).substr(begin, text_ends_[value] - begin);
+}
+
+std::optional<long double> value_column::order_key_of(std::uint32_t value) const {
+  const auto json = text(value);
+  if (const auto time = time_in(json)) return order_key(*time);
+  return number_in(json);
+}
+
+std::span<const std::uint32_t> value_column::postings(std::uint32_t value, std::vector<std::uint32_t>& buffer) const {
+  const auto first = value == 0 ? 0 : row_ends_[value - 1];
+  if (first == row_ends_[value]) return buffer = frequent_.at(value).rows();
+  return std::span(rows_).subspan(first, row_ends_[value] - first);
 }
 
 void value_column::select(std::uint32_t value, row_collector& out) const {
@@ -229,12 +244,24 @@ bool value_column::select_words(const has_words& test, row_collector& out) const
 }
 
 template <class T, class Read>
-void value_column::select_range(const sorted_range& all, const bounds<T>& range, Read read, row_collector& out) const {
+std::pair<std::uint32_t, std::uint32_t> value_column::find_range(const sorted_range& all, const bounds<T>& range, Read read) const {
   const bounds<T> from{range.gt, range.gte, {}, {}};
   const auto begin = std::partition_point(all.values.begin(), all.values.end(), [&](std::uint32_t value) { return !from.hold(*read(text(value))); });
   const auto end = std::partition_point(begin, all.values.end(), [&](std::uint32_t value) { return range.hold(*read(text(value))); });
-  const auto rows_before = [&](auto at) { return at == all.values.begin() ? 0 : all.row_ends[static_cast<std::size_t>(at - all.values.begin()) - 1]; };
-  all.rows.select(rows_before(begin), rows_before(end), out);
+  return {static_cast<std::uint32_t>(begin - all.values.begin()), static_cast<std::uint32_t>(end - all.values.begin())};
+}
+
+template <class T, class Read>
+void value_column::select_range(const sorted_range& all, const bounds<T>& range, Read read, row_collector& out) const {
+  const auto [begin, end] = find_range(all, range, read);
+  all.rows.select(all.rows_before(begin), all.rows_before(end), out);
+}
+
+std::optional<std::pair<std::uint32_t, std::uint32_t>> value_column::places_within(const sorted_range& all, const predicate& test) const {
+  constexpr std::pair<std::uint32_t, std::uint32_t> none;
+  if (const auto* number = std::get_if<in_number_range>(&test)) return &all == &numbers_ ? find_range(all, number->range, number_in) : none;
+  if (const auto* time = std::get_if<in_time_range>(&test)) return &all == &times_ ? find_range(all, time->range, time_in) : none;
+  return std::nullopt;
 }
 
 bool value_column::select_by(const is_one_of& test, row_collector& out) const {

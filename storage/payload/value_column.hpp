@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/payload/column_cache.hpp"
 #include "storage/payload/path.hpp"
 #include "storage/payload/predicate.hpp"
 #include "storage/payload/selected_rows.hpp"
@@ -33,6 +34,7 @@ class row_list {
   row_list(std::vector<std::uint32_t> rows, std::uint32_t rows_of_segment);
   /// Adds those from place `first` to before `end`.
   void select(std::uint32_t first, std::uint32_t end, row_collector& out) const;
+  std::span<const std::uint32_t> all() const { return rows_; }
   std::size_t bytes() const { return rows_.size() * sizeof(std::uint32_t) + bits_.size() * sizeof(std::uint64_t); }
   /// What it takes for each row, at most.
   static constexpr std::size_t bytes_per_row = 6;
@@ -49,6 +51,7 @@ class value_column {
   /// Other conditions are asked about each value: of columns with more text than this it costs less to ask rows.
   static constexpr std::size_t asked_text_max = 256 << 10;
 
+  /// Without its cache.
   std::size_t bytes() const;
   bool can_tell(const predicate& test) const { return is_looked_up(test) || texts_.size() <= asked_text_max; }
   /// Adds rows with a value for which `test` holds. False: nothing is known, for want of memory. Requires can_tell.
@@ -62,23 +65,41 @@ class value_column {
   /// Whether values are found by order instead of being asked one by one.
   static bool is_looked_up(const predicate& test);
 
- private:
-  friend class value_collector;
   /// Values of one kind, ascending.
   struct sorted_range {
     std::vector<std::uint32_t> values;
     std::vector<std::uint32_t> row_ends;  ///< in `rows`, of each
     row_list rows;
+    std::uint32_t rows_before(std::uint32_t at) const { return at == 0 ? 0 : row_ends[at - 1]; }
+    std::span<const std::uint32_t> rows_at(std::uint32_t at) const { return rows.all().first(row_ends[at]).subspan(rows_before(at)); }
     std::size_t bytes() const { return 2 * values.size() * sizeof(std::uint32_t) + rows.bytes(); }
   };
+  const sorted_range& numbers() const { return numbers_; }
+  const sorted_range& times() const { return times_; }
+  bool has_leap_second() const { return leap_second_; }
+  /// Where the values that pass a range test begin and end in `numbers` or `times`. None for other tests.
+  std::optional<std::pair<std::uint32_t, std::uint32_t>> places_within(const sorted_range& all, const predicate& test) const;
+
+  /// The number of distinct values. Their ordinals ascend with the bytes of their texts.
+  std::uint32_t values() const { return static_cast<std::uint32_t>(text_ends_.size()); }
+  /// Compact JSON, or a word. `json_parser::padding` bytes follow it.
+  std::string_view text(std::uint32_t value) const;
+  /// None unless it is a number or a time.
+  std::optional<long double> order_key_of(std::uint32_t value) const;
+  /// Its rows, ascending, perhaps in `buffer`. A row repeats if its array repeats the value.
+  std::span<const std::uint32_t> postings(std::uint32_t value, std::vector<std::uint32_t>& buffer) const;
+  column_cache& cache() const { return *cache_; }
+
+ private:
+  friend class value_collector;
   struct place {
     geo_point at;
     std::uint32_t value;
   };
 
-  std::uint32_t values() const { return static_cast<std::uint32_t>(text_ends_.size()); }
-  std::string_view text(std::uint32_t value) const;
   void select(std::uint32_t value, row_collector& out) const;
+  template <class T, class Read>
+  std::pair<std::uint32_t, std::uint32_t> find_range(const sorted_range& all, const bounds<T>& range, Read read) const;
   template <class T, class Read>
   void select_range(const sorted_range& all, const bounds<T>& range, Read read, row_collector& out) const;
   bool select_by(const is_one_of& test, row_collector& out) const;
@@ -98,6 +119,8 @@ class value_column {
   row_bits with_values_;
   std::vector<place> places_;
   bool several_strings_ = false;  ///< words: some row has
+  bool leap_second_ = false;
+  std::unique_ptr<column_cache> cache_ = std::make_unique<column_cache>();
 };
 
 /// Makes a column in one pass over the payloads, which may be interrupted and gone on with. One thread at a time.

@@ -53,6 +53,10 @@ column_blocks value_index::columns(const payload_path& path, std::size_t rows, c
 
 column_blocks value_index::built_columns(const payload_path& path) const { return columns_->built(path); }
 
+column_blocks value_index::existing_columns(const payload_path& path) const {
+  return columns_->existing({column_kind::values, path, nullptr});
+}
+
 value_index::selected value_index::cached(std::string_view text) const {
   const std::lock_guard hold(mutex_);
   const auto found = std::ranges::find(cached_, text, &cached_filter::first);

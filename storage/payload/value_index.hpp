@@ -49,6 +49,8 @@ class value_index {
   column_blocks columns(const payload_path& path, std::size_t rows, collecting missing, const tokenizer& words = nullptr) const;
   /// The blocks that the key has now, of values or of words; null if none. Collects nothing.
   column_blocks built_columns(const payload_path& path) const;
+  /// The same, but never those of words.
+  column_blocks existing_columns(const payload_path& path) const;
 
   /// Collects these keys, as far as there is room, and forgets those that are no longer declared. Reads all payloads
   /// once per key: one background thread at a time. False if cancelled.

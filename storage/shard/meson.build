@@ -2,10 +2,12 @@ shard_lib = static_library('waggle_shard',
   custom_target(kwargs: core_unit, output: 'vector_search.unity.cpp', input: [
     'ef_choice.cpp', 'ranking.cpp', 'recall_sampler.cpp', 'scatter.cpp', 'search_plan.cpp', 'sketch_excerpts.cpp',
     'vector_search.cpp']),
+  custom_target(kwargs: core_unit, output: 'value_reads.unity.cpp', input: [
+    'facets.cpp', 'indexed_values.cpp', 'ordered_rows.cpp']),
   custom_target(kwargs: core_unit, output: 'shard.unity.cpp', input: [
     'build_job.cpp', 'build_plan.cpp', 'byte_arena.cpp', 'match_scan.cpp', 'mutable_segment.cpp', 'row_run.cpp',
     'shard_core.cpp', 'shard_view.cpp', 'stored_vectors.cpp',
-    'paging.cpp', 'spill.cpp', 'value_order.cpp',
+    'paging.cpp', 'spill.cpp',
     'incomplete_rows.cpp', 'space_indexes.cpp', 'space_search.cpp', 'view_damage.cpp']),
   custom_target(kwargs: core_unit, output: 'listing.unity.cpp', input: [
     'growing_id_order.cpp', 'id_order.cpp', 'listing.cpp', 'match_cache.cpp', 'sparse_search.cpp', 'text_search.cpp']),

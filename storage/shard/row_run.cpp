@@ -5,7 +5,6 @@
 #include "storage/shard/id_order.hpp"
 #include "storage/shard/match_cache.hpp"
 #include "storage/shard/sketch_excerpts.hpp"
-#include "storage/shard/value_order.hpp"
 #include "storage/text/row_set.hpp"
 
 namespace waggle {
@@ -62,15 +61,12 @@ std::shared_ptr<const row_set> row_run::dead_rows(std::size_t count, std::size_t
 
 struct sealed_run::listing_caches {
   explicit listing_caches(const segment& of)
-      : by_bytes(of, of.rows(), id_collation::bytes), integers_first(of, of.rows(), id_collation::integers_first), by_value(of.rows()) {}
+      : by_bytes(of, of.rows(), id_collation::bytes), integers_first(of, of.rows(), id_collation::integers_first) {}
   id_order by_bytes, integers_first;
-  value_order_cache by_value;
   match_cache filters;
 };
 
 id_order& sealed_run::sorted_by(id_collation by) const { return by == id_collation::bytes ? listing_->by_bytes : listing_->integers_first; }
-
-value_order_cache& sealed_run::value_orders() const { return listing_->by_value; }
 
 match_cache& sealed_run::matches() const { return listing_->filters; }
 
@@ -108,7 +104,7 @@ void sealed_run::store_deleted(std::size_t row, std::uint64_t at) {
 
 std::uint64_t sealed_run::own_bytes() const {
   auto bytes = (stretch_at(0).tombstones ? file_->rows() * sizeof(std::uint64_t) : 0) + excerpts_->bytes();
-  bytes += listing_->by_bytes.bytes() + listing_->integers_first.bytes() + listing_->by_value.bytes() + listing_->filters.bytes();
+  bytes += listing_->by_bytes.bytes() + listing_->integers_first.bytes() + listing_->filters.bytes();
   for (const auto& space : spaces_) bytes += space->own_bytes();
   return bytes;
 }

@@ -28,7 +28,6 @@ class match_cache;
 class row_set;
 class sealed_run;
 class sketch_excerpts;
-class value_order_cache;
 struct memory_lists;
 
 class row_run : public row_source {
@@ -121,7 +120,6 @@ class sealed_run final : public row_run {
   std::vector<space_run> spaces() const override;
   bool has_default_column() const override { return file_->has_default_column(); }
   match_cache& matches() const;
-  value_order_cache& value_orders() const;
   std::uint32_t text_length(std::size_t row) const override;
   const text_analysis* analysis() const override { return file_->text() ? &file_->text()->analysis() : nullptr; }
   run_bytes bytes() const override;

@@ -28,6 +28,7 @@ class row_set {
   }
   bool has(std::uint32_t row) const { return row / 64 < words_.size() && (words_[row / 64] >> (row % 64) & 1) != 0; }
   std::size_t size() const { return size_; }
+  std::span<const std::uint64_t> words() const { return words_; }
   /// How many of its rows have their bit set.
   std::size_t count_in(std::span<const std::uint64_t> bits) const {
     std::size_t n = 0;

@@ -107,7 +107,7 @@ void check_query(const json_value& root, qdrant::query_form form, const std::str
     const std::optional<float> scores[] = {0.5f, std::nullopt};
     if (step.score)
       if (const auto score = step.score->value(row, scores)) require(std::isfinite(*score), "a formula's score is a number");
-    if (step.order) step.order->value(row.payload);
+    if (step.order) step.order->value({nullptr, row});
   });
   require(steps <= qdrant::query_steps_max, "the steps of a query are bounded");
 }

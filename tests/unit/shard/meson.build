@@ -4,6 +4,7 @@ t = executable('test_shard',
     'test_ends.cpp']),
   custom_target(kwargs: core_unit, output: 'builds.unity.cpp', input: [
     'test_build_plan.cpp', 'test_carried_graph.cpp', 'test_concurrent.cpp', 'test_recall.cpp', 'test_encodings.cpp']),
+  custom_target(kwargs: core_unit, output: 'value_reads.unity.cpp', input: ['test_value_reads.cpp']),
   custom_target(kwargs: core_unit, output: 'files.unity.cpp', input: [
     'test_history.cpp', 'test_recovery.cpp', 'test_segment_file.cpp', 'test_vector_formats.cpp', 'test_analysis_change.cpp']),
   custom_target(kwargs: core_unit, output: 'recall.unity.cpp', input: ['test_distributions.cpp', 'test_paging.cpp', 'test_listing.cpp', 'test_graph_checkpoint.cpp',

@@ -4,7 +4,6 @@
 #include "base/work_limit.hpp"
 #include "storage/shard/id_order.hpp"
 #include "storage/shard/row_run.hpp"
-#include "storage/shard/value_order.hpp"
 #include "vector_shard.hpp"
 
 namespace waggle::test {
@@ -132,36 +131,6 @@ TEST_CASE("listing: an interrupted sort continues") {
   const auto misplaced = [&](std::uint32_t a, std::uint32_t b) { return part.rows->row(a).id >= part.rows->row(b).id; };
   const bool ascending = std::ranges::adjacent_find(sorted, misplaced) == sorted.end();
   CHECK(ascending);
-}
-
-TEST_CASE("listing: an order of values reads each row once, and keeps large integers apart") {
-  constexpr std::size_t count = 1000;
-  constexpr long double base = 0x1p62L;
-  std::size_t reads = 0;
-  const value_order::values_of_row values = [&](std::size_t number) {
-    ++reads;
-    return std::vector<long double>(1, base + static_cast<long double>(number * 7 % count));
-  };
-  value_order order(count);
-  order.build(values, {});
-  CHECK(reads == 1);
-  for (std::size_t step = 0; step < 2 * count; ++step) order.build(values, {});
-  REQUIRE(order.complete());
-  CHECK(reads == count);
-  REQUIRE(order.entries().size() == count);
-  for (std::size_t n = 0; n < count; ++n) {
-    const auto& one = order.entries()[n];
-    CHECK(static_cast<std::size_t>(one.value() - base) == n);
-    CHECK(std::size_t{one.row} * 7 % count == n);
-  }
-}
-
-TEST_CASE("listing: long arrays get no order of values") {
-  const auto values = [](std::size_t) { return std::vector<long double>(value_order::values_per_row_max + 1); };
-  value_order order(100);
-  for (int page = 0; page < 2; ++page) order.build(values, work_limit::time_point::max());
-  CHECK(!order.complete());
-  CHECK(order.bytes() == 0);
 }
 
 TEST_CASE("a build makes the sparse postings before any search") {

@@ -10,6 +10,9 @@
 
 namespace waggle {
 
+/// A page scans fewer candidates than this and reads no other id, so a tiny segment has no id order.
+inline constexpr std::size_t listed_rows_min = 128;
+
 inline id_place sort_key(const row_fields& row, id_collation by) {
   return {row.id, by == id_collation::integers_first && row.integer_id};
 }

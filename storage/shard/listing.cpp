@@ -12,8 +12,6 @@
 namespace waggle {
 namespace {
 
-// Fewer candidates are scanned, so a tiny segment has no id order and caches nothing.
-constexpr std::size_t listed_rows_min = 128;
 // Reading a row's id costs about as much as passing over this many rows in the id order.
 constexpr std::size_t skips_per_id = 16;
 constexpr std::size_t listed_rows_per_check = 256;

@@ -4,6 +4,7 @@
 
 #include "storage/segment/row_checksums.hpp"
 #include "storage/segment/segment_reads.hpp"
+#include "storage/shard/id_order.hpp"
 #include "storage/shard/row_run.hpp"
 
 namespace waggle {
@@ -21,18 +22,33 @@ bool found_rows_intact(const row_run& run, const std::vector<found_row>& page) {
   return rows.empty() || file.checksums().rows_intact(rows);
 }
 
+bool tests_ids_or_vectors(const filter_clauses& clauses) {
+  for (const auto* conditions : {&clauses.must, &clauses.should, &clauses.must_not, &clauses.min_should})
+    for (const auto& condition : *conditions) {
+      if (std::holds_alternative<id_condition>(condition) || std::holds_alternative<vector_condition>(condition))
+        return true;
+      if (const auto* group = std::get_if<group_condition>(&condition); group && tests_ids_or_vectors(*group->clauses))
+        return true;
+    }
+  return false;
+}
+
 /// The payload index is in memory. If it was built from intact payloads, the rows that it excludes need no check.
-bool hides_no_match(const segment& file, const filter& accept) {
+bool hides_no_match(const segment& file, const filter& accept, bool first_page) {
   constexpr std::size_t rows_with_index_min = 1024;
   const auto& checksums = file.checksums();
-  if (!std::ranges::all_of(file.spaces(), [](const auto& space) { return space->checksums().keys_intact(); }))
+  const auto selected = file.rows() < rows_with_index_min ? nullptr : file.values().select(accept);
+  // A later page may have used an older selection, and with it the id order.
+  const bool reads_other_keys =
+      !first_page || !selected || selected->count >= listed_rows_min || tests_ids_or_vectors(*accept.clauses());
+  if (reads_other_keys &&
+      !std::ranges::all_of(file.spaces(), [](const auto& space) { return space->checksums().keys_intact(); }))
     return false;
   if (accept.matches_all()) return checksums.keys_intact();
-  const auto selected = file.rows() < rows_with_index_min ? nullptr : file.values().select(accept);
   if (!selected || !checksums.index_is_verified()) return checksums.all_intact();
   std::vector<std::uint32_t> candidates;
   selected->for_each([&candidates](std::uint32_t row) { candidates.push_back(row); });
-  return checksums.keys_intact() && checksums.rows_intact(candidates);
+  return (!reads_other_keys || checksums.keys_intact()) && checksums.rows_intact(candidates);
 }
 }  // namespace
 
@@ -59,7 +75,7 @@ result<std::vector<found_row>> verified_matching(shard_view::views shards, const
     for (const auto& part : view->parts()) {
       const auto* file = part.rows->file();
       if (!file) continue;
-      if (!found_rows_intact(*part.rows, page) || (first_or_last && !hides_no_match(*file, accept)))
+      if (!found_rows_intact(*part.rows, page) || (first_or_last && !hides_no_match(*file, accept, after_id.empty())))
         file->mapping().guard().mark_damaged();
       damaged = damaged || file->damaged();
     }

@@ -59,6 +59,19 @@ def test_an_indexed_write_verifies_only_its_candidates(node):
     assert count(client, "year", 2025) == 1197
 
 
+def test_a_write_verifies_other_ids_only_if_it_reads_them(node):
+    client = node.client()
+    fill(client, 4000)
+    route = f"{DOCS}/vectors/delete_by_filter"
+    assert client.ok("POST", route, where("n", 1))["deleted"] == 1
+    (path,) = segments(node)
+    overwrite(path, path.read_bytes().index(b"p2000p2001"), b"x")
+    assert client.ok("POST", route, where("n", 2))["deleted"] == 1
+    assert not node.logged(RELOADED)
+    assert client.ok("POST", route, {"filter": {"must": [{"has_id": ["p2000"]}]}})["deleted"] == 1
+    assert node.logged(RELOADED)
+
+
 def test_searches_see_what_a_read_recovered_from_parity(node):
     client = node.client()
     rows = shared_vectors.fill(client)

@@ -27,6 +27,14 @@ bool is_single_must(const filter_clauses& clauses) {
   return clauses.must.size() == 1 && clauses.must_not.empty() && clauses.should.empty() && clauses.min_count == 0;
 }
 
+/// How the JSON of the strings begins that pass a prefix test. Empty for other tests, and if it would need escapes.
+std::string json_prefix(const predicate& test) {
+  const auto* text = std::get_if<has_text>(&test);
+  const auto escaped = [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; };
+  if (text == nullptr || text->how != has_text::mode::prefix || std::ranges::any_of(text->text, escaped)) return {};
+  return '"' + text->text;
+}
+
 /// Its results say nothing about the rows before `first`.
 class column_evaluator {
  public:
@@ -156,10 +164,14 @@ class column_evaluator {
   }
 
   column_matches by_values(const payload_path& path, const predicate& test) {
-    const auto text_max = value_column::is_looked_up(test) ? column_store::any_text : value_column::asked_text_max;
+    const auto prefix = json_prefix(test);
+    const auto text_max =
+        value_column::is_looked_up(test) || !prefix.empty() ? column_store::any_text : value_column::asked_text_max;
     return from_blocks(read({column_kind::values, path}, text_max),
                        [&](const value_column& column, column_matches& out) {
-                         return column.can_tell(test) && column.select(test, out.rows);
+                         if (prefix.empty()) return column.can_tell(test) && column.select(test, out.rows);
+                         column.select_text(prefix, out.rows, true);
+                         return true;
                        });
   }
 

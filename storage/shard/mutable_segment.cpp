@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/payload/payload.hpp"
+#include "storage/text/document_indexing.hpp"
 
 namespace waggle {
 namespace {
@@ -144,9 +145,7 @@ void mutable_segment::append(waggle::row&& r, std::span<const declared_index> in
   e.integer_id = r.data.id.integer();
   e.payload = texts_.store(r.data.payload, segment_payload_padding);
   e.sparse = std::move(r.data.sparse);
-  const auto keep = [&](std::string_view word, std::uint64_t hash) { lists_.as_written.add(number, word, hash); };
-  if (const auto content = text_content(e.payload); content && *content) e.terms = analyze_document(**content, keep, analysis_);
-  add_document(lists_.words, number, e.terms);
+  if (const auto content = text_content(e.payload); content && *content) e.terms = index_document(**content, analysis_, number, lists_.words, lists_.as_written);
   for (std::size_t n = 0; n < e.sparse.indices.size(); ++n)
     lists_.sparse.add(e.sparse.indices[n], number, e.sparse.values[n]);
 

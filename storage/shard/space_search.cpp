@@ -6,6 +6,7 @@
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/scatter.hpp"
+#include "storage/text/live_postings.hpp"
 
 namespace waggle {
 namespace {
@@ -34,12 +35,16 @@ search_hits search_multivectors(shard_view::views in_space, const vector_query& 
   ranking best(scoring_metric(space.layout), query.limit, query.threshold, parts);
   for (std::uint32_t p = 0; p < parts.size(); ++p) {
     ++out.explain.runs_scanned;
-    parts[p].for_each_visible([&](std::uint32_t number) {
-      if (!accepts(parts[p], number)) return;
+    const auto score = [&](std::uint32_t number) {
+      if (!parts[p].visible(number) || !accepts(parts[p], number)) return;
       ++out.explain.distances;
       if (const auto stored = parts[p].rows().row(number).vectors.find(space))
         best.offer(p, number, scorer.distance(*stored));
-    });
+    };
+    if (parts[p].selected)
+      parts[p].selected->for_each(score);
+    else
+      parts[p].for_each_visible(score);
   }
   out.hits = best.take(query.vectors);
   return out;
@@ -72,21 +77,25 @@ text_statistics sparse_statistics(shard_view::views shards, const vector_query& 
                           std::vector<std::uint64_t>(query.indices.size())};
   std::uint64_t evaluations = 0;
   const row_acceptor accepts(query.idf_corpus, evaluations);
-  for (const auto& part : parts_of(addresses_of(views), query.idf_corpus))
+  for (const auto& part : parts_of(addresses_of(views), query.idf_corpus)) {
+    const auto dead =
+        part.live() == part.count() ? nullptr : part.rows().dead_rows(part.count(), part.live(), part.as_of);
     for (std::size_t i = 0; i < query.indices.size(); ++i) {
       work_limit::check();
       auto& rows = counted.with_term[i];
       const auto count = [&](std::uint32_t row, float) { rows += part.visible(row) && accepts(part, row) ? 1 : 0; };
       const auto* file = part.rows().file();
-      if (file == nullptr) {
-        part.rows().lists()->sparse.for_each(query.indices[i], part.count(), count);
-      } else if (const auto items = file->sparse()->find(query.indices[i]);
-                 accepts.accepts_all() && part.live() == part.count()) {
-        rows += items.size();
+      const auto index = query.indices[i];
+      if (accepts.accepts_all()) {
+        rows += file != nullptr ? live_postings(*file->sparse(), index, dead.get())
+                                : live_postings(part.rows().lists()->sparse, index, part.count(), dead.get());
+      } else if (file == nullptr) {
+        part.rows().lists()->sparse.for_each(index, part.count(), count);
       } else {
-        for (const auto& item : items) count(item.row, item.value);
+        for (const auto& item : file->sparse()->find(index)) count(item.row, item.value);
       }
     }
+  }
   return counted;
 }
 

@@ -3,6 +3,7 @@
 #include <bit>
 #include <cmath>
 
+#include "storage/shard/few_candidates.hpp"
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/scatter.hpp"
@@ -13,6 +14,8 @@ namespace {
 
 // So many sums stay in the first-level cache.
 constexpr std::uint32_t window_rows = 2048;
+// Looking a row up in a list costs about as much as adding this many items.
+constexpr std::size_t items_per_lookup = 24;
 
 struct open_list {
   std::span<const sparse_lists::item> left;
@@ -65,7 +68,9 @@ class sparse_search {
       const auto* file = parts_[p].rows().file();
       if (file && !file->sparse()) continue;
       ++out_.explain.runs_scanned;
-      if (file)
+      if (const auto rows = few_candidates(parts_[p], items_per_lookup))
+        search_candidates(p, *rows);
+      else if (file)
         search_sealed(p, *file->sparse());
       else
         search_memory(p, parts_[p].rows().lists()->sparse);
@@ -75,6 +80,22 @@ class sparse_search {
   }
 
  private:
+  void search_candidates(std::uint32_t part, std::span<const std::uint32_t> rows) {
+    const auto& run = parts_[part].rows();
+    row_sums sums(rows.size());
+    for (std::size_t i = 0; i < query_.indices.size() && !rows.empty(); ++i) {
+      work_limit::check();
+      const auto add = [&sums, weight = static_cast<double>(query_.values[i])](std::size_t at, float value) {
+        sums.add(static_cast<std::uint32_t>(at), weight * static_cast<double>(value));
+      };
+      if (const auto* file = run.file())
+        intersect_rows(file->sparse()->find(query_.indices[i]), rows, [&add](std::size_t at, const sparse_lists::item& item) { add(at, item.value); });
+      else
+        run.lists()->sparse.for_each_among(query_.indices[i], rows, add);
+    }
+    sums.drain([&](std::uint32_t at, double sum) { consider(part, rows[at], sum); });
+  }
+
   void search_sealed(std::uint32_t part, const sparse_lists& lists) {
     std::vector<open_list> open;
     for (std::size_t i = 0; i < query_.indices.size(); ++i)

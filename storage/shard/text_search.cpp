@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "storage/payload/payload.hpp"
+#include "storage/shard/few_candidates.hpp"
 #include "storage/shard/memory_lists.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/scatter.hpp"
@@ -38,6 +39,9 @@ class text_part {
     if (part.live() != part.count()) dead_ = part.rows().dead_rows(part.count(), part.live(), part.as_of);
     source_.dead = dead_.get();
     source_.accept = accept_;
+    constexpr std::size_t rows_per_candidate_min = 16;
+    candidates_ = few_candidates(part, rows_per_candidate_min);
+    if (candidates_) source_.candidates = *candidates_;
   }
   text_part(const text_part&) = delete;
   const bm25_source& source() const { return source_; }
@@ -45,6 +49,7 @@ class text_part {
  private:
   bool has_phrases(const phrase_matcher& phrases, std::uint32_t row) const {
     work_limit::check();
+    count_payloads_parsed(1);
     const auto content = text_content(part_.rows().row(row).payload);
     return content && *content && phrases.matches(**content);
   }
@@ -53,6 +58,7 @@ class text_part {
   std::function<const document_terms&(std::uint32_t)> terms_;
   std::function<bool(std::uint32_t)> accept_;
   std::shared_ptr<const row_set> dead_;
+  std::optional<std::vector<std::uint32_t>> candidates_;
   bm25_source source_;
 };
 

@@ -5,20 +5,13 @@
 #include "base/work_limit.hpp"
 #include "storage/text/begun_lists.hpp"
 #include "storage/text/bm25_ranking.hpp"
+#include "storage/text/candidate_scorer.hpp"
+#include "storage/text/live_postings.hpp"
 #include "storage/text/row_sums.hpp"
 #include "storage/text/sealed_scorer.hpp"
 
 namespace waggle {
 namespace {
-
-bool is_dead(const bm25_source& source, std::uint32_t row) { return source.dead && source.dead->has(row); }
-
-std::uint64_t count_in_memory(const bm25_source& source, std::uint64_t term) {
-  std::uint64_t live = 0;
-  source.memory->for_each(term, source.memory_rows,
-                          [&](std::uint32_t row, const term_use&) { live += !is_dead(source, row); });
-  return live;
-}
 
 std::uint64_t count_dead(const row_set& dead, posting_cursor list) {
   std::uint64_t found = 0;
@@ -35,10 +28,17 @@ std::uint64_t count_dead(const row_set& dead, posting_cursor list) {
 }
 
 std::uint64_t count_listed(const bm25_source& source, std::uint64_t term, const posting_cursor& list) {
-  constexpr std::uint32_t soon_counted = 64;
   if (!source.dead || list.done()) return list.documents();
   const auto count = [&] { return count_dead(*source.dead, list); };
-  return list.documents() - (list.documents() <= soon_counted ? count() : source.dead->in_list(term, count));
+  auto among = [cursor = list](std::span<const std::uint32_t> rows) mutable {
+    std::uint64_t found = 0;
+    for (const auto row : rows) {
+      cursor.seek(row);
+      found += !cursor.done() && cursor.row() == row;
+    }
+    return found;
+  };
+  return list.documents() - source.dead->in_list(term, list.documents(), count, among);
 }
 
 std::vector<std::uint64_t> count_all(std::span<const bm25_source> sources, const query_terms& query,
@@ -54,7 +54,7 @@ std::vector<std::uint64_t> count_all(std::span<const bm25_source> sources, const
       else if (source.postings)
         counts[t] += count_listed(source, term, source.postings->find(term));
       else if (source.memory)
-        counts[t] += count_in_memory(source, term);
+        counts[t] += live_postings(*source.memory, term, source.memory_rows, source.dead);
     }
   }
   return counts;
@@ -106,6 +106,7 @@ std::vector<bm25_hit> bm25_search(std::span<const bm25_source> sources, const qu
   const term_weights weights(stats, counted.empty() ? stats.document_frequency : counted);
   ranked_search search(query, begun, weights, k, before);
   for (std::uint32_t s = 0; s < sources.size(); ++s) {
+    if (sources[s].candidates && score_candidates(sources[s], s, search)) continue;
     if (sources[s].postings)
       sealed_scorer(sources[s], s, search).run();
     else if (sources[s].memory)

@@ -8,6 +8,7 @@
 // Rows that can't be among the best are passed over (sealed_scorer.hpp); the hits are those of looking at every row.
 // Pure; any thread; the sources must not change during a call, but for rows that they were not said to have.
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -45,6 +46,7 @@ struct bm25_source {
   callable_ref<const document_terms&(std::uint32_t row)> memory_terms;  ///< of such a row
   const row_set* dead = nullptr;  ///< deleted rows: neither found nor in the statistics; null = none
   row_test accept;                ///< may be returned; absent = all. Asked only about rows that are good enough
+  std::optional<std::span<const std::uint32_t>> candidates = {};  ///< few rows, ascending; `accept` refuses all others
 };
 
 struct corpus_stats {

@@ -1,6 +1,5 @@
 #pragma once
-// Remembers numbers that take long to count, the latest for each of some places. Any thread; nobody waits: who finds it
-// in use counts for himself.
+// Remembers numbers that take long to count, the latest for each of some places. Any thread.
 #include <cstddef>
 #include <cstdint>
 #include <mutex>
@@ -10,28 +9,34 @@ namespace waggle {
 
 class count_memo {
  public:
-  template <class Count>
-  std::uint64_t get(std::uint64_t key, Count&& count) {
-    if (const std::unique_lock lock(mutex_, std::try_to_lock); lock && !places_.empty()) {
-      const auto& known = places_[key % places];
-      if (known.filled && known.key == key) return known.count;
-    }
-    const std::uint64_t counted = count();
-    if (const std::unique_lock lock(mutex_, std::try_to_lock); lock) {
-      places_.resize(places);
-      places_[key % places] = {key, counted, true};
-    }
-    return counted;
+  struct known {
+    std::uint32_t count = 0;
+    std::uint32_t version = 0;  ///< of what was counted; 0: nothing is known
+  };
+
+  count_memo() = default;
+  count_memo(const count_memo& other) {
+    const std::lock_guard lock(other.mutex_);
+    places_ = other.places_;
+  }
+
+  known find(std::uint64_t key) const {
+    const std::lock_guard lock(mutex_);
+    return !places_.empty() && places_[key % places].key == key ? places_[key % places].value : known{};
+  }
+  void put(std::uint64_t key, known value) {
+    const std::lock_guard lock(mutex_);
+    places_.resize(places);
+    places_[key % places] = {key, value};
   }
 
  private:
   static constexpr std::size_t places = 512;
   struct place {
     std::uint64_t key = 0;
-    std::uint64_t count = 0;
-    bool filled = false;
+    known value;
   };
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::vector<place> places_;  // none before the first number
 };
 

@@ -17,6 +17,8 @@
 #include <type_traits>
 #include <vector>
 
+#include "storage/text/row_intersection.hpp"
+
 namespace waggle {
 
 template <class Item>
@@ -41,9 +43,7 @@ class growing_lists {
   /// those rows after they were added.
   template <class F>
   void for_each(std::uint64_t key, std::size_t rows, F&& f) const {
-    const table* now = table_.load(std::memory_order_acquire);
-    if (!now) return;
-    for (const slice* s = now->find(key).last.load(std::memory_order_acquire); s; s = s->before) {
+    for (const slice* s = newest_slice(key); s; s = s->before) {
       const auto used = s->used.load(std::memory_order_acquire);
       for (std::uint32_t i = 0; i < used && s->entries()[i].row < rows; ++i)
         f(s->entries()[i].row, s->entries()[i].item);
@@ -84,6 +84,27 @@ class growing_lists {
   /// Writer only.
   std::size_t bytes() const { return bytes_; }
 
+  /// As `for_each`, but f(position in `rows`, item) for these rows, which ascend.
+  template <class F>
+  void for_each_among(std::uint64_t key, std::span<const std::uint32_t> rows, F&& f) const {
+    for (const slice* s = newest_slice(key); s && !rows.empty(); s = s->before) {
+      const auto first = static_cast<std::size_t>(std::lower_bound(rows.begin(), rows.end(), s->entries()->row) - rows.begin());
+      intersect_rows(std::span(s->entries(), s->used.load(std::memory_order_acquire)), rows.subspan(first),
+                     [&](std::size_t at, const entry& e) { f(first + at, e.item); });
+      rows = rows.first(first);
+    }
+  }
+  /// How many rows `for_each` would visit.
+  std::size_t count(std::uint64_t key, std::size_t rows) const {
+    std::size_t total = 0;
+    for (const slice* s = newest_slice(key); s; s = s->before) {
+      auto used = s->used.load(std::memory_order_acquire);
+      while (total == 0 && used != 0 && s->entries()[used - 1].row >= rows) --used;
+      total += used;
+    }
+    return total;
+  }
+
  private:
   static constexpr std::uint32_t slice_entries_max = 256;
   static constexpr std::size_t block_bytes_min = 512, block_bytes_max = 256 * 1024;
@@ -121,6 +142,11 @@ class growing_lists {
     const slot& find(std::uint64_t key) const { return find_in(*this, key); }
     std::vector<slot> slots;  // a power of two
   };
+
+  const slice* newest_slice(std::uint64_t key) const {
+    const table* now = table_.load(std::memory_order_acquire);
+    return now ? now->find(key).last.load(std::memory_order_acquire) : nullptr;
+  }
 
   Item& item_of(std::uint64_t key, std::uint32_t row, bool another) {
     if (tables_.empty() || (keys_ + 1) * 4 > tables_.back()->slots.size() * 3) grow();

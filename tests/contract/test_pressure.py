@@ -146,7 +146,7 @@ def test_a_long_search_stops_at_its_deadline_and_holds_nobody_up(node):
         client.ok("PUT", "/collections/docs/points", {"points": points})
     # Each row is asked 2,000 times for words that it does not have: minutes of work.
     none = [{"key": "content", "match": {"text": f"no{n} such words"}} for n in range(2000)]
-    heavy = {"vector": [1, 1], "limit": 1, "filter": {"should": none}}
+    heavy = {"vector": [1, 1], "limit": 1, "filter": {"should": [*none, {"has_vector": "x"}]}}  # which no index answers
     path = "/collections/docs/search"
     assert client.request("POST", path, heavy, {"X-Request-Timeout-Ms": "300"}).code == "DEADLINE_EXCEEDED"
 
@@ -184,8 +184,8 @@ def test_each_query_of_a_batch_answers_for_itself(node):
     quick = [{"vector": [n, 100], "limit": 3} for n in range(7)]
     alone = [client.ok("POST", "/collections/docs/search", query)["results"] for query in quick]
     bad = [{"vector": [1, 2, 3]}, {"vector": [1, 2], "filter": {"must": 5}}, {}]
-    # Asked row by row: values don't tell how many there are.
-    slow = {"vector": [1, 2], "filter": {"should": [{"key": "n", "values_count": {"gt": n}} for n in range(2, 4000)]}}
+    # Asked row by row: no index tells which vectors a point has.
+    slow = {"vector": [1, 2], "filter": {"should": [*({"key": "n", "values_count": {"gt": n}} for n in range(2, 4000)), {"has_vector": "x"}]}}
     answer = client.ok("POST", "/batch_search", {"collection": "docs", "queries": [*quick[:3], *bad, *quick[3:], slow]},
                        headers={"X-Request-Timeout-Ms": "1000"})
     given = answer["results"]

@@ -65,9 +65,9 @@ struct listed_shard {
   shard_view::view_ptr view;
 };
 
-// No payload index answers a nested condition.
+// No payload index narrows a nested `should`.
 constexpr const char* nested_words =
-    R"({"must":[{"nested":{"key":"parts","filter":{"must":[{"key":"w","match":{"text":"a"}}]}}}]})";
+    R"({"must":[{"nested":{"key":"parts","filter":{"should":[{"key":"w","match":{"text":"a"}}]}}}]})";
 
 std::size_t texts_split = 0;
 

@@ -118,8 +118,8 @@ TEST_CASE("explain tells which road a search took") {
   CHECK(filtered->explain.filter_evaluations == 0);
   CHECK(filtered->explain.distances == view->count(&half));
   CHECK(filtered->explain.runs.front().matches == 2500);
-  // Values can't tell how many there are: the filter is asked, about a few of those that the other condition lets through.
-  const auto counted = filter_of(R"({"must":[{"key":"n","range":{"lt":2500}},{"key":"n","values_count":{"gte":1}}]})");
+  // No index answers has_vector: the filter is asked, about a few of those that the other condition lets through.
+  const auto counted = filter_of(R"({"must":[{"key":"n","range":{"lt":2500}},{"has_vector":""}]})");
   q.accept = &counted;
   const auto asked = view->search(q);
   CHECK(answers_of(*asked) == answers_of(*filtered));

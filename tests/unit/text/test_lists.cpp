@@ -121,10 +121,11 @@ TEST_CASE("a memo returns what was counted, for any number of keys") {
   count_memo memo;
   int counted = 0;
   const auto square = [&](std::uint64_t key) {
-    return memo.get(key, [&] {
+    if (memo.find(key).version == 0) {
       ++counted;
-      return key * key;
-    });
+      memo.put(key, {static_cast<std::uint32_t>(key * key), 1});
+    }
+    return memo.find(key).count;
   };
   for (int round = 0; round < 2; ++round)
     for (std::uint64_t key = 0; key < 300; ++key) CHECK(square(key) == key * key);

@@ -2,18 +2,29 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <utility>
 
 #include "actors/data/collection_reader.hpp"
 
 namespace waggle {
+namespace {
+
+/// The last 5 % are kept for deletes and their compactions.
+bool is_nearly_full(const std::filesystem::path& directory) {
+  std::error_code unknown;
+  const auto disk = std::filesystem::space(directory, unknown);
+  return !unknown && disk.available < disk.capacity / 20;
+}
+
+}  // namespace
 
 write_pace build_schedule::pace(const view_cell& cell) const {
-  const bool searched = std::abs(time_.unix_ms() - cell.searched_ms) <= pace_meter::pause_us / 1000;
-  const auto measured = meter_.at(time_.steady_us(), searched);
+  const bool searched = std::abs(node_.time.unix_ms() - cell.searched_ms) <= pace_meter::pause_us / 1000;
+  const auto measured = meter_.at(node_.time.steady_us(), searched);
   if (measured == write_pace::trickle || measured == write_pace::idle) return measured;
   // The budget delays a writer whose backlog takes half of the free room.
-  return memory_.has_spare(2 * cell.memory.now().unsealed) ? measured : write_pace::forced;
+  return node_.memory->has_spare(2 * cell.memory.now().unsealed) ? measured : write_pace::forced;
 }
 
 std::optional<build_job> build_schedule::next_job(shard_core& core, const view_cell& cell, bool new_files,
@@ -24,9 +35,10 @@ std::optional<build_job> build_schedule::next_job(shard_core& core, const view_c
     if (auto job = core.next_job(new_files, write_pace::forced)) return job;
   forced_ = false;
   const auto now = hibernates ? write_pace::idle : pace(cell);
-  auto job = core.next_job(new_files, now);
   // Whatever is due at any pace is due when idle.
-  if (job || !new_files || !core.has_build_at(write_pace::idle)) return job;
+  if (!new_files || !core.has_build_at(write_pace::idle)) return core.next_job(false);
+  if (core.has_build_at(now) && is_nearly_full(node_.data_dir)) return core.next_job(true, write_pace::forced);
+  if (auto job = core.next_job(true, now)) return job;
   const bool after_pause = core.has_build_at(write_pace::trickle);
   // The memory reclaimer seals no shard that seems to be building.
   defers_ = after_pause && now != write_pace::forced;
@@ -38,7 +50,7 @@ std::optional<std::chrono::microseconds> build_schedule::take_timer() {
   constexpr std::int64_t margin_us = 10'000;  // a timer must not fire before its time by this clock
   const auto due_us = std::exchange(due_us_, std::nullopt);
   if (!due_us) return std::nullopt;
-  const auto now_us = time_.steady_us();
+  const auto now_us = node_.time.steady_us();
   std::erase_if(timers_us_, [now_us](std::int64_t at_us) { return at_us <= now_us; });
   if (!timers_us_.empty() && timers_us_.back() <= *due_us) return std::nullopt;
   timers_us_.push_back(*due_us);

@@ -6,8 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/clock.hpp"
-#include "base/memory_budget.hpp"
+#include "actors/protocol/services.hpp"
 #include "storage/shard/shard_core.hpp"
 
 namespace waggle {
@@ -16,9 +15,9 @@ class view_cell;
 
 class build_schedule {
  public:
-  build_schedule(const clock& time, const memory_budget& memory) : time_(time), memory_(memory) {}
+  explicit build_schedule(const node_services& node) : node_(node) {}
 
-  void note_write(std::size_t changes) { meter_.note_write(changes, time_.steady_us()); }
+  void note_write(std::size_t changes) { meter_.note_write(changes, node_.time.steady_us()); }
   /// Nothing is deferred until the shard has run out of jobs.
   void force() { forced_ = true; }
   /// The core's next job at the present pace, or as if the shard were idle.
@@ -31,8 +30,7 @@ class build_schedule {
  private:
   write_pace pace(const view_cell& cell) const;
 
-  const clock& time_;
-  const memory_budget& memory_;
+  const node_services& node_;
   pace_meter meter_;
   bool forced_ = false;
   bool defers_ = false;

@@ -232,7 +232,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     auto promise = make_response_promise<result<bool>>();
     resting_ = false;
     cell_->changed_ms = node_.time.unix_ms();
-    schedule_.note_write(std::max(delta->rows.size(), delta->tombstones.size()));
+    schedule_.note_write(std::max(delta->rows.size(), delta->tombstones.size()) * record_->config.shard_count);
     if (phase_ == phase::asleep) {
       promise.deliver(result<bool>(true));  // the store has it; the next wake-up reads it
       return promise;
@@ -472,7 +472,7 @@ class shard_state final : public shard_actor::base, public tenanted {
   bool refreshing_ = false;   ///< that is the only reason for the running load
   std::stop_source ended_;    ///< for its load
   shard_builder builder_{node_, key_};
-  build_schedule schedule_{node_.time, *node_.memory};
+  build_schedule schedule_{node_};
   std::int64_t hibernating_until_us_ = 0;
   bool unloading_ = false;  ///< its collection has dropped the cell
   bool was_unloaded_ = false;

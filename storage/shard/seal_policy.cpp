@@ -60,9 +60,10 @@ std::optional<planned_job> plan_job(const shard_outline& shard, write_pace pace)
   const std::span all(shard.runs);
   const auto closed = all.first(all.size() - 1);
   if (shard.disk_full)
-    if (const auto shrink = plan_shrink(closed, shard.bounds)) return planned_job{*shrink, false};
+    if (const auto shrink = plan_shrink(closed, shard.bounds))
+      return planned_job{*shrink, false, shard.bounds.graph_rows_min};
   if (const auto spill = plan_around_pinned(plan_spill, closed, shard.bounds); spill && shard.may_spill)
-    return planned_job{*spill, true};
+    return planned_job{*spill, true, shard.bounds.graph_rows_min};
   const auto backlog = backlog_of(closed);
   if (defers_builds(backlog, shard.bounds, pace)) return std::nullopt;
 
@@ -79,7 +80,10 @@ std::optional<planned_job> plan_job(const shard_outline& shard, write_pace pace)
       (has_paused || std::ranges::any_of(closed.subspan(build->first), loses_links)))
     if (const auto wider = plan_around_pinned(plan_build, all, bounds); wider && wider->first <= build->first)
       build = wider;
-  return planned_job{*build, false};
+  // A graph pays from half the size. Small shards do without, which keeps their searches exact.
+  const bool links_fewer =
+      pace != write_pace::forced && std::ranges::any_of(all.first(build->first), &planned_run::linked);
+  return planned_job{*build, false, bounds.graph_rows_min / (links_fewer ? 2 : 1)};
 }
 
 }  // namespace waggle

@@ -24,6 +24,7 @@ struct shard_outline {
 struct planned_job {
   planned_build runs;  ///< the active one has to be frozen if it is among them
   bool spills = false;
+  std::size_t graph_rows_min = 0;
 };
 
 std::optional<planned_job> plan_job(const shard_outline& shard, write_pace pace);

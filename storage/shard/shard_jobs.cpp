@@ -85,7 +85,9 @@ std::optional<build_job> shard_core::next_build(write_pace pace) {
   }
   const seq_range range{units_[first].range.first, units_[last - 1].range.last};
   auto target = plan->spills ? spill_of(range) : segment_ref{file_name(range, ++files_made_, config_.hnsw), range};
-  build_job job(job_kind::build, config_, std::move(target), std::move(sources));
+  auto config = config_;
+  config.bounds.graph_rows_min = plan->graph_rows_min;
+  build_job job(job_kind::build, std::move(config), std::move(target), std::move(sources));
   job.begin_with(carried_);
   job.borrow_links_from(std::move(lenders));
   job.keep_rows_deleted_after(last_seq_);

@@ -99,7 +99,7 @@ class paper_shard {
       }
     const auto rows = made->points.size();
     REQUIRE(rows <= bounds.segment_rows_max);
-    made->shape = {!job.spills, rows, rows, false, !job.spills && rows >= bounds.graph_rows_min};
+    made->shape = {!job.spills, rows, rows, false, !job.spills && rows >= job.graph_rows_min};
     if (made->shape.linked) linked += rows - rows_keeping_links(*made, last);
     written += rows;
     const auto at = runs_.erase(runs_.begin() + static_cast<std::ptrdiff_t>(first),
@@ -171,6 +171,7 @@ TEST_CASE("seal policy: replacing 4,000 points writes only those at any size") {
     shard.build(write_pace::trickle);
     shard.build(write_pace::idle);
     CHECK(shard.written == 4000);
+    CHECK(shard.linked == 4000);
     CHECK(shard.unsealed() == 0);
   }
 }

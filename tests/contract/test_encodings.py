@@ -23,9 +23,9 @@ def vectors():
 
 def fill(client, rows, name, **settings):
     client.ok("POST", "/collections", {"name": name, "dimension": DIMENSION, **settings})
-    for first in range(0, ROWS, 500):
+    for first in range(0, ROWS, 1000):
         client.ok("POST", f"/collections/{name}/points", {"points": [
-            {"id": n, "vector": rows[n], "payload": {"n": n}} for n in range(first, first + 500)]})
+            {"id": n, "vector": rows[n], "payload": {"n": n}} for n in range(first, first + 1000)]})
     client.seal(name)
 
 

@@ -66,6 +66,7 @@ def test_large_writes_wait_only_for_their_own_graph_and_where_somebody_searches(
     chance = random.Random(1)
     rows = [{"vector": chance.choices(range(100), k=16)} for _ in range(17_000)]
     for first in range(0, 9000 if behind_another else 0, 1000):
+        client.ok("POST", "/collections/another/search", rows[0])  # or its build would wait for a pause
         client.ok("POST", "/collections/another/vectors", {"vectors": rows[first:first + 1000]})
 
     def stalls_after(some):

@@ -32,10 +32,10 @@ def fill(client, count, dimension, quantization):
     # Clustered like embeddings, because on pure noise a segment falls back to finer codes.
     topics = random.normal(size=(64, 16))[random.integers(64, size=count)] + random.normal(size=(count, 16))
     vectors = (topics @ random.normal(size=(16, dimension))).round(4)
-    for start in range(0, count, 512):
+    for start in range(0, count, 1024):  # a smaller last batch could become a segment of its own
         batch = [
             {"id": f"p{n:015}", "vector": vectors[n].tolist(), "payload": {"k": random.bytes(46).hex()}}
-            for n in range(start, start + 512)
+            for n in range(start, min(count, start + 1024))
         ]
         client.ok("PUT", "/collections/docs/points", {"points": batch})
     client.ok("POST", "/collections/docs/search", {"vector": [1] * dimension})

@@ -83,8 +83,8 @@ def test_a_long_build_holds_up_nobody_else_and_ends_with_its_collection(start_wo
 
     def begin_long_build(client, ef_construction):
         client.ok("POST", "/collections", {"name": "slow", "dimension": 256, "hnsw": {"m": 128, "ef_construction": ef_construction}})
-        client.ok("POST", "/collections/slow/search", rows[0])
         for first in range(0, len(rows), 1000):
+            client.ok("POST", "/collections/slow/search", rows[0])  # or the build would wait for a pause
             client.ok("POST", "/collections/slow/vectors", {"vectors": rows[first:first + 1000]})
         assert is_indexing(client)
 

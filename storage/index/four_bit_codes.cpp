@@ -1,6 +1,10 @@
 #include "storage/index/four_bit_codes.hpp"
 
 #ifdef __x86_64__
+// GCC 12 warns about the undefined lanes of its own intrinsics.
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
 #include <immintrin.h>
 #endif
 
@@ -34,9 +38,9 @@ constexpr float best_step = 0.335F;
                           _mm256_maddubs_epi16(_mm256_and_si256(_mm256_srli_epi16(both, 4), mask), values[2]));
 }
 
-[[gnu::flatten, gnu::target("avx2")]] void products(const std::int8_t* query, const std::int8_t* codes,
-                                                    std::size_t row_bytes, std::span<const std::uint32_t> rows,
-                                                    std::span<const std::uint32_t> ahead, float* out) {
+[[gnu::flatten, gnu::target("avx2")]] void products_avx2(const std::int8_t* query, const std::int8_t* codes,
+                                                         std::size_t row_bytes, std::span<const std::uint32_t> rows,
+                                                         std::span<const std::uint32_t> ahead, float* out) {
   const auto of_four = [=](const four_rows& measured, const four_rows& asked) __attribute__((target("avx2"))) {
     __m256i sums[4] = {};
     for (std::size_t line = 0; line < row_bytes; line += line_bytes) {
@@ -53,6 +57,41 @@ constexpr float best_step = 0.335F;
         _mm_cvtepi32_ps(_mm_add_epi32(_mm256_castsi256_si128(halves), _mm256_extracti128_si256(halves, 1))));
   };
   measure_in_fours({codes}, row_bytes, rows, ahead, out, of_four);
+}
+
+[[gnu::always_inline, gnu::target("avx512bw")]] inline __m512i fold(__m512i a, __m512i b) {
+  return _mm512_add_epi32(_mm512_unpacklo_epi32(a, b), _mm512_unpackhi_epi32(a, b));
+}
+
+[[gnu::flatten, gnu::target("avx512bw")]] void products_avx512(const std::int8_t* query, const std::int8_t* codes,
+                                                               std::size_t row_bytes,
+                                                               std::span<const std::uint32_t> rows,
+                                                               std::span<const std::uint32_t> ahead, float* out) {
+  const auto of_four = [=](const four_rows& measured, const four_rows& asked) __attribute__((target("avx512bw"))) {
+    __m512i sums[4] = {};
+    const __m512i mask = _mm512_set1_epi8(15);
+    for (std::size_t line = 0; line < row_bytes; line += line_bytes) {
+      const auto* values = reinterpret_cast<const __m512i*>(query + (2 * line));
+      WAGGLE_EACH_ROW(r, 4) {
+        prefetch_far(asked[r] + line);
+        const __m512i both = _mm512_load_si512(measured[r] + line);
+        const __m512i narrow = _mm512_add_epi16(_mm512_maddubs_epi16(both & mask, values[0]),
+                                                _mm512_maddubs_epi16(_mm512_srli_epi16(both, 4) & mask, values[1]));
+        sums[r] = _mm512_add_epi32(sums[r], _mm512_madd_epi16(narrow, _mm512_set1_epi16(1)));
+      }
+    }
+    const __m512i all = fold(fold(sums[0], sums[2]), fold(sums[1], sums[3]));
+    const __m256i halves = _mm256_add_epi32(_mm512_castsi512_si256(all), _mm512_extracti64x4_epi64(all, 1));
+    return four_floats(
+        _mm_cvtepi32_ps(_mm_add_epi32(_mm256_castsi256_si128(halves), _mm256_extracti128_si256(halves, 1))));
+  };
+  measure_in_fours({codes}, row_bytes, rows, ahead, out, of_four);
+}
+
+void products(const std::int8_t* query, const std::int8_t* codes, std::size_t row_bytes,
+              std::span<const std::uint32_t> rows, std::span<const std::uint32_t> ahead, float* out) {
+  static const auto fastest = __builtin_cpu_supports("avx512bw") ? products_avx512 : products_avx2;
+  fastest(query, codes, row_bytes, rows, ahead, out);
 }
 
 // NOLINTEND(portability-simd-intrinsics,cppcoreguidelines-pro-type-reinterpret-cast,*-avoid-c-arrays)
@@ -148,7 +187,7 @@ void four_bit_query::distances_before(const std::uint32_t* rows, std::size_t cou
   }
 }
 
-bool refine_candidates(const row_distances& fine, std::size_t wanted, std::span<neighbor> nearest) {
+bool refine_candidates(const row_distances& fine, std::size_t wanted, std::span<neighbor> nearest, float cutoff) {
   constexpr float deviations = 3;
   if (nearest.size() <= wanted) return false;
   std::vector<std::uint32_t> rows(nearest.size());
@@ -162,7 +201,9 @@ bool refine_candidates(const row_distances& fine, std::size_t wanted, std::span<
     squares += error * error;
   }
   std::sort(nearest.begin(), nearest.end());
-  return nearest[wanted - 1].distance + (deviations * std::sqrt(squares / static_cast<double>(nearest.size()))) < last;
+  return std::min(cutoff, nearest[wanted - 1].distance) +
+             (deviations * std::sqrt(squares / static_cast<double>(nearest.size()))) <
+         last;
 }
 
 }  // namespace waggle

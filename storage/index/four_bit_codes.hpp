@@ -3,6 +3,7 @@
 // own, chosen as in RaBitQ (arXiv 2409.09913) so that its error is orthogonal to it. Immutable once made; any thread.
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <span>
 
@@ -56,6 +57,8 @@ class four_bit_query final : public row_distances {
 
 /// Gives the sorted candidates of a search by 4-bit codes their distances by `fine`, and sorts them again. False: the
 /// errors that this shows are so large that one of the `wanted` nearest may have been behind the last candidate.
-bool refine_candidates(const row_distances& fine, std::size_t wanted, std::span<neighbor> nearest);
+/// Rows beyond `cutoff` are not wanted.
+bool refine_candidates(const row_distances& fine, std::size_t wanted, std::span<neighbor> nearest,
+                       float cutoff = std::numeric_limits<float>::infinity());
 
 }  // namespace waggle

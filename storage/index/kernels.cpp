@@ -154,12 +154,19 @@ using sum_tag = hn::RepartitionToWide<code_tag>;
 HWY_INLINE four_floats negative_sums(const hn::Vec<sum_tag> (&sums)[4]) {
   const sum_tag d;
   float out[4];
-#if HWY_TARGET == HWY_AVX2
+#if HWY_TARGET <= HWY_AVX2
   const auto fold = [d](auto a, auto b) HWY_ATTR { return hn::Add(hn::InterleaveLower(d, a, b), hn::InterleaveUpper(d, a, b)); };
   const auto all = fold(fold(sums[0], sums[2]), fold(sums[1], sums[3]));
   const hn::Half<sum_tag> half;
-  const hn::Rebind<float, decltype(half)> floats;
-  hn::StoreU(hn::ConvertTo(floats, hn::Neg(hn::Add(hn::LowerHalf(half, all), hn::UpperHalf(half, all)))), floats, out);
+  const auto halves = hn::Add(hn::LowerHalf(half, all), hn::UpperHalf(half, all));
+#if HWY_TARGET == HWY_AVX2
+  const auto four = halves;
+#else
+  const hn::Half<decltype(half)> quarter;
+  const auto four = hn::Add(hn::LowerHalf(quarter, halves), hn::UpperHalf(quarter, halves));
+#endif
+  const hn::Full128<float> floats;
+  hn::StoreU(hn::ConvertTo(floats, hn::Neg(four)), floats, out);
 #else
   WAGGLE_EACH_ROW(r, 4) out[r] = static_cast<float>(-hn::GetLane(hn::SumOfLanes(d, sums[r])));
 #endif
@@ -195,7 +202,7 @@ HWY_FLATTEN void code_distances_with(const code_query& query, const code_rows& f
 
 void code_distances(const code_query& query, const code_rows& from, std::span<const std::uint32_t> rows, std::span<const std::uint32_t> ahead, float* out) {
   // Only there is a second `negative_sums` cheap.
-  if (HWY_TARGET == HWY_AVX2 && from.recompute_norms) return code_distances_with<true>(query, from, rows, ahead, out);
+  if (HWY_TARGET <= HWY_AVX2 && from.recompute_norms) return code_distances_with<true>(query, from, rows, ahead, out);
   code_distances_with<false>(query, from, rows, ahead, out);
 }
 

@@ -22,6 +22,14 @@ constexpr std::size_t widening = 4;
 constexpr std::size_t rows_per_ef = 16;
 constexpr std::size_t distinct_candidates_min = 25;
 constexpr std::size_t rare_duplicates_one_in = 50;
+constexpr std::size_t width_per_ef_max = 16;
+
+/// For `adaptive_width`. Fitted so that the default `ef` gives a recall@10 above 0.99 on embeddings.
+float margin_for(std::size_t ef, std::size_t rows) {
+  constexpr float usual_margin = 3, usual_rows = 100'000, rows_min = 10'000, default_ef = hnsw_params{}.ef_search;
+  const float size = std::max(static_cast<float>(rows), rows_min) / usual_rows;
+  return usual_margin * std::pow(size, 0.25F) * std::pow(static_cast<float>(ef) / default_ef, 0.75F);
+}
 
 /// Among the candidates, or among the rows that guided a filtered search.
 bool has_duplicate(const duplicate_rows& duplicates, const search_scratch& scratch) {
@@ -33,12 +41,13 @@ bool has_duplicate(const duplicate_rows& duplicates, const search_scratch& scrat
 
 /// Whether small groups of identical rows leave too few different candidates to search from.
 bool has_few_distinct(std::span<const neighbor> candidates) {
-  if (candidates.size() < widening * distinct_candidates_min) return false;
+  if (candidates.size() < 2 * distinct_candidates_min) return false;
+  const auto enough = std::min(distinct_candidates_min, candidates.size() / widening);
   std::size_t distinct = 1;
-  for (std::size_t i = 1; i < candidates.size() && distinct < distinct_candidates_min; ++i) {
+  for (std::size_t i = 1; i < candidates.size() && distinct < enough; ++i) {
     distinct += candidates[i].distance != candidates[i - 1].distance ? 1 : 0;
   }
-  return distinct < distinct_candidates_min;
+  return distinct < enough;
 }
 
 }  // namespace
@@ -103,6 +112,13 @@ search_stats checked_graph::search(const prepared_query& query, walk_bounds boun
   if (duplicates_.rows() != 0 && !exposed) bounds.hidden = row_predicate(hidden);
   search_stats total;
   while (true) {
+    if (!tuned) {
+      // An `ef` that only makes room for many results asks for no higher recall.
+      const auto ef =
+          bounds.ef > bounds.wanted ? bounds.ef : std::min(bounds.ef, ef_for(hnsw_params{}.ef_search, false));
+      bounds.margin = margin_for(ef, graph_.count);
+      bounds.width_max = std::min(width_per_ef_max * ef, ef_max());
+    }
     top_k nearest(count);
     const auto stats = search_graph(graph_, block_, query, bounds, accept, nearest, scratch);
     total.distances += stats.distances;

@@ -47,7 +47,7 @@ std::optional<walk_result> walk_by_four_bits(const graph_view& graph, const row_
   auto walk = walk_visible(graph, *coarse, bounds, accept, scratch);
   if (walk.stats.gave_up) return walk;
   walk.stats.distances += walk.nearest.size();
-  return refine_candidates(fine, bounds.wanted, scratch.nearest) ? std::optional(walk) : std::nullopt;
+  return refine_candidates(fine, bounds.wanted, scratch.nearest, bounds.cutoff) ? std::optional(walk) : std::nullopt;
 }
 
 bool ends_in_plateau(const row_distances& distances, std::span<const neighbor> nearest) {
@@ -70,6 +70,7 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
   search_stats by_codes;
   if (block.codes) {
     const auto estimates = block.codes->distances_from(query);
+    if (const auto* coded = dynamic_cast<const coded_query*>(estimates.get())) within.cutoff = coded->number_at(bounds.cutoff);
     const auto coarse = walk_by_four_bits(graph, *estimates, within, accept, scratch);
     const auto [nearest, stats] = coarse ? *coarse : walk_visible(graph, *estimates, within, accept, scratch);
     by_codes = stats;
@@ -84,6 +85,7 @@ search_stats search_graph(const graph_view& graph, const vector_block& block, co
     }
   }
   const exact_distances exact(block, query);
+  within.cutoff = bounds.cutoff;
   auto [nearest, stats] = walk_visible(graph, exact, within, accept, scratch);
   stats.plateau = block.codes || ends_in_plateau(exact, nearest);
   for (const neighbor& n : nearest) out.push(n);

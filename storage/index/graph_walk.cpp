@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "storage/index/adaptive_width.hpp"
 #include "storage/index/packed_links.hpp"
 
 namespace waggle {
@@ -44,8 +45,10 @@ class graph_walk {
       for (auto& rows : s_.fresh) rows.resize(most);
     }
     const bool over_all = filters() && !bounds.through_refused;
-    s_.in_sight.reset(std::min<std::size_t>(over_all ? sight * bounds.ef : bounds.ef, graph.count));
-    if (filters()) found_.reset(std::min<std::size_t>(bounds.ef, graph.count));
+    if (origin_ && bounds.margin > 0) adaptive_.emplace(bounds.margin, std::clamp(4 * bounds.wanted, bounds.ef * 2 / 5, bounds.ef), *origin_, bounds.cutoff);
+    const std::size_t width = adaptive_ ? std::max(bounds.ef, bounds.width_max) : bounds.ef;
+    found_.reset(std::min<std::size_t>(width, graph.count));
+    if (filters()) s_.in_sight.reset(std::min<std::size_t>(over_all ? sight * width : bounds.ef, graph.count));
     s_.visited.begin(graph.count);
   }
 
@@ -148,6 +151,7 @@ class graph_walk {
 
   void narrow() {
     bound_ = found_.bound();
+    if (adaptive_) bound_ = std::min(bound_, adaptive_->bound(found_));
     if (origin_ && found_.size() >= always_) {
       // Above level 0 each row stands for m: what is behind those is out of the final beam.
       const float far = level_ > 0 ? -infinity : *origin_ + far_behind(bounds_.ef) * (found_[bounds_.wanted - 1].distance - *origin_);
@@ -214,6 +218,7 @@ class graph_walk {
   const std::optional<float> origin_;  ///< none: the walk does not end early
   const std::size_t always_;           ///< of the nearest rows are expanded, however far behind
   float bound_ = infinity;             ///< farther rows are of no use
+  std::optional<adaptive_width> adaptive_;
   std::uint32_t level_ = 0;
   std::uint32_t chosen_[upper_rows_at_once] = {};
   std::size_t around_left_ = 0, accepted_around_ = 0;
@@ -221,16 +226,6 @@ class graph_walk {
 };
 
 }  // namespace
-
-void visited_set::begin(std::size_t rows) {
-  if (rows >= tags_.size()) tags_.resize(rows + 1, 0);
-  if (++epoch_ == 0) {
-    std::fill(tags_.begin(), tags_.end(), std::uint8_t{0});
-    epoch_ = 1;
-  }
-  rows_ = static_cast<std::uint32_t>(rows);
-  insert(no_row);
-}
 
 walk_result walk_graph(const graph_view& graph, const row_distances& distances, const walk_bounds& bounds, const row_filter& accept,
                        search_scratch& scratch, std::uint32_t lowest) {

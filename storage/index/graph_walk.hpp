@@ -15,10 +15,8 @@
 //
 // Where the query lies among refused rows and the accepted ones are elsewhere, both miss some of the nearest. The first rows seen tell.
 #include <array>
-#include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <cstring>
 #include <limits>
 #include <span>
 #include <utility>
@@ -28,52 +26,9 @@
 #include "storage/index/graph_view.hpp"
 #include "storage/index/row_codes.hpp"
 #include "storage/index/row_filter.hpp"
+#include "storage/index/visited_set.hpp"
 
 namespace waggle {
-
-/// Rows seen by the current search: a byte per row that holds the search's number, so that starting over costs nothing
-/// except once in 255 searches. Grows to the largest graph it meets.
-class visited_set {
- public:
-  void begin(std::size_t rows);
-  /// True the first time that `row` is asked about.
-  bool insert(std::uint32_t row) { return std::exchange(tags_[row + 1], epoch_) != epoch_; }
-  /// Of a list that is filled up to `slots` with `no_row`: those asked about for the first time go to `out`, which has as many; returns how many.
-  std::size_t insert_all(const std::uint32_t* list, std::size_t slots, std::uint32_t* out) {
-    // Whether a row was seen, or is the last, no processor can guess: the first is decided without a branch, the second seldom asked.
-    constexpr std::size_t at_once = 8;
-    std::uint8_t* const tags = tags_.data() + 1;
-    const std::uint32_t rows = rows_;
-    const std::uint8_t epoch = epoch_;
-    std::size_t n = 0, i = 0;
-    const auto look_at = [&](std::uint32_t row) {
-      out[n] = row;
-      n += std::exchange(tags[static_cast<std::int32_t>(row)], epoch) < epoch;
-    };
-    for (; i + at_once <= slots; i += at_once) {
-      if (list[i] == no_row) return n;
-      if (has_damaged_link(list + i, rows)) [[unlikely]] return n;
-      WAGGLE_EACH_ROW(j, at_once) look_at(list[i + j]);
-    }
-    for (; i < slots && list[i] < rows; ++i) look_at(list[i]);
-    return n;
-  }
-
- private:
-  /// Whether one of eight mapped links is neither a row nor `no_row`. Checked one by one, they would slow a search down.
-  static bool has_damaged_link(const std::uint32_t* links, std::uint32_t rows) {
-    using four_links = std::uint32_t __attribute__((vector_size(16)));
-    four_links first, second;
-    std::memcpy(&first, links, sizeof first);
-    std::memcpy(&second, links + 4, sizeof second);
-    const auto outside = std::bit_cast<std::array<std::uint64_t, 2>>((first + 1 > rows) | (second + 1 > rows));
-    return (outside[0] | outside[1]) != 0;
-  }
-
-  std::vector<std::uint8_t> tags_;  ///< first that of `no_row`, which counts as seen
-  std::uint32_t rows_ = 0;
-  std::uint8_t epoch_ = 0;
-};
 
 struct search_stats {
   std::size_t visited_nodes = 0;  ///< rows whose neighbours were looked at
@@ -94,6 +49,11 @@ struct walk_bounds {
   std::size_t wanted = 0;
   /// For `search_graph`: rows that count as infinitely far, so that they displace no candidate and are not returned.
   row_predicate hidden;
+  /// Of `adaptive_width`, which makes the walk narrower than `ef`, or wider up to `width_max`. It needs distances with an origin. 0: `ef` is the width.
+  float margin = 0;
+  std::size_t width_max = 0;
+  /// With a margin: the caller has enough rows within this distance already. Exact for `search_graph`; for `walk_graph`, in the unit of its distances.
+  float cutoff = std::numeric_limits<float>::infinity();
 
   walk_bounds(std::size_t rows) : ef(rows) {}
   walk_bounds(std::size_t rows, std::size_t distances) : ef(rows), distances_max(distances) {}

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <cmath>
+#include <limits>
 #include <vector>
 
 #include "base/time_slice.hpp"
@@ -184,6 +185,12 @@ std::optional<float> coded_query::least(const neighbor& n) const {
   const float squares = std::max(0.0f, n.distance - *origin_ - static_cast<float>(codes_.centre_.size()) / 8);
   const float length = std::max(0.0f, std::sqrt(squares) - moved_max) / codes_.steps_per_unit_;
   return measure_ == metric::cosine ? length * length / 2 - 1 : length * length;
+}
+
+float coded_query::number_at(float distance) const {
+  if (!origin_) return std::numeric_limits<float>::infinity();
+  const float squares = measure_ == metric::cosine ? 2 + 2 * distance : distance;
+  return *origin_ + squares * codes_.steps_per_unit_ * codes_.steps_per_unit_ + static_cast<float>(codes_.centre_.size()) / 12;
 }
 
 std::unique_ptr<sketch_query> coded_query::sketched() const {

@@ -78,6 +78,8 @@ class coded_query final : public row_distances {
   /// By what rounding adds; a row whose values were cut may be nearer.
   std::optional<float> least(const neighbor& n) const override;
   std::unique_ptr<sketch_query> sketched() const override;
+  /// The number that a row at this exact distance is expected to have. Infinity without an origin.
+  float number_at(float distance) const;
   /// None where the codes have no 4-bit ones.
   std::optional<four_bit_query> by_four_bits() const;
 

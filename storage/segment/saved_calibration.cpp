@@ -10,7 +10,7 @@
 namespace waggle {
 namespace {
 // A change to the probes or to the graph search that alters their findings needs a new version too.
-constexpr std::uint8_t calibration_version = 1;
+constexpr std::uint8_t calibration_version = 2;
 
 std::string attribute_name(const saved_calibration::subject& of) {
   return "user.waggle.calibration." + std::to_string(of.container_offset);

@@ -8,6 +8,7 @@
 #include "storage/index/row_filter.hpp"
 #include "storage/index/sketch_scan.hpp"
 #include "storage/index/vector_codes.hpp"
+#include "storage/shard/memory_lists.hpp"
 
 namespace waggle {
 namespace {
@@ -24,6 +25,15 @@ const std::uint64_t* selected_in(const searched_part& part) { return part.select
 template <class Use>
 void in_batches(const searched_part& part, Use&& use) {
   std::uint32_t rows[batch_rows];
+  if (part.selected && part.selected->is_list()) {
+    for (auto left = part.selected->list(); !left.empty();) {
+      const auto n = std::min(batch_rows, left.size());
+      std::copy_n(left.begin(), n, rows);
+      use(std::span(rows, n));
+      left = left.subspan(n);
+    }
+    return;
+  }
   for (std::uint32_t word = 0; 64 * std::size_t{word} < part.count();) {
     std::size_t n = 0;
     for (; 64 * std::size_t{word} < part.count() && n + 64 <= batch_rows; ++word)
@@ -36,6 +46,7 @@ void in_batches(const searched_part& part, Use&& use) {
 std::span<const std::uint32_t> keep_visible(const searched_part& part, std::span<std::uint32_t> rows) {
   work_limit::check();
   if (part.live() == part.count()) return rows;
+  if (!part.rows().file()) return {rows.begin(), std::remove_if(rows.begin(), rows.end(), [&](auto row) { return !part.visible(row); })};
   const auto s = part.rows().stretch_at(0);
   return {rows.begin(), std::remove_if(rows.begin(), rows.end(), [&](auto row) { return !s.visible(row, part.as_of); })};
 }
@@ -44,12 +55,16 @@ std::span<const std::uint32_t> keep_visible(const searched_part& part, std::span
 
 std::size_t scan_matches(const searched_part& part, const prepared_query& query,
                          callable_ref<void(std::span<const std::uint32_t>, const float*)> found) {
-  const auto block = part.rows().stretch_at(0).block;
+  std::uint32_t offsets[batch_rows];
   float distances[batch_rows];
   std::size_t measured = 0;
   in_batches(part, [&](std::span<std::uint32_t> selected) {
     const auto rows = keep_visible(part, selected);
-    distances_to(block, query, rows.data(), rows.size(), distances);
+    for (std::size_t first = 0, end = 0; first < rows.size(); first = end) {
+      const auto s = part.rows().stretch_at(rows[first]);
+      for (; end < rows.size() && rows[end] - s.first < s.block.count; ++end) offsets[end] = static_cast<std::uint32_t>(rows[end] - s.first);
+      distances_to(s.block, query, offsets + first, end - first, distances + first);
+    }
     found(rows, distances);
     measured += rows.size();
   });
@@ -84,6 +99,12 @@ std::size_t scan_codes(const searched_part& part, const row_distances& codes, co
   by_codes.resize(nearest.size());
   for (std::size_t i = 0; i < by_codes.size(); ++i) by_codes[i] = nearest[i];
   return measured;
+}
+
+const coded_bounds* coded_bounds_of(const searched_part& part, const row_run::stretch& s) {
+  if (const auto* file = part.rows().file()) return file->bounds();
+  const auto& bounds = part.rows().lists()->bounds;
+  return bounds.empty() ? nullptr : bounds[s.first / s.block.count].get();
 }
 
 bool has_four_bits(const row_codes& codes) {

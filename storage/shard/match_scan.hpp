@@ -1,10 +1,11 @@
 #pragma once
-// Scans over those rows of a file that are visible and selected: by their floats, or by their codes, whose sketch may leave most out.
+// Scans over those rows of a run that are visible and selected: by their floats, or by a file's codes, whose sketch may leave most out.
 // One search; one thread. They stop at the thread's work limit.
 #include <cstdint>
 #include <span>
 #include <vector>
 
+#include "storage/index/coded_bounds.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/sketch_excerpts.hpp"
 #include "storage/text/callable_ref.hpp"
@@ -23,6 +24,9 @@ struct scan_shortcut {
 };
 /// `by_codes` becomes the nearest `most` of them, nearest first.
 std::size_t scan_codes(const searched_part& part, const row_distances& codes, const scan_shortcut& shortcut, std::size_t most, std::vector<neighbor>& by_codes);
+
+/// Null for short vectors, and for a file with a graph.
+const coded_bounds* coded_bounds_of(const searched_part& part, const row_run::stretch& s);
 
 bool has_four_bits(const row_codes& codes);
 /// As `scan_codes` without a sketch, but most rows are read as 4-bit codes only. `by_codes` stays empty where there are none, or where they are

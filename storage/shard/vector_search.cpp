@@ -25,7 +25,6 @@
 #include "storage/index/row_sketch.hpp"
 #include "storage/shard/ef_choice.hpp"
 #include "storage/shard/match_scan.hpp"
-#include "storage/shard/memory_lists.hpp"
 #include "storage/shard/paging.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/search_plan.hpp"
@@ -35,6 +34,8 @@ namespace waggle {
 namespace {
 
 constexpr std::size_t batch_rows = 256;
+// Codes leave out no row until the floats of these have given a bound.
+constexpr std::size_t first_batch_rows = 48;
 // Rows asked to learn what part of a run matches.
 constexpr std::uint32_t sample_rows = 64;
 constexpr std::uint32_t golden_ratio = 0x9e3779b9;  // of 2^32
@@ -139,9 +140,7 @@ class vector_search {
     }
     if (!walked) {
       const stopwatch scanning(query_.time);
-      if (!file && matches_known(parts_[p]))
-        scan_matching(p);
-      else if ((file && parts_[p].selected) || is_thinned(parts_[p]))
+      if ((parts_[p].selected || is_thinned(parts_[p])) && !scans_all_codes(parts_[p]))
         scan_selected(p);
       else if (accept_.accepts_all() || sample.matched != 0)
         scan(p);
@@ -167,6 +166,10 @@ class vector_search {
   static bool matches_known(const searched_part& part) { return part.selected && part.selected->exact; }
   /// No filter, but so many of a file's rows are dead that it is searched as with one, until it is written again.
   bool is_thinned(const searched_part& part) const { return accept_.accepts_all() && part.rows().file() && 3 * part.live() < 2 * part.count(); }
+  /// Whether the codes of all rows are read sooner than the floats of the matches.
+  static bool scans_all_codes(const searched_part& part) {
+    return matches_known(part) && 2 * part.selected->count >= part.count() && coded_bounds_of(part, part.rows().stretch_at(0));
+  }
   /// Dead rows are taken to be as many of the matches as of the others.
   static std::size_t live_matches(const searched_part& part) { return part.selected ? part.selected->count * part.live() / part.count() : part.live(); }
 
@@ -226,6 +229,7 @@ class vector_search {
     static thread_local search_scratch scratch;
     // A filter that is asked afterwards may refuse most.
     bounds.wanted = accept_.accepts_all() || matches_only ? std::min(bounds.ef, query_.limit) : bounds.ef;
+    if (!tuned_) bounds.cutoff = ranking_.bound();
     static thread_local std::vector<neighbor> nearest;
     const auto stats = graph.search(prepared_, bounds, tuned_, accept, std::min(bounds.ef, bounds.wanted + ties_seen), nearest, scratch);
     explain_.visited_nodes += stats.visited_nodes;
@@ -289,7 +293,7 @@ class vector_search {
     }
   }
 
-  /// Only rows that may match, which lie together in a file.
+  /// Only rows that may match.
   void scan_selected(std::uint32_t p) {
     const auto& part = parts_[p];
     const auto block = part.rows().stretch_at(0).block;
@@ -359,6 +363,10 @@ class vector_search {
   /// Distances of all rows that may be wanted; those go to the ranking or, if the filter has a say, to `candidates`.
   void scan_batch(std::uint32_t p, const row_run::stretch& s, std::size_t first, std::size_t rows,
                   std::vector<neighbor>& candidates) {
+    if (s.first + first == 0 && rows > first_batch_rows) {
+      scan_batch(p, s, 0, first_batch_rows, candidates);
+      first = first_batch_rows, rows -= first_batch_rows;
+    }
     work_limit::check();
     std::uint32_t offsets[batch_rows];
     float distances[batch_rows];
@@ -378,10 +386,10 @@ class vector_search {
     for (std::size_t i = 0; i < near; ++i) {
       if (distances[i] > ranking_.bound() || (!all_visible && !s.visible(offsets[i], as_of))) continue;
       const auto row = static_cast<std::uint32_t>(s.first + offsets[i]);
-      if (accept_.accepts_all())
-        ranking_.offer(p, row, distances[i]);
-      else
+      if (!accept_.accepts_all() && !matches_known(parts_[p]))
         candidates.push_back({distances[i], row});
+      else if (accept_(parts_[p], row))
+        ranking_.offer(p, row, distances[i]);
     }
   }
 
@@ -389,9 +397,7 @@ class vector_search {
   std::size_t rows_in_reach(std::uint32_t p, const row_run::stretch& s, std::size_t first, std::size_t rows, std::uint32_t* offsets) {
     const auto bound = ranking_.bound();
     const auto begin = static_cast<std::uint32_t>(first);
-    const auto* lists = parts_[p].rows().lists();
-    const auto* file = parts_[p].rows().file();
-    const auto* codes = file ? file->bounds() : lists->bounds.empty() ? nullptr : lists->bounds[s.first / s.block.count].get();
+    const auto* codes = coded_bounds_of(parts_[p], s);
     if (!codes || bound == std::numeric_limits<float>::infinity()) {
       std::iota(offsets, offsets + rows, begin);
       return rows;

@@ -2,6 +2,7 @@ t = executable('test_shard',
   custom_target(kwargs: core_unit, output: 'search.unity.cpp', input: [
     'shard_world.cpp', 'test_filtered_search.cpp', 'test_search.cpp', 'test_search_plan.cpp', 'test_text_search.cpp',
     'test_ends.cpp']),
+  custom_target(kwargs: core_unit, output: 'search_costs.unity.cpp', input: ['test_search_costs.cpp']),
   custom_target(kwargs: core_unit, output: 'builds.unity.cpp', input: [
     'test_build_plan.cpp', 'test_carried_graph.cpp', 'test_concurrent.cpp', 'test_recall.cpp', 'test_encodings.cpp']),
   custom_target(kwargs: core_unit, output: 'value_reads.unity.cpp', input: ['test_value_reads.cpp']),

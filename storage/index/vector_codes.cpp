@@ -30,6 +30,17 @@ bool numbers_are_norms(const vector_block& block) {
   return std::count(block.inverse_norms, block.inverse_norms + block.count, 0.0f) == 0;
 }
 
+/// The length of the first row if all others are within half a percent of it, else 0.
+float common_length(const vector_block& block) {
+  const auto squares = [&](std::size_t r) { return best_kernels().dot(block.row(r), block.row(r), block.dimension); };
+  const float first = squares(0);
+  for (std::size_t r = 0; r < block.count; ++r) {
+    if (r % 64 == 0) end_slice_if_over();
+    if (!(std::fabs(squares(r) - first) < first / 100)) return 0;
+  }
+  return std::sqrt(first);
+}
+
 /// The value that `share` of the others are below; changes their order.
 float value_at(std::vector<float>& values, double share) {
   const auto at = values.begin() + static_cast<std::ptrdiff_t>(static_cast<double>(values.size() - 1) * share);
@@ -57,6 +68,7 @@ vector_codes::vector_codes(const vector_block& block)
   std::vector<float> turned(block.dimension);
   measure(block, turned);
   row_numbers_.resize(count_);
+  if (block.measure == metric::dot) common_length_ = common_length(block);
   recompute_norms_ = count_ >= recompute_norms_rows_min && block.dimension <= recompute_norms_dimension_max && numbers_are_norms(block);
   parallel_for(count_, rows_per_task, [&](std::size_t, std::size_t first, std::size_t end) {
     std::vector<float> values(block.dimension);
@@ -166,6 +178,10 @@ coded_query::coded_query(const vector_codes& codes, const prepared_query& query)
     at_centre_ = -k.dot(turned.data(), codes.centre_.data(), turned.size());
     unit_ = 1 / steps;
     length_ = std::sqrt(squares);
+    // Among rows of one length, products fall as squared distances grow. The slack keeps the origin in front of all rows, despite their codes' errors.
+    constexpr float slack = 1.02f;
+    const float most_product = slack * length_ * codes.common_length_, own = (-most_product - at_centre_) * steps;
+    if (most_product > 0 && std::isfinite(own)) origin_ = own;
     return;
   }
   const float own = -squares * codes.steps_per_unit_ * codes.steps_per_unit_;
@@ -189,6 +205,7 @@ std::optional<float> coded_query::least(const neighbor& n) const {
 
 float coded_query::number_at(float distance) const {
   if (!origin_) return std::numeric_limits<float>::infinity();
+  if (measure_ == metric::dot) return (distance - at_centre_) / unit_;
   const float squares = measure_ == metric::cosine ? 2 + 2 * distance : distance;
   return *origin_ + squares * codes_.steps_per_unit_ * codes_.steps_per_unit_ + static_cast<float>(codes_.centre_.size()) / 12;
 }

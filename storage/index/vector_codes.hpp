@@ -59,6 +59,7 @@ class vector_codes final : public row_codes {
   std::size_t count_, row_bytes_;  ///< of a row: its dimension, filled up with zeros to a multiple of `code_lanes`
   float steps_per_unit_ = 0;
   bool recompute_norms_ = false;
+  float common_length_ = 0;  ///< dot: the length of the rows if they all have about the same, else 0
   rotation rotation_;
   aligned_array<float> centre_;
   aligned_array<float> row_numbers_;  ///< dot: each row's step; else the sum of its codes' squares

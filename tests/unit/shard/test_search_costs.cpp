@@ -18,7 +18,7 @@ vector_list gaussian_points(std::size_t count, std::size_t varying, float centre
   return points;
 }
 
-/// Shards with one graph each, searched as one collection.
+/// Shards with one graph each, searched as one collection. Under dot product, the rows are normalized.
 class several_graphs {
  public:
   struct outcome {
@@ -35,6 +35,8 @@ class several_graphs {
       next.seq = seq_no(++shard.seq);
       next.data.id = point_id::trusted("p" + std::to_string(truth_.rows.size()), false);
       next.data.vector = point;
+      if (measure_ == metric::dot)
+        for (const float scale = inverse_norm(point); float& value : next.data.vector) value *= scale;
       truth_.rows[next.data.id.str()] = next;
       shard.insert(std::move(next));
     }
@@ -79,7 +81,7 @@ TEST_CASE("search cost: the default width follows the query, and a requested one
 }
 
 TEST_CASE("search cost: a later graph is searched narrowly unless it has the nearest rows") {
-  for (const auto measure : {metric::cosine, metric::euclidean}) {
+  for (const auto measure : {metric::cosine, metric::euclidean, metric::dot}) {
     CAPTURE(measure);
     const auto first = gaussian_points(2000, 32, 1, 1), second = gaussian_points(2000, 32, -1, 2);
     several_graphs graphs(measure);
@@ -93,6 +95,17 @@ TEST_CASE("search cost: a later graph is searched narrowly unless it has the nea
     CHECK(graphs.search(gaussian_points(60, 32, -1, 4)).recall >= 0.98);
     CHECK(graphs.search(gaussian_points(60, 32, 0, 5)).recall >= 0.98);
   }
+}
+
+TEST_CASE("search cost: no search stops early among normalized rows that their codes cannot order") {
+  auto points = gaussian_points(3000, 32, 0, 1);
+  std::mt19937_64 random(points.size());
+  for (std::size_t i = 10; i < points.size(); i += 10) points[i] = scattered(points[0], 0.02F, random);
+  vector_list queries(60);
+  for (auto& query : queries) query = scattered(points[0], 0.02F, random);
+  several_graphs graphs(metric::dot);
+  graphs.add(points);
+  CHECK(graphs.search(queries).recall >= 0.98);
 }
 
 TEST_CASE("search cost: without a graph, a filter's matches are searched exactly and no payload is read") {

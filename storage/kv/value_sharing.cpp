@@ -5,6 +5,7 @@
 #include <cstring>
 #include <map>
 #include <thread>
+#include <utility>
 
 #include "base/checksum.hpp"
 #include "base/uuid.hpp"
@@ -49,20 +50,26 @@ bool is_complete(const linked_files& links, const link_id& link) {
   return size_or_zero(links.parity_of(link)) == parity_stripe_bytes;
 }
 
-result<void> scan_references(rocks_database& in, const std::string& shard, const std::string& after,
-                             function_ref<bool(std::string_view key, const value_reference&)> visit) {
+result<void> scan_stored_points(rocks_database& in, const std::string& shard, const std::string& after,
+                                kv_store::visitor visit) {
   const auto [begin, end] = erased_ranges::with_prefix(shard + point_key_kind);
   const auto upper = to_slice(end);
   rocksdb::ReadOptions read;
   read.fill_cache = false;
   read.iterate_upper_bound = &upper;
   const std::unique_ptr<rocksdb::Iterator> it(in.db->NewIterator(read, in.of(kv_family::points)));
-  for (it->Seek(after.empty() ? begin : after + '\0'); it->Valid(); it->Next()) {
-    const auto reference = value_reference::decode(it->value().ToStringView());
-    if (reference && !visit(it->key().ToStringView(), *reference)) break;
-  }
+  for (it->Seek(after.empty() ? begin : after + '\0'); it->Valid(); it->Next())
+    if (!visit(it->key().ToStringView(), it->value().ToStringView())) break;
   if (!it->status().ok()) return to_failure(it->status(), "scan");
   return {};
+}
+
+result<void> scan_references(rocks_database& in, const std::string& shard, const std::string& after,
+                             function_ref<bool(std::string_view key, const value_reference&)> visit) {
+  return scan_stored_points(in, shard, after, [&visit](std::string_view key, std::string_view stored) {
+    const auto reference = value_reference::decode(stored);
+    return !reference || visit(key, *reference);
+  });
 }
 
 /// Makes each of a shard's points refer to the present files, or to none.
@@ -189,7 +196,18 @@ result<void> value_sharing::share(const std::string& shard, paths files, const l
   std::error_code unknown;
   reference_writer writer(in, shard, known, locate,
                           std::filesystem::space(store_.opts.directory, unknown).available / 16);
-  if (auto done = store_.rewrite(in, erased_ranges::with_prefix(shard), std::ref(writer), stop); !done) return done;
+  // RocksDB chooses the levels to compact when it begins, and an automatic compaction may move values below them.
+  constexpr int rewrites_max = 7;  // its levels
+  bool missed = true;
+  std::string changed;
+  const auto find_missed = [&](std::string_view key, std::string_view stored) {
+    missed = writer(key, stored, changed);
+    return !missed && !stop;
+  };
+  for (int i = 0; i < rewrites_max && std::exchange(missed, false); ++i) {
+    if (auto done = store_.rewrite(in, erased_ranges::with_prefix(shard), std::ref(writer), stop); !done) return done;
+    if (auto scanned = scan_stored_points(in, shard, "", find_missed); !scanned) return scanned;
+  }
   for (const auto& [link, parity] : parities)
     if (const auto s = rocksdb::WriteStringToFile(in.env.get(), parity, in.links.parity_of(link).string(), true);
         !s.ok())

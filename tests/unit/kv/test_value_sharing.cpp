@@ -119,6 +119,21 @@ TEST_CASE("shared values take little room, and every kind of read returns them w
   }
 }
 
+TEST_CASE("values are shared although an automatic compaction takes their files first") {
+  for (int turn = 0; turn < 4; ++turn) {
+    sharing_store s;
+    // The fourth file of level 0 starts that compaction.
+    for (int i = 0; i < 3; ++i) {
+      REQUIRE(s.kv->flush_memtables().has_value());
+      for (int row = 0; row < shared_rows; ++row) s.put(row, s.expected[s.key(row)]);
+    }
+    s.replace_file(0);
+    s.share();
+    CHECK(s.own_bytes() < shared_bytes / 20);
+    CHECK(s.is_whole());
+  }
+}
+
 TEST_CASE("a value that the new file lacks or has otherwise is stored whole") {
   sharing_store s;
   s.replace_file(0);

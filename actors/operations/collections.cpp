@@ -23,11 +23,6 @@ reply<file_figures> files_of(context& c, const collection_reader& reader) {
 reply<std::vector<snapshot_record>> snapshots_of(context& c, const std::string& name) {
   auto reader = co_await c.db.open(c.scope, name, false);
   if (!reader) co_return reader.error();
-  auto listed = co_await list_snapshots(c, **reader);
-  if (listed || listed.error().code != ec::not_ready || (*reader)->record().spread) co_return listed;
-  // It has just been distributed.
-  reader = co_await c.db.open(c.scope, name, false);
-  if (!reader) co_return reader.error();
   co_return co_await list_snapshots(c, **reader);
 }
 
@@ -164,7 +159,15 @@ std::string new_id(const context& c) {
 
 reply<std::vector<snapshot_record>> list_snapshots(context& c, const collection_reader& reader,
                                                    std::vector<std::string>* incomplete) {
-  return c.db.read_disk(c.scope, [&reader, incomplete] { return reader.snapshots(incomplete); });
+  const auto* source = &reader;
+  const auto read = [&source, incomplete] { return source->snapshots(incomplete); };
+  auto listed = co_await c.db.read_disk(c.scope, read);
+  if (listed || listed.error().code != ec::not_ready || reader.record().spread) co_return listed;
+  // It has just been distributed.
+  const auto reopened = co_await c.db.open(c.scope, reader.record().config.name, false);
+  if (!reopened || (*reopened)->record().id != reader.record().id) co_return listed;
+  source = reopened->get();
+  co_return co_await c.db.read_disk(c.scope, read);
 }
 
 reply<void> delete_snapshot(context& c, const std::string& name, const std::string& id) {

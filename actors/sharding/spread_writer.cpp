@@ -9,6 +9,7 @@
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/embedding_usage.hpp"
+#include "storage/apply/snapshot_task.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {
@@ -159,8 +160,8 @@ bool has_old_versions(const sharded_write& split, const spread_state& state) {
   return false;
 }
 
-failure resharding_in_progress() {
-  failure f(ec::not_ready, "The collection's points are moving to new shards; repeat the request");
+failure retry_soon(std::string_view why) {
+  failure f(ec::not_ready, std::string(why));
   f.retry_after_seconds = 1;
   return f;
 }
@@ -351,12 +352,18 @@ spread_writer::reply<write_outcome> spread_writer::write(call_context& scope, co
   // It was made for a collection at home.
   if (std::ranges::any_of(command->ops, [](const auto& op) { return std::holds_alternative<copy_points_op>(op); })) co_return failure(ec::not_ready);
   const bool keyed = !command->request_key.empty();
-  auto entered = gate_.try_enter(opened);
-  if (!entered) {
-    auto waiting = gate_.released.wait([&] { return entered || (entered = gate_.try_enter(opened)) != nullptr; }, std::chrono::milliseconds(scope.deadline_ms()));
-    co_await std::move(waiting);
-    if (!entered) co_return resharding_in_progress();
+  // Each shard would order a restore and another snapshot request in its own way.
+  write_gate::token snapshot_turn;
+  const bool restores = std::ranges::any_of(command->ops, holds_one_of<restore_snapshot_op>);
+  if (restores || std::ranges::any_of(command->ops, holds_one_of<create_snapshot_op, delete_snapshot_op>)) {
+    const std::chrono::milliseconds patience(scope.deadline_ms() / 2);
+    auto waiting = restores ? snapshot_gate_.enter_alone(opened, patience) : snapshot_gate_.enter(opened, patience);
+    snapshot_turn = co_await std::move(waiting);
+    if (!snapshot_turn) co_return retry_soon(snapshot_task_running);
   }
+  auto entered = gate_.try_enter(opened);
+  if (!entered) entered = co_await gate_.enter(opened, std::chrono::milliseconds(scope.deadline_ms()));
+  if (!entered) co_return retry_soon("The collection's points are moving to new shards; repeat the request");
   log_entry entry;
   entry.owner = opened.owner;
   entry.request = request_id_of(opened.owner, command->request_key);

@@ -48,7 +48,7 @@ class spread_writer {
   node_services& node_;
   ledger& book_;
   shard_calls& calls_;
-  write_gate gate_;
+  write_gate gate_, snapshot_gate_;
   counter_cell &granted_, &recalled_;
 };
 

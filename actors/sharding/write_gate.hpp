@@ -1,6 +1,6 @@
 #pragma once
 // Pauses this node's writes to a distributed collection for a cutover, so that none is half in the old shards and half
-// in the new ones (ADR 0073). Owned by `spread_writer`; any thread.
+// in the new ones (ADR 0073), or its snapshot requests for a restore (ADR 0092). Owned by `spread_writer`; any thread.
 #include <map>
 #include <memory>
 #include <mutex>
@@ -19,6 +19,10 @@ class write_gate {
   token try_enter(const collection_record& of) { return take(of, &users::writes); }
   /// Null if it is closed already.
   token close(const collection_record& of) { return take(of, &users::cutovers); }
+  /// Waits until it is open. Null after the timeout.
+  boost::asio::awaitable<token> enter(const collection_record& of, wait_time timeout);
+  /// Closes it and waits until it is drained. Null after the timeout.
+  boost::asio::awaitable<token> enter_alone(const collection_record& of, wait_time timeout);
   bool is_drained(const collection_record& of) {
     const std::lock_guard guard(lock_);
     const auto it = users_.find({of.owner, of.id});

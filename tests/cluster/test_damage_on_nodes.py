@@ -8,6 +8,7 @@ from lost_vectors import check_the_rest_is_served, compact, health, lose_two, na
 from operator_commands import doctor, wagglectl
 from shared_vectors import DIMENSION, ROWS, check, fill, links, random_rows, write
 from spread_collections import make_spread
+from store_tables import settled_tables
 
 
 @pytest.mark.full
@@ -64,8 +65,9 @@ def test_a_replica_that_applies_nothing_is_neither_healthy_nor_ready(make_cluste
     leader = cluster.leader()
     ((client, data_dir),) = ((node.client(), node.data_dir) for node in cluster.nodes if node is not leader)
     fill(leader.client())
+    cluster.wait_until(lambda: client.get(f"/collections/docs/vectors/p{ROWS - 1}?consistency=eventual").status == 200)
     compact(client)
-    for table in data_dir.glob("_node/kv/*.sst"):
+    for table in settled_tables(data_dir / "_node/kv"):
         if b"raft_log" not in (content := table.read_bytes()) and len(content) > 4 << 20:
             with table.open("r+b") as file:
                 file.seek(1 << 20)

@@ -9,6 +9,7 @@ from manual import block
 from node import Node
 from reader_shell import wait_until
 from scenes import ACME_KEY, call, start_with_hub, write
+from store_tables import settled_tables
 
 FORMULAS = block("sizing", "def point_bytes")
 ID_AND_PAYLOAD = 16 + 100
@@ -71,8 +72,8 @@ def test_indexed_points(tmp_path, dimension, quantization):
         def stored():
             client.ok("POST", "/cluster/compaction")
             wait_until(lambda: not client.ok("GET", "/cluster/compaction")["running"])
-            files = [*node.segment_files(), *node.data_dir.glob("_node/kv/*.sst")]
-            return sum(path.stat().st_size for path in files) / SEGMENT_POINTS
+            tables = sum(settled_tables(node.data_dir / "_node/kv").values())
+            return (tables + sum(path.stat().st_size for path in node.segment_files())) / SEGMENT_POINTS
 
         wait_until(lambda: is_close_above(disk, stored()))
 

@@ -3,6 +3,7 @@
 import re
 
 from scrubbing import count, fill, flip, scrub, segments
+from store_tables import largest_table
 from test_encryption import Place
 
 
@@ -27,7 +28,7 @@ def test_encrypted_and_hibernated_tenants(start_world, tmp_path):
         assert scrub(operator) == {str(path): "rebuilding"}
         assert loads() == before + 1
         world.client(first).seal("docs")
-    table = max(at.home(second).glob("kv/*.sst"), key=lambda path: path.stat().st_size)
+    table = largest_table(at.home(second) / "kv")
     flip(table, 5000)
     assert scrub(operator) == {str(table): "damaged"}
     assert count(world.client(first), "year", 2025) == 300

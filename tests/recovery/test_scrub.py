@@ -10,6 +10,7 @@ import shared_vectors
 from cluster_nodes import Cluster
 from operator_commands import wagglectl
 from scrubbing import change_year, count, fill, flip, scrub, segments
+from store_tables import largest_table
 
 
 def metric(client, name):
@@ -56,7 +57,7 @@ def test_a_damaged_table_is_named(node):
     client = node.client()
     fill(client)
     assert wagglectl(node, "", "scrub").returncode == 0
-    table = max(node.data_dir.glob("_node/kv/*.sst"), key=lambda path: path.stat().st_size)
+    table = largest_table(node.data_dir / "_node/kv")
     flip(table)
     done = wagglectl(node, "", "scrub")
     assert done.returncode == 1

@@ -10,11 +10,12 @@
 namespace waggle {
 namespace {
 
-/// The last 5 % are kept for deletes and their compactions.
+/// By the measure that refuses writes. The rest is kept for deletes and their compactions.
 bool is_nearly_full(const std::filesystem::path& directory) {
   std::error_code unknown;
   const auto disk = std::filesystem::space(directory, unknown);
-  return !unknown && disk.available < disk.capacity / 20;
+  const auto used = disk.capacity - disk.free;
+  return !unknown && used > (used + disk.available) / 100 * limits::storage_full_percent;
 }
 
 }  // namespace

@@ -38,8 +38,10 @@ std::uint64_t shard_builder::working_bytes(const shard_core& core, const build_j
   const std::uint64_t payloads = encrypted_ ? core.memory().payload : 0;
   const auto share =
       std::min<std::uint64_t>(payloads, payloads / std::max<std::uint64_t>(core.live_rows(), 1) * job.rows());
-  const std::uint64_t visited_by_helpers = node_.rt.workers() - 1;
-  return job.rows() * (build_bytes_per_row(core.config(), encrypted_) + visited_by_helpers) + share;
+  // A helper marks the rows that it has visited, and packs up to 1,024 centroids.
+  const std::uint64_t centroids = std::min<std::uint64_t>(job.rows() / 64, 1024);
+  const std::uint64_t per_helper = job.rows() + centroids * sizeof(float) * core.config().dimension;
+  return job.rows() * build_bytes_per_row(core.config(), encrypted_) + (node_.rt.workers() - 1) * per_helper + share;
 }
 
 void shard_builder::show_due(view_cell& cell, bool due) const {

@@ -1,6 +1,6 @@
-// HNSW by Malkov & Yashunin (arXiv 1603.09320): rows are inserted in batches (ADR 0082), each is linked to near rows in different
-// directions. Levels are built from the top: the graph of a level is where the next one begins. Two passes over level 0 follow (ADR 0049):
-// rows choose their links again, now that all are there, and those that a narrow walk does not find get a link from where it ends.
+// HNSW by Malkov & Yashunin (arXiv 1603.09320): each row is linked to near rows in different directions. Levels are built from the top: the
+// graph of a level is where the next one begins. Many new rows get their candidates from a partition (ADR 0103). Few are inserted in batches
+// (ADR 0082), and may then choose their links again (ADR 0049). Rows that a narrow walk does not find get a link from where it ends.
 // Large groups of identical rows take no part in this, and are attached at the end (ADR 0052).
 #include "storage/index/graph_build.hpp"
 
@@ -14,10 +14,13 @@
 
 #include "base/limits.hpp"
 #include "base/time_slice.hpp"
+#include "storage/index/build_progress.hpp"
 #include "storage/index/duplicate_rows.hpp"
 #include "storage/index/graph_search.hpp"
+#include "storage/index/link_candidates.hpp"
 #include "storage/index/neighbor_selector.hpp"
 #include "storage/index/spare_cores.hpp"
+#include "storage/index/until_found.hpp"
 #include "storage/index/vector_codes.hpp"
 
 namespace waggle {
@@ -31,12 +34,15 @@ constexpr float slack_again = 2;
 constexpr std::size_t new_one_of = 4;
 // A walk with this beam shall find each row by its own vector.
 constexpr std::size_t narrow_ef = 4;
+// Upper levels only lead to where a search begins, and are built with a part of `ef_construction`.
+constexpr std::size_t upper_ef_one_of = 3;
 // A batch adds one row for so many (Manohar et al., arXiv 2305.04359).
 constexpr std::size_t batch_one_of = 64, batch_rows_max = 16384;
 // Less work is not worth a thread. Each share of the lists reads all changes, so there are few.
 constexpr std::size_t rows_per_task = 8, changes_per_task = 1024, shares_max = 16;
 constexpr std::size_t links_ahead = 16;
-constexpr std::size_t checkpoint_growth = 8;
+// An insertion by codes saves what coding so many rows costs.
+constexpr std::size_t coded_per_insertion = 128;
 
 class graph_builder {
  public:
@@ -44,6 +50,7 @@ class graph_builder {
       : block_(block),
         duplicates_(block),
         m_(params.m),
+        own_(m_ + m_ / 8),
         ef_(std::max<std::size_t>(params.ef_construction, params.m)),
         cancel_(cancel),
         stride_(graph_view::stride_for(params.m)),
@@ -68,18 +75,9 @@ class graph_builder {
       for_each_row(end, [&](worker& w, std::size_t i) { keep_list(w, order_[i], level); });
     }
     if (cancelled()) return false;
-    choose_codes();
     std::vector<bool> linked(block_.count, false);
     if (earlier) take_over(without_duplicates(*earlier), linked);
-    const auto kept = static_cast<std::size_t>(std::ranges::count(linked, true));
-    const std::size_t unrefined = earlier ? std::min(earlier->unrefined, kept) : 0;
-    // Rows of upper levels know one another; but not those of an earlier graph, which won't look for them.
-    std::vector<bool> inserted = linked;
-    for (std::size_t i = 0; i < done && !earlier; ++i) inserted[order_[i]] = true;
-    insert_the_rest(inserted, kept - unrefined, earlier ? unrefined : done, checkpoints);
-    const bool refines = new_one_of * (order_.size() - kept + unrefined) >= order_.size();
-    if (refines) link_again();
-    if (refines || unrefined != 0) linked.assign(block_.count, false);
+    link_level0(linked, earlier ? earlier->unrefined : 0, earlier ? 0 : done, checkpoints);
     make_findable(linked);
     if (cancelled() || !reach_all()) return false;
     for (const auto& group : duplicates_.groups()) attach(group);
@@ -123,6 +121,7 @@ class graph_builder {
     if (list[0] == list[1]) return {list, list};
     return {list, std::find_if(list, list + graph.stride, [&graph](std::uint32_t to) { return to >= graph.count; })};
   }
+  const std::vector<std::uint32_t>& all_rows() const { return by_cell_.empty() ? order_ : by_cell_; }
   std::uint32_t level_of(std::uint32_t row) const { return offsets_[row + 1] - offsets_[row]; }
   std::uint32_t* list_of(std::uint32_t row) { return level0_.data() + std::size_t{row} * stride_; }
   prepared_query query_of(std::uint32_t row) const { return {block_.measure, {block_.row(row), block_.dimension}}; }
@@ -153,7 +152,7 @@ class graph_builder {
     std::stable_sort(order_.begin(), order_.end(), [&](auto a, auto b) { return level_of(a) > level_of(b); });
   }
 
-  /// Walks by codes are cheaper, where codes keep the order: the rows of upper levels show it.
+  /// Walks by codes are cheaper, where codes keep the order: the rows that have links show it.
   void choose_codes() {
     if (block_.dimension > vector_codes::dimension_max || block_.measure == metric::manhattan) return;
     if (keep_order(codes_.emplace(block_), view_, block_)) block_.codes = &*codes_;
@@ -202,21 +201,66 @@ class graph_builder {
     }
   }
 
-  /// On level 0. `refined` and `fresh` count the rows that are `inserted` already.
-  void insert_the_rest(std::vector<bool>& inserted, std::size_t refined, std::size_t fresh, const build_checkpoints& checkpoints) {
-    std::vector<std::uint32_t> rest;
-    std::ranges::copy_if(order_, std::back_inserter(rest), [&](auto row) { return !inserted[row]; });
-    std::size_t unsaved = 0;
-    for (std::span<const std::uint32_t> rows(rest); !rows.empty();) {
-      const auto count = insert_batch(rows, fresh, 0);
+  /// `kept` rows have the links of an earlier graph; it is cleared if all rows choose again. The first `upper` rows know one another.
+  void link_level0(std::vector<bool>& kept, std::size_t unrefined, std::size_t upper, const build_checkpoints& checkpoints) {
+    const std::size_t rows = order_.size(), new_rows = rows - static_cast<std::size_t>(std::ranges::count(kept, true));
+    const bool resumes = unrefined != 0, refines = resumes || new_one_of * new_rows >= rows;
+    const bool partitions = link_candidates::is_cheaper(new_rows, rows, block_.dimension);
+    build_progress progress(view_, checkpoints, kept, unrefined);
+    if (resumes) link_back(order_);  // a build by partition does this after its last checkpoint
+    if (partitions) link_by_partition(refines && !resumes ? std::vector(block_.count, false) : kept, progress);
+    if (cancelled()) return;
+    if (refines || coded_per_insertion * new_rows >= rows) choose_codes();
+    if (!partitions) insert_the_rest(upper, progress);
+    if (partitions ? resumes : refines) link_again();
+    if (refines) kept.assign(block_.count, false);
+  }
+
+  /// The rows that are not `kept` pick their links among all. Those of upper levels bring far candidates, which connect clusters.
+  void link_by_partition(const std::vector<bool>& kept, build_progress& progress) {
+    link_candidates found(block_, order_, {m_, static_cast<std::uint32_t>(ef_)}, cancel_);
+    auto rows = by_cell_ = found.rows_by_cell();
+    std::erase_if(rows, [&](auto row) { return kept[row]; });
+    for (std::span<const std::uint32_t> rest(rows); !rest.empty();) {
+      const auto batch = found.search_batch(rest);
+      for_each_row(batch.size(), [&](worker& w, std::size_t i) {
+        found.candidates_of(i, w.near.candidates);
+        measure_with_links(w, batch[i], query_of(batch[i]));
+        std::uint32_t* list = list_of(batch[i]);
+        std::fill(std::ranges::transform(w.near.pick(batch[i], own_, slack), list, &neighbor::row).out, list + stride_, no_row);
+      });
       if (cancelled()) return;
-      for (const auto row : rows.first(count)) inserted[row] = true;
+      progress.add(batch);
+      rest = rest.subspan(batch.size());
+    }
+    link_back(rows);
+  }
+
+  /// The rows that `rows` have picked link back, first to those that picked them first. Only lists of other rows make room for that.
+  void link_back(std::span<const std::uint32_t> rows) {
+    std::vector<std::uint16_t> picks(block_.count, 0);
+    const auto count_picks = [&](worker&, std::size_t i) { picks[rows[i]] = static_cast<std::uint16_t>(links_of(view_, rows[i]).size()); };
+    for_each_row(rows.size(), count_picks, changes_per_task);
+    for_each_share_of_lists(rows.size() * own_, [&](worker& w, auto owns) {
+      for (std::size_t rank = 0; rank < own_; ++rank)
+        for (std::size_t i = 0; i < rows.size() && !cancelled(); ++i) {
+          if (i % links_ahead == 0) end_slice_if_over();
+          __builtin_prefetch(list_of(rows[std::min(i + links_ahead, rows.size() - 1)]) + rank);
+          const auto to = rank < picks[rows[i]] ? list_of(rows[i])[rank] : no_row;
+          if (to != no_row && owns(to) && !link_if_room(to, rows[i], 2 * m_) && picks[to] == 0) link(w, to, rows[i]);
+        }
+    });
+  }
+
+  void insert_the_rest(std::size_t upper, build_progress& progress) {
+    progress.add(std::span(order_).first(upper));
+    std::vector<std::uint32_t> rest;
+    std::ranges::copy_if(order_, std::back_inserter(rest), [&](auto row) { return !progress.has(row); });
+    for (std::span<const std::uint32_t> rows(rest); !rows.empty();) {
+      const auto count = insert_batch(rows, progress.unrefined(), 0);
+      if (cancelled()) return;
+      progress.add(rows.first(count));
       rows = rows.subspan(count);
-      fresh += count;
-      unsaved += count;
-      if (!checkpoints.save || unsaved < std::max(checkpoints.rows_min, (refined + fresh) / checkpoint_growth)) continue;
-      checkpoints.save({view_, inserted, fresh});
-      unsaved = 0;
     }
   }
 
@@ -240,36 +284,25 @@ class graph_builder {
 
   std::span<const neighbor> links_for(worker& w, std::uint32_t row, std::uint32_t level) const {
     const prepared_query query = query_of(row);
-    const auto nearest = walk_graph(view_, *fastest_distances(block_, query), ef_, {}, w.scratch, level).nearest;
+    const std::size_t ef = level == 0 ? ef_ : std::max<std::size_t>(ef_ / upper_ef_one_of, std::min<std::size_t>(ef_, 4 * m_));
+    const auto nearest = walk_graph(view_, *fastest_distances(block_, query), ef, {}, w.scratch, level).nearest;
     w.near.candidates.assign(nearest.begin(), nearest.end());
     std::erase_if(w.near.candidates, [row](const neighbor& n) { return n.row == row; });
     if (block_.codes) w.near.measure(query);
     return w.near.pick(row, m_, slack);
   }
 
-  /// Each row keeps what it picks now. The room that is left goes to links back, first to the rows that picked it first.
+  /// Each row keeps what it picks now. The room that is left goes to links back.
   void link_again() {
-    const std::size_t own = m_ + m_ / 8;  // more rows pick each other than when they were inserted: lists get as long as they were
-    const std::size_t count = block_.count;
-    std::vector<std::uint32_t> picks(count * own, no_row);  // by rank, then row
-    for_each_row(count, [&](worker& w, std::size_t i) {
-      const auto row = static_cast<std::uint32_t>(i);
-      if (duplicates_.contains(row)) return;
-      gather_around(w, row);
-      for (std::size_t rank = 0; const neighbor& n : w.near.pick(row, own, slack_again)) picks[rank++ * count + row] = n.row;
+    const auto& rows = all_rows();
+    std::vector<std::uint32_t> picks(rows.size() * own_, no_row);
+    for_each_row(rows.size(), [&](worker& w, std::size_t i) {
+      gather_around(w, rows[i]);
+      std::ranges::transform(w.near.pick(rows[i], own_, slack_again), &picks[i * own_], &neighbor::row);
     });
-    const auto keep_picks = [&](worker&, std::size_t row) {
-      std::uint32_t* list = list_of(static_cast<std::uint32_t>(row));
-      for (std::size_t rank = 0; rank < stride_; ++rank) list[rank] = rank < own ? picks[rank * count + row] : no_row;
-    };
-    for_each_row(count, keep_picks, changes_per_task);
-    for_each_share_of_lists(picks.size(), [&](worker&, auto owns) {
-      for (std::size_t rank = 0; rank < own && !cancelled(); ++rank)
-        for (std::uint32_t row = 0; row < count; ++row) {
-          if (row % 64 == 0) end_slice_if_over();
-          if (const auto to = picks[rank * count + row]; to != no_row && owns(to)) link_if_room(to, row, 2 * m_);
-        }
-    });
+    const auto keep_picks = [&](worker&, std::size_t i) { std::fill_n(std::copy_n(&picks[i * own_], own_, list_of(rows[i])), stride_ - own_, no_row); };
+    for_each_row(rows.size(), keep_picks, changes_per_task);
+    link_back(rows);
   }
 
   /// The worker's candidates, nearest first: the row's neighbours, of which the far ones lead elsewhere, and what a walk finds that begins at the row.
@@ -279,10 +312,14 @@ class graph_builder {
     from.entry_point = row;
     from.max_level = 0;
     const auto nearest = walk_graph(from, *fastest_distances(block_, query), 2 * m_, {}, w.scratch).nearest;
+    w.near.candidates.assign(nearest.begin(), nearest.end());
+    measure_with_links(w, row, query);
+  }
+
+  void measure_with_links(worker& w, std::uint32_t row, const prepared_query& query) const {
     auto& near = w.near.candidates;
-    near.assign(nearest.begin(), nearest.end());
     for (const auto to : links_of(view_, row))
-      if (std::ranges::find(nearest, to, &neighbor::row) == nearest.end()) near.push_back({0, to});
+      if (std::ranges::find(near, to, &neighbor::row) == near.end()) near.push_back({0, to});
     std::erase_if(near, [row](const neighbor& n) { return n.row == row; });
     w.near.measure(query);
   }
@@ -292,17 +329,17 @@ class graph_builder {
   bool is_found(worker& w, std::uint32_t row, LeadsOn leads_on) const {
     const prepared_query query = query_of(row);
     const auto distances = fastest_distances(block_, query);
-    float own = 0;
-    distances->distances_to(&row, 1, &own);
-    return std::ranges::any_of(walk_graph(view_, *distances, narrow_ef, {}, w.scratch).nearest, [&](const neighbor& n) { return n.distance <= own || leads_on(n.row); });
+    const until_found watched(*distances, row);
+    const auto nearest = walk_graph(view_, watched, narrow_ef, {}, w.scratch).nearest;
+    return watched.found() || std::ranges::any_of(nearest, leads_on, &neighbor::row);
   }
 
   /// Where a narrow walk ends before it is at a row, it gets a way on. Few need one, and an earlier one's may do.
   void make_findable(const std::vector<bool>& except) {
     std::vector<std::uint8_t> lost(block_.count, 0);
-    for_each_row(block_.count, [&](worker& w, std::size_t i) {
-      const auto row = static_cast<std::uint32_t>(i);
-      lost[row] = !except[row] && !duplicates_.contains(row) && !is_found(w, row, [](std::uint32_t) { return false; });
+    for_each_row(order_.size(), [&](worker& w, std::size_t i) {
+      const auto row = all_rows()[i];
+      lost[row] = !except[row] && !is_found(w, row, [](std::uint32_t) { return false; });
     });
     for (std::uint32_t row = 0; row < block_.count && !cancelled(); ++row) {
       if (!lost[row]) continue;
@@ -393,11 +430,13 @@ class graph_builder {
   vector_block block_;
   duplicate_rows duplicates_;
   const std::uint32_t m_;
+  const std::size_t own_;  ///< links that a row picks when all rows are there: many pick each other, so lists get as long as by insertion
   const std::size_t ef_;
   const std::atomic<bool>& cancel_;
   const std::uint32_t stride_;
   aligned_array<std::uint32_t> level0_, offsets_, upper_;  ///< level0_: of the level that is being built
   std::vector<std::uint32_t> order_;
+  std::vector<std::uint32_t> by_cell_;  ///< the same rows, if they were partitioned; in this order, one finds its neighbours in the cache
   std::vector<double> lengths_;  ///< of the rows; for dot only
   graph_view view_;
   std::optional<vector_codes> codes_;

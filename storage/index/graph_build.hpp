@@ -16,7 +16,7 @@ namespace waggle {
 struct earlier_graph {
   graph_view graph;
   std::vector<std::uint32_t> rows;  ///< for each of its rows the block's, or `no_row`
-  std::size_t unrefined = 0;        ///< of its rows were only inserted, because its build did not end
+  std::size_t unrefined = 0;        ///< of its rows have provisional links, because its build did not end
 
   std::size_t rows_in_block() const { return rows.size() - static_cast<std::size_t>(std::ranges::count(rows, no_row)); }
 };
@@ -38,7 +38,7 @@ struct build_checkpoints {
 /// reached. `params.m` in 2..512, `ef_construction` >= 1. The same input gives the same graph on the same kind of CPU,
 /// however many `spare_cores` help.
 /// `cancel` is looked at before each row; then the result is `shutting_down`. Other errors: `validation_error`.
-/// The rows of `earlier` are not inserted again, which is where the time goes. Where less than a quarter are new, they keep their links on level 0.
+/// Where less than a quarter are new, the rows of `earlier` keep their links on level 0, which saves most of the time.
 result<graph_data> build_graph(const vector_block& block, const hnsw_params& params, const std::atomic<bool>& cancel,
                                const earlier_graph* earlier = nullptr, const build_checkpoints& checkpoints = {});
 

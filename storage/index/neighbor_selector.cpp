@@ -1,6 +1,7 @@
 #include "storage/index/neighbor_selector.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "storage/index/kernels.hpp"
@@ -39,8 +40,9 @@ void neighbor_selector::pick_within(std::uint32_t row, float leeway, std::size_t
     if (taken || (twin && picked_.size() > limit / 4)) continue;
     const double needs = origin + (candidates[i].distance - origin) / leeway - rounding;
     while (least >= needs && compared < picked_.size()) {
-      const std::uint32_t other = picked_[compared++].row;
-      least = std::min(least, between(candidates[i].row, other) * shortening(other, row));
+      const auto others = std::span(picked_).subspan(compared, std::min(compared_at_once, picked_.size() - compared));
+      least = std::min(least, least_between(candidates[i].row, others, row));
+      compared += static_cast<std::uint32_t>(others.size());
     }
     taken = least >= needs;
     if (taken) picked_.push_back(candidates[i]);
@@ -57,19 +59,31 @@ float neighbor_selector::shortening(std::uint32_t other, std::uint32_t row) cons
   return static_cast<float>(lengths_[row] / lengths_[other]);
 }
 
-float neighbor_selector::between(std::uint32_t a, std::uint32_t b) const {
+[[gnu::flatten]] float neighbor_selector::least_between(std::uint32_t candidate, std::span<const neighbor> others,
+                                                        std::uint32_t row) const {
   static const kernels& k = best_kernels();
   const auto& block = *block_;
-  if (block.measure == metric::euclidean) return k.l2_squared(block.row(a), block.row(b), block.dimension);
-  float distance = 0;
-  if (block.measure == metric::manhattan) {
-    k.l1_many(block.row(a), block.dimension, block.data, block.dimension, &b, 1, &distance);
-    return distance;
+  std::array<std::uint32_t, compared_at_once> rows{};
+  std::array<float, compared_at_once> sums{};
+  std::ranges::transform(others, rows.begin(), &neighbor::row);
+  auto kernel = block.measure == metric::euclidean ? k.l2_many : k.dot_many;
+  if (block.measure == metric::manhattan) kernel = k.l1_many;
+  kernel(block.row(candidate), block.dimension, block.data, block.dimension, rows.data(), others.size(), sums.data());
+  float least = std::numeric_limits<float>::infinity();
+  for (std::size_t i = 0; i < others.size(); ++i) {
+    float distance = sums[i];
+    if (block.measure == metric::dot) distance *= -shortening(rows[i], row);
+    if (block.measure == metric::cosine) distance = cosine_distance(candidate, rows[i], sums[i]);
+    least = std::min(least, distance);
   }
-  const float product = k.dot(block.row(a), block.row(b), block.dimension);
-  if (block.measure == metric::dot) return -product;
+  return least;
+}
+
+float neighbor_selector::cosine_distance(std::uint32_t a, std::uint32_t b, float product) const {
+  const auto& block = *block_;
   if (std::isnormal(product)) return -product * block.inverse_norms[a] * block.inverse_norms[b];
   // The rows are too long or too short for that.
+  float distance = 0;
   distances_to(block, prepared_query(block.measure, {block.row(a), block.dimension}), &b, 1, &distance);
   return distance;
 }

@@ -25,6 +25,9 @@ class neighbor_selector {
   std::vector<neighbor> candidates;
 
  private:
+  /// The kernels compute so many distances together.
+  static constexpr std::size_t compared_at_once = 4;
+
   struct progress {
     float least = std::numeric_limits<float>::infinity();  ///< distance to the first `compared` that were picked
     std::uint32_t compared = 0;
@@ -37,7 +40,9 @@ class neighbor_selector {
   /// By dot product a long row is the nearest of half of all rows, and would hide them. In the lists of a shorter one
   /// it counts with that one's length.
   float shortening(std::uint32_t other, std::uint32_t row) const;
-  float between(std::uint32_t a, std::uint32_t b) const;
+  /// The distance from a candidate of `row` to the nearest of `others`, which are at most `compared_at_once`.
+  float least_between(std::uint32_t candidate, std::span<const neighbor> others, std::uint32_t row) const;
+  float cosine_distance(std::uint32_t a, std::uint32_t b, float product) const;
 
   const vector_block* block_;
   std::span<const double> lengths_;

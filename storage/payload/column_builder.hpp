@@ -40,6 +40,7 @@ class column_builder {
 
   /// As `value_collector::go_on`. `for_request`: the payloads count as parsed by a request.
   value_collector::state resume(std::chrono::steady_clock::time_point until, std::size_t text_max, bool for_request);
+  std::size_t text_bytes() const { return collector_.text_bytes(); }
   /// Once, when it is complete.
   column_block take();
 

@@ -31,6 +31,14 @@ std::size_t bytes_of_blocks(std::span<const column_block> blocks) {
   return total;
 }
 
+/// A request chooses the path, and an entry would keep it in memory.
+bool is_too_long(const payload_path& path) {
+  constexpr std::size_t path_bytes_max = 2048;
+  std::size_t bytes = 0;
+  for (const auto& step : path.steps()) bytes += sizeof step + step.name.size();
+  return bytes > path_bytes_max;
+}
+
 /// `added` replaces the blocks that it covers.
 column_blocks with_block(std::vector<column_block> blocks, column_block added) {
   std::erase_if(blocks, [&added](const column_block& block) { return block.first >= added.first; });
@@ -139,7 +147,7 @@ bool column_store::resume(lock& held, entry& column, std::chrono::microseconds a
 std::shared_ptr<column_store::entry> column_store::entry_for(const column_key& key, std::uint32_t rows) {
   for (const auto& column : entries_)
     if (column->key == key) return rows >= column->retry_rows ? column : nullptr;
-  if (entries_.size() == columns_max) return nullptr;
+  if (entries_.size() == columns_max || is_too_long(key.path)) return nullptr;
   entries_.push_back(std::make_shared<entry>());
   entries_.back()->key = key;
   return entries_.back();
@@ -177,7 +185,7 @@ std::size_t column_store::bytes() const {
   const std::lock_guard hold(mutex_);
   std::size_t total = 0;
   for (const auto& column : entries_) {
-    total += column->bytes;
+    total += column->bytes + (column->builder ? column->builder->text_bytes() : 0);
     for (const auto& block : *column->blocks) total += sizeof(column_cache) + block.values->cache().bytes();
   }
   return total;

@@ -78,6 +78,7 @@ class column_evaluator {
     std::optional<column_matches> out;
     for (const auto& condition : c.clauses->must)
       if (const auto* value = std::get_if<value_condition>(&condition)) {
+        work_limit::check();
         narrow(out, [&] { return with_value(c.path.followed_by(value->path), value->test); });
         out->exact &= is_single_must(*c.clauses) && !std::holds_alternative<has_words>(value->test);
       }

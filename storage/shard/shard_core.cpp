@@ -436,6 +436,8 @@ void shard_core::forget_obsolete(std::span<const std::string> files) {
 run_bytes shard_core::memory() const {
   run_bytes bytes = active_->bytes();
   for (const auto& u : units_) bytes += u.run->bytes();
+  bytes.index += active_->shared_index_bytes();
+  for (const auto& u : units_) bytes.index += u.run->shared_index_bytes();
   return bytes;
 }
 

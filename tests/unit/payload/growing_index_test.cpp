@@ -95,6 +95,15 @@ TEST_CASE("growing index: a few candidates of a large segment spare the other co
   CHECK_FALSE(selected->exact);
 }
 
+TEST_CASE("growing index: a huge key is not kept, and a paused column is charged") {
+  growing_rows rows;
+  for (std::size_t n = 0; n < 600; ++n) rows.add("p", R"({"k":")" + std::to_string(n) + std::string(2000, 'x') + "\"}");
+  CHECK_FALSE(rows.index.columns(*payload_path::parse(std::string(5000, 'k'), "key"), 600, collecting::all));
+  CHECK(rows.index.bytes() == 0);
+  CHECK_FALSE(rows.index.select(*parse_filter(R"({"must":{"key":"k","match":{"except":["a"]}}})"), collecting::all));
+  CHECK(rows.index.bytes() > value_column::asked_text_max);
+}
+
 TEST_CASE("row sets: lists and bits combine like ordered sets") {
   constexpr std::uint32_t universe = 10'000;
   std::mt19937 random(1);

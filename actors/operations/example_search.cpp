@@ -14,8 +14,8 @@ namespace waggle::ops {
 namespace {
 
 constexpr std::size_t first_probe_depth = 64, probe_depth_max = 1024, probe_depth_growth = 4;
-// A scan scores about so many rows in the time that a search takes for one hit.
-constexpr std::size_t scanned_rows_per_hit = 32;
+// A scan scores about so many rows in the time that a search takes for one hit, or a listing for one row.
+constexpr std::size_t scanned_rows_per_hit = 32, scanned_rows_per_listed = 8;
 // Of the hits of one round, which are held with their vectors.
 constexpr std::size_t probed_floats_max = 2U << 20;
 
@@ -76,11 +76,16 @@ class example_search {
   /// A context's best score is 0, and ties go by id: so the first such points in the order of ids are the exact answer.
   leading_points by_ids() {
     if (shard_view::line_of(shards_) != nullptr) return {};  // each shard does this itself
-    const auto depth_max = std::min(shard_view::count(shards_, nullptr) / probe_depth_growth, points_max);
-    for (auto depth = first_probe_depth; depth <= depth_max && !out_.complete; depth *= probe_depth_growth) {
-      auto rows = shard_view::list(shards_, {&step_.accept, depth, id_collation::integers_first, std::nullopt});
-      for (auto& row : rows) score(std::move(row));
-      take_above(rows.size() < depth ? no_ceiling : -std::numeric_limits<float>::min());
+    const auto listed_max = shard_view::count(shards_, nullptr) / scanned_rows_per_listed;
+    listing_query page{&step_.accept, first_probe_depth, id_collation::integers_first, std::nullopt};
+    for (std::size_t listed = 0; listed + page.limit <= listed_max && !out_.complete;) {
+      const auto rows = shard_view::list(shards_, page);
+      for (const auto& row : rows) score(row);
+      take_above(-std::numeric_limits<float>::min());
+      if (rows.size() < page.limit) break;
+      listed += rows.size();
+      page.from = place_of(rows.back().row);
+      page.limit = std::clamp(listed / 2, first_probe_depth, points_max);
     }
     return std::move(out_);
   }
@@ -104,6 +109,7 @@ class example_search {
       }
       for (found_row& hit : found->hits) score(std::move(hit));
     }
+    count_rows_read(scored_.size());
     take_above(ceiling);
     return {};
   }
@@ -117,7 +123,6 @@ class example_search {
 
   /// Ends a round. No point that it has not scored exceeds `ceiling`.
   void take_above(float ceiling) {
-    count_rows_read(scored_.size());
     const float threshold = step_.threshold.value_or(no_ceiling);
     std::erase_if(scored_, [&](const auto& point) { return point.score <= std::max(ceiling, threshold); });
     std::ranges::sort(scored_, [](const auto& a, const auto& b) {

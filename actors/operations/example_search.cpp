@@ -9,6 +9,7 @@
 
 #include "actors/operations/example_scores.hpp"
 #include "storage/payload/read_counters.hpp"
+#include "storage/shard/paging.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -96,11 +97,10 @@ class example_search {
   result<void> probe_to(const std::vector<std::vector<float>>& probes, std::size_t depth) {
     float ceiling = no_ceiling;
     for (std::size_t p = 0; p < probes.size(); ++p) {
-      auto found = shard_view::search(shards_, {.vector = probes[p],
-                                                .limit = depth,
-                                                .accept = &step_.accept,
-                                                .ef = step_.ef,
-                                                .space = step_.target.named()});
+      auto found = search_page(
+          shards_,
+          {.vector = probes[p], .limit = depth, .accept = &step_.accept, .ef = step_.ef, .space = step_.target.named()},
+          page_depth::own);
       if (!found) return found.error();
       out_.visited_nodes += found->explain.visited_nodes;
       if (found->hits.size() == depth) {

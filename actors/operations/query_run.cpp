@@ -6,7 +6,6 @@
 #include <map>
 #include <random>
 #include <unordered_set>
-#include <utility>
 
 #include "actors/operations/diversity.hpp"
 #include "actors/operations/example_scores.hpp"
@@ -92,15 +91,6 @@ void normalize(std::vector<scored_point>& list) {
   for (const auto& p : list) squares += (p.score - mean) * (p.score - mean);
   const double reach = list.size() > 1 ? 3 * std::sqrt(squares / (n - 1)) : 0;
   for (auto& p : list) p.score = reach > 0 ? static_cast<float>((p.score - mean + reach) / (2 * reach)) : 0.5f;
-}
-
-result<search_hits> search_once(shard_view::views shards, vector_query query) {
-  const auto limit = std::exchange(query.limit, query.limit + query.exclude.size());
-  auto found = search_unpaged(shards, query);
-  if (!found) return found;
-  std::erase_if(found->hits, [&](const search_hit& hit) { return std::ranges::count(query.exclude, hit.row.id) != 0; });
-  if (found->hits.size() > limit) found->hits.resize(limit);
-  return found;
 }
 
 std::vector<scored_point> unscored(std::vector<found_row> rows) {
@@ -227,7 +217,7 @@ result<query_run::list> query_run::nearest(const query_step& step, std::size_t o
   q.vectors = vectors_ && shard_view::line_of(shards_);
   // A distance has several that round to the same score: the threshold itself is applied below.
   if (step.threshold && !distances) q.threshold = step.threshold;
-  auto hits = paged_ || step.target.space.idf ? shard_view::search(shards_, q) : search_once(shards_, q);
+  auto hits = search_page(shards_, q, paged_ ? page_depth::remembered : page_depth::own);
   if (!hits) return hits.error();
   visited_nodes_ += hits->explain.visited_nodes;
   list found;
@@ -244,11 +234,19 @@ result<query_run::list> query_run::nearest(const query_step& step, std::size_t o
 
 void query_run::cut(list& found, const query_step& step, bool distances) const {
   std::erase_if(found, [&](const auto& p) { return !passes_threshold(step, p.score, distances); });
-  std::sort(found.begin(), found.end(), [distances](const auto& a, const auto& b) {
-    if (a.score != b.score) return distances ? a.score < b.score : a.score > b.score;
-    return place_of(a.row) < place_of(b.row);
+  // Points are large, so only those that stay are moved.
+  std::vector<scored_point*> order;
+  order.reserve(found.size());
+  for (auto& p : found) order.push_back(&p);
+  const auto kept = std::min(found.size(), step.limit);
+  std::ranges::partial_sort(order, order.begin() + static_cast<std::ptrdiff_t>(kept), [distances](const auto* a, const auto* b) {
+    if (a->score != b->score) return distances ? a->score < b->score : a->score > b->score;
+    return place_of(a->row) < place_of(b->row);
   });
-  if (found.size() > step.limit) found.resize(step.limit);
+  list best;
+  best.reserve(kept);
+  for (auto* p : std::span(order).first(kept)) best.push_back(std::move(*p));
+  found = std::move(best);
 }
 
 result<std::vector<query_run::candidate>> query_run::candidates(const query_step& step) {
@@ -256,7 +254,7 @@ result<std::vector<query_run::candidate>> query_run::candidates(const query_step
   std::vector<candidate> all;
   std::map<std::string_view, std::size_t> places;  // ids lie in the rows, which stay where they are
   for (std::size_t source = 0; source < step.prefetch.size(); ++source) {
-    auto found = run(step.prefetch[source]);
+    auto found = unpaged(step.prefetch[source]);
     if (!found) return found.error();
     if (const auto few = check_points_found("prefetch.limit", found->size()); !few) return few.error();
     for (auto& p : *found) {
@@ -285,10 +283,11 @@ result<query_run::list> query_run::rescored(const query_step& step, const std::f
 }
 
 result<query_run::list> query_run::fused(const query_step& step) {
-  std::map<std::string_view, scored_point> sums;
+  list all;
+  std::map<std::string_view, std::size_t> places;
   for (std::size_t place = 0; place < step.prefetch.size(); ++place) {
     const auto& source = step.prefetch[place];
-    auto found = run(source);
+    auto found = unpaged(source);
     if (!found) return found.error();
     if (const auto few = check_points_found("prefetch.limit", found->size()); !few) return few.error();
     if (step.what == kind::dbsf) {
@@ -297,16 +296,16 @@ result<query_run::list> query_run::fused(const query_step& step) {
         for (auto& p : *found) p.score = -p.score;
       normalize(*found);
     }
+    all.reserve(all.size() + found->size());
     for (std::size_t rank = 0; rank < found->size(); ++rank) {
       auto& p = (*found)[rank];
-      const float part = step.what == kind::dbsf ? p.score : reciprocal_rank(step, place, rank);
-      const auto [sum, fresh] = sums.try_emplace(std::string_view(p.row.id), std::move(p));
-      sum->second.score = fresh ? part : sum->second.score + part;
+      p.score = step.what == kind::dbsf ? p.score : reciprocal_rank(step, place, rank);
+      if (const auto [known, fresh] = places.try_emplace(p.row.id, all.size()); fresh)
+        all.push_back(std::move(p));
+      else
+        all[known->second].score += p.score;
     }
   }
-  list all;
-  all.reserve(sums.size());
-  for (auto& [id, p] : sums) all.push_back(std::move(p));
   cut(all, step, false);
   return all;
 }

@@ -54,9 +54,11 @@ std::uint64_t query_hash(const shard_key& key, const vector_query& query) {
 }
 
 /// Looks the query up, and records this search as its first if there is none.
-first_search first_search_of(const shard_key& key, const shard_view& view, const vector_query& query) {
+first_search first_search_of(const shard_key& key, const shard_view& view, const vector_query& query,
+                             page_depth depth) {
   static std::array<std::atomic<std::uint64_t>, 1U << 16> table;
-  const auto hash = finish_hash(query_hash(key, query) ^ (view.choice() ? 0 : view.ef_search()));
+  const auto own_limit = depth == page_depth::own ? finish_hash(query.limit) : 0;
+  const auto hash = finish_hash(query_hash(key, query) ^ own_limit ^ (view.choice() ? 0 : view.ef_search()));
   const auto tag = hash >> (64 - first_search::tag_bits);
   const auto minute =
       static_cast<std::uint64_t>(std::chrono::steady_clock::now().time_since_epoch() / std::chrono::minutes(1));
@@ -129,25 +131,26 @@ result<search_hits> search_unpaged(shard_view::views shards, const vector_query&
   return hits;
 }
 
-result<search_hits> search_page(shard_view::views shards, const vector_query& query) {
+result<search_hits> search_page(shard_view::views shards, const vector_query& query, page_depth start) {
   if (query.limit == 0) return search_unpaged(shards, query);
   vector_query changed = query;
   if (query.space != nullptr && query.space->layout.kind != vector_kind::dense) {
     const auto weighted = query.space->idf ? weighted_by_idf(shards, query) : std::vector<float>();
     if (query.space->idf) changed.vector = weighted;
     changed.exact = true;
+    if (query.offset == 0 && query.exclude.empty() && !query.vectors) return search_unpaged(shards, changed);
     return cut_page(shards, changed, query.offset + query.limit, 0);
   }
   if (const auto views = shard_view::line_of(shards) ? std::nullopt : views_in_space(shards, query.space)) {
     changed.space = nullptr;
-    return search_page(*views, changed);
+    return search_page(*views, changed, start);
   }
   std::size_t depth = query.offset + query.limit, automatic_ef = 0;
   // A trace is to show the search that was asked for, whatever came before it.
   const bool traced = query.time != nullptr && query.offset == 0;
   if (const auto key = query.exact || traced ? std::nullopt : approximate_collection(shards)) {
-    const auto first = first_search_of(*key, *shards.front(), query);
-    depth = first.limit;
+    const auto first = first_search_of(*key, *shards.front(), query, start);
+    if (start == page_depth::remembered) depth = first.limit;
     automatic_ef = first.automatic_ef;
   }
   if (query.offset == 0 && depth == query.limit && query.exclude.empty()) {

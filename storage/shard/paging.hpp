@@ -9,8 +9,15 @@
 
 namespace waggle {
 
+/// The depth of a sequence's first search.
+enum class page_depth : std::uint8_t {
+  remembered,
+  own,  ///< for a search that may be repeated but has no next page, such as a prefetch
+};
+
 /// Positions `offset` to `offset + limit` of the query's sequence, sorted by score and id.
-result<search_hits> search_page(shard_view::views shards, const vector_query& query);
+result<search_hits> search_page(shard_view::views shards, const vector_query& query,
+                                page_depth start = page_depth::remembered);
 
 /// One search that ignores `offset` and `exclude`, and that the recall sampler sees. `automatic_ef`, unless 0, replaces
 /// the value that the collection would choose now.

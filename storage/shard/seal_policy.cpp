@@ -76,8 +76,12 @@ std::optional<planned_job> plan_job(const shard_outline& shard, write_pace pace)
   // The newest rows come along if no more are expected, or if the build would drop the links that they can take.
   const auto loses_links = [&bounds](const planned_run& run) { return lends_links(run, bounds); };
   const bool has_paused = pace == write_pace::trickle || pace == write_pace::idle;
+  // A tiny file must not attract them: each update of its rows would cost a new one.
+  std::size_t rows = 0;
+  for (const auto& run : closed.subspan(build->first)) rows += run.rows;
+  const bool takes_newest = has_paused && is_worth_a_file(rows, rows * shard.row_bytes, bounds);
   if (build->last == closed.size() && all.back().live != 0 &&
-      (has_paused || std::ranges::any_of(closed.subspan(build->first), loses_links)))
+      (takes_newest || std::ranges::any_of(closed.subspan(build->first), loses_links)))
     if (const auto wider = plan_around_pinned(plan_build, all, bounds); wider && wider->first <= build->first)
       build = wider;
   // A graph pays from half the size. Small shards do without, which keeps their searches exact.

@@ -7,7 +7,7 @@ import numpy as np
 
 from cluster_nodes import Cluster
 
-DIMENSION = 64
+DIMENSION = 72
 BUILDS, SEALED = "waggle_index_build_seconds_count", 'waggle_index_points{kind="sealed"}'
 
 
@@ -40,8 +40,8 @@ class Unsaved:
 
     def wait_until_sealed(self, seconds=120):
         def is_sealed():
-            shown = self.client.ok("GET", f"/qdrant{self.path}")["result"]
-            return (shown["status"], shown["indexed_vectors_count"]) == ("green", len(self.vectors))
+            sealed = metric(self.client, SEALED)
+            return sealed == len(self.vectors) and self.client.ok("GET", self.path)["status"] == "ready"
 
         Cluster.wait_until(is_sealed, seconds)
 

@@ -162,6 +162,15 @@ TEST_CASE("seal policy: a tiny shard costs no file, and a trickle none per write
   CHECK(shard.files_made == 20'000 / first_file_at);
 }
 
+TEST_CASE("seal policy: updates of a tiny file's points cost no file each") {
+  paper_shard shard;
+  shard.start_with(2000);
+  shard.erase(2, 1998);
+  for (std::size_t i = 0; i < 100; ++i) shard.upsert(i % 2, 1, write_pace::trickle);
+  CHECK(shard.files_made <= 2);
+  CHECK(shard.segments() == 0);
+}
+
 TEST_CASE("seal policy: replacing 4,000 points writes only those at any size") {
   for (const std::size_t points : {100'000, 1'000'000}) {
     paper_shard shard;

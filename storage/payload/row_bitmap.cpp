@@ -11,6 +11,7 @@ namespace waggle {
 
 row_bitmap::row_bitmap(std::span<const std::uint32_t> rows) : rows_(roaring_bitmap_of_ptr(rows.size(), rows.data()), roaring_bitmap_free) {
   if (!rows_) throw std::bad_alloc();
+  roaring_bitmap_run_optimize(rows_.get());
   roaring_bitmap_shrink_to_fit(rows_.get());
 }
 
@@ -23,8 +24,12 @@ void row_bitmap::select(row_bits& out) const {
       const auto* words = static_cast<const bitset_container_t*>(parts.containers[i])->array;
       const auto count = std::min<std::size_t>(BITSET_CONTAINER_SIZE_IN_WORDS, out.size() - first / 64);
       unite(std::span(out).subspan(first / 64, count), {words, count});
+    } else if (parts.typecodes[i] == RUN_CONTAINER_TYPE_CODE) {
+      const auto* runs = static_cast<const run_container_t*>(parts.containers[i]);
+      for (const auto run : std::span(runs->runs, static_cast<std::size_t>(runs->n_runs)))
+        bitset_set_range(out.data(), first + run.value, first + run.value + run.length + 1);
     } else {
-      assert(parts.typecodes[i] == ARRAY_CONTAINER_TYPE_CODE);  // runs are made only on request
+      assert(parts.typecodes[i] == ARRAY_CONTAINER_TYPE_CODE);
       const auto* few = static_cast<const array_container_t*>(parts.containers[i]);
       for (const auto low : std::span(few->array, static_cast<std::size_t>(few->cardinality))) set_bit(out, first + low);
     }

@@ -9,7 +9,7 @@
 namespace waggle {
 namespace {
 // Of fewer rows each is asked sooner than their values are collected.
-constexpr std::size_t indexed_rows_min = 32;
+constexpr std::size_t indexed_rows_min = 8;
 constexpr float infinity = std::numeric_limits<float>::infinity();
 
 /// The largest distance whose score may equal that of `worst`, generously.

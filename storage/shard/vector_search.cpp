@@ -177,6 +177,7 @@ class vector_search {
   matching_sample take_sample(const searched_part& part) const {
     if (matches_known(part)) return {part.count(), part.selected->count};
     matching_sample sample;
+    if (!part.rows().file() && part.count() <= sample_rows) return sample;  // it would cost more than the scan
     for (std::uint32_t i = 1; i <= sample_rows; ++i) {
       const auto row = static_cast<std::uint32_t>((std::uint64_t{i * golden_ratio} * part.count()) >> 32);
       if (!part.visible(row)) continue;

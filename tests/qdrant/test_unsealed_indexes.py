@@ -16,8 +16,8 @@ def parsed(api):
 
 
 def chunk(n):
-    """Only even points have the dense vector, so the spaces number their rows differently."""
-    vectors = {"words": {"indices": [1, 2 + n % 2], "values": [n + 1, 1]}} | ({} if n % 2 else {"dense": [n, 1]})
+    """Only odd points have the dense vector, so the spaces number their rows differently."""
+    vectors = {"words": {"indices": [1, 2 + n % 2], "values": [n + 1, 1]}} | ({"dense": [n, 1]} if n % 2 else {})
     return n, vectors, {"doc": n // 10}
 
 
@@ -29,7 +29,7 @@ def read_document(api, doc):
     ids, where = list(range(10 * doc, 10 * doc + 10)), in_document(doc)
     assert api.ok("POST", f"{DOCS}/points/count", where)["count"] == 10
     assert api.ids("scroll", where) == ids
-    assert api.ids("query", where | {"using": "dense", "query": [1, 0]}) == ids[-2::-2]
+    assert api.ids("query", where | {"using": "dense", "query": [1, 0]}) == ids[::-2]
     assert api.ids("query", where | {"using": "words", "query": {"indices": [1], "values": [1]}}) == ids[::-1]
 
 

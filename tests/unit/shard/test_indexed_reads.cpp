@@ -106,11 +106,13 @@ TEST_CASE("indexed reads: first pages and listed ids cost by their answer") {
   CHECK(payloads_parsed() == parsed);
 }
 
-TEST_CASE("indexed reads: a tiny shard keeps no index") {
+TEST_CASE("indexed reads: a tiny shard has a small index, and only after a filter") {
   chunk_shard shard(20, {{"doc"}});
   const auto view = shard.core.publish();
+  const auto& run = *view->parts().front().rows;
+  CHECK(run.shared_index_bytes() == 0);
   read_in_every_way(*view, key_is("doc", 0));
-  CHECK(view->parts().front().rows->shared_index_bytes() == 0);
+  CHECK(run.shared_index_bytes() < 2048);
 }
 
 TEST_CASE("indexed reads: answers stay exact while points are replaced") {

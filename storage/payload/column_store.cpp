@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "base/time_slice.hpp"
+#include "base/work_limit.hpp"
 
 namespace waggle {
 namespace {
@@ -54,6 +55,7 @@ struct column_store::entry {
   std::size_t bytes = 0;
   std::unique_ptr<column_builder> builder;
   bool busy = false;             ///< a thread is running the builder
+  std::uint32_t waiting = 0;     ///< requests that want to take the builder over
   std::uint32_t target = 0;      ///< the rows that the last builder was to reach
   std::uint64_t retry_rows = 0;  ///< it did not fit, and is not tried again with fewer rows
 
@@ -64,6 +66,8 @@ column_blocks column_store::read(const column_key& key, std::uint32_t rows, coll
   lock held(mutex_);
   const auto column = entry_for(key, rows);
   if (!column) return nullptr;
+  if (column->busy && column->rows() == 0 && missing == collecting::all) wait_for_builder(held, *column, rows);
+  if (rows < column->retry_rows) return nullptr;
   if (column->busy) return read_busy(held, *column, rows);
   do {
     const auto end = std::max(rows, column->rows());
@@ -72,6 +76,22 @@ column_blocks column_store::read(const column_key& key, std::uint32_t rows, coll
     if (!column->builder) start_block(*column, kept, end);
   } while (resume(held, *column, missing == collecting::all ? until_done : share_of_search, text_max, true));
   return column->rows() >= rows ? column->blocks : nullptr;
+}
+
+void column_store::wait_for_builder(lock& held, entry& column, std::uint32_t rows) {
+  constexpr std::chrono::microseconds scan_per_row{1};
+  const auto until = std::chrono::steady_clock::now() + scan_per_row * rows;
+  const auto wake = [&held](entry* own) {
+    held.lock();
+    --own->waiting;
+  };
+  while (column.busy && std::chrono::steady_clock::now() < until) {
+    ++column.waiting;
+    held.unlock();
+    const std::unique_ptr<entry, decltype(wake)> asleep(&column, wake);
+    std::this_thread::sleep_for(2 * background_step);
+    work_limit::check();
+  }
 }
 
 column_blocks column_store::read_busy(lock& held, const entry& column, std::uint32_t rows) const {
@@ -91,7 +111,7 @@ bool column_store::complete(const column_key& key, std::uint32_t rows, const std
     lock held(mutex_);
     const auto column = entry_for(key, rows);
     if (!column || column->rows() >= rows) return true;
-    const bool busy = column->busy;
+    const bool busy = column->busy || column->waiting != 0;
     if (!busy && !column->builder) start_block(*column, 0, rows);
     if (!busy) resume(held, *column, background_step, any_text, false);
     held.unlock();

@@ -43,6 +43,9 @@ class column_store {
   /// Runs the entry's builder without the lock. True if its block is now in place.
   static bool resume(lock& held, entry& column, std::chrono::microseconds at_most, std::size_t text_max,
                      bool for_request);
+  /// For about as long as a scan of `rows` takes, at most. Scans would starve a background build, whose priority is
+  /// low.
+  static void wait_for_builder(lock& held, entry& column, std::uint32_t rows);
   /// While another thread builds: the entry's blocks, with a private one for a few missing rows. May release the lock.
   column_blocks read_busy(lock& held, const entry& column, std::uint32_t rows) const;
 

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "storage/payload/read_counters.hpp"
+#include "storage/payload/value_index.hpp"
 #include "storage/shard/facets.hpp"
 #include "storage/shard/ordered_rows.hpp"
 #include "vector_shard.hpp"
@@ -239,6 +240,25 @@ TEST_CASE("value reads: a leap second sorts by its microseconds") {
   const auto view = shard.core.publish();
   const auto last = ordered_rows({&view, 1}, {path_from("v"), filter(), 1, true, std::nullopt});
   CHECK(last.at(0).row.seq.value == 1);
+}
+
+TEST_CASE("value reads: a request takes a column over from the background build") {
+  constexpr std::uint32_t rows = 10'000'000;  // empty ones, which allow a long wait
+  const auto request = std::this_thread::get_id();
+  std::atomic<bool> started{false}, cancel{false};
+  const auto payload_of = [&](std::uint32_t) {
+    if (std::this_thread::get_id() != request) {
+      started = true;
+      std::this_thread::sleep_for(std::chrono::microseconds(100));
+    }
+    return std::string_view();
+  };
+  const value_index index(rows, payload_of, 1U << 20);
+  const std::jthread background([&] { index.declare({{"v"}}, cancel); });
+  while (!started) std::this_thread::yield();
+  const bool has_column = index.columns(path_from("v"), rows, collecting::all) != nullptr;
+  CHECK(has_column);
+  cancel = true;
 }
 
 TEST_CASE("value reads: rows read do not grow with ties, dead rows or the collection") {

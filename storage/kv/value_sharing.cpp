@@ -105,6 +105,15 @@ class reference_writer {
   }
 
  private:
+  /// Linear in the worst case, unlike string_view::find. Preparing a long needle is slow, so its start is tried first.
+  static const char* find_bytes(std::string_view all, std::string_view part) {
+    const auto find = [all](std::string_view needle) {
+      return static_cast<const char*>(::memmem(all.data(), all.size(), needle.data(), needle.size()));
+    };
+    const auto* start = find(part.substr(0, 16));
+    return !start || std::string_view(start, all.data() + all.size()).starts_with(part) ? start : find(part);
+  }
+
   std::vector<value_reference::extent> matching_extents(std::string_view value, const value_sharing::location& place) {
     std::vector<value_reference::extent> extents;
     std::size_t end = 0;
@@ -112,9 +121,7 @@ class reference_writer {
       if (size < value_sharing::range_bytes_min || size > value.size() - end) continue;
       bytes_.resize(size);
       if (const auto whole = reader_.read(*links_.of_file[place.file], offset, bytes_); !whole || !*whole) continue;
-      // Linear in the worst case, unlike string_view::find.
-      const auto* found =
-          static_cast<const char*>(::memmem(value.data() + end, value.size() - end, bytes_.data(), size));
+      const auto* found = find_bytes(value.substr(end), bytes_);
       if (!found) continue;
       extents.push_back({static_cast<std::uint64_t>(found - value.data()), size, offset, crc32c(bytes_)});
       end = extents.back().position + size;

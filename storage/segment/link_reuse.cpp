@@ -6,6 +6,7 @@
 
 #include "base/time_slice.hpp"
 #include "storage/segment/segment.hpp"
+#include "storage/stable_hash.hpp"
 
 namespace waggle {
 namespace {
@@ -20,6 +21,13 @@ const segment* part_with_graph(const segment& file, bool default_graph, const ve
       return part.get();
   }
   return nullptr;
+}
+
+/// Repairing the links to lost rows lowers recall a little each time, and files do not record how often it was done.
+/// A pseudo-random limit makes a rebuild as likely as the loss is large, so that small losses do not add up.
+std::size_t losses_to_rebuild(std::size_t rows, std::uint64_t seed) {
+  constexpr std::size_t lost_one_of = 8;
+  return 1 + finish_hash(seed) % std::max<std::size_t>(rows / lost_one_of, 1);
 }
 
 std::string_view vector_bytes(const vector_block& block, std::uint32_t row) {
@@ -81,8 +89,8 @@ std::optional<earlier_graph> link_reuse::find(const vector_space& space, std::sp
   std::size_t best_kept = 0;
   for (auto& one : donors_) {
     const auto* old = part_with_graph(*one.file, one.default_graph, space);
-    if (old == nullptr || old->graph()->m != space.hnsw.m) continue;
-    const auto to_beat = std::max(best_kept, old->rows() / 2);
+    if (old == nullptr || old->rows() == 0 || old->graph()->m != space.hnsw.m) continue;
+    const auto to_beat = std::max(best_kept, old->rows() - losses_to_rebuild(old->rows(), seqs.back()));
     if (std::min<std::size_t>(old->rows(), block.count) <= to_beat) continue;
     earlier_graph candidate{*old->graph(), match_rows(*old, seqs, block)};
     const auto kept = candidate.rows_in_block();

@@ -18,7 +18,8 @@ class link_reuse {
   /// those of its default column's: `default_graph` says that they are the build's.
   void offer(const segment& file, bool default_graph) { donors_.push_back({&file, default_graph}); }
 
-  /// The offered graph of `space` that has the most rows of `block`, among those of which over half is in it.
+  /// The offered graph of `space` that has the most rows of `block`, which is not empty. A graph that has lost an
+  /// eighth of its rows is never continued, and one that has lost none always can be.
   std::optional<earlier_graph> find(const vector_space& space, std::span<const std::uint64_t> seqs,
                                     const vector_block& block);
 

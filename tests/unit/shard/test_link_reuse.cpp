@@ -134,7 +134,7 @@ TEST_CASE("link reuse: rows that are written again in any order get the same gra
 TEST_CASE("link reuse: only new vectors are linked") {
   relinking w;
   w.run(w.job({w.rows_of(w.draw(500))}));
-  SUBCASE("in the space that changed") { CHECK(w.merge(w.take(100), 1) == 100); }
+  SUBCASE("in the space that changed") { CHECK(w.merge(w.take(3), 1) == 3); }
   SUBCASE("however small the change") {
     auto vectors = w.take(500);
     vectors[3][9] = std::nextafter(vectors[3][9], 100.0F);
@@ -145,10 +145,10 @@ TEST_CASE("link reuse: only new vectors are linked") {
     vectors.push_back(vectors[0]);
     CHECK(w.merge(vectors) == 2);
   }
-  SUBCASE("a graph of which most is gone is not continued") {
+  SUBCASE("a graph of which an eighth is gone is not continued") {
     auto vectors = w.take(500);
-    vectors.resize(200);
-    CHECK(w.merge(vectors) == 400);
+    vectors.resize(437);
+    CHECK(w.merge(vectors) == 2 * 437);
   }
   SUBCASE("nor is one with other parameters") {
     ++w.config.spaces[0].hnsw.ef_construction;
@@ -167,7 +167,7 @@ TEST_CASE("link reuse: only new vectors are linked") {
 TEST_CASE("link reuse: a segment outside the build lends its links, unless it is damaged") {
   relinking w;
   w.run(w.job({w.rows_of(w.draw(500))}));
-  auto job = w.job({w.rows_of(w.take(450))});
+  auto job = w.job({w.rows_of(w.take(500))});
   job.borrow_links_from({w.sealed()});
   SUBCASE("sound") { CHECK(w.run(job) == 0); }
   SUBCASE("damaged") {
@@ -178,7 +178,7 @@ TEST_CASE("link reuse: a segment outside the build lends its links, unless it is
     REQUIRE_FALSE(built.has_value());
     CHECK(built.error().code == ec::corrupt_data);
     CHECK(w.directory.files().size() == 1);
-    CHECK(w.run(job) == 900);
+    CHECK(w.run(job) == 1000);
   }
 }
 
@@ -186,12 +186,18 @@ TEST_CASE("link reuse: recall holds while updates replace the vectors little by 
   relinking w;
   const auto queries = w.draw(400);
   w.run(w.job({w.rows_of(w.draw(2000))}));
-  for (int round = 0; round < 20; ++round) {
+  int continued = 0;
+  std::vector<double> late;  // recall of continued graphs, once most vectors have been replaced
+  for (int round = 0; round < 40; ++round) {
     auto vectors = w.take(1500);
-    std::ranges::copy(w.draw(200), vectors.begin());
-    REQUIRE(w.merge(vectors) == 400);
+    std::ranges::copy(w.draw(100), vectors.begin());
+    const auto linked = w.merge(vectors);
+    REQUIRE((linked == 200 || linked == 4000));
+    continued += linked == 200 ? 1 : 0;
+    if (linked == 200 && round >= 25) late.push_back(narrow_recall(w.file(), queries));
   }
-  const double updated = narrow_recall(w.file(), queries);
+  CHECK(continued >= 18);  // 24 are expected
+  const double updated = std::accumulate(late.begin(), late.end(), 0.0) / static_cast<double>(late.size());
   REQUIRE(w.run(w.job({w.rows_of(w.take(2000))})) == 4000);
   const double fresh = narrow_recall(w.file(), queries);
   CHECK(fresh > 0.8);

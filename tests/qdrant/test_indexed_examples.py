@@ -25,9 +25,9 @@ def cloud(module_node):
     api = Qdrant(module_node.client())
     api.ok("PUT", "/collections/docs", {"vectors": {name: {"size": 4, "distance": name} for name in SIMILARITY}})
     points = [(n, dict.fromkeys(SIMILARITY, VECTORS[n].tolist()), {"rest": n % 500}) for n in range(COUNT)]
-    api.upsert(*points[:3000])
+    api.upsert(*points[:8000])
     api.client.seal("docs")
-    api.upsert(*points[3000:])
+    api.upsert(*points[8000:])
     api.ok("POST", "/collections/docs/points/delete?wait=true", {"points": list(range(19, COUNT, 20))})
     return api
 

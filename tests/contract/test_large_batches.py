@@ -62,7 +62,7 @@ def test_large_writes_wait_only_for_their_own_graph_and_where_somebody_searches(
     """These graphs take a hundred times as long as the writes. None of those is refused, and small ones don't wait."""
     client = make_node({"server.threads": 2}).start().client()  # one builds
     for name in ("c", "another"):
-        client.ok("POST", "/collections", {"name": name, "dimension": 16, "hnsw": {"m": 48, "ef_construction": 1000}})
+        client.ok("POST", "/collections", {"name": name, "dimension": 16, "hnsw": {"m": 128, "ef_construction": 4096}})
     chance = random.Random(1)
     rows = [{"vector": chance.choices(range(100), k=16)} for _ in range(17_000)]
     for first in range(0, 9000 if behind_another else 0, 1000):

@@ -19,7 +19,7 @@ def rows_linked(node, builds):
 
 @pytest.mark.parametrize("name", ["", "dense"])
 def test_unchanged_vectors_keep_their_links(make_node, name):
-    node = make_node({"logging.level": "debug"})
+    node = make_node({"logging.level": "debug"}).start()
     client = node.client()
     chance = random.Random(1)
     vectors = [[chance.gauss(0, 3) for _ in range(8)] for _ in range(POINTS)]

@@ -9,7 +9,7 @@
 namespace waggle {
 namespace {
 
-constexpr std::size_t columns_max = 32;
+constexpr std::size_t keys_max = 32;
 constexpr std::size_t column_bytes_max = std::size_t{1} << 31;  // offsets have 32 bits
 constexpr std::chrono::microseconds share_of_search = std::chrono::milliseconds(100);
 constexpr std::chrono::microseconds until_done = std::chrono::hours(1);  // `work_limit` still applies
@@ -167,7 +167,7 @@ bool column_store::resume(lock& held, entry& column, std::chrono::microseconds a
 std::shared_ptr<column_store::entry> column_store::entry_for(const column_key& key, std::uint32_t rows) {
   for (const auto& column : entries_)
     if (column->key == key) return rows >= column->retry_rows ? column : nullptr;
-  if (entries_.size() == columns_max || is_too_long(key.path)) return nullptr;
+  if (entries_.size() == keys_max || is_too_long(key.path)) return nullptr;
   entries_.push_back(std::make_shared<entry>());
   entries_.back()->key = key;
   return entries_.back();

@@ -1,6 +1,6 @@
 #pragma once
 // The payload index of one segment, sealed or mutable: which rows a filter accepts, and the columns of a key
-// (ADR 0030, 0098). Any thread; a reader that cannot have a column yet does without, and never waits.
+// (ADR 0030, 0098). Any thread; a reader that cannot have a column yet does without.
 #include <atomic>
 #include <memory>
 #include <mutex>

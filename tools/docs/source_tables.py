@@ -35,7 +35,6 @@ LOCAL_LIMITS = {
         "feedback_items_max",
         "held_floats_max",
         "keys_max",
-        "look_max",
         "matrix_entries_max",
         "mmr_candidates_max",
         "query_examples_max",

@@ -67,13 +67,20 @@ class graph_walk {
     if (filters() && bounds_.through_refused) pass_through_refused();
     // There are more accepted rows than it looks for: it has not reached them.
     stats_.gave_up |= bounds_.least_share > 0 && bound_ == infinity;
-    s_.nearest.resize(found_.size());
-    for (std::size_t i = 0; i < found_.size(); ++i) s_.nearest[i] = found_[i];
+    s_.nearest.resize(candidate_count());
+    for (std::size_t i = 0; i < s_.nearest.size(); ++i) s_.nearest[i] = found_[i];
     return {s_.nearest, stats_};
   }
 
  private:
   bool filters() const { return &found_ != &s_.in_sight; }
+
+  /// A wide beam of accepted rows still has those from the way there. Callers judge the codes by the last candidate, so these must go.
+  std::size_t candidate_count() const {
+    std::size_t count = found_.size();
+    while (filters() && count > bounds_.ef && found_[count - 1].distance > bound_) --count;
+    return count;
+  }
 
   bool unpacks() const { return level_ == 0 && graph_.packed; }
   std::size_t slots() const { return level_ == 0 ? graph_.stride : graph_.m; }

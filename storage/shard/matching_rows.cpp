@@ -101,7 +101,12 @@ class filtered_parts {
 
 void each_matching_row(shard_view::views shards, const filter& accept,
                        const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& visit) {
+  constexpr std::uint32_t window_rows = 4096;
+  std::uint32_t window = 0;
   filtered_parts(shards, accept).for_each([&](const searched_part& part, std::uint32_t row) {
+    // `visit` may read the floats of a quantized segment, which are not meant to stay in memory.
+    if (row / window_rows > window && part.rows().file() != nullptr) part.rows().file()->let_go();
+    window = row / window_rows;
     visit(part.part->rows, part.rows().row(row));
   });
 }

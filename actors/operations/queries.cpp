@@ -249,6 +249,13 @@ result<scored_points> points_of_page(shard_view::views views, const page& p) {
   return rows;
 }
 
+/// No budget counts the cache, and the name of a stopword list stands for all its words. The dialect of a distributed
+/// collection depends on the nodes' versions, too.
+bool may_cache_notes(const collection_record& record) {
+  constexpr std::size_t bytes_max = 4096;
+  return !record.spread && record.notes.size() <= bytes_max && record.notes.find(R"("stopwords")") == std::string::npos;
+}
+
 }  // namespace
 
 bool all_nodes_know_dialect(const context& c) {
@@ -273,8 +280,7 @@ reply<open_collection> open(context& c, std::string name, bool views) {
     if (!notes) co_return notes.error();
     const bool dialect = !record.spread || all_nodes_know_dialect(c);
     parsed = std::make_shared<const parsed_notes>(record.notes, catalog_of(record.config, *notes), dialect);
-    // The dialect of a distributed collection depends on the nodes' versions, too.
-    if (!record.spread) (*reader)->parsed_notes().store(parsed);
+    if (may_cache_notes(record)) (*reader)->parsed_notes().store(parsed);
   }
   open_collection opened{std::move(*reader), std::move(name), parsed->vectors(), parsed};
   co_return opened;

@@ -149,7 +149,8 @@ TEST_CASE("golden segment files of version 1") {
   const auto few = make_sample(metric::cosine, 9, false), graph = make_sample(metric::euclidean, 40, true);
   check_golden("segment_v1_words.bin", few);
   // Small integers: the distances, and so the links, are the same on every CPU.
-  check_golden("segment_v1_relinked_graph.bin", graph);
+  check_golden("segment_v1_backlinked_graph.bin", graph);
+  check_opens("segment_v1_relinked_graph.bin", graph);  // with the links back in the order of the rows
   check_opens("segment_v1_words_graph.bin", graph);  // with the links as they were inserted
   // Without words as they are written.
   check_opens("segment_v1.bin", few);

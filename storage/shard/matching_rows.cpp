@@ -107,6 +107,7 @@ void each_matching_row(shard_view::views shards, const filter& accept,
     // `visit` may read the floats of a quantized segment, which are not meant to stay in memory.
     if (row / window_rows > window && part.rows().file() != nullptr) part.rows().file()->let_go();
     window = row / window_rows;
+    work_limit::check();
     visit(part.part->rows, part.rows().row(row));
   });
 }

@@ -1,6 +1,7 @@
 #include "storage/payload/value_column.hpp"
 
 #include <algorithm>
+#include <boost/scope_exit.hpp>
 #include <charconv>
 #include <numeric>
 
@@ -11,6 +12,7 @@ namespace waggle {
 namespace {
 
 constexpr std::uint32_t rows_between_checks = 256;
+constexpr std::size_t bytes_between_checks = 16 << 10;
 constexpr std::uint32_t places_between_checks = 16;  // a polygon may have 65,536 corners
 // Bits of a stretch take a 64th of a segment's rows in words: four times fewer than there are rows in it.
 constexpr std::uint32_t stretches_of_segment = 16;
@@ -64,13 +66,17 @@ void row_list::select(std::uint32_t first, std::uint32_t end, row_collector& out
 }
 
 value_collector::state value_collector::go_on(std::chrono::steady_clock::time_point until, std::size_t text_max) {
-  for (; next_ < rows_; ++next_) {
+  for (std::size_t unchecked_bytes = 0; next_ < rows_; ++next_) {
     if (words_ || next_ % rows_between_checks == 0) {
       work_limit::check();
       if (std::chrono::steady_clock::now() >= until || text_bytes_ > text_max) return state::going_on;
     }
     const auto text = payload_(next_);
     if (text.empty()) continue;
+    if (unchecked_bytes += text.size(); unchecked_bytes >= bytes_between_checks) {
+      work_limit::check();
+      unchecked_bytes = 0;
+    }
     const auto parsed = parser_.parse_padded(text);
     if (!parsed) return state::useless;
     int strings = 0;
@@ -105,7 +111,13 @@ void value_collector::add(std::string text, std::size_t more_bytes) {
 }
 
 void value_collector::add_column(const value_column& earlier) {
+  // If the work limit stops it, the next call adds the same column again. Its values may stay known, but not its rows.
   const auto resume_at = next_;
+  auto kept = found_.size(), checked = kept;
+  BOOST_SCOPE_EXIT_ALL(&) {
+    next_ = resume_at;
+    found_.resize(kept);
+  };
   several_strings_ |= earlier.several_strings_;
   with_values_.resize(std::max(with_values_.size(), earlier.with_values_.size()));
   unite(std::span(with_values_).first(earlier.with_values_.size()), earlier.with_values_);
@@ -117,8 +129,12 @@ void value_collector::add_column(const value_column& earlier) {
     add(std::string(earlier.text(value)), 0);
     const auto number = found_.back().first;
     for (const auto row : rows.subspan(1)) found_.emplace_back(number, row);
+    if (found_.size() - checked >= rows_between_checks) {
+      work_limit::check();
+      checked = found_.size();
+    }
   }
-  next_ = resume_at;
+  kept = found_.size();
 }
 
 value_column value_collector::take() {

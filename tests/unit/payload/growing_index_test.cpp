@@ -5,6 +5,7 @@
 #include <set>
 
 #include "ask.hpp"
+#include "base/work_limit.hpp"
 #include "naive_filter.hpp"
 #include "storage/payload/read_counters.hpp"
 #include "storage/payload/value_index.hpp"
@@ -102,6 +103,38 @@ TEST_CASE("growing index: a huge key is not kept, and a paused column is charged
   CHECK(rows.index.bytes() == 0);
   CHECK_FALSE(rows.index.select(*parse_filter(R"({"must":{"key":"k","match":{"except":["a"]}}})"), collecting::all));
   CHECK(rows.index.bytes() > value_column::asked_text_max);
+}
+
+TEST_CASE("growing index: the work limit stops between large payloads and inside a merge") {
+  constexpr std::uint32_t rows = 10, values = 5000;
+  std::string text = R"({"k":[0)";
+  for (std::uint32_t n = 1; n < values; ++n) text += "," + std::to_string(n);
+  text += "]}" + std::string(json_parser::padding, ' ');
+  std::atomic<bool> stop{false};
+  const payload_of_row payload = [&](std::uint32_t row) {
+    if (row == 3) stop = true;
+    return std::string_view(text).substr(0, text.size() - json_parser::padding);
+  };
+  constexpr auto never = work_limit::time_point::max();
+  constexpr std::size_t room = 1 << 30;
+  const auto path = *payload_path::parse("k", "key");
+  value_collector first(path, nullptr, rows, payload, room), merged(path, nullptr, rows + 1, payload, room);
+  {
+    const work_limit limit(never, stop);
+    CHECK_THROWS_AS(first.go_on(never, room), work_stopped);
+  }
+  first.go_on(never, room);
+  const auto earlier = first.take();
+  merged.start_at(rows);
+  {
+    const work_limit limit(never, stop);
+    CHECK_THROWS_AS(merged.add_column(earlier), work_stopped);
+  }
+  merged.add_column(earlier);
+  merged.go_on(never, room);
+  const auto column = merged.take();
+  CHECK(column.values() == values);
+  CHECK(column.numbers().rows.all().size() == std::size_t{rows + 1} * values);
 }
 
 TEST_CASE("row sets: lists and bits combine like ordered sets") {

@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t chunk_rows_max = 128;
 constexpr std::size_t chunk_rows_min = 8;
 constexpr std::size_t chunk_vector_bytes = 64 * 1024;
+// Each space parses the payloads again, and there may be 256. The writer leaves further ones to their first reader.
+constexpr std::size_t spaces_indexed_by_writer = 4;
 
 std::size_t rows_per_chunk(std::size_t dimension, std::size_t rows_max) {
   const auto fitting = chunk_vector_bytes / (std::max<std::size_t>(dimension, 1) * sizeof(float));
@@ -156,7 +158,8 @@ void mutable_segment::append(waggle::row&& r, std::span<const declared_index> in
                   e.terms.terms.size() * sizeof(term_frequency);
   rows_.store(number + 1, std::memory_order_release);
   values_.append(e.payload.size(), indexes);
-  for (const auto& space : spaces_) {
+  for (std::size_t position = 0; const auto& space : spaces_) {
+    if (position++ == spaces_indexed_by_writer) indexes = {};
     const auto last = space->rows() - 1;
     if (space->chunk_for(last).seqs[last % space->chunk_rows_] == r.seq.value) space->values_.append(e.payload.size(), indexes);
   }

@@ -61,6 +61,16 @@ def test_reads_and_deletes_parse_only_new_payloads(node, declared):
     assert parsed(api) - first_use <= 3 * 100
 
 
+def test_the_writer_leaves_most_named_vectors_to_their_readers(node):
+    api, names, points = Qdrant(node.client()), [f"v{n}" for n in range(10)], 128
+    api.ok("PUT", DOCS, {"vectors": {name: {"size": 2, "distance": "Dot"} for name in names}})
+    api.ok("PUT", f"{DOCS}/index", {"field_name": "doc", "field_schema": "integer"})
+    api.upsert(*((n, {name: [n, 1] for name in names}, {"doc": n // 2}) for n in range(points)))
+    for name in names:
+        assert api.ids("query", in_document(3) | {"using": name, "query": [1, 0]}) == [7, 6]
+    assert parsed(api) >= (len(names) - 4) * points
+
+
 @pytest.mark.parametrize("sealed", [False, True])
 def test_idf_follows_each_delete(qdrant, sealed):
     create(qdrant)

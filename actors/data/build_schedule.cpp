@@ -32,13 +32,15 @@ std::optional<build_job> build_schedule::next_job(shard_core& core, const view_c
                                                   bool hibernates) {
   defers_ = false;
   due_us_.reset();
-  if (forced_)
-    if (auto job = core.next_job(new_files, write_pace::forced)) return job;
+  if (forced_) {
+    const auto at_once = is_nearly_full(node_.data_dir) ? write_pace::low_disk : write_pace::forced;
+    if (auto job = core.next_job(new_files, at_once)) return job;
+  }
   forced_ = false;
   const auto now = hibernates ? write_pace::idle : pace(cell);
   // Whatever is due at any pace is due when idle.
   if (!new_files || !core.has_build_at(write_pace::idle)) return core.next_job(false);
-  if (core.has_build_at(now) && is_nearly_full(node_.data_dir)) return core.next_job(true, write_pace::forced);
+  if (core.has_build_at(now) && is_nearly_full(node_.data_dir)) return core.next_job(true, write_pace::low_disk);
   if (auto job = core.next_job(true, now)) return job;
   const bool after_pause = core.has_build_at(write_pace::trickle);
   // The memory reclaimer seals no shard that seems to be building.

@@ -37,7 +37,7 @@ build_bounds bounds_at(write_pace pace, build_bounds bounds, const backlog_size&
   constexpr std::size_t join_ratio_while_written = 3;
   const bool ends_import = pace == write_pace::trickle && backlog.live >= bounds.seal_rows;
   if (pace == write_pace::forced) return bounds;
-  bounds.absorbed_rows = bounds.graph_rows_min;
+  if (pace != write_pace::low_disk) bounds.absorbed_rows = bounds.graph_rows_min;
   if (pace != write_pace::idle && !ends_import)
     bounds.join_ratio_max = std::min(bounds.join_ratio_max, join_ratio_while_written);
   return bounds;

@@ -11,6 +11,7 @@ enum class write_pace : std::uint8_t {
   trickle,    ///< few writes, or a short pause
   idle,       ///< a long pause, or hibernation
   forced,     ///< whatever the pace, nothing may be deferred: force-save, new settings, or memory is short
+  low_disk,   ///< nothing is deferred, and nothing optional is built: no early seal, no postponed merge
 };
 
 /// Times are steady microseconds.

@@ -171,6 +171,19 @@ TEST_CASE("seal policy: updates of a tiny file's points cost no file each") {
   CHECK(shard.segments() == 0);
 }
 
+TEST_CASE("seal policy: a nearly full disk gets no optional build, but loses its dead rows") {
+  paper_shard shard;
+  shard.start_with(50'000);
+  shard.upsert(50'000, shard.bounds.seal_rows + 5000, write_pace::bulk);
+  REQUIRE(shard.segments() == 2);
+  REQUIRE(shard.next(write_pace::forced).has_value());
+  CHECK_FALSE(shard.next(write_pace::low_disk).has_value());
+  shard.erase(0, 50'000);
+  shard.build(write_pace::low_disk);
+  CHECK(shard.segments() == 1);
+  CHECK(shard.unsealed() == 5000);
+}
+
 TEST_CASE("seal policy: replacing 4,000 points writes only those at any size") {
   for (const std::size_t points : {100'000, 1'000'000}) {
     paper_shard shard;

@@ -59,7 +59,7 @@ def test_a_large_batch_without_ids_is_written_once(node):
 
 @pytest.mark.parametrize("searched, behind_another, stalls", ((True, False, 1), (False, False, 0), (True, True, 0)))
 def test_large_writes_wait_only_for_their_own_graph_and_where_somebody_searches(make_node, searched, behind_another, stalls):
-    """These graphs take a hundred times as long as the writes. None of those is refused, and small ones don't wait."""
+    """These graphs take over ten times as long as the writes. None of those is refused, and small ones don't wait."""
     client = make_node({"server.threads": 2}).start().client()  # one builds
     for name in ("c", "another"):
         client.ok("POST", "/collections", {"name": name, "dimension": 16, "hnsw": {"m": 128, "ef_construction": 4096}})

@@ -188,6 +188,8 @@ class group_search {
       w.raw(groups_[place].id);
       if (condition.size() > group_condition_bytes_max) return;
     }
+    // No group has this value. A list of UUIDs alone would be read through a uuid index, which knows no other values.
+    if (match == "except") w.raw("true");
     w.end_array().end_object().end_object();
     if (auto both = narrowed_filter(user_filter_, condition, &word_tokens, &make_field_analyzer))
       query_.accept = std::move(*both);

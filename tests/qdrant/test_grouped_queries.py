@@ -95,3 +95,13 @@ def test_values_too_long_for_a_filter(qdrant):
     qdrant.upsert(*((n, [n, 0], {"key": values[n % 4] if n < 4 or n >= 396 else "other"}) for n in range(400)))
     found = groups_of(qdrant, {"query": NEAR, "group_by": "key", "limit": 4, "group_size": 2})
     assert [points for _, points in found] == [[n, 396 + n] for n in range(4)]
+
+
+def test_a_uuid_index_hides_no_group(node):
+    api, known = Qdrant(node.client()), "550e8400-e29b-41d4-a716-446655440000"
+    api.collection(distance="Euclid")
+    api.ok("PUT", "/collections/docs/index", {"field_name": "of", "field_schema": "uuid"})
+    api.upsert(*((n, [n, 0], {"of": value}) for n, value in enumerate([known] * 900 + [known.upper(), "other"])))
+    present = {"must_not": [{"is_empty": {"key": "of"}}]}
+    groups = groups_of(api, {"query": NEAR, "filter": present, "group_by": "of", "group_size": 1})
+    assert groups == [(known, [0]), (known.upper(), [900]), ("other", [901])]

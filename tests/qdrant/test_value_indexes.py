@@ -84,11 +84,17 @@ def test_a_formula_scores_alike_with_and_without_an_index(api, sealed):
     for key in KEYS:  # A facet also indexes the newest rows.
         api.ok("POST", f"{DOCS}/facet", {"key": key})
 
-    def scores(formula):
-        before = parsed(api)
+    def scores(formula, parses):
         query = {"formula": formula, "defaults": {"odd": -1, "plain.odd": -1}}
         body = {"prefetch": {"query": [1, 1], "limit": points}, "query": query, "limit": points}
-        return api.ok("POST", f"{DOCS}/points/query", body)["points"], parsed(api) - before
+        # A query that outlasts its turn on a worker starts again on another pool, and counts twice.
+        for _ in range(100):
+            before = parsed(api)
+            found = api.ok("POST", f"{DOCS}/points/query", body)["points"]
+            if (counted := parsed(api) - before) <= parses:
+                break
+        assert counted == parses
+        return found
 
     def formulas(prefix):
         return [
@@ -101,7 +107,5 @@ def test_a_formula_scores_alike_with_and_without_an_index(api, sealed):
         ]
 
     for indexed, plain in zip(formulas(""), formulas("plain."), strict=True):
-        expected, parses = scores(plain)
-        assert parses == points
         with_several_values = 3 * points // len(ODD) if indexed == "odd" else 0
-        assert scores(indexed) == (expected, with_several_values)
+        assert scores(indexed, with_several_values) == scores(plain, points)

@@ -139,7 +139,7 @@ TEST_CASE("growing index: the work limit stops between large payloads and inside
 
 TEST_CASE("row sets: lists and bits combine like ordered sets") {
   constexpr std::uint32_t universe = 10'000;
-  std::mt19937 random(1);
+  std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): reproducible
   for (int round = 0; round < 600; ++round) {
     std::array<std::set<std::uint32_t>, 2> model;
     std::array sets{row_collector(universe), row_collector(universe)};

@@ -164,10 +164,10 @@ TEST_CASE("indexed reads: readers of old and new views agree with their view bes
   const auto read = [&](const std::stop_token& stop) {
     for (shard_view::view_ptr previous; !stop.stop_requested(); ++reads) {
       std::unique_lock hold(mutex);
-      const auto view = latest;
+      auto view = latest;
       hold.unlock();
       if (!agrees(*view) || (previous && !agrees(*previous))) ++wrong;
-      previous = view;
+      previous = std::move(view);
     }
   };
   {

@@ -76,7 +76,7 @@ class relinking {
 
   scratch_directory directory;
   shard_config config{key_of(1), metric::euclidean, dimension, {}, encoding::none, directory.path(), {}};
-  std::mt19937_64 random{7};
+  std::mt19937_64 random{7};  // NOLINT(bugprone-random-generator-seed): reproducible
   std::uint64_t seq = 0;
   std::shared_ptr<sealed_run> newest;
   const std::atomic<bool> never{false};

@@ -251,7 +251,7 @@ TEST_CASE("seal policy: a full disk drops a dead segment without writing") {
 }
 
 TEST_CASE("seal policy: any history comes to rest, and no job is missed for want of a timer") {
-  std::mt19937 random(5);
+  std::mt19937 random(5);  // NOLINT(bugprone-random-generator-seed): reproducible
   paper_shard shard;
   shard.bounds.segment_rows_max = 60'000;
   const write_pace paces[] = {write_pace::importing, write_pace::bulk, write_pace::trickle, write_pace::idle,

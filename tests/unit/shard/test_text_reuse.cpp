@@ -94,7 +94,7 @@ TEST_CASE("text reuse: cached stems are Snowball's, also after evictions") {
   };
   std::vector<std::string> words{"dying", "skies", "happy", "hoping", "'tis", "cafés", "a", std::string("a\0", 2)};
   const std::vector<std::string> endings{"", "s", "y", "ing", "ies", "ational", "ibility", "é"};
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(1);  // NOLINT(bugprone-random-generator-seed): reproducible
   while (words.size() < 60'000) {
     std::string word(1 + random() % 12, ' ');
     for (char& c : word) c = "aeiybltsn"[random() % 9];

@@ -119,7 +119,7 @@ struct modelled_shard {
   shard_core core{shard_config{key_of(1), metric::dot, 2, hnsw_params{}, encoding::none, directory.path()}};
   std::map<std::uint64_t, modelled_point> points;
   std::uint64_t seq = 0;
-  std::mt19937 random{1};
+  std::mt19937 random{1};  // NOLINT(bugprone-random-generator-seed): reproducible
 };
 
 using matching_points = std::vector<const modelled_point*>;

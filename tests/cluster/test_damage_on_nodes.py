@@ -43,9 +43,9 @@ def test_a_distributed_collection_serves_and_backs_up_the_rest(make_cluster):
         cluster, client, shards=2, dimension=DIMENSION, metric="euclidean", hnsw={"m": 4, "ef_construction": 16}
     )
     write(client, rows)
-    client.seal("docs")
+    # A node that takes over a group before it has fetched the file must build it.
     for one in cluster.nodes:
-        cluster.wait_until(lambda one=one: compact(one.client()) or len(links(one)) == 2)
+        cluster.wait_until(lambda one=one: client.seal("docs") or compact(one.client()) or len(links(one)) == 2)
     lost, same = ([n for link in links(one) for n in lose_two(link, rows)] for one in cluster.nodes)
     assert lost == same
     assert wagglectl(node, "", "scrub").returncode == 1

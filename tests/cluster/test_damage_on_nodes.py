@@ -65,7 +65,9 @@ def test_a_replica_that_applies_nothing_is_neither_healthy_nor_ready(make_cluste
     leader = cluster.leader()
     ((client, data_dir),) = ((node.client(), node.data_dir) for node in cluster.nodes if node is not leader)
     fill(leader.client())
-    cluster.wait_until(lambda: client.get(f"/collections/docs/vectors/p{ROWS - 1}?consistency=eventual").status == 200)
+    # It compares the fetched segment with its store. After the compaction, that would cache the blocks to be damaged.
+    cluster.wait_until(lambda: any(data_dir.glob("0*/*/*/*.segment")))
+    cluster.wait_until(lambda: sample(client, "waggle_segment_transfers_pending") == 0)
     compact(client)
     for table in settled_tables(data_dir / "_node/kv"):
         if b"raft_log" not in (content := table.read_bytes()) and len(content) > 4 << 20:

@@ -67,6 +67,7 @@ def test_a_replica_that_applies_nothing_is_neither_healthy_nor_ready(make_cluste
     fill(leader.client())
     # It compares the fetched segment with its store. After the compaction, that would cache the blocks to be damaged.
     cluster.wait_until(lambda: any(data_dir.glob("0*/*/*/*.segment")))
+    time.sleep(3)  # The gauge is updated periodically.
     cluster.wait_until(lambda: sample(client, "waggle_segment_transfers_pending") == 0)
     compact(client)
     for table in settled_tables(data_dir / "_node/kv"):

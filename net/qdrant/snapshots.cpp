@@ -1,36 +1,28 @@
 // Snapshots, as the native routes make them and bring them back.
 #include "net/qdrant/snapshots.hpp"
 
+#include "actors/operations/collections.hpp"
 #include "base/clock.hpp"
 #include "net/qdrant/envelope.hpp"
-#include "net/rest/route_caller.hpp"
+#include "net/rest/operation_call.hpp"
 
 namespace waggle::qdrant {
 namespace {
 
-/// What a native route answers, parsed.
-struct native_answer {
-  std::unique_ptr<json_parser> parser = std::make_unique<json_parser>();
-  json_value root;
-};
-reply<native_answer> ask_native(handler_context& c, std::string_view method, std::vector<std::string> below) {
-  rest::route_call call;
-  call.protocol = "qdrant";
-  call.method = method;
-  call.segments = {"collections", c.scope.path_value(0)};
-  call.segments.insert(call.segments.end(), below.begin(), below.end());
-  auto answered = co_await c.routes.call(c, std::move(call));
-  if (!answered) co_return answered.error();
-  native_answer native;
-  const auto root = native.parser->parse(answered->body);
-  if (!root) co_return root.error();
-  native.root = *root;
-  co_return native;
+/// Counts as the native route at `path`.
+rest::operation_call snapshot_call(handler_context& c, std::string_view method, std::string_view path, const std::string& id = {}) {
+  return {"qdrant", method, path, {c.scope.path_value(0), id}};
 }
 
-void write_snapshot(json_writer& w, const json_value& native) {
-  w.begin_object().member_raw("name", native["id"].to_text()).member_raw("creation_time", native["created_at"].to_text());
-  w.member_raw("size", native["size_bytes"].to_text()).key("checksum").null().end_object();
+reply<std::vector<snapshot_record>> snapshots_of(rest::handler_context& c) {
+  const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
+  if (!reader) co_return reader.error();
+  co_return co_await ops::list_snapshots(c, **reader);
+}
+
+void write_snapshot(json_writer& w, const snapshot_record& snapshot) {
+  w.begin_object().member("name", snapshot.id).member("creation_time", format_rfc3339(snapshot.created_ms));
+  w.member("size", snapshot.bytes).key("checksum").null().end_object();
 }
 
 }  // namespace
@@ -56,13 +48,14 @@ http_response snapshot_work_done(const http_request& request, std::string_view r
 }
 
 answer list_snapshots(handler_context& c) {
-  std::vector<std::string> below{"snapshots"};
-  const auto native = co_await ask_native(c, "GET", std::move(below));
+  const auto call = snapshot_call(c, "GET", "/collections/{name}/snapshots");
+  const rest::typed_body<std::vector<snapshot_record>> operation = snapshots_of;
+  const auto native = co_await rest::run_operation(c, call, operation);
   if (!native) co_return native.error();
   std::string out;
   json_writer w(out);
   w.begin_array();
-  for (const auto one : native->root["snapshots"].as_array()) write_snapshot(w, json_value(one));
+  for (const auto& one : *native) write_snapshot(w, one);
   w.end_array();
   co_return enveloped(c.http(), out);
 }
@@ -74,19 +67,25 @@ answer create_snapshot(handler_context& c) {
   if (auto taken = take_snapshot_options(c, options); !taken) co_return taken.error();
   if (!options["name"].missing() || c.http().parameter("name"))
     co_return failure::validation("name", "can't be chosen; remove it, and use the name in the response");
-  std::vector<std::string> below{"snapshot"};
-  const auto native = co_await ask_native(c, "POST", std::move(below));
+  const auto call = snapshot_call(c, "POST", "/collections/{name}/snapshot");
+  const rest::typed_body<snapshot_record> operation = [&call](rest::handler_context& admitted) {
+    return ops::create_snapshot(admitted, call.names[0]);
+  };
+  const auto native = co_await rest::run_operation(c, call, operation);
   if (!native) co_return native.error();
   std::string out;
   json_writer w(out);
-  write_snapshot(w, native->root);
+  write_snapshot(w, *native);
   co_return snapshot_work_done(c.http(), out);
 }
 
 answer delete_snapshot(handler_context& c) {
   if (auto taken = take_snapshot_options(c); !taken) co_return taken.error();
-  std::vector<std::string> below{"snapshots", c.scope.path_value(1)};
-  const auto native = co_await ask_native(c, "DELETE", std::move(below));
+  const auto call = snapshot_call(c, "DELETE", "/collections/{name}/snapshots/{id}", c.scope.path_value(1));
+  const rest::operation_body operation = [&call](rest::handler_context& admitted) {
+    return ops::delete_snapshot(admitted, call.names[0], call.names[1]);
+  };
+  const auto native = co_await rest::run_operation(c, call, operation);
   if (!native) co_return native.error();
   co_return snapshot_work_done(c.http(), "true");
 }
@@ -101,8 +100,11 @@ answer recover_snapshot(handler_context& c) {
   if (!body->root()["checksum"].missing()) fields.refuse("checksum", "cannot be verified: only an uploaded file has a checksum; remove it");
   if (const auto known = check_snapshot_priority(fields.optional_text({"priority"})); !known) fields.refuse(known.error());
   if (fields.failed()) co_return fields.fault();
-  std::vector<std::string> below{"snapshots", std::move(location), "restore"};
-  const auto native = co_await ask_native(c, "POST", std::move(below));
+  const auto call = snapshot_call(c, "POST", "/collections/{name}/snapshots/{id}/restore", location);
+  const rest::typed_body<write_outcome> operation = [&call](rest::handler_context& admitted) {
+    return ops::restore_snapshot(admitted, call.names[0], call.names[1]);
+  };
+  const auto native = co_await rest::run_operation(c, call, operation);
   if (!native) co_return native.error();
   co_return snapshot_work_done(c.http(), "true");
 }

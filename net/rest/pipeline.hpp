@@ -45,6 +45,8 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   void answered_by_server(const http_request& request, int status, ec why) override;
   void discard(std::string body) override;
   boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) override;
+  boost::asio::awaitable<result<void>> run_part(handler_context& outer, const operation_call& call,
+                                                const operation_body& body) override;
   boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why, std::string_view collection) override;
   boost::asio::awaitable<result<void>> count_another(handler_context& outer) override;
   boost::asio::awaitable<result<principal_ptr>> who_now(handler_context& outer) override;
@@ -101,6 +103,8 @@ class pipeline final : public http_handler, public codec_handler, public route_c
                                                     request_outcome& outcome);
   boost::asio::awaitable<result<http_response>> run_called(handler_context& outer, http_request& request, const route_match& match,
                                                            request_outcome& outcome);
+  boost::asio::awaitable<result<void>> admit_part(handler_context& outer, const operation_call& call, http_request& head,
+                                                  const route_match& match, request_outcome& outcome);
   /// Of a route that another one has called, or was about to.
   boost::asio::awaitable<result<void>> record_call(const http_request& request, const route_match& match, const request_outcome& outcome, int status);
   /// The match with the class that the request turned out to need. It may point to `raised`.

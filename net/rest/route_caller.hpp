@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/rest/handler.hpp"
+#include "net/rest/operation_call.hpp"
 #include "net/rest/routes.hpp"
 
 namespace waggle::rest {
@@ -30,6 +30,9 @@ class route_caller {
  public:
   /// The route's own answer, or why there is none. `outer`: of the request that is being answered.
   virtual boost::asio::awaitable<result<http_response>> call(handler_context& outer, route_call what) = 0;
+  /// Implements `run_operation`.
+  virtual boost::asio::awaitable<result<void>> run_part(handler_context& outer, const operation_call& call,
+                                                        const operation_body& body) = 0;
   /// Writes down that `to` was refused before it was called.
   virtual boost::asio::awaitable<void> refused(handler_context& outer, const route& to, ec why, std::string_view collection) = 0;
   /// Lets one more of several requests in that came as one: its rates, and the month's.

@@ -40,7 +40,8 @@ result<body_json> body_json::parse(const http_request& request, bool optional) {
 result<body_json> body_json::parse(handler_context& c, bool optional) {
   auto body = parse(c.http(), optional);
   if (!body || !c.body_shape) return body;
-  const auto renamed = normalize_members(body->root_, *c.body_shape);
+  c.scope.ignored().set_caller(*c.who);
+  const auto renamed = normalize_members(body->root_, *c.body_shape, &c.scope.ignored());
   if (!renamed) return renamed.error();
   if (!*renamed) return body;
   const auto root = body->parser_->parse(**renamed);

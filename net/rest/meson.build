@@ -1,8 +1,8 @@
 # Reading request bodies needs no node: a library of its own, for tests and fuzzers.
 rest_requests_lib = static_library('waggle_rest_requests',
   custom_target(kwargs: core_unit, output: 'rest_requests.unity.cpp', input: [
-    'member_names.cpp', 'request_shape.cpp', 'search_request.cpp', 'text_request.cpp']),
-  include_directories: root_inc, dependencies: [json_dep, query_dep, text_dep])
+    'ignored_members.cpp', 'member_names.cpp', 'request_shape.cpp', 'search_request.cpp', 'text_request.cpp']),
+  include_directories: root_inc, dependencies: [auth_dep, json_dep, query_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, query_dep, text_dep])
 rest_deps = [rest_requests_dep, audit_dep, operations_dep, peers_dep, identity_dep, config_dep,
   metrics_dep, tenancy_dep, metering_dep]

@@ -435,6 +435,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
                {"correlation_id", context.http().correlation_id}, {"traceparent", trace_parent(context.http())}});
   if (const auto stale_ms = std::max(outcome.staleness_ms, scope.seen().staleness_ms); answer && stale_ms)
     answer->headers.push_back({"X-Waggle-Staleness-Ms", std::to_string(*stale_ms)});
+  if (answer && !scope.ignored().empty()) add_warnings(*answer, to, scope);
   if (answer && scope.seen().lost_points != 0) answer->headers.push_back({"X-Waggle-Lost-Points", std::to_string(scope.seen().lost_points)});
   if (answer && node_.members && (is_write(to.permission) || outcome.seen.permission_class != 0)) {
     const auto& members = *node_.members;

@@ -6,6 +6,7 @@
 
 #include "base/text_out.hpp"
 #include "base/time_slice.hpp"
+#include "net/rest/ignored_members.hpp"
 #include "net/rest/member_names.hpp"
 
 namespace waggle::rest {
@@ -66,11 +67,64 @@ failure misspelled_member(std::string_view name, const declared_member& meant) {
   return failure::validation(name, "is unknown; did you mean '" + meant.names.front() + "'?");
 }
 
-/// An undeclared object of options is ignored, so it must hold nothing that changes the result.
-result<void> check_ignored_options(std::string_view key, json_value options, const request_shape& shape) {
+failure unknown_member(std::string_view path, std::string_view name, const request_shape& shape) {
+  const auto found = interpret_name(name, shape);
+  if (found.same != nullptr) return misspelled_member(path, *found.same);
+  if (found.similar != nullptr) return misspelled_member(path, *found.similar);
+  std::string known;
+  for (const auto& member : shape.members) known.append(known.empty() ? "" : ", ").append(member.names.front());
+  return failure::validation(path, "is unknown; the known names are " + known);
+}
+
+/// Where a member stands in the body. It becomes text only when it is reported.
+struct member_path {
+  const member_path* parent = nullptr;
+  std::string_view name;
+
+  [[nodiscard]] std::string text() const {
+    return parent == nullptr ? std::string(name) : parent->text().append(".").append(name);
+  }
+};
+
+std::string_view advice_on_ignored(const member_path& path, const request_shape& shape) {
+  const bool has_payload = find_declared(shape, "payload") != nullptr;
+  if (has_payload) return "to store it, put it into payload";
+  const auto* meaning = meaning_of(fold_member_name(path.name));
+  const auto meant = meaning == nullptr ? path.name : meaning->names.front();
+  if (meant == "payload" && find_declared(shape, "filter") != nullptr) return "put conditions into filter";
+  if (meant == "payload" && find_declared(shape, "metric") != nullptr)
+    return "give settings such as metric at the top level";
+  if (meant == "metric" || meant == "dimension") return meaning->remedy;
+  if ((meant == "query" || meant == "text") && shape.permission == 'R' && find_declared(shape, "vector") != nullptr)
+    return "POST /collections/{name}/query takes text beside vector";
+  return "this route does not read it";
+}
+
+bool is_object_of_options(std::string_view key, json_value value) {
   constexpr auto containers =
       std::to_array<std::string_view>({"options", "opts", "config", "settings", "params", "parameters"});
-  if (!options.is_object() || std::ranges::count(containers, fold_member_name(key)) == 0) return {};
+  return value.is_object() && std::ranges::count(containers, fold_member_name(key)) > 0;
+}
+
+void report_ignored(ignored_members& ignored, const member_path& path, json_value value, const request_shape& shape) {
+  if (value.is_null() || (value.is_string() && value.as_string().empty())) return;
+  if ((value.is_array() || value.is_object()) && value.size() == 0) return;
+  const auto text = path.text();
+  // Every write waits. The other is read, but declaring it would refuse its typos, which releases accept.
+  if (text == "wait" || text == "quantization.enabled") return;
+  if (is_owner_name(path.name))
+    return ignored.add_owner(text, value.is_string() ? std::string(value.as_string()) : value.to_text());
+  ignored.add(text, advice_on_ignored(path, shape));
+  if (!is_object_of_options(path.name, value)) return;
+  for (const auto field : value.as_object()) {
+    end_slice_if_over();
+    if (is_owner_name(field.key)) report_ignored(ignored, {&path, field.key}, json_value(field.value), shape);
+  }
+}
+
+/// An undeclared object of options is ignored, so it must hold nothing that changes the result.
+result<void> check_ignored_options(std::string_view key, json_value options, const request_shape& shape) {
+  if (!is_object_of_options(key, options)) return {};
   for (const auto field : options.as_object()) {
     end_slice_if_over();
     auto name = interpret_name(field.key, shape);
@@ -92,9 +146,12 @@ bool repeats_collection(json_value object, simdjson::dom::key_value_pair field) 
 
 class member_normalizer {
  public:
+  explicit member_normalizer(ignored_members* ignored) : ignored_(ignored) {}
+
   result<void> check(json_value json, const request_shape& shape) {
     if (json.is_object()) return check_object(json, shape);
     if (!json.is_array()) return {};
+    if (shape.strict && json.size() > 0 && !(*json.as_array().begin()).is_object()) return {};  // a dense vector
     for (const auto item : json.as_array()) {
       end_slice_if_over();
       if (!item.is_object()) continue;
@@ -120,13 +177,28 @@ class member_normalizer {
  private:
   using given_members = std::map<const declared_member*, simdjson::dom::key_value_pair>;
 
+  result<void> check_nested(simdjson::dom::key_value_pair field, const request_shape& shape) {
+    const member_path path{inside_, field.key};
+    inside_ = &path;
+    auto checked = check(json_value(field.value), shape);
+    inside_ = path.parent;
+    return checked;
+  }
+
+  result<void> ignore(simdjson::dom::key_value_pair field, const request_shape& shape) {
+    if (ignored_ != nullptr) report_ignored(*ignored_, {inside_, field.key}, json_value(field.value), shape);
+    return {};
+  }
+
   result<void> check_object(json_value object, const request_shape& shape) {
     bool all_declared = true;
     for (const auto field : object.as_object()) {
       const auto* member = find_declared(shape, field.key);
+      if (member == nullptr && shape.strict)
+        return unknown_member(member_path{inside_, field.key}.text(), field.key, shape);
       all_declared = all_declared && member != nullptr;
       if (member == nullptr || !member->nested) continue;
-      if (auto checked = check(json_value(field.value), *member->nested); !checked) return checked;
+      if (auto checked = check_nested(field, *member->nested); !checked) return checked;
     }
     return all_declared ? result<void>() : check_undeclared(object, shape);
   }
@@ -153,20 +225,21 @@ class member_normalizer {
     if (name.same == nullptr) {
       if (auto checked = check_ignored_options(field.key, value, shape); !checked) return checked;
       if (name.significant != nullptr) return unset ? result<void>() : unsupported_member(field.key, *name.significant);
-      if (name.similar == nullptr || value.is_null() || given.contains(name.similar)) return {};
+      if (name.similar == nullptr || value.is_null() || given.contains(name.similar)) return ignore(field, shape);
       return misspelled_member(field.key, *name.similar);
     }
     if (unset && !name.respelled && !value.is_bool() && !value.is_number()) return {};
     const auto other = given.find(name.same);
     if (other != given.end() && !other->second.value.is_null()) {
       const bool matters = !unset && (name.respelled || name.significant != nullptr);
-      if (!matters || value.to_text() == json_value(other->second.value).to_text()) return {};
+      if (value.to_text() == json_value(other->second.value).to_text()) return {};
+      if (!matters) return ignore(field, shape);
       return failure::validation(field.key, "contradicts '" + std::string(other->second.key) + "'; send one of them");
     }
     if (other != given.end()) new_names_[other->second.key.data()] = {};
     given.insert_or_assign(name.same, field);
     new_names_[field.key.data()] = name.same_name;
-    return name.same->nested ? check(value, *name.same->nested) : result<void>();
+    return name.same->nested ? check_nested(field, *name.same->nested) : result<void>();
   }
 
   void write_object(json_writer& out, json_value object, const request_shape& shape) const {
@@ -187,6 +260,8 @@ class member_normalizer {
 
   /// By the address of the key in the parsed document. An empty name drops the member.
   std::map<const char*, std::string_view> new_names_;
+  ignored_members* ignored_;
+  const member_path* inside_ = nullptr;
 };
 
 std::optional<bool> parse_flag(std::string_view text) {
@@ -197,9 +272,12 @@ std::optional<bool> parse_flag(std::string_view text) {
 
 }  // namespace
 
-result<std::optional<std::string>> normalize_members(json_value json, const request_shape& shape) {
-  member_normalizer normalizer;
+result<std::optional<std::string>> normalize_members(json_value json, const request_shape& shape,
+                                                     ignored_members* ignored) {
+  member_normalizer normalizer(ignored);
   if (auto checked = normalizer.check(json, shape); !checked) return checked.error();
+  if (shape.deletes && ignored != nullptr)
+    if (auto checked = ignored->check_delete(); !checked) return checked.error();
   std::optional<std::string> text;
   if (normalizer.renames()) {
     json_writer out(text.emplace());
@@ -216,6 +294,7 @@ result<void> check_parameter(std::string_view name, std::string& value, const re
     value = *flag ? "true" : "false";
     return {};
   }
+  if (shape.strict) return unknown_member(name, name, shape);
   if (value.empty() && shape.permission == 'R') return {};
   const auto found = interpret_name(name, shape);
   if (found.same != nullptr && (found.respelled || found.significant != nullptr))

@@ -1,7 +1,7 @@
 #pragma once
 // The members that a request object declares, and what happens to all others (ADR 0054): another spelling or a synonym
-// is renamed, a typo or an unsupported member that would change the result is refused, and the rest is ignored.
-// Pure; any thread.
+// is renamed, a typo or an unsupported member that would change the result is refused, and the rest is ignored
+// and reported (ADR 0112). Pure; any thread.
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,11 +11,14 @@
 
 namespace waggle::rest {
 
+class ignored_members;
 struct declared_member;
 
 struct request_shape {
   char permission = 'R';  ///< the route's class, or `written_item`
   std::vector<declared_member> members;
+  bool strict = false;   ///< every undeclared name is refused
+  bool deletes = false;  ///< an owner among the ignored members is refused
 };
 
 struct declared_member {
@@ -26,7 +29,8 @@ struct declared_member {
 
 /// The text of `json` with its members renamed, or nothing when no member needs it. VALIDATION_ERROR names a refused
 /// member. A request that uses only declared names costs one pass over its keys and no allocation.
-result<std::optional<std::string>> normalize_members(json_value json, const request_shape& shape);
+result<std::optional<std::string>> normalize_members(json_value json, const request_shape& shape,
+                                                     ignored_members* ignored = nullptr);
 
 /// The same rules for a query parameter, but another spelling is refused: a request is routed by its parameters before
 /// they are checked. The `value` of a boolean becomes `true` or `false`.

@@ -85,7 +85,7 @@ failure no_local_identity() {
 }
 
 wanted_grant read_grant(decoder& d, wanted_grant grant) {
-  const auto root = d.root();
+  const json_value root = d.root();
   if (const auto list = root["permissions"]; !list.missing())
     grant.permissions = read_words(d, list, "permissions", is_local_permission);
   if (const auto list = root["allowed_functions"]; list.is_null())

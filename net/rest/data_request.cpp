@@ -2,7 +2,7 @@
 
 namespace waggle::rest {
 
-result<std::string> collection_of(handler_context& c, json_value root) {
+result<std::string> collection_of(handler_context& c, json_members root) {
   if (!root.is_object()) return failure::validation("body", "must be a JSON object");
   const auto named = root["collection"];
   std::string text;

@@ -20,7 +20,7 @@ class stopwatch {
 };
 
 /// The body's `collection`, else header X-Waggle-Collection, else 400.
-result<std::string> collection_of(handler_context& c, json_value root);
+result<std::string> collection_of(handler_context& c, json_members root);
 result<void> batch_fits(handler_context& c, json_value list, std::string_view field);
 /// `config.atomic` of a batch: all of its items are written, or none.
 result<bool> read_atomic(json_value root);

@@ -9,7 +9,7 @@
 
 namespace waggle::rest {
 
-result<std::optional<filter>> read_filter(json_value root) {
+result<std::optional<filter>> read_filter(json_members root) {
   const auto json = root["filter"];
   if (json.missing()) return std::optional<filter>{};
   auto parsed = filter::parse(json, &word_tokens);

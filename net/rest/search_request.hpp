@@ -19,6 +19,6 @@ std::string read_query_text(decoder& fields, aliases names, bool required = true
 /// `query_sparse`, of 65,536 entries at most; empty when absent.
 sparse_vector read_query_sparse(decoder& fields);
 /// The member `filter`; nullopt when absent.
-result<std::optional<filter>> read_filter(json_value root);
+result<std::optional<filter>> read_filter(json_members root);
 
 }  // namespace waggle::rest

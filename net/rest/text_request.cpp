@@ -19,7 +19,7 @@ ops::text_options read_text_options(decoder& d, const ops::text_options& default
   return o;
 }
 
-result<ops::text_item> read_text(const json_value& json, const ops::text_options& defaults, std::size_t payload_bytes_max) {
+result<ops::text_item> read_text(const json_members& json, const ops::text_options& defaults, std::size_t payload_bytes_max) {
   decoder d(json, "texts", R"({"text": "..."})");
   ops::text_item item;
   item.text = d.text({"text"});

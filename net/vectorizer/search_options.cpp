@@ -66,7 +66,7 @@ ops::search_options options_reader::read(rest::decoder& fields, rest::aliases li
   options.limit = fields.integer(limit, std::min(limits::search_limit_default, limit_max_), 1, limit_max_, true);
   if (const auto threshold = fields.optional_number({"threshold", "score_threshold", "similarity_threshold"}))
     options.threshold = static_cast<float>(*threshold);
-  result<json_value> request = fields.root();
+  result<json_value> request = static_cast<json_value>(fields.root());
   if (const auto given = fields.object({"filter"}); is_value_map(given) || context.size() > 0)
     request = translated_filters_.emplace_back().parse(translate(given, context));
   if (!request) {

@@ -15,7 +15,7 @@ struct default_space {
 };
 
 /// Adds what `object` says. In `config`, Vectorizer's Go and C# SDKs send 0 or "" for what is not set, and C# sends the metric's number.
-result<void> read_vector_space(json_value object, bool sdk_config, default_space& space) {
+result<void> read_vector_space(json_members object, bool sdk_config, default_space& space) {
   decoder fields(object);
   if (const auto given = fields.member({"dimension", "size"}); given.present()) {
     std::uint64_t dimension = 0;
@@ -58,7 +58,7 @@ std::optional<std::string> read_description(decoder& fields) {
   return text;
 }
 
-result<collection_config> read_config(json_value root, const collection_default_settings& defaults,
+result<collection_config> read_config(json_members root, const collection_default_settings& defaults,
                                       const name_reduction& reduce) {
   decoder body(root);
   collection_config config;
@@ -80,29 +80,29 @@ result<collection_config> read_config(json_value root, const collection_default_
   config.description = read_description(body).value_or("");
   config.embedding_provider = body.optional_text({"embedding_provider"}).value_or(defaults.embedding_provider);
   config.hnsw = {defaults.hnsw_m, defaults.hnsw_ef_construction, defaults.hnsw_ef_search};
-  if (const auto hnsw = body.object({"hnsw", "hnsw_config"}); hnsw.present()) {
-    decoder h(hnsw);
+  if (const auto hnsw = body.section({"hnsw", "hnsw_config"})) {
+    decoder h(*hnsw);
     read_hnsw(h, config.hnsw);
     if (h.failed()) body.refuse(h.fault());
   }
   if (config.measure != metric::manhattan) config.quantization = defaults.quantization;
-  if (const auto quantization = body.object({"quantization"}); quantization.present()) {
-    decoder q(quantization);
+  if (const auto quantization = body.section({"quantization"})) {
+    decoder q(*quantization);
     const bool on = q.boolean({"enabled"}, true);
     config.quantization = q.optional_text({"type"}).value_or("none");
     if (!on) config.quantization = "none";
     if (q.failed()) body.refuse(q.fault());
   }
   if (!encoding_of(config.quantization)) body.refuse("quantization.type", "must be none, sq8, pq or binary");
-  if (const auto sharding = body.object({"sharding"}); sharding.present()) {
-    decoder s(sharding);
+  if (const auto sharding = body.section({"sharding"})) {
+    decoder s(*sharding);
     config.shard_count = static_cast<std::uint32_t>(s.integer({"shard_count"}, 1, 1, 64));
     if (s.failed()) body.refuse(s.fault());
   }
   config.replication_factor = static_cast<std::uint32_t>(body.integer({"replication_factor"}, 1, 1, 16));
   config.write_consistency_factor = static_cast<std::uint32_t>(body.integer({"write_consistency_factor"}, 1, 1, 16));
-  if (const auto graph = body.object({"graph"}); graph.present()) {
-    decoder g(graph);
+  if (const auto graph = body.section({"graph"})) {
+    decoder g(*graph);
     if (g.boolean({"enabled"}, false)) return failure(ec::not_implemented, "Graph collections are not available yet");
   }
   if (body.failed()) return body.fault();

@@ -19,7 +19,7 @@ result<void> check_replication_factor(std::uint64_t factor, const settings& node
 
 /// What a name that a client wrote comes to: a tenant's canonical name to its bare one.
 using name_reduction = std::function<std::string(std::string_view)>;
-result<collection_config> read_config(json_value root, const collection_default_settings& defaults,
+result<collection_config> read_config(json_members root, const collection_default_settings& defaults,
                                       const name_reduction& reduce = {});
 
 }  // namespace waggle::rest

@@ -8,11 +8,11 @@
 
 namespace waggle::rest {
 
-decoder::decoder(json_value body) : body_(body) {
+decoder::decoder(json_members body) : body_(body) {
   if (!body_.is_object()) refuse("body", "must be a JSON object");
 }
 
-decoder::decoder(json_value element, std::string_view field, std::string_view example) : body_(element) {
+decoder::decoder(json_members element, std::string_view field, std::string_view example) : body_(element) {
   if (!body_.is_object()) refuse(field, "each item must be a JSON object, such as " + std::string(example));
 }
 
@@ -33,6 +33,11 @@ json_value decoder::member(aliases names) const {
   for (const auto name : names)
     if (const auto value = body_[name]; !value.missing()) return value;
   return {};
+}
+
+std::optional<json_members> decoder::section(aliases names) {
+  if (const auto nested = object(names); nested.present()) return json_members(nested);
+  return body_.section(*names.begin());
 }
 
 std::string decoder::text(aliases names) {

@@ -11,6 +11,7 @@
 
 #include "base/json.hpp"
 #include "base/names.hpp"
+#include "storage/json/json_members.hpp"
 #include "storage/types.hpp"
 
 namespace waggle::rest {
@@ -19,9 +20,9 @@ using aliases = std::initializer_list<std::string_view>;
 
 class decoder {
  public:
-  explicit decoder(json_value body);
+  explicit decoder(json_members body);
   /// For an element of the list `field`. `example` shows one in the error for what is no object.
-  decoder(json_value element, std::string_view field, std::string_view example);
+  decoder(json_members element, std::string_view field, std::string_view example);
 
   bool failed() const { return fault_.has_value(); }
   const failure& fault() const { return *fault_; }
@@ -30,7 +31,7 @@ class decoder {
 
   /// The first present, non-null member among the names; not present() when there is none.
   json_value member(aliases names) const;
-  json_value root() const { return body_; }
+  json_members root() const { return body_; }
   /// The name that the client used; the first one when it used none. Errors name it.
   std::string_view used(aliases names) const;
 
@@ -47,6 +48,8 @@ class decoder {
   std::vector<float> floats(aliases names);  ///< required
   std::optional<std::vector<float>> optional_floats(aliases names);
   json_value object(aliases names);  ///< not present() when absent
+  /// The members of a nested object; none when absent.
+  std::optional<json_members> section(aliases names);
   json_value array(aliases names);   ///< required
   /// A point id: a string, or an integer 0…2^64−1.
   std::optional<point_id> id(aliases names);
@@ -56,7 +59,7 @@ class decoder {
   sparse_vector sparse(aliases names);
 
  private:
-  json_value body_;
+  json_members body_;
   std::optional<failure> fault_;
 };
 

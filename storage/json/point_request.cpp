@@ -11,7 +11,7 @@ std::int64_t read_expiry(decoder& fields) {
   return static_cast<std::int64_t>(fields.optional_integer({"expires_at"}, 1, expires_ms_max).value_or(0));
 }
 
-result<point> read_point(const json_value& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max) {
+result<point> read_point(const json_members& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max) {
   end_slice_if_over();
   decoder d(json, "points", R"({"id": "a", "vector": [0.1, 0.2]})");
   point p;

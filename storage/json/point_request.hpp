@@ -15,7 +15,7 @@ std::size_t points_in(json_value root);
 /// `expires_at`, Unix milliseconds; 0 when absent or null: the point ends as its collection says.
 std::int64_t read_expiry(decoder& fields);
 /// One point; without an id it gets a fresh UUIDv4.
-result<point> read_point(const json_value& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max = limits::sparse_entries_max);
+result<point> read_point(const json_members& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max = limits::sparse_entries_max);
 /// `why`, naming the point that it is about if the request has several.
 failure about_point(failure why, std::size_t index, std::size_t points);
 /// {batch: {ids, vectors, payloads?}} as a list of points; {points: [...]} likewise. Validated as a whole. `id_of(n)`: for the n-th point, if it has none.

@@ -113,7 +113,7 @@ result<vector_space> read_named_space(std::string_view name, const json_value& j
   return space;
 }
 
-result<void> read_vector_schema(const json_value& root, collection_config& config) {
+result<void> read_vector_schema(const json_members& root, collection_config& config) {
   decoder fields(root);
   const auto named = fields.object({"named_vectors"});
   config.vectors.default_optional = fields.boolean({"optional_vector"}, named.size() > 0);

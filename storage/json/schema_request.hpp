@@ -2,6 +2,7 @@
 // A collection's vector schema as JSON, on the native routes and in backups. Pure; any thread.
 #include "base/json.hpp"
 #include "base/text_out.hpp"
+#include "storage/json/json_members.hpp"
 #include "storage/log/operation.hpp"
 
 namespace waggle::rest {
@@ -19,7 +20,7 @@ result<void> check_quantization(metric measure, std::string_view quantization);
 result<vector_space> read_named_space(std::string_view name, const json_value& json, const collection_config& of);
 
 /// Reads `named_vectors`, `datatype` and `optional_vector` into `config.vectors`.
-result<void> read_vector_schema(const json_value& root, collection_config& config);
+result<void> read_vector_schema(const json_members& root, collection_config& config);
 /// The same members, if the collection has any of this.
 void write_vector_schema(json_writer& w, const collection_config& config);
 

@@ -7,8 +7,9 @@ query_lib = static_library('waggle_query',
   custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: ['example_search.cpp', 'group_search.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
-operations_deps = [query_dep, client_dep, metering_dep, tenancy_dep]
+operations_deps = [query_dep, bm25_vectors_dep, client_dep, metering_dep, tenancy_dep]
 operations_lib = static_library('waggle_operations',
+  custom_target(kwargs: async_unit, output: 'inference.unity.cpp', input: ['inference.cpp']),
   custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
     'admission.cpp', 'collections.cpp', 'lost_vectors.cpp', 'notes.cpp', 'queries.cpp', 'ranking.cpp', 'rerank.cpp', 'search.cpp']),
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [

@@ -7,17 +7,16 @@
 
 namespace waggle::ops {
 
-reply<embedder::vectors> text_write::embed(const collection_config& config, const std::vector<std::string>& texts) {
-  const auto& provider = config.embedding_provider;
-  if (!c_.db.providers().is_remote(provider))
-    co_return co_await c_.db.embed(c_.scope, provider, texts, config.dimension);
-  if (auto fits = c_.db.providers().check(provider, config.dimension); !fits) co_return fits.error();
+reply<embedder::vectors> text_write::embed(const std::string& provider, std::size_t dimension,
+                                           const std::vector<std::string>& texts) {
+  if (!c_.db.providers().is_remote(provider)) co_return co_await c_.db.embed(c_.scope, provider, texts, dimension);
+  if (auto fits = c_.db.providers().check(provider, dimension); !fits) co_return fits.error();
   if (!is_replay_.has_value()) {
     const auto known = co_await c_.db.has_outcome(c_.scope);
     if (!known) co_return known.error();
     is_replay_ = *known;
   }
-  if (*is_replay_) co_return embedder::vectors(texts.size(), std::vector<float>(config.dimension, 1));
+  if (*is_replay_) co_return embedder::vectors(texts.size(), std::vector<float>(dimension, 1));
   const bool may_be_retried = !c_.scope.request_key().empty();
   co_return co_await c_.db.embed_remotely(c_.scope, provider, texts, may_be_retried);
 }

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/limits.hpp"
+#include "net/qdrant/documents.hpp"
 #include "net/qdrant/members.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/payload/payload.hpp"
@@ -12,8 +13,18 @@ namespace waggle::qdrant {
 namespace {
 
 result<void> check_no_inference(const json_value& json, std::string_view field) {
-  if (!json["model"].is_string()) return {};
-  return unsupported(field, "inference from a text, image or object with a model is not supported; send an array of numbers");
+  if (!asks_inference(json)) return {};
+  return unsupported(field, "inference with a model is not supported in this place; send an array of numbers");
+}
+
+using document_list = std::vector<point_document>;
+
+result<void> add_document(const json_value& json, std::size_t number, std::string_view name, std::string_view field, document_list* documents) {
+  if (documents == nullptr) return check_no_inference(json, field);
+  auto read = read_document(json, field);
+  if (!read) return read.error();
+  documents->push_back({number, std::string(name), std::move(*read)});
+  return {};
 }
 
 bool is_by_name(const json_value& json) { return json.is_object() && !(json["indices"].present() && json["values"].present()); }
@@ -49,11 +60,36 @@ result<void> add_vector(named_vector v, std::string_view field, const vector_cat
   return {};
 }
 
+/// An object by name, in which some vectors are documents.
+result<void> add_mixed(const json_value& given, std::size_t number, const vector_catalog& vectors, point& into, document_list* documents) {
+  std::vector<std::string_view> names;
+  for (const auto member : given.as_object()) {
+    const json_value value(member.value);
+    if (const auto known = vectors.require(member.key, "vector"); !known) return known.error();
+    if (std::ranges::count(names, member.key) != 0) return failure::validation("vector", "names a vector twice");
+    names.push_back(member.key);
+    if (asks_inference(value)) {
+      if (auto added = add_document(value, number, member.key, "vector", documents); !added) return added;
+      continue;
+    }
+    auto v = rest::read_vector_value(value, "vector");
+    if (!v) return in_qdrant_words(v.error(), number);
+    v->name = member.key;
+    if (auto added = add_vector(std::move(*v), "vector", vectors, into); !added) return added;
+  }
+  return {};
+}
+
 /// One column of `batch.vectors`.
-result<void> add_column(const json_value& column, std::string_view name, const vector_catalog& vectors, std::vector<point>& points) {
+result<void> add_column(const json_value& column, std::string_view name, const vector_catalog& vectors, std::vector<point>& points, document_list* documents) {
   if (!column.is_array() || column.size() != points.size()) return failure::validation("batch.vectors", "must be an array, as long as ids");
   std::size_t number = 0;
   for (const auto element : column.as_array()) {
+    if (asks_inference(json_value(element))) {
+      if (auto added = add_document(json_value(element), number, name, "batch.vectors", documents); !added) return at_point(added.error(), number, points.size());
+      ++number;
+      continue;
+    }
     auto v = read_vector(json_value(element), "batch.vectors");
     if (!v) return at_point(in_qdrant_words(v.error(), number), number, points.size());
     if (!name.empty()) v->name = name;
@@ -63,7 +99,7 @@ result<void> add_column(const json_value& column, std::string_view name, const v
   return {};
 }
 
-result<point> read_one(const json_value& json, std::size_t number, const vector_catalog& vectors, std::size_t payload_bytes_max) {
+result<point> read_one(const json_value& json, std::size_t number, const vector_catalog& vectors, std::size_t payload_bytes_max, document_list* documents) {
   rest::decoder d(json);
   point p;
   auto id = d.id({"id"});
@@ -71,12 +107,12 @@ result<point> read_one(const json_value& json, std::size_t number, const vector_
   p.payload = d.payload({"payload"}, payload_bytes_max);
   if (d.failed()) return d.fault();
   p.id = std::move(*id);
-  if (auto read = read_point_vectors(json, number, vectors, p); !read) return read.error();
+  if (auto read = read_point_vectors(json, number, vectors, p, documents); !read) return read.error();
   return p;
 }
 
 /// Columns as rows.
-result<std::vector<point>> read_batch(const json_value& batch, const vector_catalog& vectors, std::size_t payload_bytes_max) {
+result<std::vector<point>> read_batch(const json_value& batch, const vector_catalog& vectors, std::size_t payload_bytes_max, document_list* documents) {
   rest::decoder d(batch);
   const auto ids = d.array({"ids"});
   const auto payloads = d.member({"payloads"});
@@ -90,10 +126,10 @@ result<std::vector<point>> read_batch(const json_value& batch, const vector_cata
     points.emplace_back().id = std::move(*id);
   }
   if (const auto given = batch["vectors"]; !given.is_object()) {
-    if (auto added = add_column(given, "", vectors, points); !added) return added.error();
+    if (auto added = add_column(given, "", vectors, points, documents); !added) return added.error();
   } else {
     for (const auto member : given.as_object())
-      if (auto added = add_column(json_value(member.value), member.key, vectors, points); !added) return added.error();
+      if (auto added = add_column(json_value(member.value), member.key, vectors, points, documents); !added) return added.error();
   }
   if (!payloads.present()) return points;
   std::size_t i = 0;
@@ -167,16 +203,17 @@ result<named_vector> read_vector(const json_value& json, std::string_view field)
   return v;
 }
 
-result<void> read_point_vectors(const json_value& json, std::size_t number, const vector_catalog& vectors, point& into) {
+result<void> read_point_vectors(const json_value& json, std::size_t number, const vector_catalog& vectors, point& into, document_list* documents) {
   if (auto checked = check_members(json, request_kind::point); !checked) return checked;
   const auto given = json["vector"];
-  if (!is_by_name(given) || given["model"].is_string()) {
+  if (asks_inference(given)) return add_document(given, number, "", "vector", documents);
+  if (!is_by_name(given)) {
     auto v = read_vector(given, "vector");
     if (!v) return in_qdrant_words(v.error(), number);
     return add_vector(std::move(*v), "vector", vectors, into);
   }
   for (const auto member : given.as_object())
-    if (auto plain = check_no_inference(json_value(member.value), "vector"); !plain) return plain;
+    if (asks_inference(json_value(member.value))) return add_mixed(given, number, vectors, into, documents);
   auto all = rest::read_named_vectors(given, "vector");
   if (!all) return in_qdrant_words(all.error(), number);
   for (auto& v : *all)
@@ -184,16 +221,16 @@ result<void> read_point_vectors(const json_value& json, std::size_t number, cons
   return {};
 }
 
-result<std::vector<point>> read_points(json_value root, const vector_catalog& vectors, std::size_t payload_bytes_max) {
+result<std::vector<point>> read_points(json_value root, const vector_catalog& vectors, std::size_t payload_bytes_max, document_list* documents) {
   if (!root["batch"].missing() && root["points"].size() > 0) return failure::validation("points", "cannot be combined with `batch`; send one of them");
   rest::decoder d(root);
-  if (const auto batch = d.object({"batch"}); batch.present()) return read_batch(batch, vectors, payload_bytes_max);
+  if (const auto batch = d.object({"batch"}); batch.present()) return read_batch(batch, vectors, payload_bytes_max, documents);
   const auto list = d.array({"points"});
   if (d.failed()) return d.fault();
   std::vector<point> points;
   points.reserve(list.size());
   for (const auto element : list.as_array()) {
-    auto p = read_one(json_value(element), points.size(), vectors, payload_bytes_max);
+    auto p = read_one(json_value(element), points.size(), vectors, payload_bytes_max, documents);
     if (!p) return at_point(p.error(), points.size(), list.size());
     points.push_back(std::move(*p));
   }

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/operations/document.hpp"
 #include "actors/operations/query.hpp"
 #include "base/text_out.hpp"
 #include "storage/json/decoder.hpp"
@@ -22,10 +23,13 @@ selection read_selection(rest::decoder& fields, const vector_catalog& vectors, b
 result<named_vector> read_vector(const json_value& json, std::string_view field);
 
 /// The `vector` of the `number`-th point that is written: an object by name, or the vector without a name alone.
-result<void> read_point_vectors(const json_value& json, std::size_t number, const vector_catalog& vectors, point& into);
+/// Texts in the place of vectors go to `documents`, and are refused if that is null.
+result<void> read_point_vectors(const json_value& json, std::size_t number, const vector_catalog& vectors, point& into,
+                                std::vector<point_document>* documents = nullptr);
 
 /// {points: […]} or {batch: {ids, vectors, payloads?}}, validated as a whole.
-result<std::vector<point>> read_points(json_value root, const vector_catalog& vectors, std::size_t payload_bytes_max);
+result<std::vector<point>> read_points(json_value root, const vector_catalog& vectors, std::size_t payload_bytes_max,
+                                       std::vector<point_document>* documents = nullptr);
 
 void write_id(json_writer& w, std::string_view id, bool integer);
 /// Writes `payload` and `vector`, as far as they are asked for, into the open object.

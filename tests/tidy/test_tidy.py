@@ -93,6 +93,7 @@ DOORS = {
     r"unicode/": ["storage/text/", "subprojects/graph_query/graph_query/values/unicode.cpp", "subprojects/graph_query/graph_query/temporal/zone_rules.cpp"],
     r"pcre2": ["subprojects/graph_query/graph_query/values/regex.cpp"],
     r"libstemmer": ["storage/text/"],
+    r"murmurhash": ["storage/text/bm25_vectors.cpp"],
     r"raft\.h": ["cluster/raft/"],
     r"caf/": ["actors/"],
     # tools/mock-hub is the other side of the wire: it has doors of its own to HTTP, TLS and YAML.

@@ -14,9 +14,11 @@ field strict_mode_config StrictModeConfig;
 field replication_factor ?uint32;
 field write_consistency_factor ?uint32;
 field metadata %Value;
+field id_tracker IdTrackerParams;
+field rescoring_strategy ?RescoringStrategy;
 
 enum Distance: UnknownDistance> Cosine>Cosine Euclid>Euclid Dot>Dot Manhattan>Manhattan;
-enum Datatype: Default> Float32 Uint8 Float16 Turbo4;
+enum Datatype: Default> Float32 Uint8 Float16 Turbo4 Turbo8 Turbo16;
 enum Memory: MemoryUnknown> Cold Cached Pinned;
 enum Modifier: None Idf;
 enum MultiVectorComparator: MaxSim;
@@ -32,8 +34,13 @@ SparseIndexConfig: 1 full_scan_threshold ?uint64, 2 on_disk, 3 datatype ?Datatyp
 SparseVectorParams: 1 index SparseIndexConfig, 2 modifier ?Modifier;
 SparseVectorConfig bare: 1 map %SparseVectorParams;
 
+enum IndexingAlgorithm: IndexingAlgorithmUnknown> IndexingAlgorithmAuto>auto IndexingAlgorithmHnsw>hnsw;
+enum IndexingEffort: IndexingEffortUnknown> IndexingEffortLow>low IndexingEffortMedium>medium IndexingEffortHigh>high
+  IndexingEffortXHigh>xhigh;
+enum RescoringStrategy: RescoringAuto>auto RescoringBySegment>by_segment RescoringByShard>by_shard;
 HnswConfigDiff: 1 m ?uint64, 2 ef_construct ?uint64, 3 full_scan_threshold ?uint64, 4 max_indexing_threads ?uint64,
-  5 on_disk, 6 payload_m ?uint64, 7 inline_storage ?bool, 8 memory;
+  5 on_disk, 6 payload_m ?uint64, 7 inline_storage ?bool, 8 memory, 9 indexing_algorithm ?IndexingAlgorithm,
+  10 indexing_effort ?IndexingEffort;
 WalConfigDiff: 1 wal_capacity_mb ?uint64, 2 wal_segments_ahead ?uint64, 3 wal_retain_closed ?uint64;
 enum MaxOptimizationThreads.Setting: Auto;
 MaxOptimizationThreads bare empty=omit: 1 value |uint64, 2 setting |MaxOptimizationThreads.Setting;
@@ -43,12 +50,13 @@ OptimizersConfigDiff: 1 deleted_threshold ?double, 2 vacuum_min_vector_number ?u
   8 deprecated_max_optimization_threads ?uint64 >max_optimization_threads fallback,
   9 max_optimization_threads MaxOptimizationThreads, 10 prevent_unoptimized ?bool;
 PayloadStorageParams: 1 memory;
+IdTrackerParams: 1 memory;
 
 enum QuantizationType: UnknownQuantization> Int8;
 enum CompressionRatio: x4 x8 x16 x32 x64;
 enum BinaryQuantizationEncoding: OneBit TwoBits OneAndHalfBits;
 enum BinaryQuantizationQueryEncoding.Setting: Default Binary Scalar4Bits>scalar4bits Scalar8Bits>scalar8bits;
-enum TurboQuantBitSize: Bits1 Bits1_5 Bits2 Bits4;
+enum TurboQuantBitSize: Bits1 Bits1_5 Bits2 Bits4 Bits8;
 ScalarQuantization: 1 type QuantizationType, 2 quantile ?float, 3 always_ram, 4 memory;
 ProductQuantization: 1 compression CompressionRatio, 2 always_ram, 3 memory;
 BinaryQuantizationQueryEncoding bare empty=omit: 4 setting |BinaryQuantizationQueryEncoding.Setting;
@@ -72,24 +80,28 @@ StrictModeConfig: 1 enabled ?bool, 2 max_query_limit ?uint32, 3 max_timeout ?uin
   13 max_collection_payload_size_bytes ?uint64, 14 filter_max_conditions ?uint64, 15 condition_max_size ?uint64,
   16 multivector_config StrictModeMultivectorConfig, 17 sparse_config StrictModeSparseConfig,
   18 max_points_count ?uint64, 19 max_payload_index_count ?uint64, 20 search_max_batchsize ?uint64,
-  21 max_resident_memory_percent ?uint32;
+  21 max_resident_memory_percent ?uint32, 23 require_tenant_filter ?bool;
 
-enum TokenizerType: Unknown> Prefix Whitespace Word Multilingual;
+enum TokenizerType: Unknown> Prefix Whitespace Word Multilingual Code;
+enum TextScoringType: Bm25>bm25;
+TextScoringParams: 1 type TextScoringType;
 KeywordPrefixParams empty=true;
-KeywordIndexParams: 1 is_tenant ?bool, 2 on_disk, 3 enable_hnsw, 4 prefix KeywordPrefixParams, 5 memory;
-IntegerIndexParams: 1 lookup ?bool, 2 range ?bool, 3 is_principal ?bool, 4 on_disk, 5 enable_hnsw, 6 memory;
-FloatIndexParams: 1 on_disk, 2 is_principal ?bool, 3 enable_hnsw, 4 memory;
-GeoIndexParams: 1 on_disk, 2 enable_hnsw, 3 memory;
-BoolIndexParams: 1 on_disk, 2 enable_hnsw, 3 memory;
-DatetimeIndexParams: 1 on_disk, 2 is_principal ?bool, 3 enable_hnsw, 4 memory;
-UuidIndexParams: 1 is_tenant ?bool, 2 on_disk, 3 enable_hnsw, 4 memory;
+KeywordIndexParams: 1 is_tenant ?bool, 2 on_disk, 3 enable_hnsw, 4 prefix KeywordPrefixParams, 5 memory,
+  6 nested ?string;
+IntegerIndexParams: 1 lookup ?bool, 2 range ?bool, 3 is_principal ?bool, 4 on_disk, 5 enable_hnsw, 6 memory,
+  7 nested ?string;
+FloatIndexParams: 1 on_disk, 2 is_principal ?bool, 3 enable_hnsw, 4 memory, 5 nested ?string;
+GeoIndexParams: 1 on_disk, 2 enable_hnsw, 3 memory, 4 nested ?string;
+BoolIndexParams: 1 on_disk, 2 enable_hnsw, 3 memory, 4 nested ?string;
+DatetimeIndexParams: 1 on_disk, 2 is_principal ?bool, 3 enable_hnsw, 4 memory, 5 nested ?string;
+UuidIndexParams: 1 is_tenant ?bool, 2 on_disk, 3 enable_hnsw, 4 memory, 5 nested ?string;
 StopwordsSet @stopwords: 1 languages *string, 2 custom *string;
 SnowballParams: 1 language string;
 DisabledStemmer;
 StemmingAlgorithm tagged empty=omit: 1 snowball |SnowballParams, 2 disabled |DisabledStemmer >none;
 TextIndexParams: 1 tokenizer TokenizerType, 2 lowercase ?bool, 3 min_token_len ?uint64, 4 max_token_len ?uint64,
   5 on_disk, 6 stopwords StopwordsSet, 7 phrase_matching ?bool, 8 stemmer StemmingAlgorithm, 9 ascii_folding ?bool,
-  10 enable_hnsw, 11 memory;
+  10 enable_hnsw, 11 memory, 12 scoring TextScoringParams, 13 nested ?string;
 PayloadIndexParams tagged empty=omit: 1 text_index_params |TextIndexParams >text,
   2 integer_index_params |IntegerIndexParams >integer, 3 keyword_index_params |KeywordIndexParams >keyword,
   4 float_index_params |FloatIndexParams >float, 5 geo_index_params |GeoIndexParams >geo,
@@ -101,12 +113,13 @@ CreateCollection: 1 collection_name, 4 hnsw_config, 5 wal_config WalConfigDiff,
   6 optimizers_config OptimizersConfigDiff, 7 shard_number ?uint32, 8 on_disk_payload ?bool, 9 timeout,
   10 vectors_config VectorsConfig >vectors, 11 replication_factor, 12 write_consistency_factor,
   14 quantization_config QuantizationConfig, 15 sharding_method ?ShardingMethod, 16 sparse_vectors_config,
-  17 strict_mode_config, 18 metadata, 19 payload PayloadStorageParams;
+  17 strict_mode_config, 18 metadata, 19 payload PayloadStorageParams, 20 id_tracker, 21 rescoring_strategy;
 CollectionParamsDiff: 1 replication_factor, 2 write_consistency_factor, 3 on_disk_payload ?bool,
-  4 read_fan_out_factor ?uint32, 5 read_fan_out_delay_ms ?uint64, 6 payload PayloadStorageParams;
+  4 read_fan_out_factor ?uint32, 5 read_fan_out_delay_ms ?uint64, 6 payload PayloadStorageParams, 7 id_tracker;
 UpdateCollection: 1 collection_name, 2 optimizers_config OptimizersConfigDiff, 3 timeout,
   4 params CollectionParamsDiff, 5 hnsw_config, 6 vectors_config VectorsConfigDiff >vectors,
-  7 quantization_config QuantizationConfigDiff, 8 sparse_vectors_config, 9 strict_mode_config, 10 metadata;
+  7 quantization_config QuantizationConfigDiff, 8 sparse_vectors_config, 9 strict_mode_config, 10 metadata,
+  11 rescoring_strategy;
 DeleteCollection: 1 collection_name, 2 timeout;
 CollectionOperationResponse: 1 result bool, 2 time;
 
@@ -118,11 +131,12 @@ UpdateQueueInfo: 1 length uint64, 2 deferred_points ?uint64;
 PayloadSchemaInfo: 1 data_type PayloadSchemaType, 2 params PayloadIndexParams, 3 points ?uint64;
 CollectionParams: 3 shard_number uint32, 4 on_disk_payload bool, 5 vectors_config VectorsConfig >vectors,
   6 replication_factor, 7 write_consistency_factor, 8 read_fan_out_factor ?uint32, 9 sharding_method ?ShardingMethod,
-  10 sparse_vectors_config, 11 read_fan_out_delay_ms ?uint64, 12 payload PayloadStorageParams;
+  10 sparse_vectors_config, 11 read_fan_out_delay_ms ?uint64, 12 payload PayloadStorageParams, 13 id_tracker;
 WalConfigDiff#shown: 1 wal_capacity_mb ?uint64 always, 2 wal_segments_ahead ?uint64 always,
   3 wal_retain_closed ?uint64;
 CollectionConfig: 1 params CollectionParams, 2 hnsw_config, 3 optimizer_config OptimizersConfigDiff,
-  4 wal_config WalConfigDiff#shown always, 5 quantization_config QuantizationConfig, 6 strict_mode_config, 7 metadata;
+  4 wal_config WalConfigDiff#shown always, 5 quantization_config QuantizationConfig, 6 strict_mode_config, 7 metadata,
+  8 rescoring_strategy;
 CollectionInfo: 1 status CollectionStatus, 2 optimizer_status OptimizerStatus, 4 segments_count uint64,
   7 config CollectionConfig, 8 payload_schema %PayloadSchemaInfo, 9 points_count ?uint64,
   10 indexed_vectors_count ?uint64, 11 warnings *CollectionWarning, 12 update_queue UpdateQueueInfo;
@@ -188,9 +202,9 @@ SnapshotDescription: 1 name string, 2 creation_time google.protobuf.Timestamp, 3
 CreateSnapshotRequest: 1 collection_name, 2 wait ?bool;
 ListSnapshotsRequest: 1 collection_name;
 DeleteSnapshotRequest: 1 collection_name, 2 snapshot_name string path, 3 wait ?bool;
-CreateFullSnapshotRequest;
+CreateFullSnapshotRequest: 1 wait ?bool;
 ListFullSnapshotsRequest;
-DeleteFullSnapshotRequest: 1 snapshot_name string path;
+DeleteFullSnapshotRequest: 1 snapshot_name string path, 2 wait ?bool;
 CreateSnapshotResponse: 1 snapshot_description SnapshotDescription >result, 2 time;
 ListSnapshotsResponse: 1 snapshot_descriptions *SnapshotDescription >result, 2 time;
 DeleteSnapshotResponse: 1 time;

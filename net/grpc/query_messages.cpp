@@ -18,7 +18,7 @@ QuantizationSearchParams: 1 ignore ?bool, 2 rescore ?bool, 3 oversampling ?doubl
 AcornSearchParams: 1 enable ?bool, 2 max_selectivity ?double;
 IdfParams empty="global": 1 corpus Filter;
 SearchParams: 1 hnsw_ef ?uint64, 2 exact ?bool, 3 quantization QuantizationSearchParams, 4 indexed_only ?bool,
-  5 acorn AcornSearchParams, 6 idf IdfParams;
+  5 acorn AcornSearchParams, 6 idf IdfParams, 7 max_sparse_dims ?uint64;
 LookupLocation: 1 collection_name string >collection, 2 vector_name ?string >vector, 3 shard_key_selector;
 WithLookup: 1 collection string, 2 with_payload, 3 with_vectors WithVectorsSelector;
 
@@ -55,7 +55,10 @@ Expression: 1 constant |float value, 2 variable |string value, 3 condition |Cond
   4 geo_distance |GeoDistance, 5 datetime |string, 6 datetime_key |string, 7 mult |MultExpression,
   8 sum |SumExpression, 9 div |DivExpression, 10 neg |Expression, 11 abs |Expression, 12 sqrt |Expression,
   13 pow |PowExpression, 14 exp |Expression, 15 log10 |Expression, 16 ln |Expression,
-  17 exp_decay |DecayParamsExpression, 18 gauss_decay |DecayParamsExpression, 19 lin_decay |DecayParamsExpression;
+  17 exp_decay |DecayParamsExpression, 18 gauss_decay |DecayParamsExpression, 19 lin_decay |DecayParamsExpression,
+  20 acosh |Expression, 21 max |MaxExpression, 22 min |MinExpression;
+MaxExpression bare: 1 max *Expression;
+MinExpression bare: 1 min *Expression;
 GeoDistance: 1 origin GeoPoint required, 2 to string;
 MultExpression bare: 1 mult *Expression;
 SumExpression bare: 1 sum *Expression;
@@ -78,17 +81,24 @@ RelevanceFeedbackInput: 1 target VectorInput required, 2 feedback *FeedbackItem 
 Mmr: 2 diversity ?float, 3 candidates_limit ?uint32;
 NearestInputWithMmr: 1 nearest VectorInput required, 2 mmr Mmr required;
 Rrf: 1 k ?uint32, 2 weights *float;
+Dbsf: 1 weights *float;
+Bm25Params: 1 k ?float, 2 b ?float;
+TextQuery: 1 query string, 2 bm25 |Bm25Params;
+WithPrefetchScoresSelector bare empty=omit: 1 enable |bool;
+enum BatchErrorMode: FailBatch FailQuery;
 enum Fusion: RRF>rrf DBSF>dbsf;
 enum Sample: Random;
 Query: 1 nearest |VectorInput, 2 recommend |RecommendInput, 3 discover |DiscoverInput, 4 context |ContextInput,
   5 order_by |OrderBy, 6 fusion |Fusion, 7 sample |Sample, 8 formula |Formula flat,
-  9 nearest_with_mmr |NearestInputWithMmr flat, 10 rrf |Rrf, 11 relevance_feedback |RelevanceFeedbackInput;
+  9 nearest_with_mmr |NearestInputWithMmr flat, 10 rrf |Rrf, 11 relevance_feedback |RelevanceFeedbackInput,
+  12 text |TextQuery, 13 dbsf |Dbsf;
 PrefetchQuery: 1 prefetch, 2 query Query, 3 using, 4 filter, 5 params, 6 score_threshold, 7 limit ?uint64,
   8 lookup_from;
 QueryPoints: 1 collection_name, 2 prefetch, 3 query Query, 4 using, 5 filter, 6 params, 7 score_threshold,
   8 limit ?uint64, 9 offset ?uint64, 10 with_vectors, 11 with_payload, 12 read_consistency, 13 shard_key_selector,
-  14 lookup_from, 15 timeout;
-QueryBatchPoints: 1 collection_name, 2 query_points *QueryPoints >searches required, 3 read_consistency, 4 timeout;
+  14 lookup_from, 15 timeout, 16 with_prefetch_scores WithPrefetchScoresSelector;
+QueryBatchPoints: 1 collection_name, 2 query_points *QueryPoints >searches required, 3 read_consistency, 4 timeout,
+  5 on_error ?BatchErrorMode;
 QueryPointGroups: 1 collection_name, 2 prefetch, 3 query Query, 4 using, 5 filter, 6 params, 7 score_threshold,
   8 with_payload, 9 with_vectors, 10 lookup_from, 11 limit ?uint64, 12 group_size ?uint64, 13 group_by string,
   14 read_consistency, 15 with_lookup, 16 timeout, 17 shard_key_selector;

@@ -72,7 +72,8 @@ FieldCondition: 1 key string, 2 match Match, 3 range Range, 4 geo_bounding_box G
   10 is_null ?bool;
 Match: 1 keyword |string >value, 2 integer |int64 >value, 3 boolean |bool >value, 4 text |string,
   5 keywords |RepeatedStrings >any, 6 integers |RepeatedIntegers >any, 7 except_integers |RepeatedIntegers >except,
-  8 except_keywords |RepeatedStrings >except, 9 phrase |string, 10 text_any |string, 11 prefix |string;
+  8 except_keywords |RepeatedStrings >except, 9 phrase |string, 10 text_any |string, 11 prefix |string,
+  12 substring |string;
 RepeatedStrings bare: 1 strings *string;
 RepeatedIntegers bare: 1 integers *int64;
 Range: 1 lt ?double, 2 gt ?double, 3 gte ?double, 4 lte ?double;

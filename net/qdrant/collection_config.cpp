@@ -17,7 +17,8 @@ namespace waggle::qdrant {
 namespace {
 
 /// Kept and shown again: they tune what works otherwise here.
-constexpr std::array<std::string_view, 6> kept = {"hnsw_config", "quantization_config", "optimizers_config", "wal_config", "on_disk_payload", "payload"};
+constexpr std::array<std::string_view, 8> kept = {"hnsw_config", "quantization_config", "optimizers_config", "wal_config", "on_disk_payload", "payload",
+                                                  "id_tracker", "rescoring_strategy"};
 
 /// The settings of a collection. Clients put them at the top of the body, in `config`, or in the `params` of either.
 class collection_body {
@@ -85,7 +86,16 @@ std::string with_asked(const std::string& own, const std::map<std::string, std::
   if (asked == params.end()) return own;
   json_parser parser;
   const auto over = parser.parse(asked->second);
-  auto merged = over ? merge_patch(own, *over) : result<std::string>(own);
+  if (!over || !over->is_object()) return own;
+  // Clients send null for what they leave to the server, and then require the member in its answer.
+  std::string set;
+  json_writer w(set);
+  w.begin_object();
+  for (const auto member : over->as_object())
+    if (const json_value value(member.value); !value.is_null()) w.member_raw(member.key, value.to_text());
+  w.end_object();
+  const auto patch = parser.parse(set);
+  auto merged = patch ? merge_patch(own, *patch) : result<std::string>(own);
   return merged ? std::move(*merged) : own;
 }
 
@@ -94,15 +104,17 @@ void write_config(json_writer& w, const collection_config& config, const collect
   const auto on_disk = notes.params.find("on_disk_payload");
   w.key("config").begin_object().key("params").begin_object();
   write_vectors(w, config, notes);
-  if (const auto memory = noted_json(parser, notes, "payload")["memory"]; memory.is_string())
-    w.key("payload").begin_object().member("memory", memory.as_string()).end_object();
+  for (const auto* part : {"payload", "id_tracker"})
+    if (const auto memory = noted_json(parser, notes, part)["memory"]; memory.is_string())
+      w.key(part).begin_object().member("memory", memory.as_string()).end_object();
   w.member("shard_number", config.shard_count).member("replication_factor", config.replication_factor);
   w.member("write_consistency_factor", config.write_consistency_factor);
   w.member_raw("on_disk_payload", on_disk == notes.params.end() ? "true" : on_disk->second).end_object();
   std::string graph, optimizer;
-  json_writer(graph).begin_object().member("full_scan_threshold", limits::graph_rows_min).member("max_indexing_threads", 0).member("on_disk", true).end_object();
+  json_writer(graph).begin_object().member("full_scan_threshold", limits::graph_rows_min).member("max_indexing_threads", 0).member("on_disk", false).end_object();
   // Segments come as they are needed, and what was answered is on disk.
   json_writer(optimizer).begin_object().member("deleted_threshold", build_bounds().dead_percent_max / 100.0)
+      .member("vacuum_min_vector_number", 1000)  // a hint with Qdrant's default; clients before 1.18 require it
       .member("default_segment_number", 0).member("indexing_threshold", limits::graph_rows_min).member("flush_interval_sec", 0).end_object();
   // What graphs are built with is the collection's own, however it was asked for.
   std::string built;
@@ -117,6 +129,8 @@ void write_config(json_writer& w, const collection_config& config, const collect
   w.member_raw("quantization_config", shown_quantization(inherited.quantization, noted_json(parser, notes, "quantization_config")));
   if (const auto strict = notes.params.find(std::string(strict_mode_member)); strict != notes.params.end())
     w.member_raw(strict_mode_member, strict->second);
+  if (const auto how = noted_json(parser, notes, "rescoring_strategy"); how.is_string() && how.as_string().starts_with("by_"))
+    w.member("rescoring_strategy", how.as_string());
   if (!notes.metadata.empty()) w.member_raw("metadata", notes.metadata);
   w.end_object();
 }
@@ -134,6 +148,9 @@ result<wanted_collection> read_collection(json_value json, std::string name, con
   config.quantization = defaults.quantization;
   if (auto read = read_quantization(body["quantization_config"], config.quantization); !read) return read.error();
   if (auto read = read_graph(body["hnsw_config"], config.hnsw); !read) return read.error();
+  if (body["vectors"].missing() && body["sparse_vectors"].missing())
+    for (const auto* stray : {"size", "distance", "dimension", "metric", "vector", "vector_size", "vector_config"})
+      if (!body[stray].missing()) return failure::validation("vectors", "must be an object with size and distance, or {} for none");
   if (auto read = read_vector_config(body["vectors"], body["sparse_vectors"], !body["quantization_config"].missing(), wanted); !read) return read.error();
   rest::decoder d(json);
   config.shard_count = static_cast<std::uint32_t>(body.number("shard_number", 64, d).value_or(1));

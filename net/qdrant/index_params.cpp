@@ -27,6 +27,14 @@ result<void> read_graph(const json_value& hnsw, hnsw_params& graph) {
   return d.failed() ? result<void>(d.fault()) : result<void>();
 }
 
+std::string_view substitute_quantization(const json_value& asked) {
+  const auto bits = asked["turbo"]["bits"];
+  if (asked["turbo"].is_object() && (bits.missing() || is_one_of(bits, {"bits4", "bits8"}))) return "sq8";
+  const bool few_bits = is_one_of(bits, {"bits1", "bits1_5", "bits2"}) ||
+                        is_one_of(asked["binary"]["encoding"], {"one_and_half_bits", "two_bits"});
+  return few_bits ? "binary" : "";
+}
+
 result<void> read_quantization(const json_value& asked, std::string& quantization) {
   if (asked.missing()) return {};
   const auto scalar = asked["scalar"], binary = asked["binary"];
@@ -34,12 +42,13 @@ result<void> read_quantization(const json_value& asked, std::string& quantizatio
     quantization = "none";
   } else if (asked["product"].is_object()) {
     quantization = "pq";
-  } else if (const auto encoding = binary["encoding"];
-             !encoding.missing() && (!encoding.is_string() || encoding.as_string() != "one_bit")) {
-    return unsupported("quantization_config.binary.encoding",
-                       "two_bits and one_and_half_bits are not supported; use one_bit");
+  } else if (const auto nearest = substitute_quantization(asked); !nearest.empty()) {
+    quantization = nearest;
+  } else if (!binary["encoding"].missing() && !is_one_of(binary["encoding"], {"one_bit"})) {
+    return failure::validation("quantization_config.binary.encoding", "must be one_bit, one_and_half_bits or two_bits");
   } else if (!asked["turbo"].missing()) {
-    return failure::validation("quantization_config.turbo", "is not supported; use scalar, product or binary");
+    return failure::validation("quantization_config.turbo",
+                               "must be an object whose `bits` is bits1, bits1_5, bits2, bits4 or bits8");
   } else if (binary.is_object()) {
     quantization = "binary";
   } else if (scalar["type"].is_string() && scalar["type"].as_string() == "int8") {

@@ -14,5 +14,7 @@ result<void> read_graph(const json_value& hnsw, hnsw_params& graph);
 result<void> read_quantization(const json_value& asked, std::string& quantization);
 /// The quantization in force, with the hints of `asked` if that is of the same kind.
 std::string shown_quantization(std::string_view quantization, const json_value& asked);
+/// The encoding that stands in for one that only Qdrant has, by its bits per dimension; else "".
+std::string_view substitute_quantization(const json_value& asked);
 
 }  // namespace waggle::qdrant

@@ -13,6 +13,9 @@ constexpr std::string_view immutable = "cannot be changed; create a new collecti
 constexpr std::array<std::string_view, 6> noted_settings{
     "hnsw_config", "quantization_config", "on_disk", "memory", "datatype", "index"};
 
+/// Among the notes of a collection whose only dense vector was given as `{"": …}`.
+constexpr std::string_view declared_as_map = "vectors.as_map";
+
 std::string noted_as(const vector_target& target, std::string_view setting) {
   return (target.is_default ? "vectors." : "named." + target.space.name + ".").append(setting);
 }
@@ -215,8 +218,7 @@ result<void> read_vector_config(const json_value& vectors, const json_value& spa
   const auto sparse_ones = members_of(sparse, "sparse_vectors", false);
   if (!dense) return dense.error();
   if (!sparse_ones) return sparse_ones.error();
-  if (vectors.missing() && sparse.missing())
-    return failure::validation("vectors", "must be an object with size and distance, or {} for none");
+  if (dense->size() == 1 && vectors[""].is_object()) wanted.notes.params[std::string(declared_as_map)] = "true";
   if (dense->size() + sparse_ones->size() > limits::named_vectors_max)
     return failure::validation("vectors", "has more than 256 vectors");
   const auto inherited = wanted.config;
@@ -277,22 +279,28 @@ result<vector_space> read_added_vector(const std::string& name, const json_value
 }
 
 void write_warnings(json_writer& w, const collection_config& config, const collection_notes& notes) {
-  json_parser own_parser, parser;
+  json_parser own_parser, parser, quantization_parser;
   const auto inherited = noted_json(parser, notes, "hnsw_config")["inline_storage"];
+  const auto of_collection = noted_json(quantization_parser, notes, "quantization_config");
   const auto catalog = catalog_of(config, notes);
   bool any = false;
+  const auto warn = [&](const std::string& message) {
+    if (!std::exchange(any, true)) w.key("warnings").begin_array();
+    w.begin_object().member("message", message).end_object();
+  };
   for (const auto& target : catalog.all()) {
     const auto& space = target.space;
+    const auto of_vector = noted_json(own_parser, notes, noted_as(target, "quantization_config"));
+    if (substitute_quantization(of_vector.missing() ? of_collection : of_vector) == space.quantization)
+      warn("quantization_config of vector '" + space.name + "' is not available; the nearest is used instead: " +
+           (space.quantization == "sq8" ? "scalar, int8" : "binary, one_bit"));
     const auto own = noted_json(own_parser, notes, noted_as(target, "hnsw_config"))["inline_storage"];
     const auto asked = own.missing() ? inherited : own;
     const bool multi = space.layout.kind == vector_kind::multi;
     if (!asked.is_bool() || !asked.as_bool() || space.layout.kind == vector_kind::sparse) continue;
     if (!multi && space.quantization != "none") continue;
-    if (!std::exchange(any, true)) w.key("warnings").begin_array();
     const auto cause = multi ? "a multivector has no graph" : "the vector has no quantization";
-    w.begin_object()
-        .member("message", "hnsw_config.inline_storage of vector '" + space.name + "' is ignored: " + cause)
-        .end_object();
+    warn("hnsw_config.inline_storage of vector '" + space.name + "' is ignored: " + cause);
   }
   if (any) w.end_array();
 }
@@ -308,7 +316,7 @@ void write_vectors(json_writer& w, const collection_config& config, const collec
     w.end_object();
   };
   w.key("vectors");
-  if (dense.size() == 1 && dense.front()->space.name.empty()) {
+  if (dense.size() == 1 && dense.front()->space.name.empty() && !notes.params.contains(std::string(declared_as_map))) {
     write_params(w, *dense.front(), notes);
   } else {
     write_all(dense);

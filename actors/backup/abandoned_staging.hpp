@@ -4,7 +4,6 @@
 
 #include "actors/client/node_records.hpp"
 #include "base/tenant_context.hpp"
-#include "storage/apply/records.hpp"
 
 namespace waggle {
 

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "actors/backup/suspended_job.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

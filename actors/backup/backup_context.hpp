@@ -10,6 +10,7 @@
 #include "actors/client/node_records.hpp"
 #include "actors/client/tenant_grants.hpp"
 #include "actors/jobs/job_runner.hpp"
+#include "config/backup_settings.hpp"
 #include "metrics/metrics.hpp"
 #include "storage/backup/backup_schedule.hpp"
 

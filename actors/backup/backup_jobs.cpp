@@ -5,6 +5,7 @@
 
 #include "actors/backup/abandoned_staging.hpp"
 #include "base/uuid.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

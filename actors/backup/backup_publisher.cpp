@@ -3,6 +3,7 @@
 #include "actors/jobs/job_output.hpp"
 #include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -8,6 +8,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle {
 namespace {

@@ -14,6 +14,7 @@
 #include "storage/apply/account.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/graph/loader.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

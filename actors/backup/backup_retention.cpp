@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

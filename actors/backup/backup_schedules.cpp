@@ -5,6 +5,8 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -1,5 +1,7 @@
 #include "actors/backup/backup_service.hpp"
 
+#include "storage/log/operation.hpp"
+
 namespace waggle {
 
 backup_reply<std::vector<record_change>> backup_context::read(std::string space) const {

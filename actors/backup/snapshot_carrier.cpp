@@ -5,6 +5,7 @@
 #include "actors/data/collection_reader.hpp"
 #include "actors/runtime/async_event.hpp"
 #include "storage/apply/preconditions.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/snapshot_file.hpp"
 #include "storage/format_gate.hpp"

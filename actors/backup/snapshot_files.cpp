@@ -12,6 +12,7 @@
 #include "storage/backup/native_archive_reader.hpp"
 #include "storage/backup/snapshot_file.hpp"
 #include "storage/backup/tenant_view.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

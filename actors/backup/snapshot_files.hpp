@@ -6,7 +6,8 @@
 #include <optional>
 
 #include "base/tenant_context.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/collection_record.hpp"
+#include "storage/log/precondition.hpp"
 
 namespace waggle {
 

@@ -4,6 +4,7 @@
 
 #include "base/json.hpp"
 #include "storage/apply/preconditions.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle {
 namespace {

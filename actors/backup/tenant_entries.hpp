@@ -7,6 +7,7 @@
 #include "actors/metering/limits_source.hpp"
 #include "actors/protocol/services.hpp"
 #include "storage/backup/archive_reader.hpp"
+#include "storage/log/precondition.hpp"
 
 namespace waggle {
 

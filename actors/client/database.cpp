@@ -3,8 +3,12 @@
 #include <span>
 
 #include "actors/client/refusal.hpp"
+#include "actors/client/tenant_roll.hpp"
 #include "actors/protocol/collection_deletion.hpp"
+#include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "actors/protocol/services.hpp"
+#include "actors/runtime/ask.hpp"
 #include "base/tenant_map.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/log/entry_codec.hpp"
@@ -22,6 +26,18 @@ tenant_map<tenant_actor>& known_tenants() {
   return known;
 }
 constexpr std::size_t known_tenants_max = 16384;
+
+database::reply<tenant_actor> find_tenant_actor(runtime& rt, const directory_handle& directory, call_context& scope) {
+  if (const auto it = known_tenants().find(scope.who().tenant()); it != known_tenants().end()) co_return it->second;
+  open_tenant message{scope.who()};
+  auto found = co_await ask<tenant_actor>(rt, directory.actor, std::move(message), scope.deadline_ms());
+  if (found) {
+    auto& known = known_tenants();  // only now: the coroutine may have changed threads
+    if (known.size() >= known_tenants_max) known.clear();
+    known.insert_or_assign(scope.who().tenant(), *found);
+  }
+  co_return found;
+}
 
 bool has_quit(const tenant_actor& tenant) {
   return tenant->getf(caf::abstract_actor::is_shutting_down_flag | caf::abstract_actor::is_terminated_flag);
@@ -83,21 +99,21 @@ class shorter_call final : public call_context {
 
 }  // namespace
 
-database::reply<tenant_actor> database::tenant(call_context& scope) {
-  if (const auto it = known_tenants().find(scope.who().tenant()); it != known_tenants().end()) co_return it->second;
-  open_tenant message{scope.who()};
-  auto found = co_await ask<tenant_actor>(rt_, directory_, std::move(message), scope.deadline_ms());
-  if (found) {
-    auto& known = known_tenants();  // only now: the coroutine may have changed threads
-    if (known.size() >= known_tenants_max) known.clear();
-    known.insert_or_assign(scope.who().tenant(), *found);
-  }
-  co_return found;
-}
+database::database(node_services& node, const directory_handle& directory, tenant_roll& roll, embedder& providers,
+                   std::size_t writes_high_water)
+    : node_(node),
+      rt_(node.rt),
+      directory_(std::make_shared<directory_handle>(directory)),
+      roll_(roll),
+      embeddings_(providers),
+      kept_embeddings_(std::min<std::size_t>(limits::log_entry_bytes_max, node.memory->limit() / 32)),
+      pressure_(std::make_shared<write_pressure>(writes_high_water)) {}
+
+bool database::all_speak(std::uint32_t version) const { return node_.all_speak(version); }
 
 template <class Reply, class Request>
 database::reply<Reply> database::ask_tenant(call_context& scope, Request request, int deadline_ms) {
-  auto to = co_await tenant(scope);
+  auto to = co_await find_tenant_actor(rt_, *directory_, scope);
   if (!to) co_return to.error();
   Request first(request);
   auto reply = co_await ask<Reply>(rt_, *to, std::move(first), deadline_ms);
@@ -110,7 +126,7 @@ database::reply<Reply> database::ask_tenant(call_context& scope, Request request
   for (auto until_us = system_clock().steady_us() + patience_us;;) {
     const std::uint64_t seen = exits.count;
     known_tenants().erase(scope.who().tenant());
-    auto next = co_await tenant(scope);
+    auto next = co_await find_tenant_actor(rt_, *directory_, scope);
     if (!next) co_return next.error();
     if (*next != *to) {
       if (has_crashed(*to) && crashes_left-- == 0) co_return reply;

@@ -9,18 +9,22 @@
 
 #include "actors/client/embedding_cache.hpp"
 #include "actors/client/spread_access.hpp"
-#include "actors/client/tenant_roll.hpp"
 #include "actors/client/write_pressure.hpp"
 #include "actors/data/collection_reader.hpp"
 #include "actors/protocol/call_context.hpp"
 #include "actors/protocol/embedder.hpp"
-#include "actors/protocol/interfaces.hpp"
-#include "actors/protocol/services.hpp"
-#include "actors/runtime/ask.hpp"
 #include "actors/runtime/jobs.hpp"
 #include "base/work_limit.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
+
+class tenant_graph;
+class tenant_roll;
+struct directory_handle;
+struct node_services;
+struct write_command;
 
 class database {
  public:
@@ -28,17 +32,15 @@ class database {
   using reply = boost::asio::awaitable<result<T>>;
 
   /// `writes_high_water`: see write_pressure.
-  database(node_services& node, tenant_directory_actor directory, tenant_roll& roll, embedder& providers,
-           std::size_t writes_high_water)
-      : node_(node), rt_(node.rt), directory_(std::move(directory)), roll_(roll), embeddings_(providers),
-        pressure_(std::make_shared<write_pressure>(writes_high_water)) {}
+  database(node_services& node, const directory_handle& directory, tenant_roll& roll, embedder& providers,
+           std::size_t writes_high_water);
 
   /// Before the first request, on a node that is one of a cluster.
   void reach_shards_by(spread_access& spread) { spread_ = &spread; }
 
   runtime& rt() const { return rt_; }
   const embedder& providers() const { return embeddings_; }
-  bool all_speak(std::uint32_t version) const { return node_.all_speak(version); }
+  bool all_speak(std::uint32_t version) const;
   std::size_t writes_in_flight() const { return pressure_->in_flight(); }
   std::uint64_t writes_stalled() const { return pressure_->stalled; }
 
@@ -156,7 +158,6 @@ class database {
   reply<std::string> admit(call_context& scope, std::string name);
   boost::asio::awaitable<void> wait_for_builds(call_context& scope, std::string name);
   boost::asio::awaitable<void> resume_builds(call_context& scope, const collection_summary& of);
-  reply<tenant_actor> tenant(call_context& scope);
   template <class Reply, class Request>
   reply<Reply> ask_tenant(call_context& scope, Request request, int deadline_ms);
   template <class Reply, class Request>
@@ -166,10 +167,10 @@ class database {
 
   node_services& node_;
   runtime& rt_;
-  tenant_directory_actor directory_;
+  std::shared_ptr<const directory_handle> directory_;
   tenant_roll& roll_;
   embedder& embeddings_;
-  embedding_cache kept_embeddings_{std::min<std::size_t>(limits::log_entry_bytes_max, node_.memory->limit() / 32)};
+  embedding_cache kept_embeddings_;
   std::shared_ptr<write_pressure> pressure_;
   spread_access* spread_ = nullptr;
 };

@@ -7,6 +7,7 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "base/clock.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 

@@ -1,6 +1,8 @@
 #include "actors/client/node_records.hpp"
 
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/client/ledger.hpp"
+#include "storage/apply/record_change.hpp"
 #include "storage/kv/kv_store.hpp"
 
 namespace waggle {

@@ -2,7 +2,8 @@
 // What a request is answered with that a quota, or apply, refused as a whole. Pure; any thread.
 #include <string_view>
 
-#include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle {
 

@@ -4,12 +4,13 @@
 #include <functional>
 #include <memory>
 
-#include "actors/protocol/messages.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle {
 
 class call_context;
 class shard_line;
+struct write_command;
 
 class spread_access {
  public:

@@ -3,6 +3,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/json.hpp"
 #include "base/log.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -7,6 +7,7 @@
 #include "actors/cluster/move_book.hpp"
 #include "actors/cluster/state_copy.hpp"
 #include "actors/runtime/runtime.hpp"
+#include "storage/apply/residence.hpp"
 
 namespace waggle {
 

@@ -7,6 +7,7 @@
 #include "actors/cluster/move_book.hpp"
 #include "actors/runtime/task_group.hpp"
 #include "cluster/control/cluster_view.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

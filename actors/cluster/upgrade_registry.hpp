@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cluster/control/upgrade_state.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/record_change.hpp"
 #include "storage/kv/format_version.hpp"
 
 namespace waggle {

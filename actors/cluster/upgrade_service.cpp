@@ -15,6 +15,7 @@
 #include "base/log.hpp"
 #include "cluster/control/member_book.hpp"
 #include "storage/format_gate.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -8,6 +8,7 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/seal/portable_file.hpp"
 
 namespace waggle {

@@ -8,6 +8,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "actors/tenancy/tenant_standing.hpp"
 #include "storage/json/record_reader.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

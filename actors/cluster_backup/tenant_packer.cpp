@@ -7,7 +7,9 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/checksum.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/backup/native_writer.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

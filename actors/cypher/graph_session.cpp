@@ -3,8 +3,10 @@
 #include "actors/client/refusal.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/graph_header.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle::ops {
 namespace {

@@ -8,6 +8,7 @@
 #include "base/limits.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/payload/payload.hpp"

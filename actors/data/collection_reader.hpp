@@ -18,7 +18,7 @@
 #include "base/error.hpp"
 #include "storage/apply/collection_store.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/point_record.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/shard/shard_view.hpp"
 

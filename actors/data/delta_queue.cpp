@@ -4,6 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "storage/apply/records.hpp"
+
 namespace waggle {
 
 result<delta_queue::progress> delta_queue::entry::apply(shard_core& core, seq_no loaded_to, std::size_t& room) {

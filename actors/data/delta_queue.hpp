@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/runtime/message.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/deltas.hpp"
 #include "storage/kv/function_ref.hpp"
 #include "storage/shard/shard_core.hpp"
 

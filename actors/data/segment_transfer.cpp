@@ -6,6 +6,7 @@
 #include "actors/data/live_rows.hpp"
 #include "base/codec.hpp"
 #include "base/time_slice.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/shard/seal_policy.hpp"
 #include "storage/shard/spill.hpp"

@@ -5,7 +5,6 @@
 
 #include "actors/protocol/services.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
 #include "storage/shard/shard_core.hpp"
 
 namespace waggle {

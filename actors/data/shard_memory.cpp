@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "actors/data/collection_reader.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/index/four_bit_codes.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/shard/row_run.hpp"
 
 #ifdef __SANITIZE_THREAD__

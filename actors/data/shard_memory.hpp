@@ -6,7 +6,8 @@
 #include <mutex>
 
 #include "base/memory_budget.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/collection_config.hpp"
+#include "storage/log/fwd.hpp"
 #include "storage/shard/shard_config.hpp"
 
 namespace waggle {

@@ -3,6 +3,7 @@
 #include "actors/data/segment_vectors.hpp"
 #include "actors/data/shard_loader.hpp"
 #include "storage/apply/change_trim.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/kv/value_reference.hpp"
 #include "storage/kv/value_sharing.hpp"
 #include "storage/segment/vector_locations.hpp"

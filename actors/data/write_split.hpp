@@ -3,6 +3,8 @@
 #include <vector>
 
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/write_command.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle {
 

@@ -3,6 +3,7 @@
 #include "actors/data/collection_state.hpp"
 #include "base/work_limit.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/graph/loader.hpp"
 
 namespace waggle {
@@ -11,6 +12,9 @@ namespace {
 std::uint64_t memory_of(const graph_version_ptr& version) { return version ? version->data->memory_bytes() : 0; }
 
 }  // namespace
+
+tenant_graph::tenant_graph(node_services& node, const tenant_context& who)
+    : node_(node), budget_(*node.memory), who_(who) {}
 
 template <class Use>
 auto tenant_graph::observed(Use use) {

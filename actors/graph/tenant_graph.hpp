@@ -10,14 +10,19 @@
 #include "actors/graph/transaction_table.hpp"
 #include "actors/graph/version_chain.hpp"
 #include "actors/graph/writer_lock.hpp"
-#include "actors/protocol/services.hpp"
+#include "actors/runtime/async_event.hpp"
+#include "base/memory_budget.hpp"
 #include "base/tenant_context.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle {
 
+struct node_services;
+struct remembered_outcome;
+
 class tenant_graph {
  public:
-  tenant_graph(node_services& node, const tenant_context& who) : node_(node), who_(who) {}
+  tenant_graph(node_services& node, const tenant_context& who);
 
   /// The version that the store has. Null if it is not in memory, or the tenant's account is not.
   graph_version_ptr committed();
@@ -46,8 +51,8 @@ class tenant_graph {
   void expire(bool pressure);
   /// Does nothing while somebody writes. False if nothing was freed.
   bool unload();
-  std::uint64_t node_memory_bytes() const { return node_.memory->limit(); }
-  memory_budget& node_memory() const { return *node_.memory; }
+  std::uint64_t node_memory_bytes() const { return budget_.limit(); }
+  memory_budget& node_memory() const { return budget_; }
   const tenant_id& owner() const { return who_.tenant(); }
 
   writer_lock writers, loaders, copy_readers;
@@ -62,10 +67,11 @@ class tenant_graph {
   auto observed(Use use);
 
   node_services& node_;
+  memory_budget& budget_;
   const tenant_context who_;
   std::mutex lock_;
   version_chain chain_;
-  memory_charge charge_{*node_.memory, memory_use::indexes};
+  memory_charge charge_{budget_, memory_use::indexes};
   std::int64_t loaded_us_ = 0;
   std::atomic<std::int64_t> used_us_ = 0;
 };

@@ -6,6 +6,7 @@
 #include "actors/runtime/async_event.hpp"
 #include "base/limits.hpp"
 #include "base/log.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -14,7 +14,7 @@
 #include "actors/identity/key_usage.hpp"
 #include "actors/identity/local_key.hpp"
 #include "auth/principal.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/record_change.hpp"
 
 namespace waggle {
 

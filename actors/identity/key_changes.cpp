@@ -4,6 +4,7 @@
 
 #include "actors/identity/account_scopes.hpp"
 #include "base/limits.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -9,6 +9,8 @@
 #include "actors/runtime/task_group.hpp"
 #include "base/crypto.hpp"
 #include "base/log.hpp"
+#include "config/settings.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

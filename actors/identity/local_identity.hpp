@@ -14,10 +14,11 @@
 #include "actors/identity/key_changes.hpp"
 #include "actors/identity/sessions.hpp"
 #include "actors/identity/user_changes.hpp"
-#include "config/settings.hpp"
 #include "metrics/metrics.hpp"
 
 namespace waggle {
+
+struct settings;
 
 local_identity_policy local_policy_of(const settings& config);
 

@@ -2,6 +2,7 @@
 
 #include "base/limits.hpp"
 #include "base/uuid.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

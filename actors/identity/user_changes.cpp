@@ -6,6 +6,7 @@
 #include "actors/identity/password.hpp"
 #include "base/limits.hpp"
 #include "base/uuid.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -3,6 +3,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -10,7 +10,6 @@
 #include "actors/metering/outbox.hpp"
 #include "actors/protocol/hub_api.hpp"
 #include "actors/runtime/task_group.hpp"
-#include "storage/apply/state_machine.hpp"
 
 namespace waggle {
 

@@ -7,6 +7,7 @@
 #include "actors/runtime/lanes.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

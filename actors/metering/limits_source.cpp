@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/settings.hpp"
 #include "storage/apply/graph_header.hpp"
 
 namespace waggle {
@@ -37,6 +38,12 @@ tenant_limits in_force(tenant_limits said, const tenant_limits& configured, cons
   if (rule.when_expired == expired_entitlement::defaults) return configured;
   q.no_growth = true;
   return said;
+}
+
+limits_source::limits_source(const settings& config, const override_source& overrides, account_board& accounts,
+                             tenant_roll& roll, const clock& time)
+    : overrides_(overrides), accounts_(accounts), roll_(roll), time_(time), rule_(config.hub.entitlement) {
+  configure(config);
 }
 
 void limits_source::configure(const settings& config) {

@@ -8,9 +8,11 @@
 #include "actors/metering/tenant_limits.hpp"
 #include "actors/protocol/account_board.hpp"
 #include "actors/protocol/hub_api.hpp"
-#include "config/settings.hpp"
+#include "config/entitlement_settings.hpp"
 
 namespace waggle {
+
+struct settings;
 
 /// Each limit that HiveHub said, on top of the configured ones.
 tenant_limits with_quota(tenant_limits configured, const hub_quota& said);
@@ -22,10 +24,7 @@ tenant_limits in_force(tenant_limits said, const tenant_limits& configured, cons
 class limits_source {
  public:
   limits_source(const settings& config, const override_source& overrides, account_board& accounts, tenant_roll& roll,
-                const clock& time)
-      : overrides_(overrides), accounts_(accounts), roll_(roll), time_(time), rule_(config.hub.entitlement) {
-    configure(config);
-  }
+                const clock& time);
   /// Before the first look-up.
   void connect(hub_api& hub) { hub_ = &hub; }
   void configure(const settings& config);

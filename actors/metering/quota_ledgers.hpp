@@ -2,19 +2,11 @@
 // Finds and supervises the tenants' quota ledgers. A request starts its tenant's ledger, or restarts one that failed,
 // from the counts that the last one left. An idle tenant has no ledger. Any thread. It must outlive the requests,
 // which hold permits.
+#include "actors/metering/in_flight_permit.hpp"
 #include "actors/metering/quota_ledger.hpp"
 #include "actors/protocol/call_context.hpp"
 
 namespace waggle {
-
-/// Counts as in flight until it is destroyed, whatever becomes of the ledger.
-struct in_flight_permit {
-  struct release {
-    void operator()(std::atomic<std::uint32_t>* count) const { --*count; }
-  };
-  std::unique_ptr<std::atomic<std::uint32_t>, release> held;
-  std::size_t depth = 0;  ///< in flight when it was taken, itself included
-};
 
 struct admission_options {
   activity kind = activity::request;  ///< a tool call has rate windows of its own, and is not billed again

@@ -4,7 +4,8 @@
 #include <string_view>
 
 #include "auth/rate_windows.hpp"
-#include "storage/log/operation.hpp"
+#include "base/ids.hpp"
+#include "storage/log/quota_limits.hpp"
 
 namespace waggle {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/tenant_map.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/read_counts.hpp"
 
 namespace waggle {
 

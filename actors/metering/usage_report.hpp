@@ -5,7 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "storage/apply/records.hpp"
+#include "storage/apply/reported_collection.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle {
 

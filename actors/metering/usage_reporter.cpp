@@ -9,6 +9,8 @@
 #include "actors/runtime/ask.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/records.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -37,7 +37,7 @@ inline bool is_operator_for_tenant(const principal& who) {
 }
 
 /// A tenant does not pay for the requests of an operator who acts for it.
-inline bool is_metered(const principal& who, const settings& config) {
+inline bool is_metered(const principal& who, const request_settings& config) {
   return !config.cluster.enabled || (who.tenant && !is_operator_for_tenant(who));
 }
 

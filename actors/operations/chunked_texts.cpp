@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "storage/payload/payload.hpp"
 
 namespace waggle::ops {

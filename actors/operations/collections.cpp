@@ -5,6 +5,7 @@
 #include "actors/operations/shard_questions.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/uuid.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/index/encoding.hpp"

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "actors/client/database.hpp"
-#include "config/settings.hpp"
+#include "config/request_settings.hpp"
 
 namespace waggle {
 class growth_adviser;
@@ -33,7 +33,7 @@ class gate {
 struct context {
   call_context& scope;
   database& db;
-  const settings& config;
+  const request_settings& config;
   principal_ptr who;  ///< null where nobody has to be authenticated
   const gate& checks;
 };

@@ -9,6 +9,7 @@
 #include "actors/operations/points.hpp"
 #include "actors/operations/search.hpp"
 #include "actors/operations/targets.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "actors/runtime/spare_memory.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/snapshot_task.hpp"

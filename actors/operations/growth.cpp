@@ -8,6 +8,8 @@
 #include "actors/client/refusal.hpp"
 #include "actors/metering/growth_adviser.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/write_command.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle::ops {
 namespace {

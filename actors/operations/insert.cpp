@@ -1,7 +1,9 @@
 // Inserting texts and vectors.
 #include "actors/operations/points.hpp"
 #include "actors/operations/text_write.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/text/chunking.hpp"
 

@@ -1,5 +1,6 @@
 #include "actors/operations/match_queue.hpp"
 
+#include "storage/log/operation.hpp"
 #include "storage/shard/view_damage.hpp"
 
 namespace waggle::ops {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/log/operation.hpp"
+#include "storage/log/fwd.hpp"
 #include "storage/shard/shard_view.hpp"
 
 namespace waggle::ops {

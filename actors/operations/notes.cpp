@@ -3,6 +3,7 @@
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
 #include "storage/payload/payload.hpp"
 #include "storage/text/analysis_settings.hpp"

@@ -9,6 +9,7 @@
 #include "actors/operations/conflict_backoff.hpp"
 #include "actors/operations/targets.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/write_command.hpp"
 
 namespace waggle::ops {
 namespace {

@@ -4,6 +4,7 @@
 #include "actors/operations/search_options.hpp"
 #include "actors/operations/text_chunks.hpp"
 #include "actors/operations/write_support.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle::ops {
 

@@ -8,6 +8,7 @@
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/vector_writes.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/write_command.hpp"
 
 namespace waggle::ops {
 namespace {

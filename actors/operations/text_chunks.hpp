@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/apply/records.hpp"
+#include "storage/apply/point_record.hpp"
 
 namespace waggle::ops {
 

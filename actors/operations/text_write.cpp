@@ -2,6 +2,7 @@
 
 #include "actors/operations/admission.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "storage/apply/embedding_usage.hpp"
 #include "storage/format_gate.hpp"
 

@@ -5,6 +5,8 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/points.hpp"
+#include "actors/protocol/write_command.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 
 namespace waggle::ops {

@@ -6,6 +6,7 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/write_support.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "storage/payload/uuid.hpp"
 
 namespace waggle::ops {

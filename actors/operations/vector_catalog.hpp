@@ -2,7 +2,7 @@
 // A collection's vectors under the names that the query model knows them by, the default vector among them. Pure; any
 // thread.
 #include "storage/json/vector_request.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/collection_config.hpp"
 #include "storage/segment/row_source.hpp"
 
 namespace waggle::ops {

@@ -5,6 +5,7 @@
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
 #include "actors/protocol/peer_headers.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
 #include "storage/format_gate.hpp"
 #include "storage/json/schema_request.hpp"

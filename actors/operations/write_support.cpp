@@ -5,6 +5,7 @@
 
 #include "actors/client/refusal.hpp"
 #include "actors/operations/collections.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
 #include "storage/format_gate.hpp"

@@ -10,7 +10,7 @@
 
 #include "base/tenant_map.hpp"
 #include "storage/apply/annex.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle {
 

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/write_command.hpp"
 
 namespace waggle {
 

@@ -10,6 +10,7 @@
 
 #include "actors/protocol/memory_messages.hpp"
 #include "actors/protocol/messages.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle {
 
@@ -113,6 +114,10 @@ using tenant_directory_actor = caf::typed_actor<
     /// No request of its tenants gets in from now on: NOT_READY. Answered with those who have an actor.
     asks<close_group, std::vector<tenant_id>>,
     asks<reopen_group, bool>>;
+/// For headers that only declare it forward, which an alias does not allow.
+struct directory_handle {
+  tenant_directory_actor actor;
+};
 
 using quota_ledger_actor = caf::typed_actor<
     /// Applies the tenant's rate limits and monthly quota, and counts the request; usually by `ask_now`.

@@ -10,16 +10,17 @@
 #include <vector>
 
 #include "actors/protocol/group_status.hpp"
-#include "actors/protocol/write_command.hpp"
 #include "actors/runtime/message.hpp"
 #include "base/error.hpp"
 #include "base/names.hpp"
 #include "base/tenant_context.hpp"
-#include "storage/apply/records.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/deltas.hpp"
+#include "storage/kv/kv_store.hpp"
 #include "storage/shard/shard_config.hpp"
 
 namespace waggle {
+
+struct write_command;
 
 // → tenant_directory
 struct open_tenant {

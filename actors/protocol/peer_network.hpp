@@ -7,6 +7,7 @@
 
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/services.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle {
 

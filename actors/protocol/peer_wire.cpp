@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/codec.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle::peer_wire {
 namespace {

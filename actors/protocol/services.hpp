@@ -15,8 +15,10 @@
 #include "base/clock.hpp"
 #include "base/limits.hpp"
 #include "base/memory_budget.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/deltas.hpp"
+#include "storage/apply/record_change.hpp"
 #include "storage/kv/kv_store.hpp"
+#include "storage/log/request_retention.hpp"
 #include "storage/types.hpp"
 
 namespace waggle {

@@ -5,6 +5,7 @@
 #include "actors/protocol/services.hpp"
 #include "cluster/raft/raft_core.hpp"
 #include "cluster/raft/raft_transport.hpp"
+#include "storage/apply/state_machine.hpp"
 
 namespace waggle {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/error.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/write_outcome.hpp"
 
 namespace waggle {
 

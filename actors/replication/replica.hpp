@@ -27,7 +27,6 @@
 #include "actors/replication/write_window.hpp"
 #include "cluster/raft/raft_core.hpp"
 #include "cluster/raft/rocks_raft_storage.hpp"
-#include "storage/apply/state_machine.hpp"
 
 namespace waggle {
 

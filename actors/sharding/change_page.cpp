@@ -4,6 +4,7 @@
 
 #include "storage/apply/change_trim.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle {
 namespace {

@@ -1,6 +1,7 @@
 #pragma once
 // Reads a collection's change index page by page, as writes for a copy of it. Blocks as its store does; any thread.
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "storage/apply/collection_store.hpp"
 
 namespace waggle {

@@ -3,6 +3,7 @@
 #include <bit>
 
 #include "actors/data/collection_state.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/codec.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"

@@ -2,6 +2,7 @@
 
 #include <future>
 
+#include "actors/runtime/ask.hpp"
 #include "actors/runtime/lanes.hpp"
 #include "base/codec.hpp"
 #include "storage/apply/lost_points.hpp"

@@ -2,6 +2,7 @@
 
 #include "storage/apply/shard_history.hpp"
 #include "storage/format_gate.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

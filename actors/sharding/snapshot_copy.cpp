@@ -4,7 +4,9 @@
 #include <map>
 
 #include "actors/data/collection_reader.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -6,6 +6,8 @@
 
 #include "storage/apply/collection_store.hpp"
 #include "storage/apply/snapshot_handover.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 

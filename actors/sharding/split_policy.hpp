@@ -2,7 +2,7 @@
 // When a collection is distributed or resharded, and into how many shards (ADR 0073). A value.
 #include <algorithm>
 
-#include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle {
 

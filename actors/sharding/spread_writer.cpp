@@ -9,6 +9,7 @@
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/embedding_usage.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/log/entry_codec.hpp"
 

@@ -4,6 +4,7 @@
 #include "actors/data/write_split.hpp"
 #include "actors/protocol/peer_headers.hpp"
 #include "actors/sharding/spreader_copy.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/format_gate.hpp"
 

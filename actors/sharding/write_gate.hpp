@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "actors/runtime/async_event.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/collection_record.hpp"
 
 namespace waggle {
 

@@ -10,6 +10,7 @@
 #include "actors/runtime/jobs.hpp"
 #include "base/log.hpp"
 #include "storage/apply/change_trim.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle {
 namespace {

@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/format_gate.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

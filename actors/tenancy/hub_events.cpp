@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "base/log.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

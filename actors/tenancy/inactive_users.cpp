@@ -1,6 +1,7 @@
 #include "actors/tenancy/inactive_users.hpp"
 
 #include "base/uuid.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "actors/runtime/async_event.hpp"
 #include "actors/tenancy/tenant_standing.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/record_change.hpp"
 
 namespace waggle {
 

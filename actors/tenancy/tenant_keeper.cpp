@@ -11,6 +11,7 @@
 #include "base/text_out.hpp"
 #include "storage/apply/annex.hpp"
 #include "storage/kv/tenant_route.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle {

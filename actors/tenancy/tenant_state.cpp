@@ -17,6 +17,7 @@
 #include "base/log.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/log/entry_codec.hpp"
 
 namespace waggle {

@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/residence.hpp"
 #include "storage/kv/directory.hpp"
 #include "storage/kv/tenant_route.hpp"
 #include "storage/kv/write_journal.hpp"

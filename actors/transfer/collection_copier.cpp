@@ -5,6 +5,7 @@
 #include "actors/backup/whole_view.hpp"
 #include "actors/transfer/long_steps.hpp"
 #include "actors/transfer/stored_collection.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/backup/archive_writer.hpp"
 
 namespace waggle {

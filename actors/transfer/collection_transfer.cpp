@@ -9,6 +9,7 @@
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/preconditions.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

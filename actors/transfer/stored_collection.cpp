@@ -5,6 +5,7 @@
 #include "base/crypto.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle {
 namespace {

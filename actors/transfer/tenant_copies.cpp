@@ -12,6 +12,7 @@
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -4,7 +4,9 @@
 
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/kv/kv_store.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

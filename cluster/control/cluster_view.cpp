@@ -1,6 +1,7 @@
 #include "cluster/control/cluster_view.hpp"
 
 #include "base/log.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "cluster/control/group_member.hpp"
 #include "cluster/control/tenant_move.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace effect {

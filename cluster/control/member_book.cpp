@@ -6,6 +6,7 @@
 #include "base/json.hpp"
 #include "base/log.hpp"
 #include "base/text_out.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -7,7 +7,8 @@
 #include <vector>
 
 #include "cluster/control/peer_card.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/record_change.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 

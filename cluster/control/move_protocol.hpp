@@ -10,6 +10,7 @@
 
 #include "cluster/control/cluster_view.hpp"
 #include "cluster/control/effects.hpp"
+#include "storage/apply/residence.hpp"
 
 namespace waggle {
 

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/log.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -9,9 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "base/ids.hpp"
 #include "base/json.hpp"
 #include "base/text_out.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/record_change.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 

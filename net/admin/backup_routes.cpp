@@ -5,6 +5,7 @@
 
 #include "actors/backup/backup_service.hpp"
 #include "base/crypto.hpp"
+#include "config/settings.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/requests.hpp"
 #include "net/rest/open_stream.hpp"
@@ -425,7 +426,7 @@ answer upload_backup(tenant_backup_context& c) {
   auto piece = piece_in(http);
   if (!piece) co_return piece.error();
   const auto have = piece->offset + piece->bytes.size(), size = piece->size;
-  if (size > c.config.backup.upload_bytes_max) co_return failure(ec::payload_too_large, "The backup is larger than backup.max_upload_mb");
+  if (size > c.node_config.backup.upload_bytes_max) co_return failure(ec::payload_too_large, "The backup is larger than backup.max_upload_mb");
   auto spared = co_await out_of_reach(c);
   if (!spared) co_return told(spared.error(), ec::backup_upload_error);
   upload_wish wish{name, std::move(checksum), std::move(*spared)};

@@ -1,13 +1,14 @@
 // What an operator does about the keys of encrypted data.
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "base/text_out.hpp"
+#include "config/settings.hpp"
 #include "net/admin/handlers.hpp"
 #include "storage/seal/guard.hpp"
 
 namespace waggle::rest {
 
 answer encryption_status(tenant_admin_context& c) {
-  const auto guard = guard_of(c.config.data_dir);
+  const auto guard = guard_of(c.node_config.data_dir);
   std::string out;
   json_writer w(out);
   w.begin_object().member("enabled", guard.has_value()).key("key_id");

@@ -1,6 +1,7 @@
 // Whether a key is good, and what it may do (contract rest.md §7, §8).
 #include "actors/tenancy/standing_book.hpp"
 #include "base/text_out.hpp"
+#include "config/settings.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/identity/authenticator.hpp"
@@ -48,7 +49,7 @@ answer validate_own_key(identity_context& c) {
   auto key = d.optional_text({"key"});
   if (d.failed()) co_return d.fault();
   if (!key) {
-    const auto shown = find_key(c.http(), c.config.auth.allow_query_api_key);
+    const auto shown = find_key(c.http(), c.node_config.auth.allow_query_api_key);
     if (!shown) co_return shown.error();
     if (!*shown) co_return failure(ec::missing_api_key);
     key = std::string(**shown);

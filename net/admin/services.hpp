@@ -38,6 +38,7 @@ class audit_trail;
 class node_state;
 
 struct identity_route_services {
+  const settings& node_config;
   local_identity* identity;  ///< null without auth.enabled
   authenticator& door;
   const standing_book& standings;
@@ -60,6 +61,7 @@ using usage_context = context_with<usage_route_services>;
 extern const route_group<usage_context> usage_routes;
 
 struct tenant_admin_route_services {
+  const settings& node_config;
   const node_state& node;
   authenticator& door;
   tenant_keeper& keeper;
@@ -88,6 +90,7 @@ using transfer_context = context_with<transfer_route_services>;
 extern const route_group<transfer_context> transfer_routes;
 
 struct backup_route_services {
+  const settings& node_config;
   backup_service* backups;  ///< null without backup.enabled
 };
 using tenant_backup_context = context_with<backup_route_services>;
@@ -100,6 +103,7 @@ using cluster_backup_context = context_with<cluster_backup_route_services>;
 extern const route_group<cluster_backup_context> cluster_backup_routes;
 
 struct cluster_route_services {
+  const settings& node_config;
   const node_state& node;
   tenant_roll& roll;
   membership* members = nullptr;  ///< null on a single node, as are the rest

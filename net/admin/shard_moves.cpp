@@ -7,6 +7,7 @@
 #include "actors/cluster/state_comparison.hpp"
 #include "actors/cluster/tenant_balancer.hpp"
 #include "base/text_out.hpp"
+#include "config/settings.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/usage_shapes.hpp"
 #include "net/rest/node_lines.hpp"
@@ -118,7 +119,7 @@ answer add_groups(cluster_context& c) {
   std::uint64_t total = 0;
   if (!body->root()["total"].get_uint64(total) || total == 0 || total > replication_groups_max)
     co_return failure::validation("total", "must be a JSON integer from 1 to " + std::to_string(replication_groups_max));
-  if (c.config.tenancy.isolation == "storage") co_return failure(ec::conflict, "hub.tenant_isolation: storage allows only one replication group");
+  if (c.node_config.tenancy.isolation == "storage") co_return failure(ec::conflict, "hub.tenant_isolation: storage allows only one replication group");
   const auto added = co_await c.places->add_groups(static_cast<std::uint32_t>(total));
   if (!added) co_return added.error();
   std::string out;

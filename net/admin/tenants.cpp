@@ -8,6 +8,7 @@
 #include "actors/tenancy/tenant_keeper.hpp"
 #include "base/clock.hpp"
 #include "base/text_out.hpp"
+#include "config/settings.hpp"
 #include "net/admin/handlers.hpp"
 #include "net/admin/quota_override.hpp"
 #include "net/admin/usage_shapes.hpp"
@@ -151,7 +152,7 @@ answer tenant_cleanup(tenant_admin_context& c) {
     backups = *there;
   }
   // Read first: nothing is erased that can't be certified.
-  auto reading = c.db.read_disk(c.scope, [file = c.config.audit.signing_key_file] {
+  auto reading = c.db.read_disk(c.scope, [file = c.node_config.audit.signing_key_file] {
     return file.empty() ? result<audit_key::pointer>() : audit_key::load_private(file);
   });
   const auto key = co_await std::move(reading);

@@ -42,7 +42,7 @@ answer unsafe_settings(identity_context& c) {
   std::string out;
   json_writer w(out);
   w.begin_object().key("unsafe_settings").begin_array();
-  for (const auto& one : risks_of(c.config))
+  for (const auto& one : risks_of(c.node_config))
     if (one.applies)
       w.begin_object().member("key", one.key).member("risk", one.risk).member("remedy", one.remedy).end_object();
   w.end_array().end_object();

@@ -5,7 +5,7 @@
 
 #include "actors/metering/tenant_limits.hpp"
 #include "base/text_out.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/tenant_record.hpp"
 
 namespace waggle::rest {
 

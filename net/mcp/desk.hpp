@@ -1,10 +1,13 @@
 #pragma once
 // What the node remembers between MCP requests. Made by the node; members are thread-safe.
-#include "actors/metering/quota_ledgers.hpp"
 #include "net/mcp/event_store.hpp"
 #include "net/mcp/running_calls.hpp"
 #include "net/mcp/session_book.hpp"
 #include "net/rest/routes.hpp"
+
+namespace waggle {
+class quota_ledgers;
+}
 
 namespace waggle::mcp {
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "actors/metering/quota_ledgers.hpp"
 #include "base/checksum.hpp"
 #include "base/clock.hpp"
 #include "base/text_out.hpp"

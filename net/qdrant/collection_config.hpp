@@ -3,7 +3,7 @@
 #include <string>
 
 #include "actors/operations/collections.hpp"
-#include "config/settings.hpp"
+#include "config/collection_defaults.hpp"
 #include "net/qdrant/points.hpp"
 
 namespace waggle::qdrant {

@@ -1,7 +1,7 @@
 #pragma once
 // `vectors` and `sparse_vectors` of a collection, as Qdrant's clients declare, change and see them. Pure; any thread.
 #include "actors/operations/collections.hpp"
-#include "config/settings.hpp"
+#include "config/collection_defaults.hpp"
 #include "net/qdrant/points.hpp"
 
 namespace waggle::qdrant {

@@ -2,6 +2,7 @@
 
 #include "net/rest/data_request.hpp"
 #include "storage/json/point_request.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle::qdrant {
 namespace {

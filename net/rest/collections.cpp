@@ -7,6 +7,7 @@
 #include "net/rest/shapes.hpp"
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/text/analysis_settings.hpp"
 
 namespace waggle::rest {

@@ -9,6 +9,7 @@ class node_state;
 class slow_searches;
 
 struct server_route_services {
+  const settings& node_config;
   const node_state& node;
   metric_registry& metrics;
   slow_searches& slow;

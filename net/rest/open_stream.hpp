@@ -9,7 +9,7 @@
 //   co_return http_response{};
 #include <memory>
 
-#include "actors/metering/quota_ledgers.hpp"
+#include "actors/metering/in_flight_permit.hpp"
 #include "net/rest/handler.hpp"
 
 namespace waggle::rest {

@@ -134,7 +134,7 @@ boost::asio::awaitable<result<void>> pipeline::admit_part(handler_context& outer
   std::optional<tenant_limits> limits;
   if (is_billed(who, to)) limits = co_await limits_of(scope.who().tenant(), head);
   const auto* billed = limits ? &*limits : nullptr;
-  handler_context context{{scope, db_, config_, outer.who, admission_}, scope, *this};
+  handler_context context{{scope, db_, request_config_, outer.who, admission_}, scope, *this};
   journal_writes(scope, match, outcome);
   if (const auto done = co_await run(to, context, *copies, billed, outcome); !done) co_return done.error();
   co_return result<void>();

@@ -331,7 +331,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
   const auto& tenant = scope.who().tenant();
   const auto began_us = system_clock().steady_us();
   const admission_options options{activity::request, counts, is_free ? std::nullopt : rates_of(*who), waits_for,
-                                  !is_free && ops::is_metered(*who, config_)};
+                                  !is_free && ops::is_metered(*who, request_config_)};
   admission_ticket mine;
   const auto admitted = co_await tenants_.ledgers.admit(scope, options, mine);
   outcome.was_in_doubt = mine.moving;
@@ -366,7 +366,7 @@ boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr 
     const auto needed = decoding_bytes(request.body) + converted;
     if (const auto room = co_await request.memory->reserve_decoding(needed); !room) co_return room.error();
   }
-  handler_context context{{scope, db_, config_, std::move(who), admission_}, scope, *this};
+  handler_context context{{scope, db_, request_config_, std::move(who), admission_}, scope, *this};
   journal_writes(scope, match, outcome);
   auto running = run(*match.found, context, *copies, counts ? &mine.limits : nullptr, outcome);
   if (may_stream(*match.found)) co_return co_await std::move(running);
@@ -388,7 +388,7 @@ boost::asio::awaitable<result<void>> pipeline::count_another(handler_context& ou
   if (who.own_rate)
     if (const auto own = who.own_rate->admit(system_clock().unix_ms()); !own.admitted) co_return refusal_of(own);
   if (!config_.cluster.enabled || !who.tenant) co_return result<void>();
-  const admission_options options{.rates = rates_of(who), .metered = ops::is_metered(who, config_)};
+  const admission_options options{.rates = rates_of(who), .metered = ops::is_metered(who, request_config_)};
   admission_ticket mine;
   co_return co_await tenants_.ledgers.admit(outer.scope, options, mine);
 }
@@ -447,7 +447,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run(const route& to, han
           !there)
         answer = there.error();
   }
-  if (limits && ops::is_metered(*context.who, config_)) {
+  if (limits && ops::is_metered(*context.who, request_config_)) {
     tenants_.meter.count_searches(tenant, scope.seen().searches);
     if (scope.seen().models.any() && db_.all_speak(peer_wire::models_since)) tenants_.meter.count_models(tenant, scope.seen().models);
   }

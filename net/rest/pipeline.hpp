@@ -122,6 +122,7 @@ class pipeline final : public http_handler, public codec_handler, public route_c
   database& db_;
   authenticator& door_;
   const settings& config_;
+  const request_settings request_config_{config_};
   metric_registry& metrics_;
   const node_state& node_;
   tenant_services& tenants_;

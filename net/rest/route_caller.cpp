@@ -112,7 +112,7 @@ boost::asio::awaitable<result<http_response>> pipeline::run_called(handler_conte
   scope.set_watcher(outer.scope.watcher());
   std::optional<tenant_limits> limits;
   if (is_billed(who, to)) limits = co_await limits_of(scope.who().tenant(), request);
-  handler_context context{{scope, db_, config_, outer.who, admission_}, scope, *this};
+  handler_context context{{scope, db_, request_config_, outer.who, admission_}, scope, *this};
   journal_writes(scope, match, outcome);
   co_return co_await run(to, context, *copies, limits ? &*limits : nullptr, outcome);
 }

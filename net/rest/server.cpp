@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/metering/slow_searches.hpp"
+#include "config/settings.hpp"
 #include "metrics/metrics.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/node_state.hpp"
@@ -30,7 +31,7 @@ answer health(server_context& c) {
   w.begin_object().member("status", !ready ? "unhealthy" : fault.empty() ? "healthy" : "degraded");
   w.member("timestamp", format_rfc3339(now_ms())).member("version", c.node.version);
   // Tenants, and whoever may ask without a key, learn no more.
-  if (c.config.cluster.enabled && !(c.config.auth.protect_health && c.who->may.operator_scope)) {
+  if (c.config.cluster.enabled && !(c.node_config.auth.protect_health && c.who->may.operator_scope)) {
     w.end_object();
     co_return json_response(std::move(out), ready ? 200 : 503);
   }
@@ -39,8 +40,8 @@ answer health(server_context& c) {
   w.member_raw("cache", R"({"size":0,"capacity":0,"hits":0,"misses":0,"evictions":0,"hit_rate":0})");
   const auto hub = c.node.hub_connection();
   w.key("hub").begin_object().member("enabled", c.config.hub.enabled).member("active", hub == "connected");
-  w.member("connection", hub).member("tenant_isolation", isolation_of(c.config)).end_object();
-  w.key("backup").begin_object().member("enabled", c.config.backup.enabled).end_object();
+  w.member("connection", hub).member("tenant_isolation", isolation_of(c.node_config)).end_object();
+  w.key("backup").begin_object().member("enabled", c.node_config.backup.enabled).end_object();
   w.key("cluster").begin_object().member("enabled", c.node.members != nullptr).member("node_id", c.node.node_id);
   w.member("role", role_of(c.node)).end_object().end_object();
   co_return json_response(std::move(out), ready ? 200 : 503);
@@ -100,7 +101,7 @@ answer get_database_stats(server_context& c) {
 }
 
 answer metrics_text(server_context& c) {
-  if (!c.config.metrics.enabled) co_return failure(ec::route_not_found);
+  if (!c.node_config.metrics.enabled) co_return failure(ec::route_not_found);
   const auto format = choose_exposition(c.http().header("accept").value_or(""));
   // It looks at every tenant: longer than a worker's sockets may wait.
   auto write = [&metrics = c.metrics, format]() -> result<std::string> { return metrics.expose(format); };

@@ -8,7 +8,6 @@
 #include "actors/operations/write_support.hpp"
 #include "base/text_out.hpp"
 #include "net/rest/search_request.hpp"
-#include "storage/apply/records.hpp"
 
 namespace waggle::rest {
 

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "storage/apply/annex.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/kv/tenant_route.hpp"
 
 namespace waggle {

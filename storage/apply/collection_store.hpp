@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "storage/apply/records.hpp"
+#include "storage/apply/collection_record.hpp"
 #include "storage/kv/kv_store.hpp"
 #include "storage/shard_line.hpp"
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "storage/apply/records.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/model_usage.hpp"
 
 namespace waggle {

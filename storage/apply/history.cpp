@@ -4,8 +4,10 @@
 #include <limits>
 
 #include "base/codec.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
 #include "storage/apply/annex.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/apply/account.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle {
 namespace {

@@ -8,6 +8,7 @@
 #include "storage/apply/history_reader.hpp"
 #include "storage/apply/home_group.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 
 namespace waggle {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "storage/apply/collection_store.hpp"
+#include "storage/apply/point_record.hpp"
 
 namespace waggle {
 

@@ -3,9 +3,10 @@
 #include <optional>
 #include <string>
 
+#include "storage/apply/collection_record.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
+#include "storage/log/precondition.hpp"
 
 namespace waggle {
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "storage/apply/account.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/kv/tenant_route.hpp"
 
 namespace waggle {

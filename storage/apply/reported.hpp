@@ -8,8 +8,10 @@
 #include <optional>
 #include <string>
 
+#include "storage/apply/collection_record.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/reported_collection.hpp"
+#include "storage/apply/tenant_record.hpp"
 #include "storage/apply/write_overlay.hpp"
 
 namespace waggle {

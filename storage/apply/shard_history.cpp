@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "storage/apply/records.hpp"
+
 namespace waggle {
 namespace {
 /// Stands for the version of a shard that kept no history.

@@ -6,6 +6,7 @@
 #include "base/json.hpp"
 #include "storage/apply/nearby_points.hpp"
 #include "storage/apply/parents.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/kv/value_sharing.hpp"

@@ -1,9 +1,11 @@
 #pragma once
 // Applies point operations to one shard inside an apply batch: points, change index, tombstones, parents, counters, and
 // the delta for the live shard. Owned by the state machine's transaction; one thread.
+#include "storage/apply/deltas.hpp"
 #include "storage/apply/history.hpp"
-#include "storage/apply/state_machine.hpp"
 #include "storage/apply/stored_point.hpp"
+#include "storage/apply/write_outcome.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -2,6 +2,7 @@
 
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
+#include "storage/apply/records.hpp"
 
 namespace waggle {
 

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "storage/apply/collection_record.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
 
 namespace waggle {

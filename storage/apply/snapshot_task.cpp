@@ -1,6 +1,7 @@
 #include "storage/apply/snapshot_task.hpp"
 
 #include "base/codec.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/stored_point.hpp"
 #include "storage/kv/quarantined_records.hpp"
 

@@ -1,9 +1,10 @@
 #pragma once
 // A snapshot, restore or write by filter that is under way (ADR 0069), as proposers and readers see it in the store.
 // Blocking; any thread.
+#include "storage/apply/collection_record.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
 #include "storage/apply/write_overlay.hpp"
+#include "storage/log/snapshot_operations.hpp"
 
 namespace waggle {
 

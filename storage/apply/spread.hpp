@@ -6,7 +6,10 @@
 #include <vector>
 
 #include "base/codec.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/collection_record.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/log/fwd.hpp"
+#include "storage/log/request_retention.hpp"
 
 namespace waggle {
 

@@ -17,11 +17,15 @@
 
 #include "base/error.hpp"
 #include "base/tenant_map.hpp"
+#include "storage/apply/deltas.hpp"
 #include "storage/apply/keyspace.hpp"
-#include "storage/apply/records.hpp"
+#include "storage/apply/record_change.hpp"
 #include "storage/apply/residence.hpp"
+#include "storage/apply/tenant_record.hpp"
+#include "storage/apply/write_outcome.hpp"
 #include "storage/apply/write_overlay.hpp"
 #include "storage/kv/kv_store.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 
@@ -31,37 +35,9 @@ struct committed_entry {
   bool refusable = false;  ///< no other replica applies it, and it was never applied or acknowledged
 };
 
-/// What one shard does in memory after a batch: insert the rows (seq ascending), then mark the tombstones.
-struct shard_delta {
-  struct tombstone {
-    seq_no victim;
-    seq_no at;
-  };
-  shard_key key;
-  std::vector<row> rows;
-  std::vector<tombstone> tombstones;
-  shard_counters counters;
-  bool reload = false;  ///< a restore has changed points that no delta lists: read the store, unless loaded up to `counters.last_seq`
-};
-
-struct catalog_change {
-  collection_record record;
-  bool dropped = false;
-  bool created = false;
-  std::optional<collection_record> replaced = {};  ///< went in the same moment
-};
-
 struct account_change {
   tenant_id owner;
   tenant_record account;
-};
-
-/// A record of the node itself was written, or erased.
-struct record_change {
-  std::string space;
-  std::string key;
-  std::optional<std::string> value;  ///< none: erased
-  std::uint64_t version = 0;         ///< log index of the change
 };
 
 struct applied_batch {

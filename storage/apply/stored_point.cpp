@@ -6,6 +6,7 @@
 
 #include "base/checksum.hpp"
 #include "base/codec.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/vector_codec.hpp"
 
 namespace waggle {

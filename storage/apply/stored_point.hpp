@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "storage/apply/records.hpp"
+#include "storage/apply/point_record.hpp"
 #include "storage/kv/value_reference.hpp"
 
 namespace waggle {

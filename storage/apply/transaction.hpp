@@ -4,8 +4,10 @@
 #include <map>
 #include <set>
 
+#include "storage/apply/records.hpp"
 #include "storage/apply/shard_writer.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -1,5 +1,6 @@
 #include "storage/backup/archive_writer.hpp"
 
+#include "storage/apply/records.hpp"
 #include "storage/backup/canonical_json.hpp"
 #include "storage/backup/collection_settings.hpp"
 #include "storage/json/vector_request.hpp"

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "storage/json/record_reader.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

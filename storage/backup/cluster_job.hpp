@@ -7,8 +7,9 @@
 
 #include "base/error.hpp"
 #include "base/text_out.hpp"
-#include "storage/apply/state_machine.hpp"
+#include "storage/apply/record_change.hpp"
 #include "storage/backup/backup_job.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 

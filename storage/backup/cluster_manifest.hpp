@@ -9,7 +9,6 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
-#include "storage/apply/records.hpp"
 #include "storage/backup/backup_file.hpp"
 #include "storage/model_usage.hpp"
 

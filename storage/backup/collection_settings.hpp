@@ -5,8 +5,8 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
-#include "config/settings.hpp"
-#include "storage/apply/records.hpp"
+#include "config/collection_defaults.hpp"
+#include "storage/apply/collection_record.hpp"
 
 namespace waggle {
 

@@ -9,6 +9,7 @@
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/backup/archive_writer.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/json/schema_request.hpp"

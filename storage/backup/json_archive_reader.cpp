@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "storage/apply/records.hpp"
 #include "storage/json/point_request.hpp"
 
 namespace waggle {

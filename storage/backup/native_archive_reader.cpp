@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/apply/records.hpp"
 #include "storage/backup/backup_file.hpp"
 #include "storage/backup/json_pieces.hpp"
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/codec.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/backup/native_codec.hpp"
 
 namespace waggle {

@@ -1,5 +1,6 @@
 #include "storage/backup/snapshot_file.hpp"
 
+#include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/collection_settings.hpp"
 #include "storage/payload/declared_index.hpp"

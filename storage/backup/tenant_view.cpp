@@ -6,6 +6,7 @@
 #include "storage/apply/account.hpp"
 #include "storage/apply/history_reader.hpp"
 #include "storage/apply/lost_points.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 

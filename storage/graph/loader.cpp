@@ -7,6 +7,7 @@
 #include "graph_query/error.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/graph_header.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/graph/analyzers.hpp"
 #include "storage/kv/lost_vector_marks.hpp"
 

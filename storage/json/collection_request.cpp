@@ -40,7 +40,7 @@ result<void> read_vector_space(json_members object, bool sdk_config, default_spa
 
 }  // namespace
 
-result<void> check_replication_factor(std::uint64_t factor, const settings& node) {
+result<void> check_replication_factor(std::uint64_t factor, const request_settings& node) {
   if (factor <= node.cluster.replication_factor) return {};
   return failure::validation("replication_factor", "must be at most " + std::to_string(node.cluster.replication_factor) +
                                                        ": cluster.replication_factor sets the replicas of all collections");

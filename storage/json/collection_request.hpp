@@ -2,9 +2,9 @@
 // The body that creates a collection. Whether the embedding provider exists is the node's to judge. Pure; any thread.
 #include <functional>
 
-#include "config/settings.hpp"
+#include "config/request_settings.hpp"
 #include "storage/json/decoder.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/collection_config.hpp"
 
 namespace waggle::rest {
 
@@ -15,7 +15,7 @@ void read_hnsw(decoder& fields, hnsw_params& params);
 std::optional<std::string> read_description(decoder& fields);
 
 /// Replicas belong to the cluster, so a collection can ask for no more than `cluster.replication_factor`.
-result<void> check_replication_factor(std::uint64_t factor, const settings& node);
+result<void> check_replication_factor(std::uint64_t factor, const request_settings& node);
 
 /// What a name that a client wrote comes to: a tenant's canonical name to its bare one.
 using name_reduction = std::function<std::string(std::string_view)>;

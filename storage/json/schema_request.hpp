@@ -3,7 +3,7 @@
 #include "base/json.hpp"
 #include "base/text_out.hpp"
 #include "storage/json/json_members.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/collection_config.hpp"
 
 namespace waggle::rest {
 

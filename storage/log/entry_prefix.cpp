@@ -1,6 +1,7 @@
 #include "storage/log/entry_prefix.hpp"
 
 #include "storage/log/entry_version.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "base/codec.hpp"
-#include "storage/log/operation.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 

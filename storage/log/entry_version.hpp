@@ -3,7 +3,7 @@
 // thread.
 #include <cstdint>
 
-#include "storage/log/operation.hpp"
+#include "storage/log/fwd.hpp"
 
 namespace waggle {
 

@@ -12,6 +12,8 @@
 #include "storage/log/collection_config.hpp"
 #include "storage/log/precondition.hpp"
 #include "storage/log/quota_limits.hpp"
+#include "storage/log/read_counts.hpp"
+#include "storage/log/request_retention.hpp"
 #include "storage/log/snapshot_operations.hpp"
 #include "storage/model_usage.hpp"
 #include "storage/types.hpp"
@@ -84,19 +86,6 @@ struct erase_record_op {
   std::string key;
 };
 
-/// What was read: counted where it happens, written down for many tenants at once. The entry has no owner.
-struct count_reads_op {
-  struct line {
-    tenant_id tenant;
-    std::uint64_t searches = 0;
-    std::uint64_t requests = 0;
-    std::uint64_t cpu_us = 0;
-    std::uint64_t bytes_in = 0;   ///< of bodies
-    std::uint64_t bytes_out = 0;  ///< likewise
-    model_usage models = {};
-  };
-  std::vector<line> lines;
-};
 /// The owner's usage up to a mark becomes one report, unless another one is on its way.
 struct begin_report_op {
   std::string mark;  ///< as storage/apply/records writes it; "": up to here, an entry of before version 4
@@ -199,14 +188,17 @@ struct commit_graph_op {
   std::string response;     ///< becomes the outcome's message, for a repetition of the request
 };
 
-using operation = std::variant<create_collection_op, update_collection_op, delete_collection_op, rename_collection_op,
+/// A struct instead of an alias, so that headers can declare it forward (fwd.hpp).
+struct operation : std::variant<create_collection_op, update_collection_op, delete_collection_op, rename_collection_op,
                                upsert_points_op, replace_text_op, delete_points_op, update_point_op, patch_payloads_op,
                                copy_points_op, create_snapshot_op, restore_snapshot_op, put_record_op, erase_record_op,
                                count_reads_op, begin_report_op, end_report_op, erase_tenant_op, adopt_collection_uuid_op,
                                set_notes_op, change_aliases_op, set_ttl_op, set_expiry_op, set_index_op,
                                delete_unchanged_op, hold_backups_op, build_aside_op, take_place_op, set_encoding_op, carry_graph_op,
                                spread_op, shard_terms_op, snapshot_indexes_op, snapshot_task_op, delete_snapshot_op, trim_changes_op,
-                               filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op>;
+                               filter_write_op, change_vectors_op, commit_graph_op, precondition_op, import_snapshot_op> {
+  using variant::variant;
+};
 
 template <class... Kinds>
 bool holds_one_of(const operation& op) {
@@ -221,14 +213,6 @@ inline bool is_about_points(const operation& op) {
 struct shard_ops {
   shard_id shard;
   std::vector<operation> ops;
-};
-
-/// How a tenant's request ids are kept (ADR 0087). Entries carry it, so replicas agree whatever their configuration.
-struct request_retention {
-  std::uint32_t seconds = 0;  ///< 0: for `dedup_window_entries`, the rule below peer protocol 18
-  std::uint64_t bytes_max = 0;
-  bool by_time() const { return seconds != 0; }
-  std::int64_t ms() const { return std::int64_t{1000} * seconds; }
 };
 
 /// One request: it happens whole or not at all.

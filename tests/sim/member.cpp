@@ -6,6 +6,7 @@
 #include "base/checksum.hpp"
 #include "cluster/control/copied_state.hpp"
 #include "storage/apply/keyspace.hpp"
+#include "storage/apply/records.hpp"
 #include "tests/support/raft_release_form.hpp"
 
 namespace waggle::sim {

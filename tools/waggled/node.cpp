@@ -295,7 +295,7 @@ result<void> node::start_actors() {
   runtime_->adopt(directory_);
   data_->grants = std::make_unique<tenant_grants>(*runtime_, directory_);
   data_->jobs = std::make_unique<job_supervisor>(*runtime_);
-  data_->db = std::make_unique<database>(*services_, directory_, *data_->roll, *embeddings_, config_.backpressure.queue_high_water);
+  data_->db = std::make_unique<database>(*services_, directory_handle{directory_}, *data_->roll, *embeddings_, config_.backpressure.queue_high_water);
   tenancy_->damage = std::make_unique<damage_monitor>(*services_, *groups_);
   tenancy_->reclaimer = std::make_unique<disk_reclaimer>(*services_, *data_->entries, *data_->grants, directory_, config_.durability.store_vectors_once);
   tenancy_->scrubs = std::make_unique<scrubber>(scrubber::parts{*services_, *groups_, *data_->grants, directory_, metrics_, cluster_->rpc.get(),
@@ -342,20 +342,20 @@ rest::route_table node::routes() {
   auto& door = *access_->door;
   rest::route_table table;
   table.add(rest::data_routes);
-  table.add(rest::server_routes, {state_, metrics_, front_->tenants->slow});
-  table.add(rest::identity_routes, {access_->identity.get(), door, known_.standings});
+  table.add(rest::server_routes, {config_, state_, metrics_, front_->tenants->slow});
+  table.add(rest::identity_routes, {config_, access_->identity.get(), door, known_.standings});
   table.add(rest::audit_routes, {access_->audit.get(), access_->audit_records.get()});
   table.add(rest::usage_routes, {usage.limits, usage.writer});
-  table.add(rest::tenant_admin_routes, {state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,
+  table.add(rest::tenant_admin_routes, {config_, state_, door, *tenancy_->keeper, roll, *data_->grants, usage.limits, usage.writer, usage.ledgers,
                                         tenancy_->events.get(), tenancy_->backups.get(), known_.standings, known_.identities.get()});
   table.add(rest::transfer_routes, {state_, door, known_.standings, roll, *tenancy_->migration, tenancy_->copies.get()});
-  table.add(rest::backup_routes, {tenancy_->backups.get()});
+  table.add(rest::backup_routes, {config_, tenancy_->backups.get()});
   table.add(rest::cluster_backup_routes, {tenancy_->cluster_backups.get()});
   if (const auto& control = cluster_->controller)
-    table.add(rest::cluster_routes, {state_, roll, &control->members, &control->places, &control->mover, cluster_->comparison.get(),
+    table.add(rest::cluster_routes, {config_, state_, roll, &control->members, &control->places, &control->mover, cluster_->comparison.get(),
                                      static_cast<cluster_roll*>(&roll), &known_.audit_ends, &control->balancer});
   else
-    table.add(rest::cluster_routes, {state_, roll});
+    table.add(rest::cluster_routes, {config_, state_, roll});
   table.add(rest::scrub_routes, {state_, *tenancy_->scrubs});
   table.add(rest::store_routes, {*tenancy_->reclaimer});
   table.add(rest::upgrade_routes, {*data_->upgrade});
@@ -363,7 +363,7 @@ rest::route_table node::routes() {
   table.add(rest::replication_routes, {state_, door, metrics_});
   qdrant::add_routes(table, state_);
   table.add(qdrant::snapshot_file_routes, {tenancy_->backups ? &tenancy_->backups->snapshots : nullptr});
-  vectorizer::add_routes(table, {state_, metrics_, front_->tenants->slow});
+  vectorizer::add_routes(table, {config_, state_, metrics_, front_->tenants->slow});
   mcp::add_routes(table, {mcp_, state_.version, usage.ledgers});
   rest::add_graphql_routes(table);
   graph_front::add_routes(table, state_.version);

@@ -10,7 +10,11 @@
 #include "auth/client_address.hpp"
 #include "auth/ip_rules.hpp"
 #include "auth/rate_windows.hpp"
+#include "config/backup_settings.hpp"
+#include "config/collection_defaults.hpp"
+#include "config/entitlement_settings.hpp"
 #include "config/protocol_settings.hpp"
+#include "config/request_settings.hpp"
 
 namespace waggle {
 
@@ -36,26 +40,9 @@ struct log_settings {
   std::string format;  ///< text|json
 };
 
-struct limit_settings {
-  std::size_t search_limit_max = 0;
-  std::size_t batch_items_max = 0;
-  std::size_t payload_bytes_max = 0;
-  std::size_t inflight_per_tenant_max = 0;
-  std::size_t streams_max = 0, streams_per_tenant_max = 0;  ///< answers at a time that are sent while they are made
-};
-
 struct backpressure_settings {
   std::size_t queue_high_water = 0, queue_hard_limit = 0;
   int retry_after_seconds = 0;
-};
-
-struct collection_default_settings {
-  std::uint32_t dimension = 0;
-  std::string metric;  ///< as written; base on the spellings of contract README §6
-  std::string embedding_provider;
-  std::string quantization;
-  std::uint32_t hnsw_m = 0, hnsw_ef_construction = 0, hnsw_ef_search = 0;
-  float recall_target = 0;  ///< `search.recall_target`; 0 = searches are not sampled
 };
 
 struct durability_settings {
@@ -75,14 +62,6 @@ struct metrics_settings {
   std::size_t tenant_series_max = 0;
   bool hub_unprefixed = true;  ///< the hub_* metrics also without vectorizer_
   std::string scrape_token;    ///< may read the metrics and nothing else; "" = none
-};
-
-/// What a word of HiveHub about a tenant's limits is good for when its time is over and HiveHub is silent.
-enum class expired_entitlement : std::uint8_t { enforce_last, defaults, deny_growth };
-struct entitlement_settings {
-  std::int64_t max_stale_seconds = 0;  ///< of a word without a lease
-  expired_entitlement when_expired = expired_entitlement::enforce_last;
-  std::string public_key;  ///< verifies leases; "" = none
 };
 
 /// Who may ask is HiveHub's word.
@@ -182,19 +161,6 @@ struct quota_settings {
   std::optional<std::uint64_t> requests_per_month;
   int retry_after_seconds = 0;
   std::optional<std::uint64_t> nodes, relationships, graph_bytes;
-};
-
-/// Users' backups (contract backup.md).
-struct backup_settings {
-  bool enabled = true;
-  std::string directory;
-  std::size_t per_user_max = 0;      ///< 0: unlimited
-  std::int64_t age_hours_max = 0;    ///< likewise
-  int compression_level = 0;         ///< 0: plain JSON
-  std::uint64_t upload_bytes_max = 0, unpacked_bytes_max = 0;
-  std::int64_t scrub_interval_hours = 0;  ///< 0: never
-  std::uint64_t read_bytes_per_second_max = 0;  ///< logical ones, of all backups that are being made; 0: unlimited
-  bool shared = false, counts = true;  ///< all nodes have the same directory; counted as the user's storage
 };
 
 /// In cluster mode, and with local keys.

@@ -6,6 +6,7 @@
 
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
+#include "storage/apply/records.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/log/entry_codec.hpp"
 

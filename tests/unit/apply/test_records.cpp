@@ -8,6 +8,7 @@
 
 #include "storage/apply/records.hpp"
 #include "storage/apply/spread.hpp"
+#include "storage/log/operation.hpp"
 
 using namespace waggle;
 

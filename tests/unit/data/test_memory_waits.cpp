@@ -13,6 +13,7 @@
 #include "actors/replication/group_state.hpp"
 #include "actors/runtime/ask.hpp"
 #include "base/uuid.hpp"
+#include "storage/apply/records.hpp"
 
 using namespace waggle;
 

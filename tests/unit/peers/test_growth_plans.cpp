@@ -6,6 +6,7 @@
 #include "actors/sharding/split_policy.hpp"
 #include "cluster/control/added_groups.hpp"
 #include "cluster/control/tenant_balance.hpp"
+#include "storage/log/operation.hpp"
 
 using namespace waggle;
 

@@ -6,6 +6,7 @@
 
 #include "cluster/control/comparison_book.hpp"
 #include "cluster/control/placement.hpp"
+#include "storage/log/operation.hpp"
 
 using namespace waggle;
 

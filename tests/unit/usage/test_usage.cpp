@@ -12,6 +12,7 @@
 #include "actors/protocol/account_board.hpp"
 #include "base/clock.hpp"
 #include "base/json.hpp"
+#include "storage/apply/records.hpp"
 
 using namespace waggle;
 

@@ -1,0 +1,60 @@
+#pragma once
+// The result of a write. Pure values; any thread. Their stored form is in records.hpp.
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/error.hpp"
+#include "base/ids.hpp"
+#include "storage/apply/collection_record.hpp"
+
+namespace waggle {
+
+/// One point's outcome inside a write.
+struct item_outcome {
+  ec code = ec::ok;
+  seq_no seq;  ///< the version it has now
+  bool created = false;
+};
+enum class quota_type : std::uint8_t {
+  collection_count,
+  vector_count,
+  storage,
+  requests_per_month,
+  node_count,
+  relationship_count,
+  graph_storage
+};
+/// Why a tenant may not have more.
+struct quota_refusal {
+  quota_type type = quota_type::storage;
+  std::uint64_t limit = 0;
+  std::uint64_t used = 0;
+  std::uint64_t requested = 0;  ///< growth
+  std::uint64_t bytes_limit = 0;
+  std::uint64_t bytes_used = 0;
+  std::uint64_t bytes_requested = 0;
+  std::int64_t resets_at_ms = 0;     ///< 0: not by itself
+  bool entitlement_expired = false;  ///< HiveHub's word is too old
+  bool leased = false;               ///< there is room, but it is promised to shards, which can give it back
+};
+
+/// What a log entry did. The same request id gets the same outcome again, from the dedup window.
+struct write_outcome {
+  log_index index;
+  ec code = ec::ok;  ///< not ok: nothing was written
+  std::string message;
+  std::uint64_t inserted = 0;
+  std::uint64_t updated = 0;
+  std::uint64_t deleted = 0;
+  std::uint64_t bytes_added = 0;  ///< logical bytes by which points grew; an overwrite counts its difference
+  std::uint64_t bytes_freed = 0;
+  std::vector<item_outcome> items;
+  std::vector<std::string> ids;  ///< ids of the points written; kept only for writes with a request id
+  std::optional<collection_record> collection;
+  bool repeated = false;               ///< answered from the dedup window
+  std::optional<quota_refusal> quota;  ///< with ec::quota_exceeded; never remembered
+};
+
+}  // namespace waggle

@@ -54,7 +54,9 @@ result<principal_ptr> local_authenticator::look(http_request& request, bool bloc
   const auto shown = find_key(request, query_key_);
   if (!shown) return shown.error();
   if (!*shown) return failure(ec::auth_missing_key);
-  result<principal_ptr> who = failure(ec::auth_invalid_format);
+  if (qdrant_key_.equals(**shown))
+    if (auto owner = qdrant_key_.admit(request.client, blocked)) return owner;
+  result<principal_ptr> who = failure(qdrant_key_.is_set() ? ec::auth_invalid_key : ec::auth_invalid_format);
   if (const auto key = parse_local_key(**shown))
     who = identity_.book().check_key(*key, time_.unix_ms() / 1000, blocked, !request.identified_before);
   else if (is_bearer(request) && has_jwt_shape(**shown))

@@ -4,6 +4,7 @@
 
 #include "actors/identity/local_identity.hpp"
 #include "net/identity/authenticator.hpp"
+#include "net/identity/configured_key.hpp"
 #include "net/identity/credentials.hpp"
 
 namespace waggle {
@@ -14,6 +15,7 @@ class local_authenticator final : public authenticator {
       : identity_(identity),
         cluster_mode_(config.cluster.enabled),
         query_key_(config.auth.allow_query_api_key),
+        qdrant_key_(config.qdrant.api_key, qdrant_key_owner()),
         time_(time),
         guesses_(config.auth.failures),
         prefixes_(limits_of_prefixes(config.auth.failures)) {}
@@ -35,6 +37,7 @@ class local_authenticator final : public authenticator {
   local_identity& identity_;
   const bool cluster_mode_;
   const bool query_key_;
+  const configured_key qdrant_key_;  ///< never set in cluster mode
   const clock& time_;
   std::atomic<std::uint64_t> spoofed_user_ids_{0};
   auth_failures guesses_;  ///< at `check_key`: the good key that such a request comes with makes up for none of them

@@ -1,10 +1,8 @@
 #pragma once
 // A credential for whoever collects metrics: `metrics.scrape_token`, shown as Bearer, calls nothing else (contract auth.md §6).
 // Any thread.
-#include <mutex>
-#include <set>
-
 #include "net/identity/authenticator.hpp"
+#include "net/identity/configured_key.hpp"
 
 namespace waggle {
 
@@ -17,10 +15,7 @@ class scrape_token {
   principal_ptr owner_of(const http_request& request, const authenticator& door) const;
 
  private:
-  const std::string token_;
-  principal_ptr collector_;
-  mutable std::mutex mutex_;
-  mutable std::set<std::string> collectors_;  ///< addresses that have shown the token, by `failure_key`
+  configured_key token_;
 };
 
 }  // namespace waggle

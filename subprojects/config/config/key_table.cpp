@@ -313,7 +313,8 @@ constexpr std::array table{
     key_spec{.path = "qdrant.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "qdrant.listen"},
     key_spec{.path = "qdrant.grpc_listen"},
-    key_spec{.path = "qdrant.compat_version", .fallback = "1.18.0"},
+    key_spec{.path = "qdrant.compat_version", .fallback = "1.20.0"},
+    key_spec{.path = "qdrant.api_key", .kind = secret, .nullable = true, .secret_bytes_min = 8},
 
     key_spec{.path = "metrics.enabled", .kind = boolean, .fallback = "true"},
     key_spec{.path = "metrics.scrape_token", .kind = secret, .nullable = true,

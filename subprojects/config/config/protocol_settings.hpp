@@ -33,6 +33,7 @@ struct qdrant_settings {
   bool enabled = true;
   std::string listen;          ///< "address:port" of a listener with them at the root; "" = off
   std::string compat_version;  ///< of the API that clients are told
+  std::string api_key;         ///< of the Qdrant server that the node stands in for; "" = none
 };
 
 struct graph_settings {

@@ -97,6 +97,9 @@ class rule_checker {
       refuse("qdrant.compat_version", "'" + version + "' must be three numbers, as 1.18.0");
     check_qdrant_listener("qdrant.listen");
     check_qdrant_listener("qdrant.grpc_listen");
+    if (c_.text("qdrant.api_key").empty()) return;
+    if (cluster_mode_) refuse("qdrant.api_key", "can't be set in multi-tenant mode, where each tenant has keys of its own");
+    if (!c_.flag("auth.enabled")) refuse("qdrant.api_key", "contradicts auth.enabled: false");
   }
 
   void check_bolt() {

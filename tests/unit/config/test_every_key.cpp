@@ -204,7 +204,7 @@ TEST_CASE("the table holds every key that the contract lists") {
       "mcp.http.enabled mcp.http.max_concurrent_requests_per_tenant mcp.http.timeout_seconds mcp.require_session "
       "mcp.session_idle_seconds mcp.max_sessions_per_tenant mcp.allowed_origins graphql.enabled graphql.max_depth "
       "graphql.max_complexity graphql.graphiql graphql.introspection qdrant.enabled qdrant.listen "
-      "qdrant.grpc_listen qdrant.compat_version "
+      "qdrant.grpc_listen qdrant.compat_version qdrant.api_key "
       "metrics.enabled metrics.scrape_token metrics.tenant_labels metrics.max_tenant_series metrics.collection_labels "
       "metrics.hub_unprefixed audit.enabled audit.dir audit.retain_days audit.on_failure audit.signing_key_file "
       "compat.vectorizer_config";

@@ -110,6 +110,7 @@ constexpr std::uint64_t collection_summary::*summed[] = {&collection_summary::in
 
 /// One shard's, into the collection's.
 void add(const collection_summary& shard, collection_summary& s) {
+  s.shard_points.push_back(shard.counters.points);
   s.counters.last_seq.value += shard.counters.last_seq.value;
   for (const auto n : {&shard_counters::points, &shard_counters::documents, &shard_counters::bytes, &shard_counters::payload_bytes})
     s.counters.*n += shard.counters.*n;
@@ -200,6 +201,7 @@ result<collection_summary> collection_reader::summary() const {
       const auto whole = now->config.shard_count == 1 ? result<collection_summary>(s) : collection_reader(std::make_shared<const collection_record>(*now), *kv_, *time_, {}).summary();
       if (!whole) return whole.error();
       s.counters = whole->counters;
+      s.shard_points = whole->shard_points;
     }
   }
   // A collection that never held a point was last changed in the catalog.

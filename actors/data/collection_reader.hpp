@@ -67,6 +67,7 @@ struct build_stall {
 struct collection_summary {
   collection_record record;
   shard_counters counters;  ///< summed over the shards; points that have ended are not counted, their bytes are until they are deleted
+  std::vector<std::uint64_t> shard_points;  ///< of each shard
   std::uint64_t index_bytes = 0;
   std::uint64_t sealed_points = 0;  ///< in segment files that stay as they are, of those that are awake
   std::uint64_t awake_points = 0;

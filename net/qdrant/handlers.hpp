@@ -29,6 +29,9 @@ answer readiness(service_context& c);
 answer telemetry(service_context& c);
 answer cluster(service_context& c);
 
+// shards.cpp
+answer collection_shards(service_context& c);
+
 // collections.cpp
 answer list_collections(handler_context& c);
 answer create_collection(handler_context& c);
@@ -87,9 +90,6 @@ answer clear_payload(handler_context& c);
 answer update_batch(handler_context& c);
 
 // snapshots.cpp
-answer list_snapshots(handler_context& c);
-answer create_snapshot(handler_context& c);
 answer delete_snapshot(handler_context& c);
-answer recover_snapshot(handler_context& c);
 
 }  // namespace waggle::qdrant

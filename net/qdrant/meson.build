@@ -10,6 +10,7 @@ qdrant_lib = static_library('waggle_qdrant',
     'aliases.cpp', 'collection_config.cpp', 'collections.cpp', 'envelope.cpp', 'matrix.cpp', 'payload_indexes.cpp',
     'reads.cpp', 'routes.cpp', 'search.cpp', 'service.cpp', 'snapshots.cpp', 'update_batch.cpp', 'vector_params.cpp',
     'write_bodies.cpp', 'writes.cpp']),
-  custom_target(kwargs: async_unit, output: 'snapshot_transfer.unity.cpp', input: ['snapshot_transfer.cpp']),
+  custom_target(kwargs: async_unit, output: 'snapshot_transfer.unity.cpp', input: [
+    'shards.cpp', 'snapshot_checksums.cpp', 'snapshot_transfer.cpp']),
   include_directories: root_inc, dependencies: [qdrant_requests_dep, rest_dep])
 qdrant_dep = declare_dependency(link_with: qdrant_lib, dependencies: [qdrant_requests_dep, rest_dep, backups_dep])

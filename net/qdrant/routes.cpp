@@ -18,6 +18,7 @@ constinit const route_group<service_context> service_routes = {
     {"GET", "/qdrant/readyz", needs::nothing, "health", readiness, "Readiness probe", ""},
     {"GET", "/qdrant/telemetry", needs::read, "get_database_stats", telemetry, "Show the API version and collection count", ""},
     {"GET", "/qdrant/cluster", needs::node_operator, "cluster.health", cluster, "Show the cluster's members and leader", ""},
+    {"GET", "/qdrant/collections/{name}/cluster", needs::read, "get_collection_info", collection_shards, "List a collection's shards and their replicas", ""},
 };
 
 constinit const route_group<handler_context> collection_routes = {
@@ -85,17 +86,10 @@ constinit const route_group<handler_context> collection_routes = {
      R"({"sample":1000,"limit":3})"},
     {"POST", "/qdrant/collections/{name}/points/search/matrix/offsets", needs::read, "search", matrix_offsets, "Distances within a sample, as a sparse matrix",
      R"({"sample":1000,"limit":3})"},
-    {"GET", "/qdrant/collections/{name}/snapshots", needs::read, "list_snapshots", list_snapshots, "List a collection's snapshots", ""},
-    {"POST", "/qdrant/collections/{name}/snapshots", needs::manage, "create_snapshot", create_snapshot, "Create a snapshot", ""},
-    {"PUT", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Restore a snapshot",
-     R"({"location":"55555555-5555-4555-8555-555555555555"})"},
-    {"POST", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Restore a snapshot",
-     R"({"location":"55555555-5555-4555-8555-555555555555"})"},
     {"DELETE", "/qdrant/collections/{name}/snapshots/{id}", needs::manage, "delete_snapshot", delete_snapshot, "Delete a snapshot", ""},
     {"PUT", "/qdrant/collections/{name}/vectors/{id}", needs::manage, "update_collection", create_vector, "Declare a named vector",
      R"({"sparse":{"modifier":"idf"}})"},
     {"DELETE", "/qdrant/collections/{name}/vectors/{id}", needs::manage, "update_collection", delete_vector, "Delete a named vector from the collection and its points", ""},
-    {"GET", "/qdrant/collections/{name}/cluster", needs::read, "get_collection_info", not_implemented, "Where its shards are", ""},
     {"POST", "/qdrant/collections/{name}/cluster", needs::node_operator, "cluster.rebalance", not_implemented, "Move its shards", ""},
     {"GET", "/qdrant/collections/{name}/shards", needs::read, "get_collection_info", not_implemented, "Keys of its shards", ""},
     {"PUT", "/qdrant/collections/{name}/shards", needs::manage, "update_collection", not_implemented, "Make a shard for a key", ""},
@@ -113,6 +107,12 @@ constinit const route_group<handler_context> collection_routes = {
 }  // namespace
 
 constinit const route_group<snapshot_file_context> snapshot_file_routes = {
+    {"GET", "/qdrant/collections/{name}/snapshots", needs::read, "list_snapshots", list_snapshots, "List a collection's snapshots", ""},
+    {"POST", "/qdrant/collections/{name}/snapshots", needs::manage, "create_snapshot", create_snapshot, "Create a snapshot", ""},
+    {"PUT", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Restore a snapshot",
+     R"({"location":"55555555-5555-4555-8555-555555555555"})"},
+    {"POST", "/qdrant/collections/{name}/snapshots/recover", needs::manage, "restore_snapshot", recover_snapshot, "Restore a snapshot",
+     R"({"location":"55555555-5555-4555-8555-555555555555"})"},
     {"GET", "/qdrant/collections/{name}/snapshots/{id}", needs::read, "backup.download", download_snapshot, "Download a snapshot", ""},
     {"POST", "/qdrant/collections/{name}/snapshots/upload", needs::manage, "upload_snapshot", upload_snapshot, "Create or replace a collection from a snapshot file", ""},
 };

@@ -6,6 +6,7 @@
 #include "actors/operations/collections.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/qdrant/form_data.hpp"
+#include "net/qdrant/snapshot_checksums.hpp"
 #include "net/qdrant/snapshots.hpp"
 #include "net/rest/open_stream.hpp"
 #include "net/rest/route_caller.hpp"
@@ -36,24 +37,13 @@ reply<std::string> stream_snapshot(rest::handler_context& c, snapshot_download& 
   co_return std::string();
 }
 
-/// In lower case; "" if the request has none.
-result<std::string> wanted_checksum(const http_request& request) {
-  constexpr std::size_t sha256_digits = 64;
-  const auto given = request.parameter("checksum");
-  if (!given) return std::string();
-  if (given->size() != sha256_digits || given->find_first_not_of("0123456789abcdefABCDEF") != std::string_view::npos)
-    return unprocessable("checksum", "must be the file's SHA-256, as 64 hex digits");
-  std::string checksum(*given);
-  std::ranges::transform(checksum, checksum.begin(), [](unsigned char digit) { return std::tolower(digit); });
-  return checksum;
-}
-
 /// Takes the body from the request, together with the memory that is reserved for it.
 result<snapshot_upload> take_upload(rest::handler_context& c) {
   auto& http = c.http();
   if (auto taken = take_snapshot_options(c); !taken) return taken.error();
   if (auto known = check_snapshot_priority(http.parameter("priority")); !known) return known.error();
-  auto checksum = wanted_checksum(http);
+  const auto given = http.parameter("checksum");
+  auto checksum = given ? read_checksum(*given) : result<std::string>();
   if (!checksum) return checksum.error();
   if (!c.scope.request_key().empty()) c.scope.fingerprint();  // it covers the body
   const auto held = std::make_shared<const std::pair<std::shared_ptr<request_memory>, std::string>>(
@@ -90,6 +80,15 @@ failure upload_failure(const std::string& name, const failure& why) {
 
 }  // namespace
 
+result<std::string> read_checksum(std::string_view given) {
+  constexpr std::size_t sha256_digits = 64;
+  if (given.size() != sha256_digits || given.find_first_not_of("0123456789abcdefABCDEF") != std::string_view::npos)
+    return unprocessable("checksum", "must be the file's SHA-256, as 64 hex digits");
+  std::string checksum(given);
+  std::ranges::transform(checksum, checksum.begin(), [](unsigned char digit) { return std::tolower(digit); });
+  return checksum;
+}
+
 answer download_snapshot(snapshot_file_context& c) {
   if (c.files == nullptr) co_return snapshot_files_off();
   const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false);
@@ -101,7 +100,7 @@ answer download_snapshot(snapshot_file_context& c) {
   const auto& record = (*reader)->record();
   if (record.task && record.task->kind == task_kind::snapshot && record.task->snapshot == snapshot->id)
     co_return failure(ec::not_ready, "The snapshot is still being made; retry");
-  const auto file = c.files->download(c.scope.who(), record, *snapshot);
+  const auto file = c.checksums->observe(c.files->download(c.scope.who(), record, *snapshot), record, *snapshot);
   auto piece = co_await file->next_piece();
   if (!piece) co_return piece.error();
   auto response = rest::text_response(std::move(*piece), 200, "application/octet-stream");

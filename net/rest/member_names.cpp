@@ -76,7 +76,7 @@ std::vector<member_meaning> all_meanings() {
       // Collections.
       {{"dimension", "dimensions", "dim", "dims", "vector_size", "vector_dimension", "embedding_dim", "embedding_dimension"}, "C", "the dimension is set at creation"},
       {{"metric", "similarity_metric", "distance", "metric_type", "distance_metric", "similarity", "space"}, "C", "the metric is set at creation"},
-      {{"vectors", "vectors_config"}, "C", "give dimension and metric at the top level"},
+      {{"vectors", "vectors_config"}, "C", "give dimension and metric at the top level, or use Qdrant's API under /qdrant"},
       {{"multivector_config", "schema", "fields"}, "C", "a collection has one dense vector, given by dimension and metric"},
       {{"write_consistency_factor"}, "C", "set it at the top level of POST /collections"},
       {{"text_analysis"}, "C", "set it at the top level of POST /collections, or with the reindex route"},

@@ -19,6 +19,7 @@
 #include "net/identity/acting_for.hpp"
 #include "net/peers/request_forwarder.hpp"
 #include "net/rest/graph_reads.hpp"
+#include "net/rest/qdrant_prefix.hpp"
 #include "net/rest/response_compression.hpp"
 #include "net/rest/route_place.hpp"
 #include "net/rest/route_shapes.hpp"
@@ -283,6 +284,8 @@ void pipeline::note_quotas(const tenant_id& tenant, const quota_decisions& decid
 
 boost::asio::awaitable<result<http_response>> pipeline::answer_as(principal_ptr who, http_request& request, encoded_request* encoded,
                                                                   route_match& match, request_outcome& outcome) {
+  if (config_.qdrant.enabled)
+    if (auto placed = check_qdrant_prefix(table_, request, match); !placed) co_return placed.error();
   if (!match.found) co_return failure(match.allow.empty() ? ec::route_not_found : ec::method_not_allowed);
   if (auto admitted = admit(*who, *match.found); !admitted) co_return admitted.error();
   if (auto owner = acting_by_name(who, match); owner != who) outcome.who = who = std::move(owner);

@@ -369,6 +369,7 @@ constexpr route_schema schemas[] = {
     {"GET /qdrant/readyz", "text", "", ""},
     {"GET /qdrant/metrics", "text", "", ""},
     {"GET /qdrant/telemetry", "{result: object, status: string, time: number}", "", ""},
+    {"GET /qdrant/collections/{name}/cluster", "{result: object, status: string, time: number}", "", ""},
     {"GET /qdrant/cluster", "{result: object, status: string, time: number}", "", ""},
     {"GET /qdrant/collections", "{result: {collections: [{name: string}]}, status: string, time: number}", "", ""},
     {"PUT /qdrant/collections/{name}", "QdrantTrue", "{vectors?: any, hnsw_config?: object | null, replication_factor?: integer | null, shard_number?: integer | null, metadata?: object | null}", ""},

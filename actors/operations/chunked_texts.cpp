@@ -118,25 +118,6 @@ result<std::optional<point_record>> get_point_or_text(const collection_reader& r
   return std::optional(join_chunks(id, *chunks));
 }
 
-reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vector<std::string> ids) {
-  const auto reader = co_await c.db.open(c.scope, collection, false);
-  // A retry gets its first outcome even when the collection is gone by now.
-  if (!reader && reader.error().code != ec::collection_not_found) co_return reader.error();
-  result<chunks_by_text> texts = chunks_by_text();
-  if (reader) {
-    auto lookup = c.db.read_disk(c.scope, [&] { return texts_among(**reader, ids); });
-    texts = co_await std::move(lookup);
-    if (!texts) co_return texts.error();
-  }
-  // One chunk supplies the text's item, and an empty replacement, which has no items, removes whatever else there is by
-  // then. So the outcome also fits a retry, which finds no chunks any more.
-  for (auto& id : ids)
-    if (const auto text = texts->find(id); text != texts->end()) id = text->second.front();
-  auto command = command_of(c, delete_points_op{std::move(ids), {}});
-  for (const auto& text : *texts) command->ops.emplace_back(replace_text_op{text.first, {}});
-  co_return co_await c.db.write(c.scope, std::move(collection), std::move(command));
-}
-
 reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,
                                                const update_point_op& update, const std::optional<std::string>& text,
                                                text_write& write, std::size_t place) {

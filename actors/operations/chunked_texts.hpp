@@ -22,9 +22,6 @@ result<std::vector<std::string>> expand_texts(const collection_reader& reader, s
 result<std::optional<point_record>> get_point_or_text(const collection_reader& reader, const std::string& id,
                                                       std::vector<std::string>* chunk_ids = nullptr);
 
-/// Deletes points and chunked texts in one write. The outcome has one item per id.
-reply<write_outcome> delete_by_ids(context& c, std::string collection, std::vector<std::string> ids);
-
 /// The operations that do to a chunked text what `update` and a new `text` would do to a point. Their items will be
 /// those of `write` from `place` on.
 reply<std::vector<operation>> plan_text_update(context& c, const collection_reader& reader,

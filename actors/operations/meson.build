@@ -3,7 +3,7 @@ query_deps = [json_dep, shard_dep, text_dep]
 query_lib = static_library('waggle_query',
   custom_target(kwargs: core_unit, output: 'query.unity.cpp', input: [
     'distance_matrix.cpp', 'diversity.cpp', 'example_scores.cpp', 'formula.cpp', 'ordering.cpp',
-    'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp', 'text_chunks.cpp']),
+    'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp', 'text_chunks.cpp', 'write_request.cpp']),
   custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: ['example_search.cpp', 'group_search.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
@@ -13,8 +13,10 @@ operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
     'admission.cpp', 'collections.cpp', 'lost_vectors.cpp', 'notes.cpp', 'queries.cpp', 'ranking.cpp', 'rerank.cpp', 'search.cpp']),
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [
-    'chunked_texts.cpp', 'filter_writes.cpp', 'growth.cpp', 'match_queue.cpp',
-    'insert.cpp', 'payload_writes.cpp', 'points.cpp', 'targets.cpp', 'transfer.cpp',
-    'text_write.cpp', 'uuid_ids.cpp', 'vector_writes.cpp', 'write_support.cpp']),
+    'chunked_texts.cpp', 'growth.cpp', 'match_queue.cpp', 'point_reads.cpp', 'text_write.cpp', 'transfer.cpp',
+    'uuid_ids.cpp', 'vector_declarations.cpp', 'write_support.cpp']),
+  custom_target(kwargs: async_unit, output: 'write_run.unity.cpp', input: [
+    'listed_writes.cpp', 'match_writes.cpp', 'payload_edits.cpp', 'point_rewrites.cpp', 'point_updates.cpp',
+    'upsert.cpp', 'write.cpp', 'write_run.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: operations_deps)
 operations_dep = declare_dependency(link_with: operations_lib, dependencies: operations_deps)

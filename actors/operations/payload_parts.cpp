@@ -147,7 +147,9 @@ result<std::string> erase_keys(std::string_view payload, const std::vector<paylo
   const auto root = parser.parse(payload);
   if (!root) return root.error();
   std::string out;
-  write_part(out, *root, trails_of(keys), false);
+  auto trails = trails_of(keys);
+  std::erase_if(trails, [](trail way) { return way.back().kind == step_kind::element; });
+  write_part(out, *root, trails, false);
   return out;
 }
 

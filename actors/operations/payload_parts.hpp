@@ -24,7 +24,7 @@ result<std::vector<payload_path>> read_keys(const json_value& list, std::string_
 
 /// The JSON object to show; "{}" for a point without payload.
 std::string select_payload(std::string_view payload, const payload_selection& selection);
-/// The payload without what the keys lead to.
+/// The payload without what the keys lead to. A key that ends in an index deletes nothing, as in Qdrant: a retry would delete the next element.
 result<std::string> erase_keys(std::string_view payload, const std::vector<payload_path>& keys);
 /// `object` merged into the payload, or into the object that the key leads to; objects on the way are made.
 result<std::string> set_payload(std::string_view payload, const std::optional<payload_path>& key, const json_value& object,

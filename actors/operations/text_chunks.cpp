@@ -5,6 +5,7 @@
 
 #include "base/json.hpp"
 #include "base/text_out.hpp"
+#include "storage/payload/payload.hpp"
 #include "storage/text/chunking.hpp"
 
 namespace waggle::ops {
@@ -185,6 +186,16 @@ result<void> cut_text(text_item& item, std::size_t payload_bytes_max, std::size_
     ++n;
   }
   return {};
+}
+
+result<std::string> with_content(std::string_view payload, std::string_view text, std::size_t payload_max) {
+  std::string patch_text = "{\"content\":";
+  append_json_string(patch_text, text);
+  patch_text += '}';
+  json_parser parser;
+  auto patch = parser.parse(patch_text);
+  if (!patch) return patch.error();
+  return merge_set(payload, *patch, payload_max);
 }
 
 }  // namespace waggle::ops

@@ -50,4 +50,7 @@ point_record join_chunks(const std::string& id, std::span<const point_record> ch
 /// `payload` with the content and position that the chunk has in `stored`, and its `file_path` unless one is given.
 std::string with_chunk_members(std::string_view stored, std::string_view payload);
 
+/// `payload` with `text` as its content.
+result<std::string> with_content(std::string_view payload, std::string_view text, std::size_t payload_max);
+
 }  // namespace waggle::ops

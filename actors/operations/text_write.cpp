@@ -28,9 +28,8 @@ void text_write::meter(std::size_t place, std::size_t text_bytes) {
   embedded_[place] = text_bytes;
 }
 
-std::shared_ptr<write_command> text_write::command(std::vector<operation> ops) {
+std::shared_ptr<write_command> text_write::command() {
   auto made = command_of(c_);
-  made->ops = std::move(ops);
   made->replay_only = is_replay_.value_or(false);
   const bool billed = !c_.scope.who().tenant().is_nil() && c_.who && is_metered(*c_.who, c_.config);
   if (billed && c_.db.all_speak(format_gate::release_0_3)) made->embedded.swap(embedded_);
@@ -43,6 +42,7 @@ void text_write::settle(const result<write_outcome>& done) {
   if (!c_.scope.request_key().empty() && first_refusal(*done)) return;
   c_.db.forget_embeddings(c_.scope);
   if (!done->repeated) c_.scope.used_models(embedding_usage(without_failed(embedded_, *done)));
+  embedded_.clear();
 }
 
 }  // namespace waggle::ops

@@ -22,7 +22,7 @@ class text_write {
   /// The write's item at `place` has the embedding of a text of so many bytes.
   void meter(std::size_t place, std::size_t text_bytes);
   /// Call it after the last `embed` and `meter`.
-  std::shared_ptr<write_command> command(std::vector<operation> ops);
+  std::shared_ptr<write_command> command();
   void settle(const result<write_outcome>& done);
 
  private:

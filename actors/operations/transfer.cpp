@@ -4,7 +4,8 @@
 #include <set>
 
 #include "actors/operations/chunked_texts.hpp"
-#include "actors/operations/points.hpp"
+#include "actors/operations/transfer.hpp"
+#include "actors/operations/write_support.hpp"
 #include "actors/protocol/write_command.hpp"
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"

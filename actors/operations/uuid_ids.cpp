@@ -5,8 +5,6 @@
 #include <map>
 
 #include "actors/operations/chunked_texts.hpp"
-#include "actors/operations/write_support.hpp"
-#include "actors/protocol/write_command.hpp"
 #include "storage/payload/uuid.hpp"
 
 namespace waggle::ops {
@@ -83,7 +81,8 @@ result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader
   return all;
 }
 
-reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collection& in, std::vector<point*> points) {
+reply<std::vector<std::string>> assign_stored_ids(context& c, const collection_reader& reader,
+                                                  std::vector<point*> points) {
   std::erase_if(points, [](const point* p) { return !canonical_uuid(p->id.str()); });
   if (points.empty()) co_return std::vector<std::string>();
   // A node of release 0.1.0 finds a point only by the spelling that the client wrote.
@@ -91,7 +90,7 @@ reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collect
   auto work = c.db.read_disk(c.scope, [&]() -> result<std::vector<std::string>> {
     spellings_by_uuid wanted;
     for (const auto* p : points) add_spellings(p->id.str(), wanted);
-    auto stored = spellings_of_points(*in.reader, wanted);
+    auto stored = spellings_of_points(reader, wanted);
     if (!stored) return stored.error();
     std::vector<std::string> uuids;
     for (auto* p : points) {
@@ -106,24 +105,15 @@ reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collect
   co_return co_await std::move(work);
 }
 
-reply<void> delete_duplicates(context& c, const open_collection& in, const std::vector<std::string>& uuids) {
-  if (uuids.empty()) co_return result<void>();
-  auto finding = c.db.read_disk(c.scope, [&] {
-    spellings_by_uuid wanted;
-    for (const auto& id : uuids) add_spellings(id, wanted);
-    return spellings_of_points(*in.reader, wanted);
-  });
-  const auto stored = co_await std::move(finding);
-  if (!stored) co_return stored.error();
-  delete_points_op duplicates;
+result<std::vector<std::string>> duplicate_ids(const collection_reader& reader, const std::vector<std::string>& uuids) {
+  spellings_by_uuid wanted;
+  for (const auto& id : uuids) add_spellings(id, wanted);
+  const auto stored = spellings_of_points(reader, wanted);
+  if (!stored) return stored.error();
+  std::vector<std::string> duplicates;
   for (const auto& [uuid, spellings] : *stored)
-    duplicates.ids.insert(duplicates.ids.end(), spellings.begin() + 1, spellings.end());
-  if (duplicates.ids.empty()) co_return result<void>();
-  auto command = command_of(c, std::move(duplicates), "duplicates");
-  const auto deleted = co_await c.db.write(c.scope, in.name, std::move(command));
-  if (!deleted) co_return deleted.error();
-  if (auto refused = first_refusal(*deleted)) co_return *refused;
-  co_return result<void>();
+    duplicates.insert(duplicates.end(), spellings.begin() + 1, spellings.end());
+  return duplicates;
 }
 
 }  // namespace waggle::ops

@@ -15,10 +15,10 @@ result<std::vector<std::vector<std::string>>> stored_ids(const collection_reader
 
 /// Gives each point with a UUID the id to upsert it under: a stored spelling, or else its own. Returns the UUIDs as the
 /// client spelled them.
-reply<std::vector<std::string>> assign_stored_ids(context& c, const open_collection& in, std::vector<point*> points);
+reply<std::vector<std::string>> assign_stored_ids(context& c, const collection_reader& reader,
+                                                  std::vector<point*> points);
 
-/// Leaves one point for each of `uuids`. Called after an upsert, so that a refused one deletes nothing, and so that one
-/// of two concurrent upserts under different spellings sees both.
-reply<void> delete_duplicates(context& c, const open_collection& in, const std::vector<std::string>& uuids);
+/// The ids to delete, so that one point is left for each of `uuids`.
+result<std::vector<std::string>> duplicate_ids(const collection_reader& reader, const std::vector<std::string>& uuids);
 
 }  // namespace waggle::ops

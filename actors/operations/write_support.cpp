@@ -87,19 +87,6 @@ result<void> check_vector(const collection_config& config, const std::vector<flo
   return {};
 }
 
-failure atomic_refusal(std::size_t item, const std::string& reason) {
-  return failure::validation("config.atomic", "nothing was written, because item " + std::to_string(item) + " is invalid: " + reason);
-}
-
-reply<void> check_atomic(context& c, const std::string& name, const batch_result& batch) {
-  for (const auto& item : batch.items)
-    if (item.code != ec::ok) co_return atomic_refusal(static_cast<std::size_t>(&item - batch.items.data()), item.error);
-  const auto reader = co_await c.db.open(c.scope, name, false);
-  if (batch.items.size() > 1 && reader && (*reader)->record().spread)
-    co_return failure(ec::not_implemented, "config.atomic: the shards of distributed collection '" + name + "' commit separately; remove it and check each item's status");
-  co_return result<void>();
-}
-
 result<void> all_know_newest_operations(const context& c, std::uint32_t since) {
   if (c.db.all_speak(since)) return {};
   return format_gate::not_finalized("This operation");
@@ -116,21 +103,6 @@ std::shared_ptr<write_command> command_of(context& c, operation op, std::string_
   auto command = command_of(c, step);
   command->ops.push_back(std::move(op));
   return command;
-}
-
-void batch_result::accept(std::string id, std::size_t points) {
-  rows.insert(rows.end(), points, items.size());
-  items.push_back({std::move(id)});
-}
-
-void batch_result::settle(const write_outcome& outcome) {
-  for (std::size_t i = 0; i < rows.size() && i < outcome.items.size(); ++i) {
-    const auto code = outcome.items[i].code;
-    done += code == ec::ok;
-    if (code == ec::ok) continue;
-    items[rows[i]].code = code;
-    items[rows[i]].error = failure(code).message;
-  }
 }
 
 result<void> check_embedding_model(const context& c, const collection_record& record) {

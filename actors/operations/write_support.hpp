@@ -6,26 +6,6 @@
 
 namespace waggle::ops {
 
-struct batch_item {
-  std::string id;  ///< "" = none yet
-  ec code = ec::ok;
-  std::string error;
-  std::vector<std::string> point_ids;  ///< of an inserted text
-  bool chunked = false;
-};
-struct batch_result {
-  std::uint64_t done = 0;  ///< points
-  std::vector<batch_item> items;
-
-  /// Appends an item that was refused before the write.
-  void reject(const failure& why, std::string id = {}) { items.push_back({std::move(id), why.code, why.message}); }
-  /// Appends an item that has the next `points` items of the write.
-  void accept(std::string id, std::size_t points = 1);
-  /// Gives the accepted items their outcomes, and counts them.
-  void settle(const write_outcome& outcome);
-  std::vector<std::size_t> rows;  ///< for each item of the write, its place in `items`
-};
-
 /// As database::create.
 reply<write_outcome> make_collection(context& c, collection_config config, std::string_view step = {},
                                      std::string notes = {});
@@ -48,9 +28,6 @@ result<void> check_vector(const collection_config& config, const std::vector<flo
 result<void> fit_point(const collection_config& config, point& p);
 /// For a request that needs the default vector.
 result<void> check_has_default_vector(const collection_config& config);
-/// Before an atomic batch is written: refuses it if an item is invalid, or if the write could reach only some shards.
-reply<void> check_atomic(context& c, const std::string& name, const batch_result& batch);
-failure atomic_refusal(std::size_t item, const std::string& reason);
 
 /// UNSUPPORTED_MODEL if the collection's provider has another model than it had when the collection was created.
 result<void> check_embedding_model(const context& c, const collection_record& record);

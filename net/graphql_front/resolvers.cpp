@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "actors/operations/collections.hpp"
-#include "actors/operations/points.hpp"
+#include "actors/operations/point_reads.hpp"
+#include "actors/operations/write.hpp"
+#include "net/rest/point_writes.hpp"
 #include "base/limits.hpp"
 #include "base/text_out.hpp"
 #include "net/rest/data_request.hpp"
@@ -152,19 +154,18 @@ answer run_search(handler_context& c, const std::string& collection, const input
 }
 
 answer run_upsert(handler_context& c, const std::string& collection, const input& arguments) {
-  auto reading = c.db.take_in(c.scope, [&c] { return read_upserted_points(c); });
-  auto points = co_await std::move(reading);
-  if (!points) co_return points.error();
-  const auto done = co_await ops::upsert(c, collection, std::move(*points), false);
+  c.http().parameters.push_back({"create", "false"});
+  const auto done = co_await write_body(c, write_form::points, &collection);
   if (!done) co_return done.error();
   if (const auto& in = *arguments.member("input"); !in.member("vectors")) co_return json_response(stored_point(in));
-  co_return mutation_result(done->inserted + done->updated);
+  co_return mutation_result(done->done.inserted + done->done.updated);
 }
 
 answer run_delete_point(handler_context& c, const std::string& collection, const input& arguments) {
   const auto id = point_id::parse(text_of(*arguments.member("id")));
   if (!id) co_return id.error();
-  if (const auto done = co_await ops::delete_point(c, collection, id->str()); !done) co_return done.error();
+  auto request = deletion_of(id->str());
+  if (const auto done = co_await ops::run_write(c, collection, request); !done) co_return done.error();
   co_return mutation_result(1, "Vector '" + id->str() + "' deleted");
 }
 

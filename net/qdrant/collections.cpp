@@ -1,5 +1,5 @@
 // Collections.
-#include "actors/operations/vector_writes.hpp"
+#include "actors/operations/vector_declarations.hpp"
 #include "net/qdrant/collection_config.hpp"
 #include "net/qdrant/envelope.hpp"
 #include "net/qdrant/vector_params.hpp"

@@ -69,20 +69,6 @@ std::string sentence(const failure& why, const http_request& request) {
   }
 }
 
-/// In seconds; 0: the request has none.
-result<std::uint64_t> timeout_of(const http_request& request, const json_value& body) {
-  std::uint64_t seconds = 0;
-  if (const auto text = request.parameter("timeout")) {
-    const auto [at, error] = std::from_chars(text->data(), text->data() + text->size(), seconds);
-    if (error != std::errc{} || at != text->data() + text->size())
-      return failure::validation("timeout", "must be a number of seconds, from 1 on");
-    if (seconds == 0) return unprocessable("timeout", "value 0 invalid, must be a number of seconds, from 1 on");
-  } else if (const auto given = body["timeout"]; !given.missing() && (!given.get_uint64(seconds) || seconds == 0)) {
-    return failure::validation("timeout", "must be a number of seconds, from 1 on");
-  }
-  return seconds;
-}
-
 reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, request_kind kind, json_value body, const open_collection& in) {
   if (const auto seconds = timeout_of(c.http(), body))
     if (auto fine = strict.check_timeout(*seconds); !fine) co_return fine;
@@ -106,6 +92,19 @@ reply<void> check_strict_mode(handler_context& c, const strict_mode& strict, req
 }
 
 }  // namespace
+
+result<std::uint64_t> timeout_of(const http_request& request, const json_value& body) {
+  std::uint64_t seconds = 0;
+  if (const auto text = request.parameter("timeout")) {
+    const auto [at, error] = std::from_chars(text->data(), text->data() + text->size(), seconds);
+    if (error != std::errc{} || at != text->data() + text->size())
+      return failure::validation("timeout", "must be a number of seconds, from 1 on");
+    if (seconds == 0) return unprocessable("timeout", "value 0 invalid, must be a number of seconds, from 1 on");
+  } else if (const auto given = body["timeout"]; !given.missing() && (!given.get_uint64(seconds) || seconds == 0)) {
+    return failure::validation("timeout", "must be a number of seconds, from 1 on");
+  }
+  return seconds;
+}
 
 http_response refusal(const failure& why, const http_request& request) {
   auto response = error_response(why, request.correlation_id);

@@ -18,6 +18,8 @@ using ops::open_collection;
 http_response enveloped(const http_request& request, std::string_view result);
 /// Refuses the members and query parameters that must not be ignored. `timeout`, in seconds, lowers the deadline: in the query, or in the body.
 result<void> take_options(rest::handler_context& c, request_kind kind, const json_value& body = {});
+/// In seconds; 0: the request has none.
+result<std::uint64_t> timeout_of(const http_request& request, const json_value& body);
 /// The result of a write, which is done whether somebody waits for it or not.
 http_response written(handler_context& c, const json_value& body, std::uint64_t operation_id);
 std::string write_result(handler_context& c, const json_value& body, std::uint64_t operation_id);

@@ -74,19 +74,15 @@ answer discover_batch(handler_context& c);
 answer matrix_pairs(handler_context& c);
 answer matrix_offsets(handler_context& c);
 
-// writes.cpp
+// write_routes.cpp
 answer upsert(handler_context& c);
 answer delete_points(handler_context& c);
 answer update_vectors(handler_context& c);
 answer delete_vectors(handler_context& c);
-
-// payload_writes.cpp
 answer set_payload(handler_context& c);
 answer overwrite_payload(handler_context& c);
 answer delete_payload(handler_context& c);
 answer clear_payload(handler_context& c);
-
-// update_batch.cpp
 answer update_batch(handler_context& c);
 
 // snapshots.cpp

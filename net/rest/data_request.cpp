@@ -25,12 +25,6 @@ result<void> batch_fits(handler_context& c, json_value list, std::string_view fi
   return failure::validation(field, "holds more than " + std::to_string(c.config.limits.batch_items_max) + " items");
 }
 
-result<bool> read_atomic(json_value root) {
-  const auto atomic = root["config"]["atomic"];
-  if (!atomic.missing() && !atomic.is_bool()) return failure::validation("config.atomic", "must be true or false");
-  return atomic.is_bool() && atomic.as_bool();
-}
-
 result<std::vector<std::string>> read_ids(json_value list, std::string_view field) {
   std::vector<std::string> ids;
   for (const auto element : list.as_array()) {

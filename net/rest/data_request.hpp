@@ -22,12 +22,8 @@ class stopwatch {
 /// The body's `collection`, else header X-Waggle-Collection, else 400.
 result<std::string> collection_of(handler_context& c, json_members root);
 result<void> batch_fits(handler_context& c, json_value list, std::string_view field);
-/// `config.atomic` of a batch: all of its items are written, or none.
-result<bool> read_atomic(json_value root);
 /// An array of ids; `field` names it in errors.
 result<std::vector<std::string>> read_ids(json_value list, std::string_view field);
-/// The points of an upsert's body; CPU work, for `database::take_in`.
-result<std::vector<point>> read_upserted_points(handler_context& c);
 
 /// What a protocol calls the options of a search.
 struct search_argument_names {

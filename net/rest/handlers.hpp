@@ -53,14 +53,14 @@ answer reencode_collection(handler_context& c);
 answer set_collection_ttl(handler_context& c);
 answer set_vector_expiry(handler_context& c);
 
-// insert.cpp
+// point_routes.cpp
 answer insert_text(handler_context& c);
 answer batch_insert_texts(handler_context& c);
 answer insert_vectors(handler_context& c);
 answer insert_vectors_into(handler_context& c);
 answer upsert_points(handler_context& c);
 
-// vectors.cpp
+// point_routes.cpp, vectors.cpp
 answer list_vectors(handler_context& c);
 answer list_lost_points(handler_context& c);
 answer get_vector(handler_context& c);

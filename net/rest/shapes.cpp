@@ -209,7 +209,7 @@ result<std::string> write_search(call_context& scope, const ops::search_result& 
   return out;
 }
 
-std::string write_batch(call_context& scope, const ops::batch_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,
+std::string write_batch(call_context& scope, const ops::write_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,
                         std::int64_t duration_ms, std::string_view id_member) {
   const auto failed = static_cast<std::size_t>(
       std::count_if(a.items.begin(), a.items.end(), [](const auto& item) { return item.code != ec::ok; }));

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/operations/search.hpp"
+#include "actors/operations/write_request.hpp"
 #include "actors/operations/write_support.hpp"
 #include "base/text_out.hpp"
 #include "net/rest/search_request.hpp"
@@ -57,7 +58,7 @@ result<std::string> write_search(call_context& scope, const ops::search_result& 
 result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const vector_schema& schema, const ops::result_options& show, bool distances);
 
 /// BR. `done_member`: inserted, updated or deleted. `id_member` names each item's id.
-std::string write_batch(call_context& scope, const ops::batch_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,
+std::string write_batch(call_context& scope, const ops::write_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,
                         std::int64_t duration_ms, std::string_view id_member = "id");
 
 }  // namespace waggle::rest

@@ -1,7 +1,7 @@
 // Paging through the points of a collection by id (contract rest.md §5).
 #include <algorithm>
 
-#include "actors/operations/points.hpp"
+#include "actors/operations/point_reads.hpp"
 #include "base/checksum.hpp"
 #include "base/crypto.hpp"
 #include "base/limits.hpp"

@@ -1,8 +1,9 @@
-// Reading, changing and deleting single points and batches of them (contract rest.md §5).
+// Copying and moving points, and their expiry (contract rest.md §5).
 #include <cmath>
 
 #include "actors/operations/collections.hpp"
-#include "actors/operations/points.hpp"
+#include "actors/operations/transfer.hpp"
+#include "actors/operations/write.hpp"
 #include "base/limits.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
@@ -12,189 +13,6 @@
 
 namespace waggle::rest {
 namespace {
-
-answer read_one(handler_context& c, const std::string& name, const std::string& id) {
-  const auto found = co_await ops::get_point(c, name, id);
-  if (!found) co_return found.error();
-  std::string out;
-  json_writer w(out);
-  write_vector(w, found->record, found->collection->record().config, found->chunk_ids);
-  co_return json_response(std::move(out));
-}
-
-answer delete_one(handler_context& c, const std::string& name, const std::string& id) {
-  if (const auto done = co_await ops::delete_point(c, name, id); !done) co_return done.error();
-  std::string out;
-  json_writer(out).begin_object().member("message", "Vector '" + id + "' deleted").member("success", true).end_object();
-  co_return json_response(std::move(out));
-}
-
-/// The change that a body asks for: absent parts stay, `text` replaces content and vector.
-ops::point_update read_update(std::string id, json_value json, std::size_t payload_max) {
-  decoder d(json);
-  ops::point_update u;
-  u.op.id = std::move(id);
-  u.op.vector = d.optional_floats({"vector", "data", "embedding"});
-  if (d.member({"payload", "metadata"}).present()) u.op.payload = d.payload({"payload", "metadata"}, payload_max);
-  u.op.if_version = d.optional_integer({"if_version"});
-  if (auto named = read_named_vectors(json["named_vectors"], "named_vectors", &u.op.erased))
-    u.op.named = std::move(*named);
-  else
-    d.refuse(named.error());
-  u.text = d.optional_text({"text"});
-  u.sparse = d.sparse({"sparse"});
-  // A payload is all of it; metadata is what is kept beside the text, which stays.
-  u.keep_content = json["payload"].missing() && json["metadata"]["content"].missing();
-  if (d.failed()) u.invalid = d.fault();
-  return u;
-}
-
-answer update_one(handler_context& c, const std::string& name, const std::string& id, json_value json) {
-  auto update = read_update(id, json, c.config.limits.payload_bytes_max);
-  if (const auto done = co_await ops::update_point(c, name, update); !done) co_return done.error();
-  co_return co_await read_one(c, name, id);
-}
-
-struct named_point {
-  std::string collection, id;
-};
-result<named_point> read_named(handler_context& c, json_value root) {
-  auto name = collection_of(c, root);
-  if (!name) return name.error();
-  decoder d(root);
-  auto id = d.id({"id", "vector_id"});
-  if (!id && !d.failed()) d.refuse("id", "is required");
-  if (d.failed()) return d.fault();
-  return named_point{*name, id->str()};
-}
-
-}  // namespace
-
-answer get_vector(handler_context& c) {
-  const auto id = point_id::parse(c.scope.path_value(1));
-  if (!id) co_return id.error();
-  co_return co_await read_one(c, c.scope.path_value(0), id->str());
-}
-
-answer get_vector_by_body(handler_context& c) {
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  const auto named = read_named(c, body->root());
-  if (!named) co_return named.error();
-  co_return co_await read_one(c, named->collection, named->id);
-}
-
-answer update_vector(handler_context& c) {
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  const auto id = point_id::parse(c.scope.path_value(1));
-  if (!id) co_return id.error();
-  co_return co_await update_one(c, c.scope.path_value(0), id->str(), body->root());
-}
-
-answer update_vector_by_body(handler_context& c) {
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  const auto named = read_named(c, body->root());
-  if (!named) co_return named.error();
-  co_return co_await update_one(c, named->collection, named->id, body->root());
-}
-
-answer delete_vector(handler_context& c) {
-  const auto id = point_id::parse(c.scope.path_value(1));
-  if (!id) co_return id.error();
-  co_return co_await delete_one(c, c.scope.path_value(0), id->str());
-}
-
-answer delete_vector_by_body(handler_context& c) {
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  const auto named = read_named(c, body->root());
-  if (!named) co_return named.error();
-  co_return co_await delete_one(c, named->collection, named->id);
-}
-
-answer batch_update(handler_context& c) {
-  const stopwatch watch;
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  auto name = collection_of(c, body->root());
-  if (!name) co_return name.error();
-  decoder fields(body->root());
-  const auto updates = fields.array({"updates"});
-  if (fields.failed()) co_return fields.fault();
-  if (auto fits = batch_fits(c, updates, "updates"); !fits) co_return fits.error();
-  auto reader = co_await c.db.open(c.scope, *name, false);
-  if (!reader) co_return reader.error();
-  const auto atomic = read_atomic(body->root());
-  if (!atomic) co_return atomic.error();
-  if (*atomic && updates.size() > 1) co_return failure(ec::not_implemented, "config.atomic: each update succeeds or fails independently; remove it and check each item's status");
-  std::vector<ops::point_update> items;
-  for (const auto element : updates.as_array()) {
-    decoder d(json_value(element), "updates", R"({"id": "a", "payload": {}})");
-    const auto id = d.id({"id"});
-    if (!id && !d.failed()) d.refuse("id", "is required");
-    if (d.failed())
-      items.emplace_back().invalid = d.fault();
-    else
-      items.push_back(read_update(id->str(), d.root(), c.config.limits.payload_bytes_max));
-  }
-  const auto done = co_await ops::update_points(c, *name, **reader, items);
-  if (!done) co_return done.error();
-  co_return json_response(write_batch(c.scope, *done, *name, "update", "updated", watch.ms()));
-}
-
-answer batch_delete(handler_context& c) {
-  const stopwatch watch;
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  auto name = collection_of(c, body->root());
-  if (!name) co_return name.error();
-  decoder fields(body->root());
-  const auto ids = fields.array({"ids", "vector_ids"});
-  if (fields.failed()) co_return fields.fault();
-  if (auto fits = batch_fits(c, ids, "ids"); !fits) co_return fits.error();
-  std::vector<result<point_id>> items;
-  for (const auto element : ids.as_array()) items.push_back(read_id(json_value(element), "ids"));
-  const auto atomic = read_atomic(body->root());
-  if (!atomic) co_return atomic.error();
-  const auto done = co_await ops::delete_points(c, *name, items, *atomic);
-  if (!done) co_return done.error();
-  co_return json_response(write_batch(c.scope, *done, *name, "delete", "deleted", watch.ms()));
-}
-
-namespace {
-
-answer write_matched(handler_context& c, bool patches) {
-  auto body = co_await read_body(c);
-  if (!body) co_return body.error();
-  decoder fields(body->root());
-  const auto patch = patches ? fields.object({"patch"}) : json_value();
-  if (patches && !patch.present()) fields.refuse("patch", "is required");
-  const bool with_results = fields.optional_boolean({"with_results"}).value_or(true);
-  const bool dry_run = fields.optional_boolean({"dry_run"}).value_or(false);
-  if (fields.failed()) co_return fields.fault();
-  auto accept = read_filter(body->root());
-  if (!accept) co_return accept.error();
-  ops::filtered_write request{std::move(*accept), body->root()["filter"], patch, dry_run};
-  const std::string_view verb = patches ? "updated" : "deleted";
-  // Only the response grows with the number of matches, so it is written in place, with the totals last.
-  std::string out;
-  std::optional<json_writer> w;
-  request.retract = [&out, &w] {
-    out.clear();
-    w.emplace(out).begin_object().key("results").begin_array();
-  };
-  request.retract();
-  if (with_results)
-    request.report = [&w, verb](const std::string& id, bool changed) {
-      w->begin_object().member("id", id).member("status", changed ? verb : "changed_meanwhile").end_object();
-    };
-  const auto done = co_await ops::write_by_filter(c, c.scope.path_value(0), request);
-  if (!done) co_return done.error();
-  w->end_array().member("scanned", done->scanned).member("matched", done->matched).member(verb, done->changed).end_object();
-  co_return json_response(std::move(out));
-}
 
 answer transfer(handler_context& c, bool remove) {
   auto body = co_await read_body(c);
@@ -254,8 +72,6 @@ void write_end(json_writer& w, std::string_view name, std::uint64_t end) {
 
 }  // namespace
 
-answer delete_by_filter(handler_context& c) { return write_matched(c, false); }
-answer bulk_update_metadata(handler_context& c) { return write_matched(c, true); }
 answer move_vectors(handler_context& c) { return transfer(c, true); }
 answer copy_vectors(handler_context& c) { return transfer(c, false); }
 
@@ -282,7 +98,10 @@ answer set_vector_expiry(handler_context& c) {
   if (!body) co_return body.error();
   const auto expires_ms = read_end(body->root(), "expires_at", expires_ms_max);
   if (!expires_ms) co_return expires_ms.error();
-  const auto done = co_await ops::set_expiry(c, c.scope.path_value(0), id->str(), *expires_ms);
+  ops::write_request request;
+  request.target.ids.push_back(id->str());
+  request.change = ops::expiry_change{*expires_ms};
+  const auto done = co_await ops::run_write(c, c.scope.path_value(0), request);
   if (!done) co_return done.error();
   std::string out;
   json_writer w(out);

@@ -40,50 +40,37 @@ failure about_point(failure why, std::size_t index, std::size_t points) {
   return why;
 }
 
-std::size_t points_in(json_value root) { return (root["batch"].missing() ? root["points"] : root["batch"]["ids"]).size(); }
+std::size_t points_in(const json_members& root) { return (root["batch"].missing() ? root["points"] : root["batch"]["ids"]).size(); }
 
-result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max, const std::function<std::string(std::size_t)>& id_of) {
+result<std::vector<point>> read_point_columns(json_value batch, std::size_t payload_bytes_max) {
   std::vector<point> points;
-  decoder d(root);
-  if (const auto batch = d.object({"batch"}); batch.present()) {
-    if (root["points"].size() > 0) return failure::validation("points", "cannot be combined with batch; send one of them");
-    decoder b(batch);
-    const auto ids = b.array({"ids"}), vectors = b.array({"vectors"});
-    const auto payloads = b.member({"payloads"});
-    if (payloads.present() && !payloads.is_array()) b.refuse("batch.payloads", "must be an array");
-    if (b.failed()) return b.fault();
-    if (payloads.is_array() && payloads.size() != ids.size())
-      return failure::validation("batch.payloads", "must have as many elements as ids");
-    std::vector<json_value> id_list, payload_list;
-    for (const auto id : ids.as_array()) id_list.emplace_back(id);
-    if (payloads.is_array())
-      for (const auto p : payloads.as_array()) payload_list.emplace_back(p);
-    for (const auto v : vectors.as_array()) {
-      const auto i = points.size();
-      if (i >= id_list.size()) return failure::validation("batch.ids", "must have as many elements as vectors");
-      point p;
-      auto id = read_id(id_list[i], "batch.ids");
-      if (!id) return about_point(id.error(), i, id_list.size());
-      p.id = std::move(*id);
-      if (auto read = read_floats(json_value(v), "batch.vectors", p.vector); !read) return about_point(read.error(), i, id_list.size());
-      if (i < payload_list.size() && !payload_list[i].missing()) {
-        auto text = compact_payload(payload_list[i], payload_bytes_max);
-        if (!text) return about_point(text.error(), i, id_list.size());
-        p.payload = std::move(*text);
-      }
-      points.push_back(std::move(p));
+  decoder b(batch);
+  const auto ids = b.array({"ids"}), vectors = b.array({"vectors"});
+  const auto payloads = b.member({"payloads"});
+  if (payloads.present() && !payloads.is_array()) b.refuse("batch.payloads", "must be an array");
+  if (b.failed()) return b.fault();
+  if (payloads.is_array() && payloads.size() != ids.size())
+    return failure::validation("batch.payloads", "must have as many elements as ids");
+  std::vector<json_value> id_list, payload_list;
+  for (const auto id : ids.as_array()) id_list.emplace_back(id);
+  if (payloads.is_array())
+    for (const auto p : payloads.as_array()) payload_list.emplace_back(p);
+  for (const auto v : vectors.as_array()) {
+    const auto i = points.size();
+    if (i >= id_list.size()) return failure::validation("batch.ids", "must have as many elements as vectors");
+    point p;
+    auto id = read_id(id_list[i], "batch.ids");
+    if (!id) return about_point(id.error(), i, id_list.size());
+    p.id = std::move(*id);
+    if (auto read = read_floats(json_value(v), "batch.vectors", p.vector); !read) return about_point(read.error(), i, id_list.size());
+    if (i < payload_list.size() && !payload_list[i].missing()) {
+      auto text = compact_payload(payload_list[i], payload_bytes_max);
+      if (!text) return about_point(text.error(), i, id_list.size());
+      p.payload = std::move(*text);
     }
-    if (points.size() != id_list.size()) return failure::validation("batch.ids", "must have as many elements as vectors");
-    return points;
+    points.push_back(std::move(p));
   }
-  const auto list = d.array({"points"});
-  if (d.failed()) return d.fault();
-  for (const auto element : list.as_array()) {
-    auto p = read_point(json_value(element), payload_bytes_max);
-    if (!p) return about_point(p.error(), points.size(), list.size());
-    if (json_value(element)["id"].missing()) p->id = point_id::trusted(id_of(points.size()), false);
-    points.push_back(std::move(*p));
-  }
+  if (points.size() != id_list.size()) return failure::validation("batch.ids", "must have as many elements as vectors");
   return points;
 }
 

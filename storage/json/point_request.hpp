@@ -11,14 +11,14 @@ namespace waggle::rest {
 inline constexpr std::uint64_t expires_ms_max = 253'402'300'799'999;  // the end of the year 9999
 
 /// How many points the body of an upsert has, before any is read.
-std::size_t points_in(json_value root);
+std::size_t points_in(const json_members& root);
 /// `expires_at`, Unix milliseconds; 0 when absent or null: the point ends as its collection says.
 std::int64_t read_expiry(decoder& fields);
 /// One point; without an id it gets a fresh UUIDv4.
 result<point> read_point(const json_members& json, std::size_t payload_bytes_max, std::size_t sparse_entries_max = limits::sparse_entries_max);
 /// `why`, naming the point that it is about if the request has several.
 failure about_point(failure why, std::size_t index, std::size_t points);
-/// {batch: {ids, vectors, payloads?}} as a list of points; {points: [...]} likewise. Validated as a whole. `id_of(n)`: for the n-th point, if it has none.
-result<std::vector<point>> read_upsert(json_value root, std::size_t payload_bytes_max, const std::function<std::string(std::size_t)>& id_of);
+/// {ids, vectors, payloads?} as a list of points, validated as a whole.
+result<std::vector<point>> read_point_columns(json_value batch, std::size_t payload_bytes_max);
 
 }  // namespace waggle::rest

@@ -10,6 +10,7 @@
 #include "net/http/target.hpp"
 #include "net/rest/search_request.hpp"
 #include "net/rest/text_request.hpp"
+#include "net/rest/write_forms.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/point_request.hpp"
 #include "storage/payload/payload.hpp"
@@ -90,11 +91,24 @@ void check_points(const std::vector<point>& points) {
   }
 }
 
+void check_writes(const json_value& root) {
+  using enum rest::write_form;
+  constexpr std::size_t items_max = 64;
+  for (const auto form : {points, vectors, texts, update, updates, deletion, deletions}) {
+    const auto request = rest::read_write(form, root, {items_max, payload_bytes_max, {}});
+    if (!request) continue;
+    require(request->size() <= items_max, "a batch keeps its limit");
+    if (const auto* change = std::get_if<ops::point_upsert>(&request->change))
+      for (const auto& item : change->items)
+        if (const auto* p = std::get_if<point>(&item); p && !p->id.str().empty()) check_points({*p});
+  }
+}
+
 void decode_body(const std::string& body) {
   json_parser parser;
   const auto root = parser.parse(body);
   if (!root) return;
-  if (const auto points = rest::read_upsert(*root, payload_bytes_max, [](std::size_t n) { return std::to_string(n); })) check_points(*points);
+  check_writes(*root);
   if (const auto point = rest::read_point(*root, payload_bytes_max)) check_points({*point});
   if (auto text = rest::read_text(*root, {}, payload_bytes_max))
     if (std::size_t room = 16 * payload_bytes_max; ops::cut_text(*text, payload_bytes_max, room)) check_points(text->points);

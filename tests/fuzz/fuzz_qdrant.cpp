@@ -36,12 +36,8 @@ void check_payload_changes(const json_value& root) {
     const auto rest = qdrant::erase_keys(sample, *keys);
     require(rest.has_value(), "keys can be taken out of a payload");
     check_object(*rest);
-    // Where one element of an array went, the next one has its place.
-    const auto by_place = [](const payload_path& key) {
-      return std::ranges::any_of(key.steps(), [](const auto& step) { return step.kind == payload_path::step_kind::element; });
-    };
     const auto again = qdrant::erase_keys(*rest, *keys);
-    require(again && (*again == *rest || std::ranges::any_of(*keys, by_place)), "what was taken out is not there");
+    require(again && *again == *rest, "what was taken out is not there");
   }
   std::optional<payload_path> key;
   if (const auto name = root["key"]; name.is_string())

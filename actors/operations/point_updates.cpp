@@ -1,0 +1,298 @@
+// Updates of listed points: their vectors, payloads and texts.
+#include <algorithm>
+#include <map>
+
+#include "actors/operations/chunked_texts.hpp"
+#include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/write_run.hpp"
+#include "storage/apply/records.hpp"
+#include "storage/json/vector_request.hpp"
+#include "storage/payload/payload.hpp"
+
+namespace waggle::ops {
+namespace {
+
+/// Leaves `update` its id, and what the log does not take.
+update_point_op take_operation(point_update& update) {
+  return {update.id,         std::move(update.vector), std::move(update.payload),
+          update.if_version, std::move(update.named),  std::move(update.erased)};
+}
+
+std::vector<std::string> updated_ids(const point_updates& change) {
+  std::vector<std::string> ids;
+  for (const auto& update : change.items)
+    if (!update.id.empty()) ids.push_back(update.id);
+  return ids;
+}
+
+/// Puts the new or the kept text into the payload. If that needs the stored payload, `op` is bound to its version.
+reply<void> merge_content(write_run& run, update_point_op& op, const std::optional<std::string>& text) {
+  std::string stored;
+  if (!text || !op.payload) {
+    auto reading = run.c.db.read_disk(run.c.scope, [&] { return run.reader->get(op.id); });
+    auto old = co_await std::move(reading);
+    if (!old) co_return old.error();
+    if (!*old) co_return run.missing_point(op.id);
+    if (!op.if_version) op.if_version = (*old)->seq.value;
+    stored = std::move((*old)->data.payload);
+  }
+  std::optional<std::string> kept;
+  if (!text) {
+    auto content = text_content(stored);
+    if (!content || !*content) co_return result<void>();
+    kept = std::move(*content);
+  }
+  auto merged =
+      with_content(op.payload ? *op.payload : stored, text ? *text : *kept, run.c.config.limits.payload_bytes_max);
+  if (!merged) co_return merged.error();
+  op.payload = std::move(*merged);
+  co_return result<void>();
+}
+
+/// A point that was read may be sent back with its sparse vector, but no update changes that.
+reply<void> check_same_sparse(context& c, const collection_reader& reader, const std::string& id,
+                              const sparse_vector& sparse) {
+  return c.db.read_disk(c.scope, [&]() -> result<void> {
+    const auto stored = get_point_or_text(reader, id);
+    if (!stored) return stored.error();
+    if (*stored && (*stored)->data.sparse != sparse)
+      return failure::validation("sparse", "cannot be updated; insert the point again");
+    return {};
+  });
+}
+
+/// Appends the ids of the operations' items, and returns the bytes that they add to a write.
+std::size_t measure_update(const std::vector<operation>& ops, std::vector<std::string>& item_ids) {
+  std::size_t bytes = 0;
+  for (const auto& op : ops) {
+    if (const auto* update = std::get_if<update_point_op>(&op)) {
+      item_ids.push_back(update->id);
+      bytes += (update->payload ? update->payload->size() : 0) +
+               (update->vector ? update->vector->size() * sizeof(float) : 0) +
+               point_vectors(false, update->named).named_bytes();
+      continue;
+    }
+    for (const auto& p : std::get<replace_text_op>(op).points) {
+      item_ids.push_back(p.id.str());
+      bytes += logical_bytes(p);
+    }
+  }
+  return bytes;
+}
+
+reply<embedder::vectors> embed_for_update(write_run& run, const std::vector<std::string>& texts) {
+  if (auto same = check_embedding_model(run.c, run.reader->record()); !same) co_return same.error();
+  if (auto has = check_has_default_vector(run.config()); !has) co_return has.error();
+  co_return co_await run.embeddings.embed(run.config(), texts);
+}
+
+/// Embeds the texts of a batch's points together, instead of with a call each. Returns a vector for each update, which
+/// is empty where `plan_update` has to do that.
+reply<embedder::vectors> embed_together(write_run& run, std::vector<point_update>& updates,
+                                        const chunks_by_text& chunked) {
+  embedder::vectors all(updates.size());
+  if (!run.c.db.providers().is_remote(run.config().embedding_provider)) co_return all;
+  std::vector<std::size_t> places;
+  std::vector<std::string> texts;
+  for (std::size_t i = 0; i < updates.size(); ++i) {
+    const auto& update = updates[i];
+    if (update.invalid || !update.text || update.vector || chunked.contains(update.id)) continue;
+    places.push_back(i);
+    texts.push_back(*update.text);
+  }
+  if (texts.size() < 2) co_return all;
+  const auto bytes = texts.size() * run.config().dimension * sizeof(float);
+  if (const auto room = co_await run.c.scope.reserve_points(bytes); !room) co_return room.error();
+  auto vectors = co_await embed_for_update(run, texts);
+  if (!vectors && vectors.error().code == ec::deadline_exceeded) co_return vectors;
+  if (!vectors && is_provider_rejection(vectors.error())) co_return all;  // only single calls tell which text it was
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    if (vectors)
+      all[places[i]] = std::move((*vectors)[i]);
+    else
+      updates[places[i]].invalid = vectors.error();
+  }
+  co_return all;
+}
+
+/// A replay may have other items than its first attempt, which left out those that the provider refused.
+void align_replayed_items(write_outcome& outcome, const std::vector<std::string>& ids) {
+  if (outcome.ids.size() != outcome.items.size()) return;
+  std::multimap<std::string_view, item_outcome> first;
+  for (std::size_t i = 0; i < outcome.ids.size(); ++i) first.emplace(outcome.ids[i], outcome.items[i]);
+  outcome.items.assign(ids.size(), item_outcome{ec::conflict, {}, false});
+  for (std::size_t i = 0; i < ids.size(); ++i)
+    if (const auto it = first.lower_bound(ids[i]); it != first.end() && it->first == ids[i])
+      outcome.items[i] = first.extract(it).mapped();
+}
+
+result<void> fit_named_update(const collection_config& config, update_point_op& op, bool chunked) {
+  if (auto fits = rest::fit_named_vectors(config.vectors, op.named); !fits) return fits;
+  for (const auto& name : op.erased)
+    if (config.vectors.find(name) == nullptr) return rest::unknown_vector("named_vectors", name, config.vectors);
+  if (!chunked || (op.named.empty() && op.erased.empty())) return {};
+  return failure::validation("named_vectors", "'" + op.id + "' is a chunked text; update its chunks by their ids");
+}
+
+/// The next items of the log entry. Consumes `update`, and `embedded`, the vector of its text if that is known.
+reply<std::vector<operation>> plan_update(write_run& run, point_update& update, bool chunked,
+                                          std::vector<float>& embedded) {
+  if (update.invalid) co_return *update.invalid;
+  const auto& config = run.config();
+  const auto& text = update.text;
+  auto op = take_operation(update);
+  if (auto fits = fit_named_update(config, op, chunked); !fits) co_return fits.error();
+  if (!update.sparse.empty())
+    if (const auto same = co_await check_same_sparse(run.c, *run.reader, op.id, update.sparse); !same)
+      co_return same.error();
+  if (chunked && op.vector)
+    if (auto fine = check_vector(config, *op.vector); !fine) co_return fine.error();
+  if (chunked) co_return co_await plan_text_update(run.c, *run.reader, op, text, run.embeddings, run.accepted_points());
+  if (text || (op.payload && update.keep_content))
+    if (const auto merged = co_await merge_content(run, op, text); !merged) co_return merged.error();
+  const bool embeds = text && !op.vector;
+  if (embeds && embedded.empty()) {
+    const std::vector<std::string> one(1, *text);
+    auto vectors = co_await embed_for_update(run, one);
+    if (!vectors) co_return vectors.error();
+    embedded = std::move(vectors->front());
+  }
+  if (embeds) op.vector = std::move(embedded);
+  if (op.vector && !(op.vector->empty() && config.may_lack_default_vector()))
+    if (auto fine = check_vector(config, *op.vector); !fine) co_return fine.error();
+  if (embeds) run.embeddings.meter(run.accepted_points(), text->size());
+  std::vector<operation> ops;
+  ops.emplace_back(std::move(op));
+  co_return ops;
+}
+
+result<void> settle_updates(write_run& run, write_outcome& done, const std::vector<std::string>& item_ids) {
+  const bool differs = !run.fails_whole() && done.repeated && done.items.size() != item_ids.size();
+  if (differs) align_replayed_items(done, item_ids);
+  auto settled = run.settle(done);
+  for (auto& item : run.out.items)
+    if (differs && item.code == ec::conflict)
+      item.error = "The first request with this id left the item out; send it under a new request id";
+  return settled;
+}
+
+reply<void> update_by_exact_ids(write_run& run, point_updates& change) {
+  if (run.request.on_failure == failure_mode::atomic && change.items.size() > 1)
+    co_return failure(
+        ec::not_implemented,
+        "config.atomic: each update succeeds or fails independently; remove it and check each item's status");
+  auto finding = run.c.db.read_disk(run.c.scope, [&] { return texts_among(*run.reader, updated_ids(change)); });
+  const auto texts = co_await std::move(finding);
+  if (!texts) co_return texts.error();
+  auto embedded = co_await embed_together(run, change.items, *texts);
+  if (!embedded) co_return embedded.error();
+  std::vector<operation> ops;
+  std::vector<std::string> item_ids;
+  std::size_t bytes = 0;  // an update by text has all of the point's payload
+  for (auto& update : change.items) {
+    auto& vector = (*embedded)[run.out.items.size()];
+    auto planned = co_await plan_update(run, update, texts->contains(update.id), vector);
+    if (!planned && (run.fails_whole() || planned.error().code == ec::deadline_exceeded)) co_return planned.error();
+    if (!planned) {
+      run.reject(planned.error(), update.id);
+      continue;
+    }
+    bytes += measure_update(*planned, item_ids);
+    if (bytes > limits::log_entry_bytes_max)
+      co_return failure(ec::payload_too_large, "The write exceeds 256 MiB; send smaller batches");
+    if (const auto room = co_await run.c.scope.reserve_points(bytes); !room) co_return room;
+    run.accept(update.id, item_ids.size() - run.accepted_points());
+    std::ranges::move(*planned, std::back_inserter(ops));
+  }
+  if (ops.empty()) co_return result<void>();
+  auto done = co_await run.commit(std::move(ops));
+  if (!done) co_return done.error();
+  co_return settle_updates(run, *done, item_ids);
+}
+
+using id_spellings = std::vector<std::vector<std::string>>;
+
+std::vector<std::string> first_spellings(const id_spellings& stored) {
+  std::vector<std::string> ids;
+  ids.reserve(stored.size());
+  for (const auto& spellings : stored) ids.push_back(spellings.front());
+  return ids;
+}
+
+/// A chunked text has no single vector to replace. Under a condition it is skipped, as a missing point is.
+result<id_spellings> find_updated_points(const write_run& run, const point_updates& change) {
+  auto stored = stored_ids(*run.reader, updated_ids(change));
+  if (!stored || !run.request.condition.always()) return stored;
+  const auto texts = texts_among(*run.reader, first_spellings(*stored));
+  if (!texts) return texts.error();
+  if (texts->empty()) return stored;
+  return failure::validation(
+      "points",
+      "'" + texts->begin()->first + "' is a chunked text with one vector per chunk; update the chunks by their ids");
+}
+
+/// One operation for each stored spelling.
+std::vector<operation> update_each_spelling(write_run& run, std::vector<update_point_op>& asked,
+                                            const id_spellings& stored) {
+  std::vector<operation> ops;
+  for (std::size_t i = 0; i < stored.size(); ++i) {
+    run.meter_documents(i, ops.size());
+    for (const auto& id : stored[i]) {
+      asked[i].id = id;
+      ops.emplace_back(&id == &stored[i].back() ? std::move(asked[i]) : asked[i]);
+      run.accept(id);
+    }
+  }
+  return ops;
+}
+
+reply<void> update_by_any_spelling(write_run& run, point_updates& change) {
+  auto finding = run.c.db.read_disk(run.c.scope, [&] { return find_updated_points(run, change); });
+  const auto stored = co_await std::move(finding);
+  if (!stored) co_return stored.error();
+  std::vector<update_point_op> asked;
+  asked.reserve(change.items.size());
+  for (auto& update : change.items) asked.push_back(take_operation(update));
+  if (run.request.condition.always()) {
+    auto writing = run.commit(update_each_spelling(run, asked, *stored));
+    const auto done = co_await std::move(writing);
+    if (!done) co_return done.error();
+    co_return run.settle(*done);
+  }
+  point_rewrite rewrite;
+  rewrite.plan = [&](std::size_t place, const std::string& id, const point* old) -> point_rewrite::planned {
+    return old != nullptr && meets(run.request.condition, id, old) ? std::optional(asked[place]) : std::nullopt;
+  };
+  auto writing = rewrite_points(run, first_spellings(*stored), rewrite);
+  co_return co_await std::move(writing);
+}
+
+}  // namespace
+
+reply<void> update_listed(write_run& run, point_updates& change) {
+  return run.is_native() ? update_by_exact_ids(run, change) : update_by_any_spelling(run, change);
+}
+
+reply<void> erase_vectors(write_run& run, const vector_deletion& change) {
+  const auto& target = run.request.target;
+  point_update update;
+  update.erased = change.names;
+  if (change.of_default) {
+    update.vector.emplace();
+    if (const auto allowed = co_await run.make_default_optional(); !allowed) co_return allowed;
+  }
+  if (!target.matching) {
+    point_updates each;
+    for (const auto& id : target.ids) each.items.emplace_back(update).id = id;
+    co_return co_await update_listed(run, each);
+  }
+  const write_condition still_matches{false, true, *target.matching};
+  const auto op = take_operation(update);
+  point_rewrite rewrite;
+  rewrite.plan = [&](std::size_t, const std::string& id, const point* stored) -> point_rewrite::planned {
+    return meets(still_matches, id, stored) ? std::optional(op) : std::nullopt;
+  };
+  co_return co_await rewrite_matches(run, rewrite);
+}
+
+}  // namespace waggle::ops

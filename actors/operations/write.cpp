@@ -1,0 +1,108 @@
+#include "actors/operations/write.hpp"
+
+#include "actors/operations/inference.hpp"
+#include "actors/operations/uuid_ids.hpp"
+#include "actors/operations/write_run.hpp"
+
+namespace waggle::ops {
+namespace {
+
+/// What is refused before the collection is looked up.
+result<void> check_write(const write_run& run) {
+  const auto& request = run.request;
+  const auto& matching = request.target.matching;
+  if (matching ? run.is_native() && matching->matches_all() : request.is<payload_patch>())
+    return failure::validation("filter", "must hold at least one condition");
+  if (run.is_native() && (!request.condition.always() || !request.documents.empty()))
+    return failure(ec::not_implemented, "A native write takes neither a condition nor documents");
+  return request.is<expiry_change>() ? all_know_newest_operations(run.c) : result<void>();
+}
+
+/// An upsert may create the collection, and a retried delete is answered even when it is gone.
+bool may_lack_collection(const write_run& run) {
+  const auto& request = run.request;
+  return run.is_native() && (request.is<point_upsert>() || (request.is<point_deletion>() && !request.target.matching));
+}
+
+void put_vector(write_change& change, std::size_t place, bool is_default, named_vector made) {
+  if (auto* updates = std::get_if<point_updates>(&change)) {
+    auto& update = updates->items[place];
+    if (!is_default) return put_by_name(update.named, std::move(made));
+    update.vector = std::move(made.values);
+    return;
+  }
+  auto& p = std::get<point>(std::get<point_upsert>(change).items[place]);
+  if (!is_default) return put_by_name(p.named, std::move(made));
+  p.stored_as = made.layout.stored_as;
+  p.vector = std::move(made.values);
+}
+
+reply<void> resolve_documents(write_run& run) {
+  const auto in = co_await open(run.c, run.name, false);
+  if (!in) co_return in.error();
+  const vector_sink put = std::bind_front(put_vector, std::ref(run.request.change));
+  auto sizes =
+      co_await embed_documents(run.c, in->reader->record(), in->vectors, run.request.documents, run.embeddings, put);
+  if (!sizes) co_return sizes.error();
+  run.document_bytes = std::move(*sizes);
+  co_return result<void>();
+}
+
+reply<void> run_change(write_run& run) {
+  auto& request = run.request;
+  if (auto* change = std::get_if<point_upsert>(&request.change)) return upsert(run, *change);
+  if (auto* change = std::get_if<point_updates>(&request.change)) return update_listed(run, *change);
+  if (const auto* change = std::get_if<vector_deletion>(&request.change)) return erase_vectors(run, *change);
+  if (const auto* change = std::get_if<expiry_change>(&request.change)) return expire_listed(run, *change);
+  if (!request.is<point_deletion>() && !request.is<payload_patch>()) return edit_payloads(run);
+  return request.target.matching ? write_matches(run) : delete_listed(run);
+}
+
+/// In Qdrant's dialect, a plain upsert or a payload edit that finds nothing to write is operation 0.
+bool has_operation_id(const write_run& run) {
+  const auto& request = run.request;
+  return run.has_committed() || run.is_native() || !request.condition.always() || request.is<point_deletion>() ||
+         request.is<vector_deletion>();
+}
+
+std::vector<point*> leading_points(std::span<write_request> requests) {
+  std::vector<point*> points;
+  for (auto& request : requests) {
+    auto* change = std::get_if<point_upsert>(&request.change);
+    if (change == nullptr && !request.is<point_updates>()) break;
+    if (change == nullptr || !request.condition.always()) continue;
+    for (auto& item : change->items)
+      if (auto* p = std::get_if<point>(&item)) points.push_back(p);
+  }
+  return points;
+}
+
+}  // namespace
+
+reply<write_result> run_write(context& c, const std::string& collection, write_request& request, reader_ptr opened) {
+  write_run run(c, collection, request, std::move(opened));
+  if (auto fine = check_write(run); !fine) co_return fine.error();
+  if (!run.reader && !may_lack_collection(run))
+    if (const auto found = co_await run.reopen(); !found) co_return found.error();
+  if (!request.documents.empty())
+    if (const auto resolved = co_await resolve_documents(run); !resolved) co_return resolved.error();
+  if (const auto done = co_await run_change(run); !done) co_return done.error();
+  if (has_operation_id(run)) run.out.operation_id = operation_id(c);
+  co_return std::move(run.out);
+}
+
+reply<void> check_room_for_writes(context& c, reader_ptr opened, std::span<write_request> requests) {
+  if (!c.scope.limits().points && !c.scope.limits().bytes) co_return result<void>();
+  const auto points = leading_points(requests);
+  std::vector<point_id> spelled;
+  spelled.reserve(points.size());
+  for (const auto* p : points) spelled.push_back(p->id);
+  if (const auto assigned = co_await assign_stored_ids(c, *opened, points); !assigned) co_return assigned.error();
+  std::vector<const point*> coming(points.begin(), points.end());
+  const auto room = co_await check_room_for(c, std::move(coming), std::move(opened));
+  // Each write resolves the client's spellings against what is stored by its turn.
+  for (std::size_t i = 0; i < points.size(); ++i) points[i]->id = std::move(spelled[i]);
+  co_return room;
+}
+
+}  // namespace waggle::ops

@@ -1,0 +1,102 @@
+#pragma once
+// One write request on its way into the log. Private to this folder; it lives in the coroutine of `run_write`.
+#include "actors/operations/match_queue.hpp"
+#include "actors/operations/text_write.hpp"
+#include "actors/operations/write_request.hpp"
+#include "actors/operations/write_support.hpp"
+#include "actors/protocol/write_command.hpp"
+
+namespace waggle::ops {
+
+/// What a retry of the request finds of a log entry.
+enum class entry_kind : std::uint8_t {
+  keyed,    ///< its outcome, by the request id and the step
+  unkeyed,  ///< nothing: the retry decides anew
+  matches,  ///< its outcome with the ids, because a filter finds other points by then
+};
+
+class write_run {
+ public:
+  write_run(context& call, const std::string& collection, write_request& asked, reader_ptr opened)
+      : c(call), name(collection), request(asked), reader(std::move(opened)), embeddings(call) {}
+
+  context& c;
+  const std::string& name;
+  write_request& request;
+  reader_ptr reader;  ///< null until the collection is opened
+  text_write embeddings;
+  embedded_sizes document_bytes;  ///< what a provider has embedded, by the place of the point in the request
+  write_result out;
+
+  bool is_native() const { return request.dialect == write_dialect::native; }
+  bool fails_whole() const { return request.on_failure == failure_mode::whole; }
+  const collection_config& config() const { return reader->record().config; }
+  /// With views for a target by filter.
+  reply<void> reopen();
+  failure missing_point(const std::string& id) const;
+
+  /// The point at `place` of the request is item `row` of the next log entry.
+  void meter_documents(std::size_t place, std::size_t row) {
+    if (place < document_bytes.size()) embeddings.meter(row, document_bytes[place]);
+  }
+  /// Makes one log entry, after the quota check if it brings points. Step names are stored, so they never change.
+  reply<write_outcome> commit(std::vector<operation> ops, entry_kind kind = entry_kind::keyed,
+                              std::string_view step = {});
+  reply<write_outcome> commit_one(operation op, entry_kind kind, std::string_view step = {});
+  /// Before the first point without the default vector is written. It is never undone.
+  reply<void> make_default_optional();
+  bool has_committed() const { return has_committed_; }
+
+  /// Appends an item to the result that was refused before the write.
+  void reject(const failure& why, std::string id = {});
+  /// Appends an item that has the next `points` items of the log entry.
+  void accept(std::string id, std::size_t points = 1);
+  std::size_t accepted_points() const { return item_of_row_.size(); }
+  /// Gives the accepted items their outcomes. Fails if one has failed and the request fails as a whole.
+  result<void> settle(const write_outcome& outcome);
+  /// Refuses an atomic request if it could reach only some shards.
+  reply<void> check_atomic();
+
+ private:
+  reply<write_outcome> submit(std::shared_ptr<write_command> command, bool has_embeddings);
+
+  std::vector<std::size_t> item_of_row_;
+  bool has_committed_ = false;
+};
+
+failure atomic_refusal(std::size_t item, const std::string& reason);
+
+// The changes. All but the first two need `run.reader`.
+reply<void> upsert(write_run& run, point_upsert& change);
+reply<void> delete_listed(write_run& run);
+reply<void> update_listed(write_run& run, point_updates& change);
+reply<void> expire_listed(write_run& run, const expiry_change& change);
+reply<void> erase_vectors(write_run& run, const vector_deletion& change);
+reply<void> edit_payloads(write_run& run);
+/// Deletes or patches. Atomic; in a distributed collection, per shard.
+reply<void> write_matches(write_run& run);
+
+/// The target's ids as they are stored. It reads the disk.
+result<std::vector<std::string>> stored_target_ids(const write_run& run);
+
+/// A read-modify-write. The update of each point is bound to the version that was read, and planned again if the point
+/// has changed by then.
+struct point_rewrite {
+  /// For the id at `place`; none: the point is skipped. `stored` is null if it is missing. Runs where the disk is read,
+  /// and has no side effects.
+  using planned = result<std::optional<update_point_op>>;
+  std::function<planned(std::size_t place, const std::string& id, const point* stored)> plan;
+  bool in_pieces = false;  ///< the updates hold stored payloads, so the request's size does not bound an entry's
+  bool must_exist = false;
+  entry_kind kind = entry_kind::unkeyed;
+};
+reply<void> rewrite_points(write_run& run, std::vector<std::string> ids, const point_rewrite& rewrite);
+/// The same for the points that the target's filter finds, a page at a time.
+reply<void> rewrite_matches(write_run& run, const point_rewrite& rewrite);
+bool meets(const write_condition& condition, const std::string& id, const point* stored);
+
+/// A queue after its first `fill`. If that finds a damaged file, it waits for the repair and selects again.
+reply<match_queue> select_matches(write_run& run, const match_queue::row_check& check, std::size_t added_bytes);
+reply<void> fill_matches(context& c, match_queue& matches, const match_queue::row_check& check);
+
+}  // namespace waggle::ops

@@ -1,0 +1,166 @@
+// The native routes that get, upsert, update and delete points.
+#include "actors/operations/point_reads.hpp"
+#include "actors/operations/write.hpp"
+#include "net/rest/data_request.hpp"
+#include "net/rest/handlers.hpp"
+#include "net/rest/point_writes.hpp"
+#include "net/rest/search_request.hpp"
+#include "net/rest/shapes.hpp"
+
+namespace waggle::rest {
+namespace {
+
+std::string write_upserted(const finished_write& finished, double seconds) {
+  const auto& done = finished.done;
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("status", "acknowledged").member("operation_id", done.operation_id);
+  w.member("inserted", done.inserted).member("updated", done.updated).member("collection", finished.collection);
+  w.key("result").begin_object().member("status", "completed").member("operation_id", done.operation_id).end_object();
+  if (finished.had_texts_or_fresh_ids) {
+    w.key("ids").begin_array();
+    for (const auto& item : done.items) w.value(item.id);
+    w.end_array();
+  }
+  w.member("time", seconds).end_object();
+  return out;
+}
+
+std::string write_one_text(const std::string& collection, const ops::batch_item& text) {
+  std::string out;
+  json_writer w(out);
+  w.begin_object().member("message", "Text inserted").member("vectors_created", text.point_ids.size());
+  w.member("vector_ids", text.point_ids).member("collection", collection).member("chunked", text.chunked).end_object();
+  return out;
+}
+
+std::string write_one_deletion(const std::string& id) {
+  std::string out;
+  json_writer(out).begin_object().member("message", "Vector '" + id + "' deleted").member("success", true).end_object();
+  return out;
+}
+
+std::string write_finished(call_context& scope, write_form form, const finished_write& finished,
+                           const stopwatch& watch) {
+  const auto& done = finished.done;
+  const auto& name = finished.collection;
+  switch (form) {
+    case write_form::points: return write_upserted(finished, watch.seconds());
+    case write_form::vectors: return write_batch(scope, done, name, "insert", "inserted", watch.ms());
+    case write_form::text: return write_one_text(name, done.items.front());
+    case write_form::texts: return write_batch(scope, done, name, "insert", "inserted", watch.ms(), "client_id");
+    case write_form::deletion: return write_one_deletion(done.items.front().id);
+    case write_form::deletions: return write_batch(scope, done, name, "delete", "deleted", watch.ms());
+    default: return write_batch(scope, done, name, "update", "updated", watch.ms());
+  }
+}
+
+answer show_point(handler_context& c, const std::string& name, const std::string& id) {
+  const auto found = co_await ops::get_point(c, name, id);
+  if (!found) co_return found.error();
+  std::string out;
+  json_writer w(out);
+  write_vector(w, found->record, found->collection->record().config, found->chunk_ids);
+  co_return json_response(std::move(out));
+}
+
+answer write_route(handler_context& c, write_form form, const std::string* collection = nullptr) {
+  const stopwatch watch;
+  const auto finished = co_await write_body(c, form, collection);
+  if (!finished) co_return finished.error();
+  if (form == write_form::update)
+    co_return co_await show_point(c, finished->collection, finished->done.items.front().id);
+  co_return json_response(write_finished(c.scope, form, *finished, watch));
+}
+
+answer write_by_filter(handler_context& c, bool patches) {
+  auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  decoder fields(body->root());
+  ops::write_request request;
+  request.change.emplace<ops::point_deletion>();
+  if (patches) {
+    const auto patch = fields.object({"patch"});
+    if (!patch.present()) fields.refuse("patch", "is required");
+    request.change = ops::payload_patch{patch};
+  }
+  const bool with_results = fields.boolean({"with_results"}, true);
+  request.dry_run = fields.boolean({"dry_run"}, false);
+  if (fields.failed()) co_return fields.fault();
+  const auto accept = read_filter(body->root());
+  if (!accept) co_return accept.error();
+  request.target.matching = accept->value_or(filter());
+  if (const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false); reader)
+    ops::bind_vector_name(request.target.matching, body->root()["filter"], (*reader)->record().notes);
+  const std::string_view verb = patches ? "updated" : "deleted";
+  // Only the response grows with the number of matches, so it is written in place, with the totals last.
+  std::string out;
+  std::optional<json_writer> w;
+  request.observer.retract = [&out, &w] {
+    out.clear();
+    w.emplace(out).begin_object().key("results").begin_array();
+  };
+  request.observer.retract();
+  if (with_results)
+    request.observer.report = [&w, verb](const std::string& id, bool changed) {
+      w->begin_object().member("id", id).member("status", changed ? verb : "changed_meanwhile").end_object();
+    };
+  const auto done = co_await ops::run_write(c, c.scope.path_value(0), request);
+  if (!done) co_return done.error();
+  w->end_array()
+      .member("scanned", done->scanned)
+      .member("matched", done->matched)
+      .member(verb, done->done)
+      .end_object();
+  co_return json_response(std::move(out));
+}
+
+}  // namespace
+
+answer upsert_points(handler_context& c) { return write_route(c, write_form::points, &c.scope.path_value(0)); }
+answer insert_vectors_into(handler_context& c) { return write_route(c, write_form::vectors, &c.scope.path_value(0)); }
+answer insert_vectors(handler_context& c) { return write_route(c, write_form::vectors); }
+answer insert_text(handler_context& c) { return write_route(c, write_form::text); }
+answer batch_insert_texts(handler_context& c) { return write_route(c, write_form::texts); }
+answer update_vector_by_body(handler_context& c) { return write_route(c, write_form::update); }
+answer batch_update(handler_context& c) { return write_route(c, write_form::updates); }
+answer delete_vector_by_body(handler_context& c) { return write_route(c, write_form::deletion); }
+answer batch_delete(handler_context& c) { return write_route(c, write_form::deletions); }
+answer delete_by_filter(handler_context& c) { return write_by_filter(c, false); }
+answer bulk_update_metadata(handler_context& c) { return write_by_filter(c, true); }
+
+answer get_vector(handler_context& c) {
+  const auto id = point_id::parse(c.scope.path_value(1));
+  if (!id) co_return id.error();
+  co_return co_await show_point(c, c.scope.path_value(0), id->str());
+}
+
+answer get_vector_by_body(handler_context& c) {
+  const auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  const auto name = collection_of(c, body->root());
+  if (!name) co_return name.error();
+  const auto id = read_point_id(body->root());
+  if (!id) co_return id.error();
+  co_return co_await show_point(c, *name, *id);
+}
+
+answer update_vector(handler_context& c) {
+  const auto body = co_await read_body(c);
+  if (!body) co_return body.error();
+  const auto id = point_id::parse(c.scope.path_value(1));
+  if (!id) co_return id.error();
+  auto request = update_of(id->str(), body->root(), c.config.limits.payload_bytes_max);
+  if (const auto done = co_await ops::run_write(c, c.scope.path_value(0), request); !done) co_return done.error();
+  co_return co_await show_point(c, c.scope.path_value(0), id->str());
+}
+
+answer delete_vector(handler_context& c) {
+  const auto id = point_id::parse(c.scope.path_value(1));
+  if (!id) co_return id.error();
+  auto request = deletion_of(id->str());
+  if (const auto done = co_await ops::run_write(c, c.scope.path_value(0), request); !done) co_return done.error();
+  co_return json_response(write_one_deletion(id->str()));
+}
+
+}  // namespace waggle::rest

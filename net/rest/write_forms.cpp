@@ -1,0 +1,228 @@
+#include "net/rest/write_forms.hpp"
+
+#include "net/rest/text_request.hpp"
+#include "storage/json/point_request.hpp"
+#include "storage/json/vector_request.hpp"
+
+namespace waggle::rest {
+namespace {
+
+template <class Item>
+ops::upsert_item item_of(result<Item> decoded) {
+  if (!decoded) return decoded.error();
+  return std::move(*decoded);
+}
+
+result<point> read_vector_item(const json_value& json, const write_settings& settings) {
+  auto p = read_point(json, settings.payload_bytes_max);
+  if (p && json["id"].missing()) p->id = point_id::trusted("", false);
+  return p;
+}
+
+/// Clients send such values for a text that their user did not set.
+bool has_text(const json_value& item) {
+  const auto text = item["text"];
+  if (text.is_string()) return !text.as_string().empty();
+  if (text.is_bool()) return text.as_bool();
+  return text.is_number() ? text.as_double() != 0 : text.size() != 0;
+}
+
+bool is_to_embed(const json_value& item) {
+  if (item["text"].missing() || decoder(item).member({"embedding", "vector", "data"}).present()) return false;
+  const auto named = item["named_vectors"];
+  return named.missing() || (named.is_object() && named.size() == 0 && has_text(item));
+}
+
+/// A text beside a vector is the point's content.
+result<void> add_content(const json_value& json, const write_settings& settings, point& p) {
+  decoder fields(json);
+  const auto text = fields.text({"text"});
+  const auto content = fields.member({"payload", "metadata"})["content"];
+  if (!content.missing() && !(content.is_string() && content.as_string() == text))
+    fields.refuse("text", "differs from payload.content; send one of them");
+  if (fields.failed()) return fields.fault();
+  auto payload = ops::with_content(p.payload, text, settings.payload_bytes_max);
+  if (!payload) return payload.error();
+  p.payload = std::move(*payload);
+  return {};
+}
+
+result<void> add_point(const json_value& json, const write_settings& settings, ops::point_upsert& change) {
+  if (is_to_embed(json)) {
+    if (!json["sparse"].missing())
+      return failure::validation("sparse", "needs a `vector`, because a text may become several points");
+    auto text = read_text(json, settings.chunking, settings.payload_bytes_max);
+    if (!text) return text.error();
+    change.items.emplace_back(std::move(*text));
+    return {};
+  }
+  auto p = read_vector_item(json, settings);
+  if (!p) return p.error();
+  if (has_text(json)) {
+    if (auto added = add_content(json, settings, *p); !added) return added;
+    if (!p->id.str().empty()) change.replaced_texts.push_back(p->id.str());
+  }
+  change.items.emplace_back(std::move(*p));
+  return {};
+}
+
+result<ops::point_upsert> read_points_form(const json_members& body, write_settings settings) {
+  if (points_in(body) > settings.items_max)
+    return failure::validation("points", "holds more than limits.max_batch items");
+  decoder fields(body);
+  if (const auto batch = fields.object({"batch"}); batch.present()) {
+    if (body["points"].size() > 0)
+      return failure::validation("points", "cannot be combined with batch; send one of them");
+    auto points = read_point_columns(batch, settings.payload_bytes_max);
+    if (!points) return points.error();
+    return ops::upsert_of(std::move(*points));
+  }
+  const auto list = fields.array({"points"});
+  if (brings_texts(write_form::points, body)) settings.chunking = read_text_options(fields, settings.chunking);
+  if (fields.failed()) return fields.fault();
+  ops::point_upsert change;
+  change.items.reserve(list.size());
+  for (const auto element : list.as_array())
+    if (auto added = add_point(json_value(element), settings, change); !added)
+      return about_point(added.error(), change.items.size(), list.size());
+  return change;
+}
+
+ops::point_update read_update(std::string id, const json_members& json, std::size_t payload_max) {
+  decoder fields(json);
+  ops::point_update update;
+  update.id = std::move(id);
+  update.vector = fields.optional_floats({"vector", "data", "embedding"});
+  if (fields.member({"payload", "metadata"}).present())
+    update.payload = fields.payload({"payload", "metadata"}, payload_max);
+  update.if_version = fields.optional_integer({"if_version"});
+  if (auto named = read_named_vectors(json["named_vectors"], "named_vectors", &update.erased))
+    update.named = std::move(*named);
+  else
+    fields.refuse(named.error());
+  update.text = fields.optional_text({"text"});
+  update.sparse = fields.sparse({"sparse"});
+  // A payload is all of it; metadata is what is kept beside the text, which stays.
+  update.keep_content = json["payload"].missing() && json["metadata"]["content"].missing();
+  if (fields.failed()) update.invalid = fields.fault();
+  return update;
+}
+
+ops::point_update read_update_item(const json_value& json, std::size_t payload_max) {
+  decoder fields(json, "updates", R"({"id": "a", "payload": {}})");
+  const auto id = fields.id({"id"});
+  if (id && !fields.failed()) return read_update(id->str(), json, payload_max);
+  fields.refuse("id", "is required");
+  ops::point_update refused;
+  refused.invalid = fields.fault();
+  return refused;
+}
+
+/// The list of a batch, whose items fail one by one.
+result<json_value> read_batch_list(decoder& fields, aliases names, std::size_t items_max, ops::write_request& request) {
+  const auto list = fields.array(names);
+  if (fields.failed()) return fields.fault();
+  if (list.size() > items_max)
+    return failure::validation(*names.begin(), "holds more than " + std::to_string(items_max) + " items");
+  const auto atomic = fields.root()["config"]["atomic"];
+  if (!atomic.missing() && !atomic.is_bool()) return failure::validation("config.atomic", "must be true or false");
+  request.on_failure = atomic.is_bool() && atomic.as_bool() ? ops::failure_mode::atomic : ops::failure_mode::per_item;
+  return list;
+}
+
+result<void> read_change(write_form form, const json_members& body, const write_settings& settings,
+                         ops::write_request& request) {
+  decoder fields(body);
+  const auto each_item = [&](aliases names, const std::function<void(const json_value&)>& add) -> result<void> {
+    const auto list = read_batch_list(fields, names, settings.items_max, request);
+    if (!list) return list.error();
+    for (const auto element : list->as_array()) add(json_value(element));
+    return {};
+  };
+  const auto payload_max = settings.payload_bytes_max;
+  switch (form) {
+    case write_form::points: {
+      auto change = read_points_form(body, settings);
+      if (!change) return change.error();
+      request.change = std::move(*change);
+      return {};
+    }
+    case write_form::vectors: {
+      auto& items = request.change.emplace<ops::point_upsert>().items;
+      return each_item({"vectors", "points"},
+                       [&](const json_value& one) { items.push_back(item_of(read_vector_item(one, settings))); });
+    }
+    case write_form::text:
+      request.change.emplace<ops::point_upsert>().items.push_back(
+          item_of(read_text(body, settings.chunking, payload_max)));
+      return {};
+    case write_form::texts: {
+      auto& items = request.change.emplace<ops::point_upsert>().items;
+      const auto chunking = read_text_options(fields, settings.chunking);
+      return each_item({"texts"},
+                       [&](const json_value& one) { items.push_back(item_of(read_text(one, chunking, payload_max))); });
+    }
+    case write_form::updates: {
+      auto& items = request.change.emplace<ops::point_updates>().items;
+      return each_item({"updates"},
+                       [&](const json_value& one) { items.push_back(read_update_item(one, payload_max)); });
+    }
+    case write_form::deletions:
+      request.change.emplace<ops::point_deletion>();
+      return each_item({"ids", "vector_ids"}, [&request](const json_value& one) {
+        if (const auto id = read_id(one, "ids"))
+          request.target.ids.push_back(id->str());
+        else
+          request.target.invalid.emplace(request.size(), id.error());
+      });
+    case write_form::update:
+    case write_form::deletion: break;
+  }
+  auto id = read_point_id(body);
+  if (!id) return id.error();
+  request = form == write_form::update ? update_of(*id, body, payload_max) : deletion_of(*id);
+  return {};
+}
+
+}  // namespace
+
+bool brings_texts(write_form form, const json_members& body) {
+  if (form != write_form::points) return form == write_form::text || form == write_form::texts;
+  if (const auto list = body["points"]; list.is_array())
+    for (const auto element : list.as_array())
+      if (is_to_embed(json_value(element))) return true;
+  return false;
+}
+
+result<ops::write_request> read_write(write_form form, const json_members& body, const write_settings& settings) {
+  ops::write_request request;
+  if (auto read = read_change(form, body, settings, request); !read) return read.error();
+  if (auto* change = std::get_if<ops::point_upsert>(&request.change)) {
+    change->creates_collection = settings.creates_collection;
+    change->needs_collection = form != write_form::text && form != write_form::texts;
+  }
+  return request;
+}
+
+ops::write_request update_of(std::string id, const json_members& body, std::size_t payload_bytes_max) {
+  ops::write_request request;
+  request.change.emplace<ops::point_updates>().items.push_back(read_update(std::move(id), body, payload_bytes_max));
+  return request;
+}
+
+ops::write_request deletion_of(std::string id) {
+  ops::write_request request;
+  request.target.ids.push_back(std::move(id));
+  request.change.emplace<ops::point_deletion>();
+  return request;
+}
+
+result<std::string> read_point_id(const json_members& body) {
+  decoder fields(body);
+  const auto id = fields.id({"id", "vector_id"});
+  if (id && !fields.failed()) return id->str();
+  fields.refuse("id", "is required");
+  return fields.fault();
+}
+
+}  // namespace waggle::rest

@@ -110,7 +110,7 @@ def install_go(directory):
     module, version = "waggle.example/waggle", f"v{project_version()}"
 
     def build(sources):
-        files = [*sources.glob("*.go"), sources / "go.mod", sources / "README.md"]
+        files = [*sources.glob("*.go"), sources / "go.mod", sources / "README.md", sources / "LICENSE"]
         versions = sources / "proxy" / module / "@v"
         versions.mkdir(parents=True)
         shutil.copy(sources / "go.mod", versions / f"{version}.mod")

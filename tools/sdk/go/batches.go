@@ -20,6 +20,8 @@ type Point struct {
 	Sparse       *Sparse      `json:"sparse,omitempty"`
 	// ExpiresAt is in Unix milliseconds.
 	ExpiresAt int64 `json:"expires_at,omitempty"`
+	// Text is only for [Client.UpsertPoints]. Alone it is chunked and embedded; beside a vector it is stored for keyword search.
+	Text string `json:"text,omitempty"`
 }
 
 // Text is a text to embed and store. A long one is split into chunks.
@@ -66,16 +68,26 @@ func (c *Client) Delete(ctx context.Context, collection string, ids []ID, option
 }
 
 func writeBatches[T any](ctx context.Context, c *Client, path, member, collection string, items []T, options []WriteOption) (BatchResult, error) {
+	send := func(batch []json.RawMessage, _ []int, requestID string) ([]batchRow, error) {
+		next := post(path, map[string]any{"collection": exactString(collection), member: batch})
+		next.requestID = requestID
+		rows, _, err := c.sendBatch(ctx, next, len(batch))
+		return rows, err
+	}
+	return sendBatches(batchWriter{client: c, send: send, deletes: member == "ids"}, items, options)
+}
+
+func sendBatches[T any](w batchWriter, items []T, options []WriteOption) (BatchResult, error) {
 	requestID, err := requestIDOf(options)
 	if err != nil {
 		return BatchResult{}, err
 	}
-	w := batchWriter{client: c, path: path, member: member, collection: collection, requestID: requestID}
+	w.requestID = requestID
 	for index := 0; index < len(items) && err == nil; index++ {
-		err = w.add(ctx, items[index])
+		err = w.add(items[index])
 	}
 	if err == nil {
-		err = w.flush(ctx)
+		err = w.flush()
 	}
 	failures := w.result.Failures
 	sort.Slice(failures, func(a, b int) bool { return failures[a].Index < failures[b].Index })
@@ -90,9 +102,11 @@ func writeBatches[T any](ctx context.Context, c *Client, path, member, collectio
 
 // batchWriter collects encoded items, and sends them when a batch is full.
 type batchWriter struct {
-	client                              *Client
-	path, member, collection, requestID string
-	result                              BatchResult
+	client    *Client
+	send      func(items []json.RawMessage, indexes []int, requestID string) ([]batchRow, error)
+	deletes   bool
+	requestID string
+	result    BatchResult
 
 	sent    int
 	items   []json.RawMessage
@@ -100,7 +114,7 @@ type batchWriter struct {
 	bytes   int
 }
 
-func (w *batchWriter) add(ctx context.Context, item any) error {
+func (w *batchWriter) add(item any) error {
 	index := len(w.result.IDs)
 	w.result.IDs = append(w.result.IDs, "")
 	encoded, err := encode(item)
@@ -110,13 +124,13 @@ func (w *batchWriter) add(ctx context.Context, item any) error {
 		return nil
 	}
 	if w.bytes+len(encoded) > maxBatchBytes {
-		if err := w.flush(ctx); err != nil {
+		if err := w.flush(); err != nil {
 			return err
 		}
 	}
 	w.items, w.indexes, w.bytes = append(w.items, encoded), append(w.indexes, index), w.bytes+len(encoded)
 	if len(w.items) == w.client.settings.batchSize {
-		return w.flush(ctx)
+		return w.flush()
 	}
 	return nil
 }
@@ -144,13 +158,11 @@ func (c *Client) sendBatch(ctx context.Context, next call, count int) ([]batchRo
 	return body.Results, response, err
 }
 
-func (w *batchWriter) flush(ctx context.Context) error {
+func (w *batchWriter) flush() error {
 	if len(w.items) == 0 {
 		return nil
 	}
-	next := post(w.path, map[string]any{"collection": exactString(w.collection), w.member: w.items})
-	next.requestID = fmt.Sprintf("%s.%d", w.requestID, w.sent)
-	rows, _, err := w.client.sendBatch(ctx, next, len(w.items))
+	rows, err := w.send(w.items, w.indexes, fmt.Sprintf("%s.%d", w.requestID, w.sent))
 	if err != nil {
 		return err
 	}
@@ -161,7 +173,7 @@ func (w *batchWriter) flush(ctx context.Context) error {
 			w.result.IDs[index] = row.ID
 		case row.Status == "ok":
 			w.result.IDs[index] = row.ClientID
-		case code == "VECTOR_NOT_FOUND" && w.member == "ids":
+		case code == "VECTOR_NOT_FOUND" && w.deletes:
 			w.result.Missing = append(w.result.Missing, row.ID)
 		default:
 			w.result.Failures = append(w.result.Failures, ItemFailure{index, code, row.Error})

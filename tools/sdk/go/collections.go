@@ -35,6 +35,16 @@ type VectorConfig struct {
 	IDF          bool          `json:"idf,omitempty"`
 }
 
+// TextAnalysis says how texts are split into words. A zero field takes the node's default.
+type TextAnalysis struct {
+	Language string `json:"language,omitempty"`
+	// Tokenizer is "standard", "code" or "basic".
+	Tokenizer     string `json:"tokenizer,omitempty"`
+	AccentFolding *bool  `json:"accent_folding,omitempty"`
+	// StopWords is a bool or a []string.
+	StopWords any `json:"stop_words,omitempty"`
+}
+
 // CollectionConfig describes a collection and its default vector. A zero field takes the node's default.
 type CollectionConfig struct {
 	Dimension int `json:"dimension,omitempty"`
@@ -49,6 +59,9 @@ type CollectionConfig struct {
 	EmbeddingProvider      string                  `json:"embedding_provider,omitempty"`
 	Sharding               *Sharding               `json:"sharding,omitempty"`
 	WriteConsistencyFactor int                     `json:"write_consistency_factor,omitempty"`
+	ReplicationFactor      int                     `json:"replication_factor,omitempty"`
+	TextAnalysis           *TextAnalysis           `json:"text_analysis,omitempty"`
+	OptionalVector         bool                    `json:"optional_vector,omitempty"`
 }
 
 // Collection has the main fields of a collection.

@@ -142,6 +142,8 @@ async Task<object?> RunAsync(WaggleClient client, string? op, JsonNode arguments
         "create_collection" => await client.CreateCollectionAsync(name, Native<CollectionConfig>(arguments), requestId, token),
         "get_collection" => await client.GetCollectionAsync(name, token),
         "list_collections" => await client.ListCollectionsAsync(token),
+        "upsert_points" => await client.UpsertPointsAsync(name, Native<Point[]>(arguments["points"]), Native<Chunking>(arguments), requestId, token),
+        "query" => await client.QueryAsync(name, Native<QueryOptions>(arguments), token),
         "upsert" => await client.UpsertAsync(name, Native<Point[]>(arguments["points"]), requestId, token),
         "upsert_texts" => await client.UpsertTextsAsync(name, Native<Document[]>(arguments["texts"]), requestId, token),
         "delete" => await client.DeleteAsync(name, Native<PointId[]>(arguments["ids"]), requestId, token),

@@ -9,7 +9,16 @@ internal sealed record Row(string Status, string? Id = null, string? ClientId = 
     public static Row[] AllOf(Response response, int count) =>
         response.Json<Reply>().Results is var rows && rows.Length == count ? rows : throw response.Unexpected();
 
+    /// <summary>The node does not repeat the ids of vectors that all have one.</summary>
+    public static Row[] OfUpsert(Response response, string?[] given)
+    {
+        var reply = response.Json<UpsertReply>();
+        var ids = reply.Ids ?? given;
+        return reply.Status == "acknowledged" && ids.Length == given.Length ? [.. ids.Select(id => new Row("ok", id))] : throw response.Unexpected();
+    }
+
     private sealed record Reply(Row[] Results);
+    private sealed record UpsertReply(string Status, string?[]? Ids = null);
 }
 
 /// <summary>One batched write. It collects encoded items, and sends them when a batch is full.</summary>
@@ -20,9 +29,12 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
     private readonly List<string?> _ids = [];
     private readonly List<ItemFailure> _failures = [];
     private readonly List<string> _missing = [];
-    private readonly List<(int Index, byte[] Json)> _batch = [];
+    private readonly List<(int Index, byte[] Json, PointId? Id)> _batch = [];
     private long _batchBytes;
     private int _sent;
+
+    /// <summary>Set for the route of points, whose path names the collection.</summary>
+    public Chunking? Chunking { get; init; }
 
     public async Task<BatchResult> WriteAsync<T>(IEnumerable<T> items, CancellationToken cancellationToken)
     {
@@ -64,7 +76,7 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
         {
             await FlushAsync(cancellationToken).ConfigureAwait(false);
         }
-        _batch.Add((index, json));
+        _batch.Add((index, json, (item as Point)?.Id));
         _batchBytes += json.Length;
         if (_batch.Count == client.Options.BatchSize)
         {
@@ -80,7 +92,8 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
         }
         var call = new Call(HttpMethod.Post, path, Body(), $"{requestId}.{_sent++}");
         var response = await client.SendAsync(call, cancellationToken).ConfigureAwait(false);
-        foreach (var (row, (index, _)) in Row.AllOf(response, _batch.Count).Zip(_batch))
+        var rows = Chunking is null ? Row.AllOf(response, _batch.Count) : Row.OfUpsert(response, [.. _batch.Select(item => item.Id?.ToString())]);
+        foreach (var (row, (index, _, _)) in rows.Zip(_batch))
         {
             var code = row.ErrorType?.ToUpperInvariant();
             if (row.Status == "ok")
@@ -106,7 +119,11 @@ internal sealed class BatchWriter(WaggleClient client, string path, string membe
         using (var writer = new Utf8JsonWriter(buffer))
         {
             writer.WriteStartObject();
-            writer.WriteString("collection", Wire.Exact(collection));
+            foreach (var (name, value) in Wire.Merge((object?)Chunking ?? new { collection = Wire.Exact(collection) }))
+            {
+                writer.WritePropertyName(name);
+                value!.WriteTo(writer);
+            }
             writer.WriteStartArray(member);
             _batch.ForEach(item => writer.WriteRawValue(item.Json, skipInputValidation: true));
             writer.WriteEndArray();

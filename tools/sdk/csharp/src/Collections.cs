@@ -14,6 +14,11 @@ public sealed record Quantization(QuantizationType Type);
 
 public sealed record Sharding(int ShardCount);
 
+public enum Tokenizer { Standard, Code, Basic }
+
+/// <summary>How texts are split into words. StopWords is true, false, or a JsonArray of words.</summary>
+public sealed record TextAnalysis(string? Language = null, Tokenizer? Tokenizer = null, bool? AccentFolding = null, JsonNode? StopWords = null);
+
 /// <summary>Null takes the node's default.</summary>
 public abstract record VectorConfig
 {
@@ -40,6 +45,9 @@ public sealed record CollectionConfig : VectorConfig
     public string? EmbeddingProvider { get; init; }
     public Sharding? Sharding { get; init; }
     public int? WriteConsistencyFactor { get; init; }
+    public int? ReplicationFactor { get; init; }
+    public TextAnalysis? TextAnalysis { get; init; }
+    public bool? OptionalVector { get; init; }
 }
 
 /// <summary>The main fields of a collection. Status is <c>ready</c>, <c>indexing</c> or <c>degraded</c>.</summary>

@@ -11,7 +11,13 @@ public sealed record Point(PointId? Id = null, float[]? Vector = null, JsonObjec
 
     /// <summary>In Unix milliseconds.</summary>
     public long? ExpiresAt { get; init; }
+
+    /// <summary>Only in UpsertPointsAsync. Alone it is chunked and embedded; beside a vector it is stored for keyword search.</summary>
+    public string? Text { get; init; }
 }
+
+/// <summary>How long texts are split. Sizes are in bytes, and null takes the node's default.</summary>
+public sealed record Chunking(bool? AutoChunk = null, int? ChunkSize = null, int? ChunkOverlap = null);
 
 /// <summary>A text to embed and store. A long one is split into chunks.</summary>
 public sealed record Document(string Text, PointId? Id = null, JsonObject? Metadata = null)

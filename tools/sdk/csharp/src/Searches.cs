@@ -20,6 +20,12 @@ public record SearchOptions
     public bool IncludeVectors { get; init; }
     public bool? IncludePayload { get; init; }
 
+    /// <summary>Not in a batch.</summary>
+    public Rerank? Rerank { get; init; }
+
+    /// <summary>Only in a text search.</summary>
+    public bool? KeywordOnly { get; init; }
+
     // A compact response does not repeat fields under the names that other clients expect.
     [JsonInclude]
     internal bool Compact { get; } = true;
@@ -59,6 +65,9 @@ public sealed record Hit : PointData
 {
     public required double Score { get; init; }
     public double? Distance { get; init; }
+
+    /// <summary>The value of the key GroupBy.</summary>
+    public JsonNode? Group { get; init; }
 }
 
 /// <summary>StalenessMs is how old the data can be, if a replica served the read.</summary>

@@ -71,6 +71,19 @@ public sealed class WaggleClient : IDisposable
     public Task DeleteCollectionAsync(string name, string? requestId = null, CancellationToken cancellationToken = default) =>
         SendAsync(new(HttpMethod.Delete, Wire.CollectionPath(name), null, Wire.RequestIdOrNew(requestId)), cancellationToken);
 
+    /// <summary>Writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call.</summary>
+    public Task<BatchResult> UpsertPointsAsync(
+        string collection, IEnumerable<Point> points, Chunking? chunking = null, string? requestId = null, CancellationToken cancellationToken = default)
+    {
+        var path = $"{Wire.CollectionPath(collection)}/points";
+        var writer = new BatchWriter(this, path, "points", collection, Wire.RequestIdOrNew(requestId)) { Chunking = chunking ?? new() };
+        return writer.WriteAsync(points, cancellationToken);
+    }
+
+    /// <summary>Searches by words, by meaning or by both.</summary>
+    public Task<SearchResult> QueryAsync(string collection, QueryOptions options, CancellationToken cancellationToken = default) =>
+        FindAsync(collection, "query", options, cancellationToken);
+
     /// <summary>Writes any number of points, and creates a missing collection. Ends with <see cref="BatchException"/> if some failed.</summary>
     public Task<BatchResult> UpsertAsync(
         string collection, IEnumerable<Point> points, string? requestId = null, CancellationToken cancellationToken = default) =>
@@ -241,7 +254,7 @@ public sealed class WaggleClient : IDisposable
     private async Task<T> ReadAsync<T>(Call call, CancellationToken cancellationToken) =>
         (await SendAsync(call, cancellationToken).ConfigureAwait(false)).Json<T>();
 
-    private async Task<SearchResult> FindAsync(string collection, string route, Query query, CancellationToken cancellationToken)
+    private async Task<SearchResult> FindAsync(string collection, string route, object query, CancellationToken cancellationToken)
     {
         var response = await SendAsync(Call.Post($"{Wire.CollectionPath(collection)}/{route}", query), cancellationToken).ConfigureAwait(false);
         return new(response.Json<SearchReply>().Results, response.StalenessMs);

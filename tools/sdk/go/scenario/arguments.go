@@ -111,6 +111,16 @@ func (q query) native() waggle.Query {
 	return waggle.Query{Text: q.Text, Vector: vectorOf(q.Vector), SearchOptions: q.SearchOptions}
 }
 
+type queryOptions struct {
+	waggle.QueryOptions
+	Vector json.RawMessage `json:"vector"`
+}
+
+func (q queryOptions) native() waggle.QueryOptions {
+	q.QueryOptions.Vector = vectorOf(q.Vector)
+	return q.QueryOptions
+}
+
 type arguments struct {
 	Endpoints                []string
 	TLS                      map[string]string

@@ -89,6 +89,10 @@ func run(ctx context.Context, client *waggle.Client, s step, args arguments) (an
 		return client.ListCollections(ctx)
 	case "delete_collection":
 		return nil, client.DeleteCollection(ctx, args.Name, write...)
+	case "upsert_points":
+		return batchResult(client.UpsertPoints(ctx, args.Collection, mapped(args.Points, point.native), parse[waggle.Chunking](s.Args), write...))
+	case "query":
+		return client.Query(ctx, args.Collection, parse[queryOptions](s.Args).native())
 	case "upsert":
 		return batchResult(client.Upsert(ctx, args.Collection, mapped(args.Points, point.native), write...))
 	case "upsert_texts":

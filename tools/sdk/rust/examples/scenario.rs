@@ -98,6 +98,11 @@ fn run(connected: &Client, step: &Value) -> Result<Value> {
         "get_collection" => json!(client.get_collection(name)?),
         "list_collections" => json!(client.list_collections()?),
         "delete_collection" => write.delete_collection(name).map(|()| Value::Null)?,
+        "upsert_points" => {
+            let points: Vec<Point> = native!(args["points"]);
+            json!(write.upsert_points(name, points, &native!(args))?)
+        }
+        "query" => json!(client.query(name, &native!(args))?),
         "upsert" => {
             let points: Vec<Point> = native!(args["points"]);
             json!(write.upsert(name, points)?)

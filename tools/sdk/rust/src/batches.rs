@@ -32,11 +32,18 @@ pub struct Point {
     /// In Unix milliseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<u64>,
+    /// Only in `upsert_points`. Alone it is chunked and embedded; beside a vector it is stored for keyword search.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub text: Option<String>,
 }
 
 impl Point {
     pub fn new(id: impl Into<Id>, vector: impl Into<Vec<f32>>) -> Self {
         Self { id: Some(id.into()), vector: Some(vector.into()), ..Self::default() }
+    }
+
+    pub fn from_text(id: impl Into<Id>, text: impl Into<String>) -> Self {
+        Self { id: Some(id.into()), text: Some(text.into()), ..Self::default() }
     }
 
     #[must_use]
@@ -133,11 +140,25 @@ impl Write<'_> {
         path: &str,
         member: &str,
         collection: &str,
+        items: impl Iterator<Item = Result<Vec<u8>>>,
+    ) -> Result<BatchResult> {
+        let client = self.client;
+        let opening = format!(r#"{{"collection":{},"{member}":["#, Value::from(collection));
+        self.send_batches(items, member == "ids", &|items, indexes, request_id| {
+            let body = [opening.as_bytes(), items, b"]}"].concat();
+            let call = Call { body, request_id: Some(request_id), ..Call::new(Method::POST, path) };
+            rows(&client.send(call)?, indexes.len())
+        })
+    }
+
+    pub(crate) fn send_batches(
+        self,
         mut items: impl Iterator<Item = Result<Vec<u8>>>,
+        deletes: bool,
+        send: SendBatch<'_>,
     ) -> Result<BatchResult> {
         let result = BatchResult::default();
-        let mut writer =
-            BatchWriter { write: &self, path, member, collection, result, sent: 0, items: vec![], indexes: vec![] };
+        let mut writer = BatchWriter { write: &self, send, deletes, result, sent: 0, items: vec![], indexes: vec![] };
         let outcome = items.try_for_each(|item| writer.add(item)).and_then(|()| writer.flush());
         let mut result = writer.result;
         result.failures.sort_by_key(|failure| failure.index);
@@ -171,12 +192,14 @@ pub(crate) fn rows(response: &Response, count: usize) -> Result<Vec<Row>> {
     if results.len() == count { Ok(results) } else { Err(response.unexpected()) }
 }
 
+/// Takes the items separated by commas, their indexes and the request id. Gives a row for each item.
+type SendBatch<'a> = &'a dyn Fn(&[u8], &[usize], String) -> Result<Vec<Row>>;
+
 /// Collects encoded items, and sends them when a batch is full.
 struct BatchWriter<'a> {
     write: &'a Write<'a>,
-    path: &'a str,
-    member: &'a str,
-    collection: &'a str,
+    send: SendBatch<'a>,
+    deletes: bool,
     result: BatchResult,
     sent: usize,
     /// Separated by commas.
@@ -213,16 +236,13 @@ impl BatchWriter<'_> {
         if indexes.is_empty() {
             return Ok(());
         }
-        let opening = format!(r#"{{"collection":{},"{}":["#, Value::from(self.collection), self.member);
-        let body = [opening.as_bytes(), &items, b"]}"].concat();
-        let request_id = Some(format!("{}.{}", self.write.request_id, self.sent));
-        let response = self.write.client.send(Call { body, request_id, ..Call::new(Method::POST, self.path) })?;
+        let rows = (self.send)(&items, &indexes, format!("{}.{}", self.write.request_id, self.sent))?;
         self.sent += 1;
-        for (row, index) in rows(&response, indexes.len())?.into_iter().zip(indexes) {
+        for (row, index) in rows.into_iter().zip(indexes) {
             let code = row.error_type.map(|name| name.to_ascii_uppercase());
             if row.status == "ok" {
                 self.result.ids[index] = row.id.or(row.client_id);
-            } else if code.as_deref() == Some("VECTOR_NOT_FOUND") && self.member == "ids" {
+            } else if code.as_deref() == Some("VECTOR_NOT_FOUND") && self.deletes {
                 self.result.missing.extend(row.id);
             } else {
                 self.result.failures.push(ItemFailure { index, code, message: row.error });

@@ -7,7 +7,7 @@ use serde_json::Value;
 use ureq::http::Method;
 
 use crate::wire::{Call, collection_path};
-use crate::{Client, Result, Write};
+use crate::{Client, Result, Selection, Write};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -79,6 +79,28 @@ pub struct VectorConfig {
     pub idf: Option<bool>,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Tokenizer {
+    Standard,
+    Code,
+    Basic,
+}
+
+/// How texts are split into words. `None` takes the node's default.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TextAnalysis {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tokenizer: Option<Tokenizer>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accent_folding: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stop_words: Option<Selection>,
+}
+
 /// A collection and its default vector. `None` takes the node's default.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -103,6 +125,12 @@ pub struct CollectionConfig {
     pub sharding: Option<Sharding>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_consistency_factor: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replication_factor: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub text_analysis: Option<TextAnalysis>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub optional_vector: Option<bool>,
 }
 
 /// The main fields of a collection.

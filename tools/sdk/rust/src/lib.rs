@@ -9,9 +9,11 @@ mod cypher;
 mod error;
 mod options;
 mod points;
+mod query;
 mod request;
 mod retry;
 mod search;
+mod upsert;
 mod usage;
 mod values;
 mod wire;
@@ -19,16 +21,19 @@ mod wire;
 pub use batches::{BatchResult, ItemFailure, Point, Text};
 pub use client::{Client, Write};
 pub use collections::{
-    Collection, CollectionConfig, Datatype, Hnsw, Metric, Quantization, Sharding, VectorConfig, VectorType,
+    Collection, CollectionConfig, Datatype, Hnsw, Metric, Quantization, Sharding, TextAnalysis, Tokenizer,
+    VectorConfig, VectorType,
 };
 pub use connection::Tls;
 pub use cypher::{Counters, CypherOptions, CypherResult, Position};
 pub use error::{Error, ErrorKind, Result};
 pub use options::{Consistency, Options, WriteConcern};
 pub use points::{Changes, Page, PageOptions, Scroll, StoredPoint};
+pub use query::{Mode, QueryOptions, Rerank};
 pub use request::Request;
 pub use search::{Algorithm, Hit, HybridQuery, Query, SearchOptions, SearchParams, SearchResult};
 pub use serde_json::{self, Value, json};
+pub use upsert::Chunking;
 pub use usage::{GraphQuota, Limit, Quota, Usage};
-pub use values::{Id, Sparse, Vector};
+pub use values::{Id, Selection, Sparse, Vector};
 pub use wire::{Response, path_segment};

@@ -102,3 +102,11 @@ pub(crate) fn finite<S: Serializer>(numbers: &impl Numbers, serializer: S) -> Re
 pub(crate) fn none_if_empty<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<f32>>, D::Error> {
     Ok(Option::<Vec<f32>>::deserialize(deserializer)?.filter(|vector| !vector.is_empty()))
 }
+
+/// All or none, or only these: the keys of a payload, or stop words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum Selection {
+    All(bool),
+    Only(Vec<String>),
+}

@@ -16,6 +16,7 @@ const POSITIONAL: Record<string, string[]> = {
   getCollection: ["name"],
   deleteCollection: ["name"],
   upsert: ["collection", "points"],
+  upsertPoints: ["collection", "points"],
   upsertTexts: ["collection", "texts"],
   get: ["collection", "id"],
   update: ["collection", "id"],

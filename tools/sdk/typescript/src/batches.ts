@@ -1,8 +1,8 @@
 // Cuts a write of any size into requests, and accounts for each item.
 import { BatchError, ProtocolError, WaggleError } from "./errors.js";
-import type { BatchOptions, BatchResult, Id } from "./models.js";
+import type { BatchOptions, BatchResult, Chunking, Id, Point } from "./models.js";
 import type { Call, RawResponse } from "./transport.js";
-import { checkedId, encode, requestIdOrNew, type PointRow } from "./wire.js";
+import { checkedId, collectionPath, encode, requestIdOrNew, type PointRow } from "./wire.js";
 
 const BATCH_BYTES_MAX = 8 << 20;
 const MEMBERS = { "/insert_vectors": "vectors", "/insert_texts": "texts", "/batch_delete": "ids" };
@@ -60,7 +60,48 @@ export async function writeBatches(
   target: keyof typeof MEMBERS,
   collection: string,
   items: Items<Item>,
+  options: BatchOptions,
+): Promise<BatchResult> {
+  return sendBatches(items, options, target === "/batch_delete", async (batch, requestId) => {
+    const body = `{"collection":${encode(collection)},"${MEMBERS[target]}":[${[...batch.values()].join(",")}]}`;
+    return itemRows(await send({ method: "POST", target, body, requestId }), batch.size);
+  });
+}
+
+export async function writePoints(
+  send: (call: Call) => Promise<RawResponse>,
+  collection: string,
+  points: Items<Point>,
+  { batchSize, requestId, ...chunking }: BatchOptions & Chunking,
+): Promise<BatchResult> {
+  const target = `${collectionPath(collection)}/points`;
+  const opening = encode({ ...chunking, points: [] }).slice(0, -"]}".length);
+  const given: string[] = [];
+  async function* noted() {
+    for await (const point of points) {
+      given.push(String(point.id));
+      yield point;
+    }
+  }
+  return sendBatches(noted(), { batchSize, requestId }, false, async (batch, batchId) => {
+    const body = `${opening}${[...batch.values()].join(",")}]}`;
+    const response = await send({ method: "POST", target, body, requestId: batchId });
+    const reply = response.json() as { status?: string; ids?: string[] } | null;
+    // The node does not repeat the ids of vectors that all have one.
+    const ids = reply?.ids ?? [...batch.keys()].map((index) => given[index]);
+    if (reply?.status !== "acknowledged" || ids.length !== batch.size) {
+      const error = new ProtocolError(`The response does not acknowledge the ${batch.size} points`);
+      throw Object.assign(error, { status: response.status });
+    }
+    return ids.map((id) => ({ status: "ok", id, error: "", results: [] }));
+  });
+}
+
+async function sendBatches(
+  items: Items<Item>,
   { batchSize = 500, requestId }: BatchOptions,
+  deletes: boolean,
+  send: (batch: Map<number, string>, requestId: string) => Promise<ItemRow[]>,
 ): Promise<BatchResult> {
   if (!(batchSize >= 1)) throw new TypeError("batchSize must be at least 1");
   if (typeof items === "string") throw new TypeError("ids must be a list of ids, not one id");
@@ -69,16 +110,12 @@ export async function writeBatches(
   let number = 0;
   try {
     for await (const batch of batches(items, batchSize, result)) {
-      const body = `{"collection":${encode(collection)},"${MEMBERS[target]}":[${[...batch.values()].join(",")}]}`;
-      const rows = itemRows(
-        await send({ method: "POST", target, body, requestId: `${callId}.${number++}` }),
-        batch.size,
-      );
+      const rows = await send(batch, `${callId}.${number++}`);
       for (const [position, index] of [...batch.keys()].entries()) {
         const row = rows[position] as ItemRow;
         const code = row.error_type?.toUpperCase() ?? null;
         if (row.status === "ok") result.ids[index] = row.id ?? row.client_id ?? null;
-        else if (code === "VECTOR_NOT_FOUND" && target === "/batch_delete" && row.id) result.missing.push(row.id);
+        else if (code === "VECTOR_NOT_FOUND" && deletes && row.id) result.missing.push(row.id);
         else result.failures.push({ index, code, message: row.error });
       }
     }

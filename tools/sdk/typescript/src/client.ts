@@ -1,4 +1,4 @@
-import { itemRows, writeBatches, type Items } from "./batches.js";
+import { itemRows, writeBatches, writePoints, type Items } from "./batches.js";
 import { cypherCall, readCypherResult } from "./cypher.js";
 import { BatchError } from "./errors.js";
 import { stringifyJson } from "./json.js";
@@ -52,6 +52,20 @@ export class Client {
   async deleteCollection(name: string, options: models.WriteOptions = {}): Promise<void> {
     const requestId = wire.requestIdOrNew(options.requestId);
     await this.#send({ method: "DELETE", target: wire.collectionPath(name), requestId });
+  }
+
+  /** Writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call. */
+  upsertPoints(
+    collection: string,
+    points: Items<models.Point>,
+    options: models.BatchOptions & models.Chunking = {},
+  ): Promise<models.BatchResult> {
+    return writePoints(this.#send, collection, points, options);
+  }
+
+  /** Searches by words, by meaning or by both. */
+  query(collection: string, options: models.QueryOptions): Promise<models.SearchResult> {
+    return this.#find(collection, "query", options);
   }
 
   /** Writes any number of points, and creates a missing collection. Throws BatchError at the end if some failed. */
@@ -216,7 +230,11 @@ export class Client {
   }
 
   async #search(collection: string, route: string, query: models.HybridQuery): Promise<models.SearchResult> {
-    const response = await this.#read(`${wire.collectionPath(collection)}/${route}`, queryBody(query));
+    return this.#find(collection, route, queryBody(query));
+  }
+
+  async #find(collection: string, route: string, body: object): Promise<models.SearchResult> {
+    const response = await this.#read(`${wire.collectionPath(collection)}/${route}`, body);
     const { results } = response.json() as { results: wire.PointRow[] };
     return { hits: results.map(wire.readHit), stalenessMs: response.stalenessMs };
   }

@@ -58,16 +58,22 @@ export interface Point {
   sparse?: Sparse;
   /** Unix milliseconds. */
   expiresAt?: number;
+  /** Only in `upsertPoints`. Alone it is chunked and embedded; beside a vector it is stored for keyword search. */
+  text?: string;
 }
 
-export interface Text {
+/** How long texts are split. Sizes are in bytes. */
+export interface Chunking {
+  autoChunk?: boolean;
+  chunkSize?: number;
+  chunkOverlap?: number;
+}
+
+export interface Text extends Chunking {
   id?: Id;
   text: string;
   metadata?: Payload;
   expiresAt?: number;
-  autoChunk?: boolean;
-  chunkSize?: number;
-  chunkOverlap?: number;
 }
 
 export interface Changes extends WriteOptions {
@@ -110,6 +116,8 @@ export interface StoredPoint extends PointData, Staleness {
 export interface Hit extends PointData {
   score: number;
   distance: number | null;
+  /** The value of the key `groupBy`. */
+  group?: unknown;
 }
 
 export interface SearchResult extends Staleness {
@@ -144,12 +152,46 @@ export interface BatchResult {
   missing: string[];
 }
 
+export interface Rerank {
+  provider?: string;
+  candidates?: number;
+  field?: string;
+  query?: string;
+}
+
+/** Has a `text`, a `vector` or both. Without `mode`, the node uses all that the query and the collection offer. */
+export interface QueryOptions {
+  text?: string;
+  vector?: Vector;
+  using?: string;
+  sparse?: Sparse;
+  sparseUsing?: string;
+  mode?: "keyword" | "semantic" | "hybrid";
+  alpha?: number;
+  filter?: Filter;
+  limit?: number;
+  offset?: number;
+  threshold?: number;
+  rerank?: boolean | Rerank;
+  diversity?: number;
+  groupBy?: string;
+  groupSize?: number;
+  withPayload?: boolean | readonly string[];
+  withVector?: boolean;
+  ef?: number;
+  exact?: boolean;
+}
+
 export interface SearchOptions extends ListOptions {
   limit?: number;
   offset?: number;
   threshold?: number;
   params?: { ef?: number; exact?: boolean };
   includePayload?: boolean;
+  /** Not in a batch. */
+  rerank?: boolean | Rerank;
+  /** Only in `searchText`. */
+  keywordOnly?: boolean;
 }
 
 export interface VectorSearchOptions extends SearchOptions {
@@ -185,10 +227,20 @@ export interface NamedVectorConfig extends VectorConfig {
   idf?: boolean;
 }
 
+export interface TextAnalysis {
+  language?: string;
+  tokenizer?: "standard" | "code" | "basic";
+  accentFolding?: boolean;
+  stopWords?: boolean | readonly string[];
+}
+
 export interface CollectionConfig extends VectorConfig, WriteOptions {
   description?: string;
   namedVectors?: Record<string, NamedVectorConfig>;
   embeddingProvider?: string;
+  textAnalysis?: TextAnalysis;
+  optionalVector?: boolean;
+  replicationFactor?: number;
   sharding?: { shardCount: number };
   writeConsistencyFactor?: number;
 }

@@ -79,6 +79,7 @@ export interface PointRow {
   chunk_ids?: string[];
   score: number;
   distance?: number;
+  group?: unknown;
 }
 
 /** A large float that the node wrote without an exponent was parsed as a bigint. */
@@ -100,5 +101,5 @@ export function readPoint(row: PointRow, stalenessMs: number | null): StoredPoin
 
 export function readHit(row: PointRow): Hit {
   const distance = row.distance === undefined ? null : floats(row.distance);
-  return { ...readData(row), score: floats(row.score), distance };
+  return { ...readData(row), score: floats(row.score), distance, ...("group" in row && { group: row.group }) };
 }

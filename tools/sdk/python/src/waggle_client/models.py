@@ -41,6 +41,16 @@ class Point:
     named_vectors: Mapping[str, Vector] | None = None
     sparse: Sparse | None = None
     expires_at: int | None = None
+    #: Only in `upsert_points`. Alone it is chunked and embedded; beside a vector it is stored for keyword search.
+    text: str | None = None
+
+
+class Chunking(TypedDict, total=False):
+    """How long texts are split. Sizes are in bytes."""
+
+    auto_chunk: bool
+    chunk_size: int
+    chunk_overlap: int
 
 
 @dataclass
@@ -78,6 +88,8 @@ class Hit:
     payload: dict[str, Any]
     named_vectors: dict[str, StoredVector]
     distance: float | None
+    #: The value of the key `group_by`.
+    group: Any = None
 
 
 @dataclass
@@ -224,11 +236,21 @@ class NamedVectorConfig(VectorConfig, total=False):
     idf: bool
 
 
+class TextAnalysis(TypedDict, total=False):
+    language: str
+    tokenizer: Literal["standard", "code", "basic"]
+    accent_folding: bool
+    stop_words: bool | Sequence[str]
+
+
 class CollectionConfig(VectorConfig, total=False):
     description: str
     named_vectors: Mapping[str, NamedVectorConfig]
     embedding_provider: str
+    text_analysis: TextAnalysis
+    optional_vector: bool
     sharding: Sharding
+    replication_factor: int
     write_consistency_factor: int
 
 
@@ -258,6 +280,30 @@ class Rerank(TypedDict, total=False):
     candidates: int
     field: str
     query: str
+
+
+class QueryOptions(TypedDict, total=False):
+    """Has a `text`, a `vector` or both. Without `mode`, the node uses all that the query and the collection offer."""
+
+    text: str
+    vector: Vector
+    using: str
+    sparse: Sparse
+    sparse_using: str
+    mode: Literal["keyword", "semantic", "hybrid"]
+    alpha: float
+    filter: Filter
+    limit: int
+    offset: int
+    threshold: float
+    rerank: bool | Rerank
+    diversity: float
+    group_by: str
+    group_size: int
+    with_payload: bool | Sequence[str]
+    with_vector: bool
+    ef: int
+    exact: bool
 
 
 class SearchOptions(TypedDict, total=False):

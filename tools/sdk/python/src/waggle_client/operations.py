@@ -1,6 +1,6 @@
 """Each operation once, for both clients: a generator that yields calls and is sent their responses."""
 
-from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypeAlias, TypeVar, Unpack, cast
 from urllib.parse import quote, urlencode
 
@@ -10,6 +10,7 @@ from .errors import ProtocolError, WaggleError, batch_error
 from .models import (
     BatchResult,
     Changes,
+    Chunking,
     Collection,
     CollectionConfig,
     Filter,
@@ -20,6 +21,7 @@ from .models import (
     Payload,
     Point,
     Query,
+    QueryOptions,
     Quota,
     SearchOptions,
     SearchResult,
@@ -116,6 +118,22 @@ def write_batches(
     result: BatchResult | None = None,
 ) -> Plan[BatchResult]:
     """Fills `result`, or a new one. An item that is a ValueError is not sent, and fails with that message."""
+
+    def send(batch: dict[int, bytes], batch_id: str) -> Plan[list[dict[str, Any]]]:
+        body = b'{"collection":%b,"%b":[%b]}' % (encode(collection), member.encode(), b",".join(batch.values()))
+        return _rows((yield Call("POST", path, body, batch_id)), len(batch))
+
+    return _send_batches(send, member, items, batch_size, request_id, result)
+
+
+def _send_batches(
+    send: Callable[[dict[int, bytes], str], Plan[list[dict[str, Any]]]],
+    member: str,
+    items: Iterable[object],
+    batch_size: int,
+    request_id: str | None,
+    result: BatchResult | None = None,
+) -> Plan[BatchResult]:
     if batch_size < 1:
         raise ValueError("batch_size must be at least 1")
     if isinstance(items, str | bytes) or hasattr(items, "columns"):
@@ -124,9 +142,8 @@ def write_batches(
     result = result or BatchResult()
     try:
         for number, batch in enumerate(_batches(items, batch_size, result)):
-            body = b'{"collection":%b,"%b":[%b]}' % (encode(collection), member.encode(), b",".join(batch.values()))
-            response = yield Call("POST", path, body, f"{request_id}.{number}")
-            for index, row in zip(batch, _rows(response, len(batch)), strict=True):
+            rows = yield from send(batch, f"{request_id}.{number}")
+            for index, row in zip(batch, rows, strict=True):
                 code = row.get("error_type", "").upper() or None
                 if row["status"] == "ok":
                     result.ids[index] = row.get("id", row.get("client_id"))
@@ -142,6 +159,44 @@ def write_batches(
         error.outcome_unknown |= isinstance(error, ProtocolError) and (error.status or 0) < 300
         raise
     return result
+
+
+def upsert_points(
+    collection: str,
+    points: Iterable[Point],
+    *,
+    batch_size: int = BATCH_SIZE,
+    request_id: str | None = None,
+    **chunking: Unpack[Chunking],
+) -> Plan[BatchResult]:
+    """Writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call."""
+    if isinstance(points, str | bytes) or hasattr(points, "columns"):
+        raise ValueError("points must be an iterable of Point; for a DataFrame, use upsert_table")
+    path = f"{collection_path(collection)}/points"
+    opening = encode({**without_none(chunking), "points": []}).removesuffix(b"]}")
+    given: list[str] = []
+
+    def noted(point: Any) -> Any:
+        given.append(str(point.get("id") if isinstance(point, Mapping) else getattr(point, "id", None)))
+        return point
+
+    def send(batch: dict[int, bytes], batch_id: str) -> Plan[list[dict[str, Any]]]:
+        response = yield Call("POST", path, opening + b",".join(batch.values()) + b"]}", batch_id)
+        body = response.json()
+        acknowledged = isinstance(body, dict) and body.get("status") == "acknowledged"
+        # The node does not repeat the ids of vectors that all have one.
+        ids = body.get("ids", [given[index] for index in batch]) if acknowledged else []
+        if len(ids) != len(batch):
+            raise ProtocolError(f"The response does not acknowledge the {len(batch)} points", status=response.status)
+        return [{"status": "ok", "id": id} for id in ids]
+
+    return _send_batches(send, "points", map(noted, points), batch_size, request_id)
+
+
+def query(collection: str, **options: Unpack[QueryOptions]) -> Plan[SearchResult]:
+    """Searches by words, by meaning or by both."""
+    response = yield Call("POST", f"{collection_path(collection)}/query", encode(without_none(options)))
+    return SearchResult([read_hit(row) for row in response.json()["results"]], response.staleness_ms)
 
 
 def upsert(

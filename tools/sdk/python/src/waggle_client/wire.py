@@ -121,4 +121,12 @@ def read_point(row: Mapping[str, Any], staleness_ms: int | None) -> StoredPoint:
 
 def read_hit(row: Mapping[str, Any]) -> Hit:
     payload = row.get("payload") or {}
-    return Hit(row["id"], float(row["score"]), _default_vector(row), payload, _named_vectors(row), row.get("distance"))
+    return Hit(
+        row["id"],
+        float(row["score"]),
+        _default_vector(row),
+        payload,
+        _named_vectors(row),
+        row.get("distance"),
+        row.get("group"),
+    )

@@ -1,0 +1,34 @@
+using System.Text.Json.Nodes;
+
+namespace Waggle;
+
+public enum QueryMode { Keyword, Semantic, Hybrid }
+
+/// <summary>Reorders the best candidates with a reranking model. Null takes the node's default.</summary>
+public sealed record Rerank(string? Provider = null, int? Candidates = null, string? Field = null, string? Query = null);
+
+/// <summary>Has a Text, a Vector or both. Null takes the node's default.</summary>
+public sealed record QueryOptions
+{
+    public string? Text { get; init; }
+    public VectorData? Vector { get; init; }
+    public string? Using { get; init; }
+    public SparseVector? Sparse { get; init; }
+    public string? SparseUsing { get; init; }
+    public QueryMode? Mode { get; init; }
+    public double? Alpha { get; init; }
+    public JsonObject? Filter { get; init; }
+    public int? Limit { get; init; }
+    public int? Offset { get; init; }
+    public double? Threshold { get; init; }
+    public Rerank? Rerank { get; init; }
+    public double? Diversity { get; init; }
+    public string? GroupBy { get; init; }
+    public int? GroupSize { get; init; }
+
+    /// <summary>True, false, or a JsonArray of the keys to return.</summary>
+    public JsonNode? WithPayload { get; init; }
+    public bool? WithVector { get; init; }
+    public int? Ef { get; init; }
+    public bool? Exact { get; init; }
+}

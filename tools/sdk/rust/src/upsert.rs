@@ -1,0 +1,76 @@
+//! The one upsert for texts and vectors.
+
+use std::borrow::Borrow;
+use std::cell::RefCell;
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use ureq::http::Method;
+
+use crate::batches::Row;
+use crate::wire::{Call, collection_path, encode};
+use crate::{BatchResult, Client, Point, Result, Write};
+
+/// How long texts are split. Sizes are in bytes, and `None` takes the node's default.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Chunking {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub auto_chunk: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub chunk_size: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub chunk_overlap: Option<u32>,
+}
+
+#[derive(Deserialize)]
+struct Reply {
+    status: String,
+    ids: Option<Vec<String>>,
+}
+
+impl Client {
+    /// Writes any number of vectors and texts, and creates a missing collection. A refused batch ends the call.
+    pub fn upsert_points(
+        &self,
+        collection: &str,
+        points: impl IntoIterator<Item: Borrow<Point>>,
+        chunking: &Chunking,
+    ) -> Result<BatchResult> {
+        self.write().upsert_points(collection, points, chunking)
+    }
+}
+
+impl Write<'_> {
+    /// See [`Client::upsert_points`].
+    pub fn upsert_points(
+        self,
+        collection: &str,
+        points: impl IntoIterator<Item: Borrow<Point>>,
+        chunking: &Chunking,
+    ) -> Result<BatchResult> {
+        let (client, path) = (self.client, collection_path(collection, "/points")?);
+        let options = encode(chunking)?;
+        let closing: &[u8] = if *chunking == Chunking::default() { b"]" } else { b"]," };
+        let given = RefCell::new(Vec::new());
+        let items = points.into_iter().map(|point| {
+            let point: &Point = point.borrow();
+            let id = json!(point.id);
+            given.borrow_mut().push(id.as_str().map_or_else(|| id.to_string(), str::to_owned));
+            encode(point)
+        });
+        self.send_batches(items, false, &|items, indexes, request_id| {
+            let body = [br#"{"points":["#.as_slice(), items, closing, &options[1..]].concat();
+            let response =
+                client.send(Call { body, request_id: Some(request_id), ..Call::new(Method::POST, &path) })?;
+            let reply: Reply = response.json()?;
+            // The node does not repeat the ids of vectors that all have one.
+            let ids =
+                reply.ids.unwrap_or_else(|| indexes.iter().map(|&n| RefCell::borrow(&given)[n].clone()).collect());
+            if reply.status != "acknowledged" || ids.len() != indexes.len() {
+                return Err(response.unexpected());
+            }
+            Ok(ids.into_iter().map(|id| Row { status: "ok".to_owned(), id: Some(id), ..Row::default() }).collect())
+        })
+    }
+}

@@ -20,7 +20,7 @@
 #include "tools/wagglectl/import_arguments.hpp"
 #include "tools/wagglectl/migrate.hpp"
 #include "tools/wagglectl/moves.hpp"
-#include "tools/wagglectl/search.hpp"
+#include "tools/wagglectl/point_commands.hpp"
 #include "tools/wagglectl/tenancy.hpp"
 #include "tools/wagglectl/tenant_arguments.hpp"
 #include "tools/wagglectl/tenant_copies.hpp"
@@ -35,7 +35,7 @@ struct command_line {
   CLI::App app{"Operates a Waggle vector database node.", "wagglectl"};
   global_options global;
   create_options create;
-  search_options search;
+  std::optional<point_commands> points;
   doctor_options doctor;
   import_options import;
   audit_verify_options audit_verify;
@@ -63,7 +63,6 @@ struct command_line {
   CLI::App* snapshots = nullptr;
   CLI::App* remove_snapshot = nullptr;
   std::string snapshot_id;
-  CLI::App* search_command = nullptr;
   CLI::App* import_command = nullptr;
   CLI::App* doctor_command = nullptr;
   CLI::App* audit_verify_command = nullptr;
@@ -122,7 +121,7 @@ struct command_line {
     scrub = app.add_subcommand("scrub", "Verify the files of every node, and repair what is damaged");
     scrub->add_flag("--no-wait")->description("Return once the scrub has started");
     import_command = add_import_command(app, import);
-    add_search();
+    points.emplace(app);
     graph.emplace(app);
     doctor_command = app.add_subcommand("doctor", "Check the node and this machine, and suggest fixes");
     doctor_command->add_option("--data-dir", doctor.data_dir, "Check the disk that holds this directory")->type_name("FILE");
@@ -333,26 +332,7 @@ struct command_line {
     for (auto* command : with_plan) command->add_option("plan", migrate.plan, "Id of the plan")->required();
     with_plan.insert(with_plan.end(), {migrate_scan, migrate_plan});
     for (auto* command : with_plan) command->fallthrough();
-  }
-  void add_search() {
-    search_command = app.add_subcommand("search", "Search a collection by vector or text");
-    auto* c = search_command;
-    c->add_option("collection", search.collection, "Name of the collection")->required();
-    c->add_option("vector", search.vector, "Query vector: a JSON array, @FILE, or - for standard input");
-    c->add_option("--text", search.text, "Search for this text");
-    c->add_flag("--hybrid", search.hybrid, "Fuse text and vector search, by reciprocal rank unless --alpha is given");
-    c->add_option("--alpha", search.alpha, "With --hybrid, fuse by weighted score and give the vector score this weight")->check(CLI::Range(0.0, 1.0));
-    c->add_option("--filter", search.filter, "Payload filter: a JSON object, @FILE, or - for standard input");
-    c->add_option("--limit", search.limit, "Maximum number of results (default 10)")->check(CLI::Range(1, 1000));
-    c->add_option("--ef", search.ef, "Candidate list length of the graph search; larger values raise recall and latency")
-        ->check(CLI::Range(1, static_cast<int>(limits::ef_search_max)));
-    c->add_flag("--exact", search.exact, "Run an exact search, which compares the query with every vector");
-    c->add_flag("--rerank", search.rerank, "Reorder the best candidates for --text with the node's reranker");
-    c->add_flag("--keyword-only", search.keyword_only, "Search for --text by BM25, even if the collection has an embedding model");
-    c->add_flag("--vectors", search.vectors, "Include the vectors in JSON output");
-    c->add_flag("--allow-partial")->description("Search the other points if some vectors are damaged on disk")->disable_flag_override();
-  }
-};
+  }};
 
 outcome<std::string> read_credential(const std::string& option, const std::string& file, console& io) {
   struct stat info {};
@@ -435,7 +415,7 @@ outcome<exit_code> dispatch(command_line& line, console& io, const environment& 
   if (line.remove_snapshot->parsed()) return run_snapshots_delete(*context, line.listed_tenant, line.collection, line.snapshot_id);
   if (line.remove->parsed()) return run_collections_delete(*context, line.collection);
   if (line.collections->parsed()) return run_collections_list(*context, line.listed_tenant);
-  if (line.search_command->parsed()) return (line.search_command->count("--allow-partial") > 0 ? run_partial_search : run_search)(*context, line.search);
+  if (line.points->parsed()) return line.points->run(*context);
   if (line.audit_verify_command->parsed()) return run_audit_verify(*context, line.audit_verify);
   if (line.audit_tail_command->parsed()) return run_audit_tail(*context, line.audit_tail);
   if (line.keys_create->parsed()) return run_keys_create(*context, line.key);

@@ -31,6 +31,7 @@ bool safe_in_dry_run(const CLI::App& command, const std::string& path) {
                                                        "members",
                                                        "migrate scan",
                                                        "migrate status",
+                                                       "query",
                                                        "search",
                                                        "shards",
                                                        "status",

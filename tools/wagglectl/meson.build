@@ -38,7 +38,7 @@ graph_commands_lib = static_library('wagglectl_graph',
 wagglectl_lib = static_library('wagglectl',
   custom_target(kwargs: core_unit, output: 'parser.unity.cpp', input: [
     'backup_schedule.cpp', 'backups.cpp', 'cli.cpp', 'cluster.cpp', 'cluster_backups.cpp', 'founding.cpp',
-    'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'import_arguments.cpp', 'moves.cpp', 'node_names.cpp',
+    'dry_run.cpp', 'duration_option.cpp', 'help.cpp', 'import_arguments.cpp', 'moves.cpp', 'node_names.cpp', 'point_commands.cpp',
     'decrypt.cpp', 'tenancy.cpp', 'tenant_copies.cpp', 'graph/graph_commands.cpp', 'accounts.cpp', 'tenant_arguments.cpp', 'upgrade.cpp']),
   custom_target(kwargs: core_unit, output: 'shared_with_node.unity.cpp', input: ['completion.cpp', 'unlock.cpp']),
   custom_target(kwargs: async_unit, output: 'http_client.unity.cpp', input: ['http_client.cpp']),

@@ -104,11 +104,16 @@ std::string score_text(json_value score) {
 outcome<exit_code> search_and_print(command_context& context, const search_options& options, bool allow_partial) {
   auto request = compose(context, options);
   if (!request) return request.error();
+  return print_search(context, request->target, request->body, allow_partial);
+}
+}  // namespace
+
+outcome<exit_code> print_search(command_context& context, const std::string& target, const std::string& body, bool allow_partial) {
   auto api = context.api();
-  auto root = api.post(request->target, request->body);
+  auto root = api.post(target, body);
   if (!root && root.error().message.find("`allow_partial=true`") != std::string::npos) {
     if (!allow_partial) return command_failure(root.error().code, root.error().message, "add --allow-partial to search the rest");
-    root = api.post(request->target + "?allow_partial=true", std::move(request->body));
+    root = api.post(target + "?allow_partial=true", body);
     if (root) context.io.err << "warning: lost vectors were not searched; `wagglectl collections lost` lists their points\n";
   }
   if (!root) return root.error();
@@ -128,7 +133,6 @@ outcome<exit_code> search_and_print(command_context& context, const search_optio
   print_table(context.io.out, {"#", "SCORE", "ID", "PAYLOAD"}, rows);
   return exit_code::ok;
 }
-}  // namespace
 
 outcome<exit_code> run_search(command_context& context, const search_options& options) { return search_and_print(context, options, false); }
 outcome<exit_code> run_partial_search(command_context& context, const search_options& options) { return search_and_print(context, options, true); }

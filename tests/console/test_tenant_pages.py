@@ -11,6 +11,7 @@ from cluster_world import World
 from console_world import ACME, BIRCH, MULTI_TENANT, add_articles, add_products, browse
 from identity_world import IdentityWorld
 from mock_hub import MockHub
+from model_server import ModelServer, providers_setting
 
 LARGEST_ID = 2**64 - 1
 
@@ -75,8 +76,18 @@ def test_search_playground(node):
     assert all(expected.values()) and len({tuple(found) for found in expected.values()}) == 4
     command = browse("tenant.search", node, vector=vector, expected=expected)
     repeated = json.loads(subprocess.check_output(["sh", "-c", command], timeout=60))
-    assert repeated["query"] == "honeybees' $(exit 1)"
+    sent = subprocess.check_output(["sh", "-c", f'curl() {{ printf %s "$3"; }}; {command}'], timeout=60)
+    assert json.loads(sent)["text"] == "honeybees' $(exit 1)" and repeated["mode"] == "keyword"
     assert [hit["id"] for hit in repeated["results"]] == expected["byText"]
+
+
+@pytest.mark.full
+def test_texts_are_written_reranked_and_grouped(make_node, tmp_path):
+    with ModelServer() as models:
+        node = make_node(providers_setting(tmp_path, models.embedder(), models.reranker())).start()
+        node.client().ok("POST", "/collections", {"name": "notes", "embedding_provider": "small"})
+        browse("tenant.texts", node, folder=str(tmp_path))
+        assert node.client().ok("GET", "/collections/notes/vectors/a")["payload"] == {"content": "wax", "hive": 1}
 
 
 @pytest.mark.full

@@ -5,6 +5,7 @@ import { filterField } from "./filter.js";
 import { count } from "./format.js";
 import { form, input, submitButton } from "./forms.js";
 import { live } from "./live.js";
+import { addPoint } from "./new_point.js";
 import { openPoint, pointColumns } from "./point.js";
 import { button, card, emptyState, table } from "./widgets.js";
 
@@ -62,5 +63,6 @@ export function pointsPage(context, collection) {
   };
   const id = input({ required: true, placeholder: "Open a point by ID", "aria-label": "Open a point by ID" });
   const lookUp = form("inline", () => open(id.value.trim()), [id, submitButton("Open", "")]);
-  return [form("toolbar", apply, [filter.element, submitButton("Apply", "")]), card("Points", view.element, lookUp)];
+  const add = context.who.may("W", "insert_vectors") && button("New point", () => addPoint(context, collection, view.refresh));
+  return [form("toolbar", apply, [filter.element, submitButton("Apply", "")]), card("Points", view.element, h("div", { class: "actions" }, lookUp, add))];
 }

@@ -63,7 +63,12 @@ function searchControls({ api, who, query }, collection) {
   /** @type {[mode: string, label: string, name: string][]} */
   const allModes = [["vector", "Vector", "search"], ["like", "Similar", "search"], ["text", "Text", "search_semantic"], ["hybrid", "Hybrid", "search_hybrid"]];
   const modes = allModes.filter(([, , name]) => who.may("R", name));
-  let mode = query.has("like") ? "like" : (modes[0]?.[0] ?? "vector");
+  const hasModel = collection.embedding_provider !== "bm25";
+  // A key that has only the function of a text or hybrid search is limited to their compatibility routes.
+  const mayQuery = who.may("R", "search");
+  const firstMode = hasModel && who.may("R", "search_semantic") ? "text" : (modes[0]?.[0] ?? "vector");
+  let mode = query.has("like") ? "like" : firstMode;
+  const hasText = () => mode === "text" || mode === "hybrid";
 
   const using = select(spaceOptions(spaces), query.get("using") ?? "");
   const sparseUsing = select(spaceOptions(sparseSpaces));
@@ -75,12 +80,17 @@ function searchControls({ api, who, query }, collection) {
   const limit = input({ type: "number", min: 1, value: 10, required: true });
   const threshold = input({ type: "number", step: "any", placeholder: "None" });
   const ef = input({ type: "number", min: 1, placeholder: String(collection.hnsw.ef_search || "Auto") });
-  const [exact, explain] = [input(), input()];
+  const matchBy = select([["", "Words and meaning"], ["semantic", "Meaning"], ["keyword", "Words"]]);
+  const groupBy = input({ placeholder: "None", title: "A payload field. parent_id gives one result per document." });
+  const diversity = input({ type: "number", min: 0, max: 1, step: "any", placeholder: "0 to 1" });
+  const [exact, explain, rerank] = [input(), input(), input()];
+  const explains = () => explain.checked && !explain.disabled;
   const explainBox = checkbox("Explain", explain);
 
   /** @type {[HTMLElement, () => boolean][]} */
   const conditional = [
-    [field("Query text", text), () => mode === "text" || mode === "hybrid"],
+    [field("Query text", text), hasText],
+    [field("Match by", matchBy), () => mode === "text" && hasModel && mayQuery],
     [field("Point ID", like), () => mode === "like"],
     [field("Compare with", using), () => mode !== "text" && spaces.length > 1],
     [field("Query vector", vector), () => mode === "vector" || mode === "hybrid"],
@@ -92,12 +102,15 @@ function searchControls({ api, who, query }, collection) {
     for (const [element, isShown] of conditional) element.hidden = !isShown();
     like.disabled = mode !== "like";
     text.required = mode === "text";
-    vector.required = mode === "vector";
+    vector.required = mode === "vector" || (mode === "hybrid" && !hasModel && mayQuery);
     const example = EXAMPLES[spaces.find((space) => space.name === using.value)?.type ?? "dense"];
-    vector.placeholder = mode === "hybrid" ? `Optional: ${example}` : example;
-    explain.disabled = mode === "text" || mode === "hybrid" || using.value !== "" || !who.may("R", "explain_search");
+    vector.placeholder = vector.required ? example : `Optional: ${example}`;
+    explain.disabled = hasText() || using.value !== "" || !who.may("R", "explain_search");
     explainBox.title = explain.disabled ? "Only a search of the default vector can be explained" : "";
+    rerank.disabled = !hasText();
+    groupBy.disabled = diversity.disabled = explains() || !mayQuery;
   }
+  explain.addEventListener("change", showMode);
   using.addEventListener("change", showMode);
   showMode();
 
@@ -111,16 +124,21 @@ function searchControls({ api, who, query }, collection) {
   /** @returns {Promise<[route: string, body: object]>} */
   async function request() {
     const base = path`/collections/${collection.name}`;
-    const params = ef.value || exact.checked ? { ef: optionalNumber(ef), exact: exact.checked || undefined } : undefined;
-    const options = { limit: limit.valueAsNumber, filter: filter.read(), threshold: optionalNumber(threshold), params };
-    const shown = { ...options, include_vectors: false, compact: true };
-    if (mode === "text") return [`${base}/search/text`, { query: text.value, ...shown }];
-    const given = await queryVector();
+    const options = { limit: limit.valueAsNumber, filter: filter.read(), threshold: optionalNumber(threshold) };
+    const accuracy = { ef: optionalNumber(ef), exact: exact.checked || undefined };
+    const given = mode === "text" ? undefined : await queryVector();
     const dense = given === undefined ? {} : { vector: given, using: using.value || undefined };
-    if (mode !== "hybrid") return explain.checked && !explain.disabled ? [`${base}/explain`, { ...dense, ...options }] : [`${base}/search`, { ...dense, ...shown }];
-    const terms = parseField("The sparse query", sparse.value);
-    const words = terms === undefined ? {} : { query_sparse: terms, sparse_using: sparseUsing.value };
-    return [`${base}/hybrid_search`, { query: text.value || undefined, ...dense, ...words, ...shown }];
+    if (explains()) return [`${base}/explain`, { ...dense, ...options, params: accuracy }];
+    const terms = mode === "hybrid" ? parseField("The sparse query", sparse.value) : undefined;
+    const words = hasText() ? { text: text.value || undefined, rerank: rerank.checked || undefined } : {};
+    const body = { ...words, ...dense, sparse_using: terms === undefined ? undefined : sparseUsing.value, ...options };
+    if (!mayQuery) {
+      const route = mode === "text" ? "search/text" : "hybrid_search";
+      return [`${base}/${route}`, { ...body, query_sparse: terms, params: accuracy, include_vectors: false, compact: true }];
+    }
+    const ranking = mode === "hybrid" ? "hybrid" : mode === "text" ? matchBy.value || undefined : undefined;
+    const choice = { group_by: groupBy.value.trim() || undefined, diversity: optionalNumber(diversity) };
+    return [`${base}/query`, { ...body, sparse: terms, mode: ranking, ...choice, ...accuracy }];
   }
 
   const elements = [
@@ -131,7 +149,8 @@ function searchControls({ api, who, query }, collection) {
     ...conditional.map(([element]) => element),
     filter.element,
     h("div", { class: "row" }, field("Limit", limit), field("Min. score", threshold), field("ef", ef)),
-    h("div", { class: "actions" }, checkbox("Exact", exact), explainBox),
+    h("div", { class: "row" }, field("Group by", groupBy), field("Diversity", diversity)),
+    h("div", { class: "actions" }, checkbox("Rerank", rerank), checkbox("Exact", exact), explainBox),
   ];
   return { elements, request };
 }

@@ -193,6 +193,33 @@ export async function search(ui, { vector, expected }) {
   return command;
 }
 
+/** The mock reranker counts the query's last letter. */
+export async function texts(ui, { folder }) {
+  await ui.open("#/collections/notes");
+  for (const [id, text, hive] of [["a", "wax", 1], ["b", "wax in six boxes", 1], ["c", "extra flax", 2]]) {
+    await ui.click("New point");
+    await ui.fill("ID", id);
+    await ui.fill("Text", text);
+    await ui.fill("Payload", JSON.stringify({ hive }));
+    if (id === "c") await ui.page.screenshot({ path: `${folder}/new-point.png` });
+    await ui.submit("Write");
+  }
+  await ui.showsColumn("ID", ["a", "b", "c"]);
+  await ui.follow("Search");
+  await ui.fill("Query text", "wax");
+  for (const [change, ids] of [
+    [() => ui.choose("Match by", "Words"), ["a", "b"]],
+    [() => ui.click("Rerank", "checkbox"), ["b", "a"]],
+    [() => ui.choose("Match by", "Words and meaning"), ["b", "c", "a"]],
+    [() => ui.fill("Group by", "hive"), ["b", "c"]],
+  ]) {
+    await change();
+    await ui.click("Search");
+    await ui.showsColumn("ID", ids);
+  }
+  await ui.page.screenshot({ path: `${folder}/text-search.png` });
+}
+
 export async function plot(ui) {
   const { page } = ui;
   const dots = page.locator(".dot:not(.off)");

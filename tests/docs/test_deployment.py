@@ -87,7 +87,7 @@ class Site:
 
         self.nodes["n3"].run("sudo systemctl stop waggled")
         for _ in self.nodes:  # The load balancer takes them in turns.
-            operator.run(block("deployment", "smoke/search"))
+            operator.run(block("deployment", "smoke/query"))
             assert '"id":"a"' in operator.last_output
         self.nodes["n3"].run("sudo systemctl start waggled")
         wait_until(lambda: operator.succeeds("curl -s http://10.0.0.13:8081/readyz"))

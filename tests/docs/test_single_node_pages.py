@@ -15,7 +15,7 @@ def install(shell):
 
 def test_install(shell):
     install(shell)
-    found = shell.run(block("install", "points.jsonl")).of("search")
+    found = shell.run(block("install", "points.jsonl")).of("query")
     assert found.index("east") < found.index("north")
     shell.run(block("runbooks", "wagglectl compact"))
     assert call(shell, "/cluster/compaction")["finished"] == 1

@@ -14,10 +14,19 @@ from markdown_tables import Table, refresh
 REFERENCE = source_tables.ROOT / "docs" / "reference"
 
 
+def routes(compatibility: bool) -> Table:
+    """Returns the routes that have a row on the page of compatibility routes, or all others."""
+    page = (REFERENCE / "compatibility.md").read_text(encoding="utf-8")
+    table = source_tables.routes()
+    rows = {route: cells for route, cells in table.rows.items() if (f"\n| `{route}` |" in page) == compatibility}
+    return Table(table.header, rows)
+
+
 def readers(build_dir: Path) -> dict[str, Callable[[], Table]]:
     """Returns the reader of each page's table, by page name."""
     return {
-        "rest": source_tables.routes,
+        "rest": lambda: routes(compatibility=False),
+        "compatibility": lambda: routes(compatibility=True),
         "configuration": source_tables.configuration,
         "metrics": source_tables.metrics,
         "errors": source_tables.errors,

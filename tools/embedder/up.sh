@@ -76,7 +76,7 @@ load_dictionary() {
 
 # show_search URL MEMBERS: the request, and the text of each result.
 show_search() {
-  local url=$1/collections/dictionary/search/text body="{$2, \"limit\": 5, \"include_vectors\": false}"
+  local url=$1/collections/dictionary/query body="{$2, \"limit\": 5}"
   say "" "curl -s $url --json '$body'"
   curl -s "$url" --json "$body" | /usr/bin/python3 -c '
 import json, sys
@@ -88,7 +88,7 @@ if "results" not in answer:
 }
 
 show_semantic_searches() {
-  show_search "$1" '"query": "insect that makes honey"'
-  show_search "$1" '"query": "doctor who treats kids"'
-  show_search "$1" '"query": "insect that makes honey", "rerank": true'
+  show_search "$1" '"text": "insect that makes honey", "mode": "semantic"'
+  show_search "$1" '"text": "doctor who treats kids", "mode": "semantic"'
+  show_search "$1" '"text": "insect that makes honey", "rerank": true'
 }

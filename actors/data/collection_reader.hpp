@@ -26,9 +26,6 @@ namespace waggle {
 
 struct lost_page;
 struct node_services;
-namespace ops {
-class parsed_notes;
-}
 
 /// Where a shard actor publishes and everyone else reads.
 class view_cell {
@@ -116,9 +113,7 @@ class collection_reader {
   std::shared_ptr<const collection_reader> over(std::shared_ptr<const shard_line> line) const;
 
   const collection_record& record() const { return *record_; }
-  /// For what the operations derive from the record; it holds null until one has.
-  using notes_cell = std::atomic<std::shared_ptr<const ops::parsed_notes>>;
-  notes_cell& parsed_notes() const { return *parsed_notes_; }
+  std::shared_ptr<const collection_schema> schema() const { return record_->schema(); }
   /// One view per awake shard, taken now.
   std::vector<std::shared_ptr<const shard_view>> views() const;
   /// The same for a search by vector, which runs over all of them as one corpus.
@@ -173,7 +168,6 @@ class collection_reader {
   std::shared_ptr<const history_cell> history_;
   const node_services* node_;
   std::shared_ptr<const shard_line> line_;
-  std::shared_ptr<notes_cell> parsed_notes_ = std::make_shared<notes_cell>();
 };
 
 /// The shard of a point: by the hash of its id up to '#', so that the chunks of one text stay together.

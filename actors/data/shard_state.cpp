@@ -10,12 +10,11 @@
 #include "actors/runtime/ask_actor.hpp"
 #include "base/log.hpp"
 #include "storage/kv/damage_registry.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/seal/guard.hpp"
 #include "storage/shard/seal_policy.hpp"
 #include "storage/shard/view_damage.hpp"
-#include "storage/text/analysis_settings.hpp"
 #include "storage/text/analyzer.hpp"
-#include "storage/text/field_analyzer.hpp"
 
 namespace waggle {
 namespace {
@@ -146,7 +145,7 @@ class shard_state final : public shard_actor::base, public tenanted {
     config.hnsw = c.hnsw;
     config.vectors_as = vectors_as();
     config.spaces = c.vectors.named;
-    config.analysis = text_analysis_in(record_->notes);
+    config.analysis = record_->schema()->analysis();
     config.directory = shard_directory(node_, key_).string();
     config.sampler = node_.recall;
     builder_.fit_to_budget(config);
@@ -302,8 +301,8 @@ class shard_state final : public shard_actor::base, public tenanted {
     core_->set_hnsw(record_->config.hnsw);
     core_->set_encoding(vectors_as());
     core_->set_spaces(record_->config.vectors.named);
-    core_->set_analysis(text_analysis_in(record_->notes));
-    core_->set_indexes(declared_indexes(record_->notes, &word_tokens, &make_field_analyzer));
+    core_->set_analysis(record_->schema()->analysis());
+    core_->set_indexes(record_->schema()->declared_indexes());
   }
 
   void reclaim(reclaim_memory::action what) {

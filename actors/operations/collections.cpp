@@ -11,7 +11,7 @@
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/json/schema_request.hpp"
-#include "storage/payload/declared_index.hpp"
+#include "storage/schema/notes_document.hpp"
 
 namespace waggle::ops {
 namespace {

@@ -10,6 +10,7 @@
 #include "actors/operations/known_members.hpp"
 #include "storage/payload/datetime.hpp"
 #include "storage/payload/filter.hpp"
+#include "storage/payload/filter_builder.hpp"
 #include "storage/payload/filter_tree.hpp"
 #include "storage/payload/geo.hpp"
 #include "storage/payload/path.hpp"
@@ -187,10 +188,7 @@ class formula_reader {
   }
 
   result<expression> read_condition(const json_value& json) {
-    json_parser parser;
-    const auto root = parser.parse("{\"must\":[" + json.to_text() + "]}");
-    if (!root) return root.error();
-    auto holds = filter::parse(*root, filters_);
+    auto holds = filter_builder(filters_).condition(json).build();
     if (!holds && holds.error().code == ec::validation_error) return bad("has an object that is neither an operator nor a valid condition (" + holds.error().message + ")");
     if (!holds) return holds.error();
     expression e;
@@ -346,6 +344,15 @@ result<formula> formula::parse(const json_value& query, const filter_context& fi
   formula f;
   f.root_ = std::make_shared<const expression>(std::move(*root));
   return f;
+}
+
+void formula::each_input(const std::function<void(const payload_path&, index_use)>& key, const std::function<void(const filter&)>& condition) const {
+  const std::function<void(const expression&)> visit = [&](const expression& e) {
+    if (e.what == act::condition) condition(e.holds);
+    if (e.key) key(*e.key, e.what == act::key ? index_use::number : e.what == act::geo_distance ? index_use::geo : index_use::time);
+    for (const auto& part : e.parts) visit(part);
+  };
+  visit(*root_);
 }
 
 result<float> formula::value(const row_fields& row, std::span<const std::optional<float>> scores, const row_run* run) const {

@@ -1,14 +1,14 @@
 // Grouped queries (ADR 0100): find the best groups, then fill them by queries that are filtered to their values.
 #include <algorithm>
+#include <deque>
 #include <numeric>
 #include <unordered_map>
 #include <unordered_set>
 
-#include "actors/operations/filter_dialect.hpp"
 #include "actors/operations/groups.hpp"
 #include "base/text_out.hpp"
 #include "base/work_limit.hpp"
-#include "storage/payload/narrowed_filter.hpp"
+#include "storage/payload/filter_builder.hpp"
 #include "storage/payload/read_counters.hpp"
 
 namespace waggle::ops {
@@ -181,18 +181,29 @@ class group_search {
   /// The condition only saves work. If it is too large for a filter, the queries go deeper instead.
   void narrow(std::string_view match, std::span<const std::size_t> places) {
     query_.accept = user_filter_;
-    std::string condition;
-    json_writer w(condition);
-    w.begin_object().member("key", wanted_.key_text).key("match").begin_object().key(match).begin_array();
+    std::vector<match_value> values;
+    std::deque<std::string> texts;
+    std::size_t bytes = 0;
     for (const auto place : places) {
-      w.raw(groups_[place].id);
-      if (condition.size() > group_condition_bytes_max) return;
+      bytes += groups_[place].id.size() + 1;
+      const auto id = parser_.parse(groups_[place].id);
+      if (!id || bytes > group_condition_bytes_max) return;
+      if (std::int64_t small = 0; id->get_int64(small))
+        values.emplace_back(small);
+      else if (std::uint64_t large = 0; id->get_uint64(large))
+        values.emplace_back(large);
+      else
+        values.emplace_back(std::string_view(texts.emplace_back(id->as_string())));
     }
-    // No group has this value. A list of UUIDs alone would be read through a uuid index, which knows no other values.
-    if (match == "except") w.raw("true");
-    w.end_array().end_object().end_object();
-    if (auto both = narrowed_filter(user_filter_, condition, &word_tokens, &make_field_analyzer))
-      query_.accept = std::move(*both);
+    filter_builder both(user_filter_.context());
+    if (match == "except") {
+      // No group has this value. A list of one type would be read through an index of that type, which hides others.
+      values.emplace_back(true);
+      both.match_except(wanted_.key_text, values);
+    } else {
+      both.match_any(wanted_.key_text, values);
+    }
+    if (auto built = both.add(user_filter_).build()) query_.accept = std::move(*built);
   }
 
   result<points> best(std::size_t depth) {

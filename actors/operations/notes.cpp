@@ -6,6 +6,7 @@
 #include "actors/protocol/write_command.hpp"
 #include "base/text_out.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/schema/notes_document.hpp"
 #include "storage/text/analysis_settings.hpp"
 
 namespace waggle::ops {
@@ -47,23 +48,21 @@ result<std::string> collection_notes::text() const {
 result<collection_notes> notes_of(const collection_record& record) {
   collection_notes notes;
   if (record.notes.empty()) return notes;
-  json_parser parser;
-  const auto root = parser.parse(record.notes);
-  if (!root) return failure::internal("notes of a collection are no JSON");
-  if (const auto name = (*root)["vector"]; name.is_string()) notes.vector = name.as_string();
-  if (const auto metadata = (*root)["metadata"]; metadata.is_object()) notes.metadata = metadata.to_text();
-  notes.vector_deleted = (*root)["vector_deleted"].is_bool();
-  read_members((*root)["params"], notes.params);
-  read_members((*root)["indexes"], notes.indexes);
-  if (const auto analysis = (*root)["text_analysis"]; analysis.is_object()) notes.text_analysis = analysis.to_text();
-  if (const auto model = (*root)["embedding_model"]; model.is_string()) notes.embedding_model = model.as_string();
+  const notes_document stored(record.notes);
+  if (const auto sound = stored.check(); !sound) return sound.error();
+  if (const auto name = stored["vector"]; name.is_string()) notes.vector = name.as_string();
+  if (const auto metadata = stored["metadata"]; metadata.is_object()) notes.metadata = metadata.to_text();
+  notes.vector_deleted = stored["vector_deleted"].is_bool();
+  read_members(stored["params"], notes.params);
+  read_members(stored["indexes"], notes.indexes);
+  if (const auto analysis = stored["text_analysis"]; analysis.is_object()) notes.text_analysis = analysis.to_text();
+  if (const auto model = stored["embedding_model"]; model.is_string()) notes.embedding_model = model.as_string();
   return notes;
 }
 
 std::string embedding_model_of(const collection_record& record) {
   if (record.config.embedding_provider == "bm25") return {};
-  auto notes = notes_of(record);
-  return notes ? std::move(notes->embedding_model) : std::string();
+  return record.schema()->embedding_model();
 }
 
 result<void> add_creation_notes(const context& c, const collection_config& config, collection_notes& notes) {
@@ -77,13 +76,13 @@ reply<bool> change_text_analysis(context& c, const std::string& name, const coll
   if (auto known = all_know_newest_operations(c, peer_wire::text_analysis_since); !known) co_return known.error();
   const auto wanted = read_text_analysis(settings);
   if (!wanted) co_return wanted.error();
-  const auto before = reader.record().notes;
+  const auto before = reader.schema();
   auto changing = change_notes(c, name, [settings](collection_notes& notes) {
     notes.text_analysis = settings.to_text();
     return result<void>();
   });
   if (const auto done = co_await std::move(changing); !done) co_return done.error();
-  co_return !wanted->indexes_like(text_analysis_in(before));
+  co_return !wanted->indexes_like(before->analysis());
 }
 
 reply<std::uint64_t> change_notes(context& c, const std::string& name, std::function<result<void>(collection_notes&)> change) {

@@ -13,7 +13,7 @@
 namespace waggle::ops {
 
 std::vector<scored_point> ordered_points(shard_view::views shards, const ordering& order, const filter& accept, std::size_t limit, bool every_value) {
-  auto rows = ordered_rows(shards, {order.key, accept, limit, order.descending, order.start_from, every_value});
+  auto rows = ordered_rows(shards, {order.key, accept, limit, order.descending, order.start_from, every_value, order.type});
   std::vector<scored_point> points;
   points.reserve(rows.size());
   for (auto& one : rows) points.push_back({{std::move(one.owner), one.row}, 1, order_text(one.value)});
@@ -45,7 +45,7 @@ std::optional<long double> ordering::value(const found_row& point) const {
   if (const auto indexed = indexed_values(point.owner.get(), point.row.seq).at(key)) {
     std::optional<long double> first;
     for (const auto ordinal : indexed->ordinals) {
-      const auto n = indexed->column->order_key_of(ordinal);
+      const auto n = indexed->column->order_key_of(ordinal, type);
       if (n && !(start_from && before(*n, *start_from)) && (!first || before(*n, *first))) first = n;
     }
     return first;
@@ -60,7 +60,7 @@ std::vector<long double> ordering::values(std::string_view payload) const {
   const auto root = parser.parse(payload);
   if (!root) return {};
   count_payloads_parsed(1);
-  auto all = order_keys(*root, key);
+  auto all = order_keys(*root, key, type);
   if (start_from) std::erase_if(all, [this](long double n) { return before(n, *start_from); });
   std::ranges::sort(all, [this](long double a, long double b) { return before(a, b); });
   all.erase(std::unique(all.begin(), all.end()), all.end());

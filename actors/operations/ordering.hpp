@@ -19,8 +19,10 @@ struct ordering {
   bool descending = false;
   std::optional<long double> start_from;
   std::string text;  ///< the JSON that it was read from
+  index_type type = index_type::none;  ///< only values of this type count
 
   static result<ordering> parse(const json_value& json);
+  void follow_index(const filter_context& collection) { type = collection.type_for(key, index_use::order); }
   /// The payload's distinct values from `start_from` on, in this order.
   std::vector<long double> values(std::string_view payload) const;
   /// The point's value that decides; none: it has no place in this order.

@@ -7,9 +7,9 @@
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/collections.hpp"
 #include "actors/operations/lost_vectors.hpp"
-#include "actors/operations/parsed_notes.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
+#include "storage/format_gate.hpp"
 #include "storage/payload/uuid.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/vector_codec.hpp"
@@ -104,6 +104,7 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
       constexpr std::uint32_t shards_score_since = 12;  // peer_wire::speaks
       if (in.reader->record().spread && step.compares_examples() && step.what != query_step::kind::best_score)
         if (auto known = all_know_newest_operations(c, shards_score_since); !known) fine = std::move(known);
+      if (step.order) step.order->follow_index(in.filters());
       if (auto chosen = choose_target(step, in); !chosen) fine = std::move(chosen);
       if (step.lookup_from == in.config().name || step.lookup_from == in.name) {
         if (const auto known = in.vectors.for_query(step.lookup_name, "lookup_from.vector");
@@ -249,11 +250,10 @@ result<scored_points> points_of_page(shard_view::views views, const page& p) {
   return rows;
 }
 
-/// No budget counts the cache, and the name of a stopword list stands for all its words. The dialect of a distributed
-/// collection depends on the nodes' versions, too.
-bool may_cache_notes(const collection_record& record) {
-  constexpr std::size_t bytes_max = 4096;
-  return !record.spread && record.notes.size() <= bytes_max && record.notes.find(R"("stopwords")") == std::string::npos;
+/// All shards must read a filter alike.
+filter_dialect dialect_for(const context& c, const collection_record& record) {
+  if (!record.spread || c.db.all_speak(format_gate::release_0_3)) return filter_dialect::qdrant;
+  return all_nodes_know_dialect(c) ? filter_dialect::qdrant_0_2 : filter_dialect::native;
 }
 
 }  // namespace
@@ -263,8 +263,6 @@ bool all_nodes_know_dialect(const context& c) {
   return all_know_newest_operations(c, known_since).has_value();
 }
 
-const filter_context& open_collection::filters() const { return notes->filters(); }
-
 result<filter> open_collection::read_filter(const json_value& body) const {
   if (body["filter"].missing()) return filter();
   return filter::parse(body["filter"], filters());
@@ -273,16 +271,11 @@ result<filter> open_collection::read_filter(const json_value& body) const {
 reply<open_collection> open(context& c, std::string name, bool views) {
   auto reader = co_await c.db.open(c.scope, name, views);
   if (!reader) co_return reader.error();
-  auto parsed = (*reader)->parsed_notes().load();
-  if (!parsed) {
-    const auto& record = (*reader)->record();
-    const auto notes = notes_of(record);
-    if (!notes) co_return notes.error();
-    const bool dialect = !record.spread || all_nodes_know_dialect(c);
-    parsed = std::make_shared<const parsed_notes>(record.notes, catalog_of(record.config, *notes), dialect);
-    if (may_cache_notes(record)) (*reader)->parsed_notes().store(parsed);
-  }
-  open_collection opened{std::move(*reader), std::move(name), parsed->vectors(), parsed};
+  const auto& record = (*reader)->record();
+  auto schema = record.schema();
+  auto vectors = catalog_of(record.config, *schema);
+  open_collection opened{std::move(*reader), std::move(name), std::move(vectors), std::move(schema),
+                         dialect_for(c, record)};
   co_return opened;
 }
 
@@ -380,6 +373,7 @@ reply<std::string> distances(context& c, const open_collection& in, const matrix
 }
 
 reply<std::string> scroll(context& c, const open_collection& in, page& p, const encoder<scored_points>& encode) {
+  if (p.order) p.order->follow_index(in.filters());
   if (p.offset && canonical_uuid(p.offset->str())) {
     if (const auto whole = co_await wait_for_rewrite(c, in); !whole) co_return whole.error();
     auto finding = c.db.read_disk(c.scope, [&] { return ids_to_read(*in.reader, {p.offset->str()}); });
@@ -414,9 +408,10 @@ reply<std::string> facet(context& c, const open_collection& in, const std::strin
     if (const auto usable = check_lost_vectors(c.scope, views, false, &accept); !usable) return usable.error();
     const auto path = payload_path::parse(key, "key");
     if (!path) return path.error();
+    const auto type = in.filters().type_for(*path, index_use::grouping);
     if (shard_view::line_of(views) == nullptr)
-      return encode(most_frequent(count_facet(views, *path, accept).values, limit));
-    const auto sums = count_values(views, key, accept);
+      return encode(most_frequent(count_facet(views, *path, accept, type).values, limit));
+    const auto sums = count_values(views, key, accept, type);
     std::vector<facet_count> values;
     values.reserve(sums.size());
     for (const auto& [value, points] : sums) values.push_back({value, points});

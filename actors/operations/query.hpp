@@ -58,6 +58,13 @@ struct mmr_options {
   std::optional<std::size_t> candidates;  ///< none: the step's limit
 };
 
+/// A step as a client of Qdrant stated it, which is what strict mode judges.
+struct asked_step {
+  filter own;  ///< without those of the steps around it
+  std::uint64_t limit = 10, ef = 0;
+  double oversampling = 0;
+};
+
 struct query_step {
   /// The numbers travel between nodes.
   enum class kind { by_id, nearest, average, best_score, rrf, dbsf, order, sample, formula, weighted_sum, discover, context };
@@ -84,6 +91,7 @@ struct query_step {
   vector_target target;                    ///< what `using_name` means; set before the step runs
   bool asks_idf = false;
   filter idf_corpus;
+  asked_step asked;
 
   /// It scores a point against each of its examples.
   bool compares_examples() const { return what == kind::best_score || what == kind::weighted_sum || what == kind::discover || what == kind::context; }

@@ -10,6 +10,7 @@
 #include "storage/index/vector_scorer.hpp"
 #include "storage/json/vector_request.hpp"
 #include "storage/payload/filter_context.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/shard/ranking.hpp"
 #include "storage/shard/stored_vectors.hpp"
 #include "storage/text/analyzer.hpp"
@@ -194,7 +195,7 @@ result<const vector_space*> space_of(std::optional<named_vector>& named, std::ve
     return space;
   }
   if (named) {
-    if (named->name != vector_name_in(record.notes)) return rest::unknown_vector("using", named->name, record.config.vectors);
+    if (named->name != record.schema()->vector_name()) return rest::unknown_vector("using", named->name, record.config.vectors);
     if (named->layout.kind != vector_kind::dense) return failure::validation("vector", "must be an array of numbers");
     vector = named->values;
   }
@@ -247,7 +248,7 @@ result<filter> filter_by_file(std::string_view file_path, bool others, const jso
   w.end_object();
   json_parser parser;
   const auto root = parser.parse(text);
-  return root ? filter::parse(*root, &word_tokens, vector_name_in(notes)) : root.error();
+  return root ? filter::parse(*root, &word_tokens, collection_schema(notes).vector_name()) : root.error();
 }
 
 /// The middle of the file's points; what has no direction there, has that of one of them.
@@ -288,7 +289,7 @@ boost::asio::awaitable<void> search_together(context& c, reader_ptr reader, std:
 
 void bind_vector_name(std::optional<filter>& accept, json_value json, std::string_view notes) {
   if (!accept || notes.empty()) return;
-  if (const auto name = vector_name_in(notes); !name.empty()) accept = filter::parse(json, &word_tokens, name).value();
+  if (const auto name = collection_schema(notes).vector_name(); !name.empty()) accept = filter::parse(json, &word_tokens, name).value();
 }
 
 reply<std::string> search(context& c, const std::string& name, vector_search& request,

@@ -13,12 +13,18 @@
 
 namespace waggle::ops {
 namespace {
-enum class asked : std::uint8_t { values, keys, candidates };
+enum class asked : std::uint8_t { values, keys, candidates, typed_values, typed_candidates };  // typed: an `index_type` follows
 
-counts sum_of_shards(const shard_line& line, asked what, const std::vector<std::string>& keys, const filter* accept) {
+void write_asked(byte_writer& w, asked what, index_type type) {
+  if (type != index_type::none) what = what == asked::values ? asked::typed_values : asked::typed_candidates;
+  w.fixed(static_cast<std::uint8_t>(what));
+  if (type != index_type::none) w.fixed(static_cast<std::uint8_t>(type));
+}
+
+counts sum_of_shards(const shard_line& line, asked what, const std::vector<std::string>& keys, const filter* accept, index_type type = index_type::none) {
   std::string question;
   byte_writer w(question);
-  w.fixed(static_cast<std::uint8_t>(what));
+  write_asked(w, what, type);
   scatter::write_filter(w, accept);
   for (const auto& key : keys) w.text(key);
   counts all;
@@ -99,12 +105,12 @@ result<query_step> read_step(byte_reader& r, const shard_view& shard) {
 }
 }  // namespace
 
-counts count_values(shard_view::views shards, const std::string& key, const filter& accept) {
-  if (const auto* line = shard_view::line_of(shards)) return sum_of_shards(*line, asked::values, {key}, &accept);
+counts count_values(shard_view::views shards, const std::string& key, const filter& accept, index_type type) {
+  if (const auto* line = shard_view::line_of(shards)) return sum_of_shards(*line, asked::values, {key}, &accept, type);
   counts all;
   const auto path = payload_path::parse(key, "key");
   if (!path) return all;
-  const auto counted = count_facet(shards, *path, accept);
+  const auto counted = count_facet(shards, *path, accept, type);
   for (const auto& [value, points] : counted.values) {
     if (all.size() % 1024 == 0) work_limit::check();
     all.emplace_hint(all.end(), value, points);
@@ -131,7 +137,7 @@ counts count_keys(shard_view::views shards, const std::vector<std::string>& keys
 std::vector<found_row> candidates_of_shards(const shard_line& line, const query_step& step, bool vectors) {
   std::string question;
   byte_writer w(question);
-  w.fixed(static_cast<std::uint8_t>(asked::candidates));
+  write_asked(w, asked::candidates, step.order ? step.order->type : index_type::none);
   scatter::write_filter(w, &step.accept);
   w.varint(vectors);
   write_step(w, step);
@@ -145,14 +151,16 @@ std::vector<found_row> candidates_of_shards(const shard_line& line, const query_
 result<std::string> answer_for_shard(shard_view::views shards, std::string_view question, std::size_t bytes_max) {
   byte_reader r(question);
   const auto what = static_cast<asked>(r.fixed<std::uint8_t>());
+  const auto type = what >= asked::typed_values ? static_cast<index_type>(r.fixed<std::uint8_t>()) : index_type::none;
   const auto accept = scatter::read_filter(r);
   std::string out;
   byte_writer w(out);
-  if (what == asked::candidates) {
+  if (what == asked::candidates || what == asked::typed_candidates) {
     const bool vectors = r.varint() != 0;
     auto step = read_step(r, *shards.front());
     if (!step) return step.error();
     step->accept = accept;
+    if (step->order) step->order->type = type;
     step->exact = true;  // the node that asks has tried the vector index, or was told not to
     auto found = query_run(shards, vectors).run(*step);
     if (!found) return found.error();
@@ -164,7 +172,7 @@ result<std::string> answer_for_shard(shard_view::views shards, std::string_view 
   std::vector<std::string> keys;
   while (r.ok() && r.left() > 0) keys.emplace_back(r.text());
   if (!r.ok() || keys.empty()) return failure(ec::bad_request);
-  for (const auto& [name, count] : what == asked::values ? count_values(shards, keys.front(), accept) : count_keys(shards, keys)) {
+  for (const auto& [name, count] : what != asked::keys ? count_values(shards, keys.front(), accept, type) : count_keys(shards, keys)) {
     w.text(name);
     w.varint(count);
   }

@@ -10,7 +10,7 @@ namespace waggle::ops {
 
 using counts = std::map<std::string, std::uint64_t>;
 /// How many points have each value under `key`, a valid path: a string, an integer or a boolean, as JSON.
-counts count_values(shard_view::views shards, const std::string& key, const filter& accept);
+counts count_values(shard_view::views shards, const std::string& key, const filter& accept, index_type type);
 /// How many have a value under each key; see `count_rows_with_values`.
 counts count_keys(shard_view::views shards, const std::vector<std::string>& keys);
 /// The best of each shard for a step that has no prefetch and no index.

@@ -3,6 +3,7 @@
 // thread.
 #include "storage/json/vector_request.hpp"
 #include "storage/log/collection_config.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/segment/row_source.hpp"
 
 namespace waggle::ops {
@@ -57,5 +58,9 @@ class vector_catalog {
  private:
   std::vector<vector_target> all_;
 };
+
+inline vector_catalog catalog_of(const collection_config& config, const collection_schema& schema) {
+  return {config, schema.default_vector_deleted() ? std::nullopt : std::optional(schema.vector_name())};
+}
 
 }  // namespace waggle::ops

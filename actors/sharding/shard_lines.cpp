@@ -25,7 +25,7 @@ result<std::vector<std::string>> bodies_of(std::vector<result<shard_reply>>& rep
 class shard_lines::request_line final : public shard_line {
  public:
   request_line(shard_lines& lines, call_context& scope, const collection_record& of)
-      : shard_line(of.config.shard_count), lines_(lines), scope_(scope), of_(of) {}
+      : shard_line(of.config.shard_count), lines_(lines), scope_(scope), of_{.owner = of.owner, .id = of.id, .spread = of.spread} {}
 
   shard_key collection() const override { return {of_.owner, of_.id, shard_id(0)}; }
 
@@ -96,7 +96,7 @@ class shard_lines::request_line final : public shard_line {
 
   shard_lines& lines_;
   call_context& scope_;
-  const collection_record of_;
+  const collection_record of_;  ///< only its place: the notes may be large
 };
 
 class shard_lines::pinned_line final : public shard_line {

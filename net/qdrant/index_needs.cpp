@@ -115,7 +115,8 @@ filter_profile profile_formula(const json_value& expression) {
 }
 
 bool serves(const json_value& schema, index_use use) {
-  const auto type = index_type(schema);
+  const auto named = schema.is_object() ? schema["type"] : schema;
+  const auto type = named.is_string() ? named.as_string() : "";
   const auto option = [&schema](std::string_view name, bool otherwise) {
     return schema[name].is_bool() ? schema[name].as_bool() : otherwise;
   };

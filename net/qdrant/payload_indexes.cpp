@@ -13,13 +13,12 @@ namespace {
 
 /// Options that are not checked here only tune how Qdrant stores an index; they change no result.
 result<std::string> read_schema(const json_value& schema) {
-  constexpr std::string_view known[] = {"keyword", "integer", "float", "bool", "geo", "text", "datetime", "uuid"};
-  const auto type = index_type(schema);
-  if (std::ranges::find(known, type) == std::end(known))
+  const auto type = index_type_of(schema);
+  if (type == index_type::none)
     return failure::validation(
         "field_schema",
         "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
-  if (type == "text") {
+  if (type == index_type::text) {
     if (!schema["stop_words"].missing())
       return failure::validation("field_schema.stop_words", "would be ignored; send it as `stopwords`");
     if (const auto analyzer = make_field_analyzer(schema); !analyzer) return analyzer.error();
@@ -30,7 +29,7 @@ result<std::string> read_schema(const json_value& schema) {
       return failure::validation("field_schema." + std::string(option),
                                  "applies only to a text index; remove it or set type to text");
   const auto disabled = [&](std::string_view option) { return schema[option].is_bool() && !schema[option].as_bool(); };
-  if (type == "integer" && disabled("lookup") && disabled("range"))
+  if (type == index_type::integer && disabled("lookup") && disabled("range"))
     return unprocessable("field_schema.lookup", "cannot be false when range is false too");
   return schema.to_text();
 }

@@ -71,7 +71,7 @@ class reader {
     if (!json) return json.error();
     steps_ = filter_bytes_ = 0;
     filter others;
-    if (auto read = read_filter(*json, outer, others); !read) return read.error();
+    if (auto read = read_filter(*json, outer, others, others); !read) return read.error();
     return read_step(body, form, outer, others);
   }
 
@@ -86,6 +86,9 @@ class reader {
     rest::decoder d(json);
     query_step step;
     step.limit = read_limit(d);
+    if (std::uint64_t n = 0; json["limit"].get_uint64(n)) step.asked.limit = n;
+    if (std::uint64_t n = 0; json["params"]["hnsw_ef"].get_uint64(n)) step.asked.ef = n;
+    if (const auto n = json["params"]["quantization"]["oversampling"]; n.is_number()) step.asked.oversampling = n.as_double();
     if (const auto t = d.optional_number({"score_threshold"})) step.threshold = static_cast<float>(*t);
     step.using_name = d.optional_text({"using"}).value_or("");
     if (const auto from = d.object({"lookup_from"}); from.present()) {
@@ -103,7 +106,7 @@ class reader {
     if (d.failed()) return d.fault();
     if (auto corpus = read_idf(json["params"]["idf"], step); !corpus) return corpus.error();
     step.accept = inherited;
-    if (auto accepted = read_filter(json["filter"], outer, step.accept); !accepted) return accepted.error();
+    if (auto accepted = read_filter(json["filter"], outer, step.accept, step.asked.own); !accepted) return accepted.error();
     if (auto found = read_prefetch(json["prefetch"], outer, step); !found) return found.error();
     if (auto asked = read_question(json, form, step); !asked) return asked.error();
     if (auto checked = check_step(step); !checked) return checked.error();
@@ -122,7 +125,7 @@ class reader {
   }
 
   /// What a step asks for, it asks of those inside it, too.
-  result<void> read_filter(const json_value& json, std::string& outer, filter& accept) {
+  result<void> read_filter(const json_value& json, std::string& outer, filter& accept, filter& own) {
     if (json.missing()) return {};
     const bool outermost = outer.empty();
     if (!outermost) outer += ',';
@@ -132,7 +135,7 @@ class reader {
     // Faults name their place in the filter as it was sent.
     auto alone = filter::parse(json, collection_);
     if (!alone) return alone.error();
-    accept = std::move(*alone);
+    accept = own = std::move(*alone);
     if (outermost) return {};
     json_parser parser;
     const auto root = parser.parse("{\"must\":[" + outer + "]}");

@@ -12,9 +12,6 @@
 
 namespace waggle::qdrant {
 
-/// Its name in requests, in responses and among the `params` of a collection's notes.
-constexpr std::string_view strict_mode_member = "strict_mode_config";
-
 /// For the whole setting as it is to be stored. NOT_IMPLEMENTED if it is enabled with a limit that is not enforced.
 result<void> check_strict_mode_config(const json_value& config);
 

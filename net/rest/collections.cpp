@@ -8,6 +8,7 @@
 #include "storage/index/encoding.hpp"
 #include "storage/json/collection_request.hpp"
 #include "storage/log/operation.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/text/analysis_settings.hpp"
 
 namespace waggle::rest {
@@ -100,7 +101,7 @@ answer update_collection(handler_context& c) {
   if (const auto provider = fields.optional_text({"embedding_provider"}); provider && *provider != config.embedding_provider)
     fields.refuse("embedding_provider", "can't be changed");
   if (const auto analysis = body->root()["text_analysis"]; !analysis.missing())
-    if (!read_text_analysis(analysis) || complete_text_analysis(analysis) != complete_text_analysis_in((*reader)->record().notes))
+    if (!read_text_analysis(analysis) || complete_text_analysis(analysis) != (*reader)->schema()->analysis_settings())
       fields.refuse("text_analysis", "can't be changed here; use the reindex route");
   if (const auto factor = fields.optional_integer({"write_consistency_factor"}); factor && *factor != config.write_consistency_factor)
     fields.refuse("write_consistency_factor", "can't be changed; send write_concern with each write");

@@ -8,7 +8,7 @@
 #include "storage/index/encoding.hpp"
 #include "storage/json/schema_request.hpp"
 #include "storage/json/vector_request.hpp"
-#include "storage/text/analysis_settings.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle::rest {
 
@@ -74,7 +74,7 @@ void write_collection_members(json_writer& w, const collection_summary& c) {
   w.member("description", config.description);
   w.member("embedding_provider", config.embedding_provider);
   if (const auto model = ops::embedding_model_of(c.record); !model.empty()) w.member("provider_model", model);
-  w.member_raw("text_analysis", complete_text_analysis_in(c.record.notes));
+  w.member_raw("text_analysis", c.record.schema()->analysis_settings());
   w.member("vector_count", c.counters.points);
   w.member("document_count", c.counters.documents);
   const auto total = c.counters.bytes + c.index_bytes;

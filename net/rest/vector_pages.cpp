@@ -10,7 +10,7 @@
 #include "net/rest/search_request.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/apply/lost_points.hpp"
-#include "storage/payload/filter_context.hpp"
+#include "storage/schema/collection_schema.hpp"
 #include "storage/text/analyzer.hpp"
 
 namespace waggle::rest {
@@ -34,12 +34,12 @@ result<std::string> id_of(const collection_record& record, std::string_view curs
   return text->substr(sign_bytes);
 }
 
-result<std::optional<filter>> filter_of(std::optional<std::string_view> text, std::string_view notes = {}) {
+result<std::optional<filter>> filter_of(std::optional<std::string_view> text) {
   if (!text) return std::optional<filter>();
   json_parser parser;
   const auto json = parser.parse(*text);
   if (!json) return failure::validation("filter", "must be JSON");
-  auto parsed = filter::parse(*json, &word_tokens, vector_name_in(notes));
+  auto parsed = filter::parse(*json, &word_tokens);
   if (!parsed) return parsed.error();
   return std::optional<filter>(std::move(*parsed));
 }
@@ -127,7 +127,7 @@ answer scroll_points(handler_context& c, const std::string& name, page_request r
   auto reader = co_await c.db.open(c.scope, name, accept->has_value());
   if (!reader) co_return reader.error();
   const auto& record = (*reader)->record();
-  if (!record.notes.empty()) accept = filter_of(request.filter_json, record.notes).value();
+  if (*accept) **accept = (*accept)->for_vector(record.schema()->vector_name());
   const auto after = id_of(record, request.cursor);
   if (!after) co_return after.error();
   auto page = co_await read_bounded_page(c, **reader, *accept, request, limit, skipped, *after);

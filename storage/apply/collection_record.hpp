@@ -8,6 +8,7 @@
 
 #include "base/ids.hpp"
 #include "storage/log/collection_config.hpp"
+#include "storage/schema_cell.hpp"
 
 namespace waggle {
 
@@ -43,6 +44,8 @@ struct collection_record {
   bool is_indexed() const { return !config.is_graph() || !notes.empty(); }
   /// Being built: it has no name, and nobody sees it.
   bool aside() const { return config.name.empty(); }
+  /// Parsed on first use, so the notes of this object must not change afterwards.
+  std::shared_ptr<const collection_schema> schema() const { return parsed.get(notes); }
 
   tenant_id owner;
   collection_id id;
@@ -55,6 +58,7 @@ struct collection_record {
   std::uint64_t ttl_seconds = 0;        ///< how long a point lives that is written now; 0 = for ever
   std::optional<spread_place> spread{};
   std::optional<snapshot_task> task{};  ///< never with `spread`: the shards have their own
+  schema_cell parsed{};                 ///< not stored
 };
 inline constexpr std::size_t collection_aliases_max = 1000;
 inline constexpr std::size_t collection_notes_bytes_max = std::size_t{256} * 1024;

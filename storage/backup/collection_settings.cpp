@@ -4,7 +4,7 @@
 #include "storage/json/collection_request.hpp"
 #include "storage/json/decoder.hpp"
 #include "storage/json/schema_request.hpp"
-#include "storage/payload/declared_index.hpp"
+#include "storage/schema/notes_document.hpp"
 
 namespace waggle {
 namespace {
@@ -13,7 +13,8 @@ constexpr std::uint64_t ttl_seconds_max = 100ull * 366 * 86400;
 
 std::vector<std::string> indexed_keys(const std::string& notes) {
   std::vector<std::string> keys;
-  for (auto& index : declared_indexes(notes, nullptr)) keys.push_back(std::move(index.key));
+  if (const notes_document stored(notes); stored["indexes"].is_object())
+    for (const auto index : stored["indexes"].as_object()) keys.emplace_back(index.key);
   return keys;
 }
 

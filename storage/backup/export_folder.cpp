@@ -15,6 +15,7 @@
 #include "storage/json/schema_request.hpp"
 #include "storage/json/vector_request.hpp"
 #include "storage/kv/directory.hpp"
+#include "storage/schema/notes_document.hpp"
 
 namespace waggle {
 namespace {
@@ -240,15 +241,14 @@ std::string export_folder::manifest(std::int64_t now_ms) const {
   json_writer w(out);
   w.begin_object().member("tenant_id", to_string(tenant_)).member("created_at", format_rfc3339(now_ms)).member("format", name_of(format_));
   w.member("job_id", job_);
-  json_parser parser;
   w.key("collections").begin_array();
   for (const auto& [record, points, files] : collections_) {
     const auto& config = record.config;
     w.begin_object().member("name", config.name).member("vector_count", points).member("dimension", config.dimension);
     w.member("metric", rest::metric_name(config.measure)).member("description", config.description);
     rest::write_vector_schema(w, config);
-    if (const auto notes = parser.parse(record.notes); notes && (*notes)["text_analysis"].is_object())
-      w.member_raw("text_analysis", (*notes)["text_analysis"].to_text());
+    if (const notes_document notes(record.notes); notes["text_analysis"].is_object())
+      w.member_raw("text_analysis", notes["text_analysis"].to_text());
     w.member("embedding_provider", config.embedding_provider).member("aliases", record.aliases).member("files", files).end_object();
   }
   w.end_array().key("files").begin_array();

@@ -3,7 +3,7 @@
 #include "storage/apply/records.hpp"
 #include "storage/apply/vector_rules.hpp"
 #include "storage/backup/collection_settings.hpp"
-#include "storage/payload/declared_index.hpp"
+#include "storage/schema/notes_document.hpp"
 
 namespace waggle {
 

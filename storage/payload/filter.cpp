@@ -157,21 +157,6 @@ class question {
   row_tokens& tokens_;
 };
 
-bool always_holds(const filter_clauses& clauses);
-bool always_holds(const filter_condition& condition) {
-  const auto* group = std::get_if<group_condition>(&condition);
-  return group && always_holds(*group->clauses);
-}
-/// A filter made of empty filters asks nothing, however deep they sit: a caller that refuses "all" must see through
-/// them.
-bool always_holds(const filter_clauses& clauses) {
-  const auto always = [](const filter_condition& c) { return always_holds(c); };
-  return std::all_of(clauses.must.begin(), clauses.must.end(), always) && clauses.must_not.empty() &&
-         (clauses.should.empty() || std::any_of(clauses.should.begin(), clauses.should.end(), always)) &&
-         clauses.min_count <=
-             static_cast<std::uint64_t>(std::count_if(clauses.min_should.begin(), clauses.min_should.end(), always));
-}
-
 }  // namespace
 
 result<filter> filter::parse(const json_value& json, tokenizer tokens, std::string_view vector_name) {
@@ -179,56 +164,25 @@ result<filter> filter::parse(const json_value& json, tokenizer tokens, std::stri
 }
 
 result<filter> filter::parse(const json_value& json, const filter_context& context) {
-  filter out;
-  if (json.missing()) return out;
-  filter_reader reader(context);
-  auto clauses = reader.read(json);
+  if (json.missing()) return filter();
+  filter_binder binder(context);
+  auto clauses = filter_reader(binder).read(json);
   if (!clauses) return clauses.error();
-  if (always_holds(*clauses)) return out;
-  clauses->text = context.vector_name;
-  clauses->text += '\n';
-  // Compact JSON has no tab. A node that predates dialects cannot parse two documents, so it refuses instead of misreading.
-  if (const auto notes = reader.dialect_notes(); !notes.empty()) clauses->text += notes + '\t';
-  json.append_text(clauses->text);
-  out.clauses_ = std::make_shared<const filter_clauses>(std::move(*clauses));
-  return out;
+  return binder.finish(std::move(*clauses), json.to_text());
 }
 
-std::string_view filter::text() const { return clauses_ ? std::string_view(clauses_->text) : std::string_view(); }
-
-result<filter> filter::of_text(std::string_view text, tokenizer tokens, analyzer_factory analyzers) {
-  const auto gap = text.rfind('\n');
-  if (gap == text.npos) return filter();
-  auto json = text.substr(gap + 1);
-  filter_context context{tokens};
-  if (const auto tab = json.find('\t'); tab != json.npos) {
-    context = filter_context::of_collection(json.substr(0, tab), tokens, analyzers);
-    json.remove_prefix(tab + 1);
-  }
-  context.vector_name = text.substr(0, gap);
-  context.from_peer = true;
-  json_parser parser;
-  const auto root = parser.parse(json);
-  return root ? parse(*root, context) : root.error();
-}
+const filter_clauses* filter::clauses() const { return bound_ ? &bound_->clauses : nullptr; }
 
 bool filter::matches(std::string_view id, std::string_view payload, bool padded, const point_vectors& vectors) const {
-  if (!clauses_) return true;
+  if (!bound_) return true;
   tested_row subject(id, payload, padded, vectors);
   row_tokens tokens;
-  return question<tested_row>(subject, tokens).holds(*clauses_) && !subject.broken();
-}
-
-const std::vector<std::string>* filter::has_id_only() const {
-  if (!clauses_ || clauses_->must.size() != 1 || !clauses_->must_not.empty() || !clauses_->should.empty() ||
-      clauses_->min_count != 0)
-    return nullptr;
-  return has_id_bound();
+  return question<tested_row>(subject, tokens).holds(bound_->clauses) && !subject.broken();
 }
 
 const std::vector<std::string>* filter::has_id_bound() const {
-  if (!clauses_) return nullptr;
-  for (const auto& condition : clauses_->must)
+  if (!bound_) return nullptr;
+  for (const auto& condition : bound_->clauses.must)
     if (const auto* ids = std::get_if<id_condition>(&condition); ids && !ids->any_uuid_spelling) return &ids->ids;
   return nullptr;
 }

@@ -15,6 +15,7 @@
 
 namespace waggle {
 
+struct bound_filter;
 struct filter_clauses;
 
 class filter {
@@ -32,24 +33,28 @@ class filter {
   /// What it was read from, for another node; "" when it matches all. `of_text` reads it again.
   std::string_view text() const;
   static result<filter> of_text(std::string_view text, tokenizer tokens, analyzer_factory analyzers);
+  /// Its conditions alone.
+  std::string_view json() const;
+  /// What its conditions need of the context that they were bound in. As long as the filter.
+  const filter_context& context() const;
+  /// For a filter that was parsed before its collection was known: the same with this name of the default vector.
+  filter for_vector(std::string_view name) const;
 
   /// True when the filter has no condition that could refuse a point.
-  bool matches_all() const { return clauses_ == nullptr; }
+  bool matches_all() const { return bound_ == nullptr; }
 
   /// `payload` is a compact JSON object or "". `padded` promises json_parser::padding readable bytes after it, so that
   /// it is parsed in place. A row that is not valid JSON does not match.
   bool matches(std::string_view id, std::string_view payload, bool padded, const point_vectors& vectors = {}) const;
 
-  /// When the filter is exactly one has_id condition in `must`: its ids, sorted and unique. Otherwise null. A point
-  /// matches when its id is listed; no payload is needed.
-  const std::vector<std::string>* has_id_only() const;
   /// When some has_id in `must` bounds the matches: its ids, of which `matches` must still be asked. Otherwise null.
   const std::vector<std::string>* has_id_bound() const;
   /// Null when it matches all. As long as the filter.
-  const filter_clauses* clauses() const { return clauses_.get(); }
+  const filter_clauses* clauses() const;
 
  private:
-  std::shared_ptr<const filter_clauses> clauses_;  ///< null = matches all
+  friend class filter_binder;
+  std::shared_ptr<const bound_filter> bound_;  ///< null = matches all
 };
 
 }  // namespace waggle

@@ -1,39 +1,32 @@
 #pragma once
-// What the meaning of a filter depends on besides its JSON: the API that received it, and the collection.
-// A value; any thread.
+// What the meaning of a filter depends on besides its conditions: the API that received it, and the collection
+// (ADR 0055). A value; any thread.
 #include <string>
-#include <string_view>
-#include <vector>
 
-#include "storage/payload/path.hpp"
-#include "storage/payload/tokenizer.hpp"
+#include "storage/payload/payload_index.hpp"
 
 namespace waggle {
 
-struct filter_context {
-  /// A key with a declared index.
-  struct field {
-    payload_path path;
-    std::string key;
-    std::string schema;  ///< JSON
-    std::string type;
-    tokenizer tokens;  ///< of a text or uuid index
-  };
-
-  tokenizer words;                       ///< splits text in the native dialect
-  std::string vector_name;               ///< empty for the unnamed vector
-  analyzer_factory analyzers = nullptr;  ///< set in the Qdrant dialect only
-  std::vector<field> fields;             ///< likewise
-  bool from_peer = false;                ///< another node, possibly of an older release, has accepted the filter
-
-  /// The context of the collection with these notes: in the Qdrant dialect, or in the native one if `analyzers` is
-  /// null.
-  static filter_context of_collection(std::string_view notes, tokenizer words, analyzer_factory analyzers);
-
-  bool is_qdrant() const { return analyzers != nullptr; }
+enum class filter_dialect : std::uint8_t {
+  native,
+  qdrant_0_2,  ///< for shards that a node of release 0.2 may hold, so that all shards agree
+  qdrant,
 };
 
-/// The name of the vector of the collection with these notes.
-std::string vector_name_in(std::string_view notes);
+struct filter_context {
+  tokenizer words;               ///< splits text in the native dialect
+  std::string vector_name = {};  ///< empty for the unnamed vector
+  filter_dialect dialect = filter_dialect::native;
+  analyzer_factory analyzers = nullptr;  ///< not needed in the native dialect
+  index_set indexes = {};                ///< empty in the native dialect
+  bool from_peer = false;                ///< another node, possibly of an older release, has accepted the filter
+
+  /// The type as which the key's values are read for that use.
+  index_type type_for(const payload_path& path, index_use use) const {
+    if (dialect != filter_dialect::qdrant) return index_type::none;
+    const auto& index = indexes.find(path);
+    return index && index->serves(use) ? index->type : index_type::none;
+  }
+};
 
 }  // namespace waggle

@@ -30,18 +30,11 @@ std::string_view shortened(std::string_view name) {
 
 }  // namespace
 
-failure filter_reader::too_much(std::size_t max, std::string_view of_what) {
-  return failure::validation("filter", "has more than " + std::to_string(max) + " " + std::string(of_what));
-}
-
-result<void> filter_reader::count_values(const json_value& list) {
-  if (values_ += list.size(); values_ > limits::filter_values_max) return too_much(limits::filter_values_max, "values in lists");
-  return {};
-}
-
-result<void> filter_reader::count_text(std::string_view text) {
-  if (text_bytes_ += text.size(); text_bytes_ > limits::filter_text_bytes_max) return too_much(limits::filter_text_bytes_max, "bytes of keys and texts");
-  return {};
+void put_cheap_first(std::vector<filter_condition>& conditions) {
+  std::stable_partition(conditions.begin(), conditions.end(), [](const filter_condition& c) {
+    return std::holds_alternative<id_condition>(c) || std::holds_alternative<slice_condition>(c) ||
+           std::holds_alternative<vector_condition>(c);
+  });
 }
 
 failure filter_reader::refuse(std::string_view member, std::string_view reason) const {
@@ -67,7 +60,7 @@ result<void> filter_reader::expect_members(const json_value& json,
 }
 
 result<filter_clauses> filter_reader::read_clauses(const json_value& json, std::size_t depth) {
-  if (depth > limits::filter_depth_max) return too_much(limits::filter_depth_max, "levels");
+  if (auto few = binder_.count({.depth = depth}); !few) return few.error();
   if (auto known = expect_members(json, {"must", "should", "must_not", "min_should"}); !known) return known.error();
   filter_clauses out;
   const std::pair<std::string_view, std::vector<filter_condition>*> lists[] = {
@@ -97,11 +90,7 @@ result<void> filter_reader::read_list(const json_value& json, std::size_t depth,
     if (!condition) return condition.error();
     out.push_back(std::move(*condition));
   }
-  // Conditions that need no payload decide first: a row they refuse is never parsed.
-  std::stable_partition(out.begin(), out.end(), [](const filter_condition& c) {
-    return std::holds_alternative<id_condition>(c) || std::holds_alternative<slice_condition>(c) ||
-           std::holds_alternative<vector_condition>(c);
-  });
+  put_cheap_first(out);
   return {};
 }
 
@@ -116,7 +105,7 @@ result<void> filter_reader::read_min_should(const json_value& json, std::size_t 
 }
 
 result<filter_condition> filter_reader::read_condition(const json_value& json, std::size_t depth) {
-  if (++conditions_ > limits::filter_conditions_max) return too_much(limits::filter_conditions_max, "conditions");
+  if (auto few = binder_.count({.conditions = 1}); !few) return few.error();
   if (!json.is_object()) return refuse("must be an object");
   if (is_group(json)) {
     auto clauses = read_clauses(json, depth + 1);
@@ -165,7 +154,7 @@ result<filter_condition> filter_reader::read_test(std::string_view name, const j
   if (name == "slice") return read_slice(test);
   if (name == "nested") return read_nested(test, depth);
   if (!test.is_string()) return refuse("must be a vector's name");
-  return filter_condition(vector_condition{std::string(test.as_string()), test.as_string() == context_.vector_name});
+  return binder_.has_vector(test.as_string());
 }
 
 result<filter_condition> filter_reader::read_keyed(std::string_view name, const json_value& test,
@@ -180,7 +169,7 @@ result<filter_condition> filter_reader::read_keyed(std::string_view name, const 
   }
   auto asked = read_predicate(name, test, *path);
   if (!asked) return asked.error();
-  return filter_condition(value_condition{std::move(*path), std::move(*asked)});
+  return filter_condition(value_condition{std::move(*path), std::move(*asked), stated_});
 }
 
 result<filter_condition> filter_reader::read_nested(const json_value& json, std::size_t depth) {
@@ -190,9 +179,9 @@ result<filter_condition> filter_reader::read_nested(const json_value& json, std:
   // has_id and has_vector ask about the point, not about an element; inside `nested` Qdrant lets them never hold.
   const place here(*this, "filter");
   auto elements = path->every_element();
-  nested_in_.insert(nested_in_.end(), elements.steps().begin(), elements.steps().end());
+  binder_.enter_nested(elements);
   auto clauses = read_clauses(json["filter"], depth + 1);
-  nested_in_.resize(nested_in_.size() - elements.steps().size());
+  binder_.leave_nested();
   if (!clauses) return clauses.error();
   return filter_condition(
       element_condition{std::move(elements), std::make_unique<const filter_clauses>(std::move(*clauses))});
@@ -212,35 +201,32 @@ result<filter_condition> filter_reader::read_emptiness(std::string_view name, co
   if (test.is_bool()) {
     auto path = read_key(key);
     if (!path) return path.error();
-    return make_emptiness(name, std::move(*path), test.as_bool());
+    return binder_.emptiness(name, std::move(*path), test.as_bool());
   }
   if (!key.missing()) return refuse(name, "must be true or false beside key");
   const place here(*this, name);
   if (auto known = expect_members(test, {"key"}); !known) return known.error();
   auto path = read_key(test["key"]);
   if (!path) return path.error();
-  return make_emptiness(name, std::move(*path), std::nullopt);
+  return binder_.emptiness(name, std::move(*path), std::nullopt);
 }
 
 result<filter_condition> filter_reader::read_ids(const json_value& json) {
   if (!json.is_array()) return refuse("must be an array of ids");
-  if (auto few = count_values(json); !few) return few.error();
-  id_condition out;
+  if (auto few = binder_.count({.values = json.size()}); !few) return few.error();
+  std::vector<std::string> ids;
   for (const auto item : json.as_array()) {
     const json_value id(item);
     if (std::uint64_t number = 0; id.get_uint64(number)) {
-      out.ids.push_back(std::to_string(number));
+      ids.push_back(std::to_string(number));
       continue;
     }
     if (!id.is_string()) return refuse("must hold strings and unsigned integers only");
     auto parsed = point_id::parse(id.as_string());
     if (!parsed) return refuse("holds an id that is not valid: 1 to 256 bytes UTF-8, no control characters");
-    out.ids.push_back(parsed->str());
+    ids.push_back(parsed->str());
   }
-  canonicalize_ids(out);
-  std::sort(out.ids.begin(), out.ids.end());
-  out.ids.erase(std::unique(out.ids.begin(), out.ids.end()), out.ids.end());
-  return filter_condition(std::move(out));
+  return binder_.ids(std::move(ids));
 }
 
 result<filter_condition> filter_reader::read_slice(const json_value& json) const {
@@ -254,7 +240,7 @@ result<filter_condition> filter_reader::read_slice(const json_value& json) const
 
 result<payload_path> filter_reader::read_key(const json_value& key) {
   if (!key.is_string()) return refuse("key", key.missing() ? "is required" : "must be a string");
-  if (auto few = count_text(key.as_string()); !few) return few.error();
+  if (auto few = binder_.count({.text_bytes = key.as_string().size()}); !few) return few.error();
   return payload_path::parse(key.as_string(), at_ + ".key");
 }
 

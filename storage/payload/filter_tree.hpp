@@ -13,10 +13,16 @@ namespace waggle {
 
 struct filter_clauses;
 
+/// How a test was stated, whatever it has been bound to.
+struct stated_test {
+  index_use use = index_use::any;
+  std::size_t listed = 0;  ///< values of `any` or `except`
+};
 /// Some value at the path satisfies the predicate.
 struct value_condition {
   payload_path path;
   predicate test;
+  stated_test stated = {};
 };
 /// The number of values at the path.
 struct count_condition {
@@ -39,6 +45,7 @@ struct null_condition {
 struct id_condition {
   std::vector<std::string> ids;    ///< sorted, unique
   bool any_uuid_spelling = false;  ///< UUIDs among the ids are canonical, and match every spelling
+  std::size_t listed = 0;          ///< with repeats
 };
 /// The point's id hashes to part `index` of `total`.
 struct slice_condition {
@@ -56,7 +63,7 @@ struct element_condition {
   std::unique_ptr<const filter_clauses> clauses;
 };
 struct group_condition {
-  std::unique_ptr<const filter_clauses> clauses;
+  std::shared_ptr<const filter_clauses> clauses;
 };
 
 using filter_condition = std::variant<id_condition, slice_condition, vector_condition, value_condition, count_condition,

@@ -1,9 +1,11 @@
 payload_lib = static_library('payload',
   custom_target(kwargs: core_unit, output: 'payload.unity.cpp', input: [
-    'datetime.cpp', 'declared_index.cpp', 'filter.cpp', 'filter_reader.cpp', 'geo.cpp', 'path.cpp', 'payload.cpp',
+    'datetime.cpp', 'filter.cpp', 'filter_reader.cpp', 'geo.cpp', 'path.cpp', 'payload.cpp',
     'predicate.cpp', 'predicate_reader.cpp', 'row_bitmap.cpp', 'row_bits.cpp', 'value_column.cpp',
     'column_cache.cpp', 'doc_values.cpp',
-    'filter_context.cpp', 'id_hash.cpp', 'qdrant_dialect.cpp', 'uuid.cpp']),
+    'column_postings.cpp', 'column_ranges.cpp', 'id_hash.cpp', 'typed_values.cpp', 'uuid.cpp']),
+  custom_target(kwargs: core_unit, output: 'filter_binding.unity.cpp', input: [
+    'filter_binder.cpp', 'filter_builder.cpp', 'filter_text.cpp', 'payload_index.cpp']),
   custom_target(kwargs: core_unit, output: 'value_index.unity.cpp', input: [
     'column_builder.cpp', 'column_store.cpp', 'read_counters.cpp', 'selected_rows.cpp', 'selection.cpp',
     'value_index.cpp']),

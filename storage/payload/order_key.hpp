@@ -20,12 +20,12 @@ inline std::optional<long double> order_key(const json_value& value) {
   return at ? std::optional(order_key(*at)) : std::nullopt;
 }
 
-/// Of the values at `path` and the elements of its arrays; unsorted, with repeats.
-inline std::vector<long double> order_keys(const json_value& payload, const payload_path& path) {
+/// Of the values at `path` and the elements of its arrays that an index of this type holds; unsorted, with repeats.
+inline std::vector<long double> order_keys(const json_value& payload, const payload_path& path, index_type type) {
   std::vector<long double> keys;
   path.any(payload, [&](const json_value& value) {
     return any_element(value, [&](const json_value& one) {
-      if (const auto key = order_key(one)) keys.push_back(*key);
+      if (const auto key = order_key(one); key && is_of_type(one, type)) keys.push_back(*key);
       return false;
     });
   });

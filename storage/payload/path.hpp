@@ -22,7 +22,7 @@ class payload_path {
     step_kind kind = step_kind::member;
     std::string name;
     std::size_t index = 0;
-    bool operator==(const step&) const = default;
+    auto operator<=>(const step&) const = default;
   };
 
   /// `field` names the key in the error. A bare segment is one or more characters other than . [ ] " ; a quoted segment

@@ -33,7 +33,7 @@ void value_set::seal() {
 
 bool value_set::contains(const json_value& value) const {
   if (value.is_string()) return std::binary_search(strings_.begin(), strings_.end(), value.as_string(), std::less<>{});
-  if (const auto integer = json_integer::read(value))
+  if (const auto integer = whole_floats_ ? json_integer::read_whole(value) : json_integer::read(value))
     return std::binary_search(integers_.begin(), integers_.end(), *integer);
   return value.is_bool() && has_[value.as_bool()];
 }
@@ -67,10 +67,10 @@ bool has_words::progress::add(const std::vector<std::string>& found) {
   return std::ranges::any_of(found, [&](const auto& token) { return any_matching_word(test_, token, completes); });
 }
 
-bool has_words::holds(const json_value& value) const { return value.is_string() && !words.empty() && holds_for(tokens(value.as_string())); }
+bool has_words::holds(const json_value& value) const { return value.is_string() && holds_for(tokens(value.as_string())); }
 
 bool has_words::holds_for(const std::vector<std::string>& found) const {
-  if (words.empty()) return false;
+  if (words.empty() && how != mode::except) return false;
   if (how == mode::every) {
     // Most strings lack the first word, which is cheaper to find out than to track them all.
     if (!tokens.matches_prefixes() && std::ranges::find(found, words.front()) == found.end()) return false;
@@ -111,7 +111,7 @@ long double exact_number(const json_value& value) {
 }
 
 bool in_number_range::holds(const json_value& value) const {
-  return value.is_number() && range.hold(exact_number(value));
+  return value.is_number() && range.hold(exact_number(value)) && (!only_whole || json_integer::read_whole(value));
 }
 
 bool in_time_range::holds(const json_value& value) const {

@@ -13,6 +13,7 @@
 #include "base/json.hpp"
 #include "storage/payload/datetime.hpp"
 #include "storage/payload/geo.hpp"
+#include "storage/payload/index_types.hpp"
 #include "storage/payload/tokenizer.hpp"
 
 namespace waggle {
@@ -24,23 +25,38 @@ struct json_integer {
   auto operator<=>(const json_integer&) const = default;
   /// Nothing unless `value` was written without fraction and exponent and fits.
   static std::optional<json_integer> read(const json_value& value);
+  /// As an integer index reads: also a float that `is_whole_number`.
+  static std::optional<json_integer> read_whole(const json_value& value);
 };
+inline bool is_whole_number(double v) { return v >= -0x1p63 && v < 0x1p63 && static_cast<double>(static_cast<std::int64_t>(v)) == v; }
+/// Whether a keyword, integer, float or datetime index holds the value. True for other types.
+bool is_of_type(const json_value& value, index_type type);
+
+using match_value = std::variant<std::string_view, std::int64_t, std::uint64_t, bool>;
 
 /// Strings, integers and booleans to compare with, byte for byte and bit for bit.
 class value_set {
  public:
   /// False when `value` is of another kind.
   bool insert(const json_value& value);
+  /// A string is UTF-8.
+  void add(const match_value& value);
+  /// From now on it contains 1.0 if it contains 1.
+  void add_whole_floats() { whole_floats_ = true; }
+  std::vector<long double> whole_floats() const;
   /// Sorts; call once after the last insert.
   void seal();
   bool contains(const json_value& value) const;
   /// Its values as compact JSON, in any order.
   const std::vector<std::string>& texts() const { return texts_; }
+  const std::vector<std::string>& strings() const { return strings_; }
+  std::size_t integer_count() const { return integers_.size(); }
 
  private:
   std::vector<std::string> texts_, strings_;
   std::vector<json_integer> integers_;
   bool has_[2] = {false, false};
+  bool whole_floats_ = false;
 };
 
 /// match value, match any.
@@ -52,7 +68,8 @@ struct is_one_of {
 /// match except: a value that is not null and not in the set, of whatever kind.
 struct is_none_of {
   value_set set;
-  bool holds(const json_value& value) const { return !value.is_null() && !set.contains(value); }
+  index_type only = index_type::none;  ///< of the key's index, which hides other values
+  bool holds(const json_value& value) const { return !value.is_null() && is_of_type(value, only) && !set.contains(value); }
 };
 
 /// match text (every word), text_any (one word), phrase (the words side by side). No words: never.
@@ -111,6 +128,7 @@ struct bounds {
 static_assert(std::numeric_limits<long double>::digits >= 64);
 struct in_number_range {
   bounds<long double> range;
+  bool only_whole = false;  ///< as an integer index reads
   bool holds(const json_value& value) const;
 };
 

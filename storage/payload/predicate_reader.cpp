@@ -7,17 +7,18 @@
 namespace waggle {
 
 result<predicate> filter_reader::read_predicate(std::string_view name, const json_value& json, const payload_path& path) {
+  stated_ = {name.starts_with("geo_") ? index_use::geo : index_use::any};
   if (name == "match") return read_match(json, path);
   if (name == "match_value") return read_match_value(json);
-  if (name == "range") return read_range(json);
+  if (name == "range") return read_range(json, path);
   if (name == "geo_bounding_box") return read_box(json);
   if (name == "geo_radius") return read_circle(json);
   return read_polygon(json);
 }
 
 result<predicate> filter_reader::read_match(const json_value& json, const payload_path& path) {
-  constexpr std::array<std::string_view, 7> names{"value", "any", "except", "text", "text_any", "phrase", "prefix"};
-  if (auto known = expect_members(json, {"value", "any", "except", "text", "text_any", "phrase", "prefix"}); !known)
+  constexpr std::array<std::string_view, 8> names{"value", "any", "except", "text", "text_any", "phrase", "prefix", "substring"};
+  if (auto known = expect_members(json, {"value", "any", "except", "text", "text_any", "phrase", "prefix", "substring"}); !known)
     return known.error();
   std::string_view kind;
   for (const auto name : names) {
@@ -28,19 +29,21 @@ result<predicate> filter_reader::read_match(const json_value& json, const payloa
   if (kind.empty()) return refuse("needs one of value, any, except, text, text_any, phrase, prefix");
   const place here(*this, kind);
   const auto asked = json[kind];
-  if (kind == "text") return read_text(asked, has_words::mode::every, path);
-  if (kind == "text_any") return read_text(asked, has_words::mode::any, path);
-  if (kind == "phrase") return read_text(asked, has_words::mode::phrase, path);
-  if (kind == "prefix") {
-    if (!asked.is_string()) return refuse("must be a string");
-    return predicate(has_text{has_text::mode::prefix, std::string(asked.as_string())});
+  if (kind == "value" || kind == "any" || kind == "except") {
+    auto set = read_set(asked, kind != "value");
+    if (!set) return set.error();
+    stated_ = {use_of_match(*set), asked.size()};
+    return binder_.match(path, std::move(*set), kind == "except");
   }
-  auto set = read_set(asked, kind != "value");
-  if (!set) return set.error();
-  if (auto uuids = read_uuids(asked, kind == "except" ? has_words::mode::except : has_words::mode::any, path))
-    return predicate(std::move(*uuids));
-  if (kind == "except") return predicate(is_none_of{std::move(*set)});
-  return predicate(is_one_of{std::move(*set)});
+  if (!asked.is_string()) return refuse("must be a string");
+  const auto text = asked.as_string();
+  stated_.use = kind == "phrase" ? index_use::phrase : kind.starts_with("text") ? index_use::text : index_use::prefix;
+  if (kind == "text") return binder_.text(path, text, has_words::mode::every, at_);
+  if (kind == "text_any") return binder_.text(path, text, has_words::mode::any, at_);
+  if (kind == "phrase") return binder_.text(path, text, has_words::mode::phrase, at_);
+  if (kind == "prefix") return predicate(has_text{has_text::mode::prefix, std::string(text)});
+  if (auto few = binder_.count({.text_bytes = text.size()}); !few) return few.error();
+  return predicate(has_substring{{std::string(text)}});
 }
 
 /// The Vectorizer clients' match_value: a string, integer or boolean, null for "any value", or {text, type}.
@@ -68,26 +71,10 @@ result<value_set> filter_reader::read_set(const json_value& json, bool list) {
     return set;
   }
   if (!json.is_array()) return refuse("must be an array");
-  if (auto few = count_values(json); !few) return few.error();
+  if (auto few = binder_.count({.values = json.size()}); !few) return few.error();
   for (const auto item : json.as_array())
     if (!set.insert(json_value(item))) return refuse("must hold strings, integers and booleans only");
-  set.seal();
   return set;
-}
-
-result<predicate> filter_reader::read_words(const json_value& json, has_words::mode how, const tokenizer& tokens) {
-  if (!json.is_string()) return refuse("must be a string");
-  if (auto few = count_text(json.as_string()); !few) return few.error();
-  // A phrase must lose the same stopwords as the documents.
-  const auto kind = how == has_words::mode::phrase ? text_analyzer::input::document : text_analyzer::input::query;
-  has_words out{how, tokens, tokens(json.as_string(), kind)};
-  if (out.words.size() > limits::filter_words_max)
-    return refuse("has more than " + std::to_string(limits::filter_words_max) + " words");
-  if (how != has_words::mode::phrase) {
-    std::sort(out.words.begin(), out.words.end());
-    out.words.erase(std::unique(out.words.begin(), out.words.end()), out.words.end());
-  }
-  return predicate(std::move(out));
 }
 
 namespace {
@@ -99,7 +86,7 @@ std::array<std::pair<std::string_view, std::optional<T>*>, 4> sides(bounds<T>& r
 
 }  // namespace
 
-result<predicate> filter_reader::read_range(const json_value& json) const {
+result<predicate> filter_reader::read_range(const json_value& json, const payload_path& path) {
   if (auto known = expect_members(json, {"gt", "gte", "lt", "lte"}); !known) return known.error();
   in_number_range numbers;
   in_time_range times;
@@ -124,8 +111,9 @@ result<predicate> filter_reader::read_range(const json_value& json) const {
   if (any_number && any_time) return refuse("mixes numbers and date-times");
   // A bound that is null by mistake would match every number, also for who deletes.
   if (!any_number && !any_time && json.as_object().size() != 0) return refuse("needs at least one bound that is not null");
+  stated_.use = any_time ? index_use::time : index_use::range;
   if (any_time) return predicate(times);
-  return predicate(numbers);
+  return binder_.range(path, numbers.range);
 }
 
 result<bounds<std::uint64_t>> filter_reader::read_count(const json_value& json) const {
@@ -200,8 +188,7 @@ result<geo_polygon::ring> filter_reader::read_ring(const json_value& json) {
   if (!json["points"].is_array()) return refuse("points", "must be an array");
   geo_polygon::ring ring;
   for (const auto item : json["points"].as_array()) {
-    if (++polygon_points_ > limits::filter_polygon_points_max)
-      return too_much(limits::filter_polygon_points_max, "polygon points");
+    if (auto few = binder_.count({.polygon_points = 1}); !few) return few.error();
     const place here(*this, ring.size());
     const auto point = read_point(json_value(item));
     if (!point) return point.error();
@@ -209,7 +196,7 @@ result<geo_polygon::ring> filter_reader::read_ring(const json_value& json) {
   }
   if (ring.size() < 4 || ring.front() != ring.back())
     return refuse("points", "must be at least 4, the first repeated as the last");
-  if (!context_.from_peer && has_ambiguous_edge(ring))
+  if (!binder_.context().from_peer && has_ambiguous_edge(ring))
     return refuse("points",
                   "an edge spans more than 180 degrees of longitude and could go either way around the globe. To cross the "
                   "antimeridian, split the polygon at longitude 180 and put both parts in `should`; otherwise add a point along the edge");

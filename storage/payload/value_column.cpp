@@ -1,12 +1,10 @@
 #include "storage/payload/value_column.hpp"
 
 #include <algorithm>
-#include <boost/scope_exit.hpp>
-#include <charconv>
 #include <numeric>
 
 #include "base/work_limit.hpp"
-#include "storage/payload/order_key.hpp"
+#include "storage/payload/value_text.hpp"
 
 namespace waggle {
 namespace {
@@ -28,21 +26,8 @@ json_value read_value(std::string_view text) {
   return parser.parse(text).value();
 }
 
-template <class Number>
-std::optional<long double> read_whole(std::string_view text) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional<long double>(number) : std::nullopt;
-}
-
-/// As `exact_number`, without a parser: a range is looked for among many.
-std::optional<long double> number_in(std::string_view text) {
-  if (const auto integer = text.front() == '-' ? read_whole<std::int64_t>(text) : read_whole<std::uint64_t>(text)) return integer;
-  return read_whole<double>(text);
-}
-
-/// Nothing in a time needs an escape.
-std::optional<instant> time_in(std::string_view text) { return text.front() == '"' ? parse_instant(text.substr(1, text.size() - 2)) : std::nullopt; }
+using value_text::number_in;
+using value_text::time_in;
 
 }  // namespace
 
@@ -110,33 +95,6 @@ void value_collector::add(std::string text, std::size_t more_bytes) {
   if (found_.empty() || found_.back() != std::pair{at->second, next_}) found_.emplace_back(at->second, next_);
 }
 
-void value_collector::add_column(const value_column& earlier) {
-  // If the work limit stops it, the next call adds the same column again. Its values may stay known, but not its rows.
-  const auto resume_at = next_;
-  auto kept = found_.size(), checked = kept;
-  BOOST_SCOPE_EXIT_ALL(&) {
-    next_ = resume_at;
-    found_.resize(kept);
-  };
-  several_strings_ |= earlier.several_strings_;
-  with_values_.resize(std::max(with_values_.size(), earlier.with_values_.size()));
-  unite(std::span(with_values_).first(earlier.with_values_.size()), earlier.with_values_);
-  for (std::uint32_t value = 0, first = 0; value < earlier.values(); first = earlier.row_ends_[value++]) {
-    auto rows = std::span(earlier.rows_).subspan(first, earlier.row_ends_[value] - first);
-    std::vector<std::uint32_t> frequent;
-    if (rows.empty()) rows = frequent = earlier.frequent_.at(value).rows();
-    next_ = rows.front();
-    add(std::string(earlier.text(value)), 0);
-    const auto number = found_.back().first;
-    for (const auto row : rows.subspan(1)) found_.emplace_back(number, row);
-    if (found_.size() - checked >= rows_between_checks) {
-      work_limit::check();
-      checked = found_.size();
-    }
-  }
-  kept = found_.size();
-}
-
 value_column value_collector::take() {
   value_column out;
   out.with_values_ = with_values_;
@@ -190,6 +148,7 @@ value_column value_collector::take() {
     return range;
   };
   out.numbers_ = in_order(number_in);
+  out.note_floats();
   out.times_ = in_order(time_in);
   for (std::uint32_t value = 0; value < out.values(); ++value)
     if (const auto at = out.text(value).front() == '{' ? read_place(read_value(out.text(value))) : std::nullopt) out.places_.push_back({*at, value});
@@ -207,18 +166,6 @@ std::size_t value_column::bytes() const {
 std::string_view value_column::text(std::uint32_t value) const {
   const std::size_t begin = value == 0 ? 1 : text_ends_[value - 1] + 1;
   return std::string_view(texts_).substr(begin, text_ends_[value] - begin);
-}
-
-std::optional<long double> value_column::order_key_of(std::uint32_t value) const {
-  const auto json = text(value);
-  if (const auto time = time_in(json)) return order_key(*time);
-  return number_in(json);
-}
-
-std::span<const std::uint32_t> value_column::postings(std::uint32_t value, std::vector<std::uint32_t>& buffer) const {
-  const auto first = value == 0 ? 0 : row_ends_[value - 1];
-  if (first == row_ends_[value]) return buffer = frequent_.at(value).rows();
-  return std::span(rows_).subspan(first, row_ends_[value] - first);
 }
 
 void value_column::select(std::uint32_t value, row_collector& out) const {
@@ -258,36 +205,6 @@ bool value_column::select_words(const has_words& test, row_collector& out) const
   out.add(found);
   return one_will_do || (test.how == has_words::mode::every && (test.across_values || !several_strings_));
 }
-
-template <class T, class Read>
-std::pair<std::uint32_t, std::uint32_t> value_column::find_range(const sorted_range& all, const bounds<T>& range, Read read) const {
-  const bounds<T> from{range.gt, range.gte, {}, {}};
-  const auto begin = std::partition_point(all.values.begin(), all.values.end(), [&](std::uint32_t value) { return !from.hold(*read(text(value))); });
-  const auto end = std::partition_point(begin, all.values.end(), [&](std::uint32_t value) { return range.hold(*read(text(value))); });
-  return {static_cast<std::uint32_t>(begin - all.values.begin()), static_cast<std::uint32_t>(end - all.values.begin())};
-}
-
-template <class T, class Read>
-void value_column::select_range(const sorted_range& all, const bounds<T>& range, Read read, row_collector& out) const {
-  const auto [begin, end] = find_range(all, range, read);
-  all.rows.select(all.rows_before(begin), all.rows_before(end), out);
-}
-
-std::optional<std::pair<std::uint32_t, std::uint32_t>> value_column::places_within(const sorted_range& all, const predicate& test) const {
-  constexpr std::pair<std::uint32_t, std::uint32_t> none;
-  if (const auto* number = std::get_if<in_number_range>(&test)) return &all == &numbers_ ? find_range(all, number->range, number_in) : none;
-  if (const auto* time = std::get_if<in_time_range>(&test)) return &all == &times_ ? find_range(all, time->range, time_in) : none;
-  return std::nullopt;
-}
-
-bool value_column::select_by(const is_one_of& test, row_collector& out) const {
-  for (const auto& wanted : test.set.texts()) select_text(wanted, out);
-  return true;
-}
-
-bool value_column::select_by(const in_number_range& test, row_collector& out) const { return select_range(numbers_, test.range, number_in, out), true; }
-
-bool value_column::select_by(const in_time_range& test, row_collector& out) const { return select_range(times_, test.range, time_in, out), true; }
 
 template <class Area>
 bool value_column::select_by(const is_within<Area>& test, row_collector& out) const {

@@ -84,8 +84,8 @@ class value_column {
   std::uint32_t values() const { return static_cast<std::uint32_t>(text_ends_.size()); }
   /// Compact JSON, or a word. `json_parser::padding` bytes follow it.
   std::string_view text(std::uint32_t value) const;
-  /// None unless it is a number or a time.
-  std::optional<long double> order_key_of(std::uint32_t value) const;
+  /// None unless it is a number or a time that an index of this type holds.
+  std::optional<long double> order_key_of(std::uint32_t value, index_type type = index_type::none) const;
   /// Its rows, ascending, perhaps in `buffer`. A row repeats if its array repeats the value.
   std::span<const std::uint32_t> postings(std::uint32_t value, std::vector<std::uint32_t>& buffer) const;
   column_cache& cache() const { return *cache_; }
@@ -100,8 +100,7 @@ class value_column {
   void select(std::uint32_t value, row_collector& out) const;
   template <class T, class Read>
   std::pair<std::uint32_t, std::uint32_t> find_range(const sorted_range& all, const bounds<T>& range, Read read) const;
-  template <class T, class Read>
-  void select_range(const sorted_range& all, const bounds<T>& range, Read read, row_collector& out) const;
+  void note_floats();
   bool select_by(const is_one_of& test, row_collector& out) const;
   bool select_by(const in_number_range& test, row_collector& out) const;
   bool select_by(const in_time_range& test, row_collector& out) const;
@@ -120,6 +119,7 @@ class value_column {
   std::vector<place> places_;
   bool several_strings_ = false;  ///< words: some row has
   bool leap_second_ = false;
+  bool whole_floats_ = false, fractions_ = false;  ///< some float is a whole number; some is not
   std::unique_ptr<column_cache> cache_ = std::make_unique<column_cache>();
 };
 

@@ -3,6 +3,8 @@
 #include <map>
 
 #include "storage/payload/column_cache.hpp"
+#include "storage/payload/uuid.hpp"
+#include "storage/payload/value_text.hpp"
 #include "storage/shard/candidate_rows.hpp"
 #include "storage/text/row_set.hpp"
 
@@ -23,6 +25,35 @@ facet_type facet_type_of(std::string_view json) {
     return facet_type::other;
   return negative ? facet_type::negative : facet_type::natural;
 }
+
+/// How an index of this type lists the value: `json` itself, another spelling in `buffer`, or "" if not at all.
+std::string_view facet_spelling(std::string_view json, index_type index, std::string& buffer) {
+  const auto type = facet_type_of(json);
+  if (index == index_type::keyword) return type == facet_type::string ? json : "";
+  if (index == index_type::boolean) return type == facet_type::boolean ? json : "";
+  if (index == index_type::uuid) {
+    if (type != facet_type::string) return {};
+    const auto text = json.substr(1, json.size() - 2);
+    const auto uuid = canonical_uuid(text);
+    if (!uuid || *uuid == text) return uuid ? json : "";
+    return buffer = '"' + *uuid + '"';
+  }
+  if (index != index_type::integer) return type == facet_type::other ? "" : json;
+  if (type == facet_type::natural || type == facet_type::negative) return json;
+  const auto whole = value_text::whole_number_in(json);
+  if (!whole) return {};
+  return buffer = std::to_string(static_cast<std::int64_t>(*whole));
+}
+
+/// Counts values that have no ordinals, or several.
+struct facet_tally {
+  std::uint64_t points = 0;
+  std::uint32_t last_row = 0;
+  void count_once(std::uint32_t row) {
+    if (points == 0 || last_row != row) *this = {points + 1, row};
+  }
+};
+using facet_tallies = std::map<std::string, facet_tally>;
 
 /// Valid until `parser` is used again.
 std::string_view unquoted(std::string_view json, json_parser& parser) {
@@ -48,7 +79,8 @@ facet_list merge_facets(const facet_list& a, const facet_list& b) {
 
 class facet_counter {
  public:
-  facet_counter(const payload_path& key, const filter& accept) : key_(key), accepts_(&accept, evaluations_) {}
+  facet_counter(const payload_path& key, const filter& accept, index_type type)
+      : key_(key), type_(type), accepts_(&accept, evaluations_) {}
 
   void add(const searched_part& part) {
     work_limit::check();
@@ -66,9 +98,9 @@ class facet_counter {
       const auto& column = *block.values;
       if (column.values() == 0 || block.first >= part.count()) continue;
       if (all_match && block.end <= part.count())
-        add_counts(column, *column.cache().live_counts(column, dead));
+        add_block(part, block, listed(column, *column.cache().live_counts(column, dead)));
       else
-        add_matches(part, block);
+        add_block(part, block, matches(part, block));
     }
   }
 
@@ -87,21 +119,67 @@ class facet_counter {
     if (const auto size = list.size(); size != 0) lists_.emplace(size, std::move(list));
   }
 
-  static void append(facet_list& list, std::string_view value, std::uint64_t points) {
-    if (facet_type_of(value) != facet_type::other) list.push_back({value, points});
+  void add_tallies(facet_tallies counted) {
+    const auto tallies = std::make_shared<const facet_tallies>(std::move(counted));
+    facet_list list;
+    for (const auto& [value, seen] : *tallies) list.push_back({value, seen.points});
+    owners_.push_back(tallies);
+    add_list(std::move(list));
   }
 
-  void add_counts(const value_column& column, const std::vector<std::uint32_t>& counts) {
+  /// `stored` counts the block's values as the payloads spell them.
+  void add_block(const searched_part& part, const column_block& block, facet_list stored) {
+    facet_tallies respelled;
+    bool merges = false;
+    std::size_t kept = 0, seen = 0;
+    for (const auto& one : stored) {
+      if (++seen % facet_values_per_check == 0) work_limit::check();
+      const auto value = facet_spelling(one.value, type_, buffer_);
+      if (value.data() == one.value.data()) {
+        stored[kept++] = one;
+      } else if (!value.empty()) {
+        auto& sum = respelled[std::string(value)].points;
+        merges |= sum != 0;
+        sum += one.points;
+      }
+    }
+    stored.resize(kept);
+    merges = merges || std::ranges::any_of(respelled, [&](const auto& one) {
+               return std::ranges::binary_search(stored, std::string_view(one.first), {}, &facet_count::value);
+             });
+    if (merges && !block.values->cache().by_row(*block.values).single_valued()) return add_by_row(part, block);
+    add_list(std::move(stored));
+    if (!respelled.empty()) add_tallies(std::move(respelled));
+  }
+
+  /// For a block in which one row may have several spellings of a value.
+  void add_by_row(const searched_part& part, const column_block& block) {
+    facet_tallies tallies;
+    const auto& by_row = block.values->cache().by_row(*block.values);
+    candidate_rows(part).for_each(block.first, block.end, [&](std::uint32_t row) {
+      work_limit::check();
+      if (!accepts_(part, row)) return;
+      for (const auto ordinal : by_row.of(row)) tally(tallies, block.values->text(ordinal), row);
+    });
+    add_tallies(std::move(tallies));
+  }
+
+  void tally(facet_tallies& tallies, std::string_view json, std::uint32_t row) {
+    if (const auto value = facet_spelling(json, type_, buffer_); !value.empty())
+      tallies[std::string(value)].count_once(row);
+  }
+
+  static facet_list listed(const value_column& column, const std::vector<std::uint32_t>& counts) {
     facet_list list;
     list.reserve(counts.size());
     for (std::uint32_t ordinal = 0; ordinal < counts.size(); ++ordinal) {
       if (ordinal % facet_values_per_check == 0) work_limit::check();
-      if (counts[ordinal] != 0) append(list, column.text(ordinal), counts[ordinal]);
+      if (counts[ordinal] != 0) list.push_back({column.text(ordinal), counts[ordinal]});
     }
-    add_list(std::move(list));
+    return list;
   }
 
-  void add_matches(const searched_part& part, const column_block& block) {
+  facet_list matches(const searched_part& part, const column_block& block) {
     // With so many values per match, a counter for each value costs more than a tree of those that occur.
     constexpr std::size_t sparse_ratio = 64;
     const auto& column = *block.values;
@@ -118,21 +196,17 @@ class facet_counter {
       std::map<std::uint32_t, std::uint32_t> counts;
       count_into(counts);
       facet_list list;
-      for (const auto& [ordinal, points] : counts) append(list, column.text(ordinal), points);
-      add_list(std::move(list));
-    } else {
-      std::vector<std::uint32_t> counts(column.values());
-      count_into(counts);
-      add_counts(column, counts);
+      for (const auto& [ordinal, points] : counts) list.push_back({column.text(ordinal), points});
+      return list;
     }
+    std::vector<std::uint32_t> counts(column.values());
+    count_into(counts);
+    return listed(column, counts);
   }
 
   /// For a segment that has no index of the key.
   void add_payloads(const searched_part& part) {
-    struct tally {
-      std::uint32_t points = 0, last_row = 0;
-    };
-    const auto tallies = std::make_shared<std::map<std::string, tally>>();
+    facet_tallies tallies;
     json_parser parser;
     candidate_rows(part).for_each(0, part.count(), [&](std::uint32_t row) {
       work_limit::check();
@@ -140,21 +214,18 @@ class facet_counter {
       if (payload.empty() || !accepts_(part, row)) return;
       count_payloads_parsed(1);
       const auto count = [&](const json_value& value) {
-        if (!value.is_string() && !value.is_integer() && !value.is_bool()) return false;
-        auto& seen = (*tallies)[value.to_text()];
-        if (seen.points == 0 || seen.last_row != row) seen = {seen.points + 1, row};
+        if (!value.is_object() && !value.is_array()) tally(tallies, value.to_text(), row);
         return false;
       };
       if (const auto root = parser.parse(payload))
         key_.any(*root, [&](const json_value& value) { return any_element(value, count); });
     });
-    facet_list list;
-    for (const auto& [value, seen] : *tallies) list.push_back({value, seen.points});
-    owners_.push_back(tallies);
-    add_list(std::move(list));
+    add_tallies(std::move(tallies));
   }
 
   const payload_path& key_;
+  const index_type type_;
+  std::string buffer_;
   std::uint64_t evaluations_ = 0;
   row_acceptor accepts_;
   std::multimap<std::size_t, facet_list> lists_;  ///< by length
@@ -163,8 +234,8 @@ class facet_counter {
 
 }  // namespace
 
-facet_counts count_facet(shard_view::views shards, const payload_path& key, const filter& accept) {
-  facet_counter counter(key, accept);
+facet_counts count_facet(shard_view::views shards, const payload_path& key, const filter& accept, index_type type) {
+  facet_counter counter(key, accept, type);
   for (const auto& part : matching_parts(shards, accept)) counter.add(part);
   return counter.take();
 }

@@ -19,8 +19,10 @@ struct facet_counts {
   std::vector<std::shared_ptr<const void>> owners;  ///< of the texts
 };
 
-/// Of shards that are here. A point counts once for each of its distinct values.
-facet_counts count_facet(shard_view::views shards, const payload_path& key, const filter& accept);
+/// Of shards that are here. A point counts once for each of its distinct values. With a `type`, they are those that
+/// such an index holds, in one spelling each.
+facet_counts count_facet(shard_view::views shards, const payload_path& key, const filter& accept,
+                         index_type type = index_type::none);
 
 /// The most frequent first. Ties ascend by value: strings, then integers, then booleans.
 std::vector<facet_count> most_frequent(std::span<const facet_count> values, std::size_t limit);

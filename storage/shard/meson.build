@@ -14,4 +14,4 @@ shard_lib = static_library('waggle_shard',
   custom_target(kwargs: core_unit, output: 'seal_policy.unity.cpp', input: ['seal_policy.cpp', 'shard_jobs.cpp', 'write_pace.cpp']),
   custom_target(kwargs: core_unit, output: 'matching_rows.unity.cpp', input: ['key_counts.cpp', 'matching_rows.cpp']),
   dependencies: [segment_dep], include_directories: root_inc)
-shard_dep = declare_dependency(link_with: shard_lib, dependencies: [segment_dep])
+shard_dep = declare_dependency(link_with: shard_lib, dependencies: [schema_dep, segment_dep])

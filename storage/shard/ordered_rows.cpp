@@ -169,7 +169,8 @@ class order_merge {
     if (column.has_leap_second() || (selected && selected->is_list())) return scan_column(part, block);
     const auto budget = selected ? selected->count * skips_per_lookup : std::numeric_limits<std::size_t>::max();
     for (const auto* sorted : {&column.numbers(), &column.times()}) {
-      if (sorted->values.empty()) continue;
+      const bool of_its_type = (sorted == &column.times()) == (query_.type == index_type::datetime);
+      if (sorted->values.empty() || (query_.type != index_type::none && !of_its_type)) continue;
       cursor c{&part, &block, sorted, 0, static_cast<std::uint32_t>(sorted->values.size()), budget};
       if (query_.start_from) seek(c, *query_.start_from);
       narrow_to_filter(c);
@@ -213,7 +214,8 @@ class order_merge {
   }
 
   void advance(cursor& c) {
-    offer_head(c);
+    if (query_.type != index_type::integer || c.block->values->order_key_of(c.sorted->values[head(c)], query_.type))
+      offer_head(c);
     if (c.budget == 0) return scan_column(*c.part, *c.block);
     query_.descending ? --c.end : ++c.first;
     if (c.first == c.end) return;
@@ -261,7 +263,7 @@ class order_merge {
     const auto& by_row = column.cache().by_row(column);
     scan(part, block.first, block.end, [&](std::uint32_t row, const auto& add) {
       for (const auto ordinal : by_row.of(row))
-        if (const auto key = column.order_key_of(ordinal)) add(*key);
+        if (const auto key = column.order_key_of(ordinal, query_.type)) add(*key);
     });
   }
 
@@ -275,7 +277,7 @@ class order_merge {
       if (payload.empty()) return;
       count_payloads_parsed(1);
       if (const auto root = parser.parse(payload))
-        for (const auto key : order_keys(*root, query_.key)) add(key);
+        for (const auto key : order_keys(*root, query_.key, query_.type)) add(key);
     });
   }
 

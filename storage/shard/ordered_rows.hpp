@@ -15,6 +15,7 @@ struct order_query {
   bool descending = false;
   std::optional<long double> start_from;  ///< inclusive; values before it do not count
   bool every_value = false;               ///< a row appears once per distinct value, and not only at its first
+  index_type type = index_type::none;     ///< only values of this type count
 };
 
 struct ordered_row : found_row {

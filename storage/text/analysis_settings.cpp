@@ -53,12 +53,6 @@ result<void> read_stop_words(const json_value& setting, text_analysis& analysis)
   return {};
 }
 
-json_value noted_analysis(json_parser& parser, std::string_view notes) {
-  if (notes.empty()) return {};
-  const auto root = parser.parse(notes);
-  return root ? (*root)["text_analysis"] : json_value();
-}
-
 }  // namespace
 
 result<text_analysis> read_text_analysis(const json_value& settings) {
@@ -95,21 +89,6 @@ std::string complete_text_analysis(const json_value& settings) {
   w.member("accent_folding", folding.is_bool() ? folding.as_bool() : given);
   w.member_raw("stop_words", stop_words.missing() ? "false" : stop_words.to_text()).end_object();
   return out;
-}
-
-text_analysis text_analysis_in(std::string_view notes) {
-  json_parser parser;
-  const auto settings = noted_analysis(parser, notes);
-  if (settings.missing()) return {};
-  // Notes can come from an uploaded backup, which nothing has validated.
-  auto analysis = read_text_analysis(settings);
-  return analysis ? std::move(*analysis) : text_analysis();
-}
-
-std::string complete_text_analysis_in(std::string_view notes) {
-  json_parser parser;
-  const auto settings = noted_analysis(parser, notes);
-  return complete_text_analysis(settings.missing() || read_text_analysis(settings) ? settings : json_value());
 }
 
 }  // namespace waggle

@@ -16,8 +16,4 @@ result<text_analysis> read_text_analysis(const json_value& settings);
 /// Valid settings with every member. Missing ones are those of a collection that has none.
 std::string complete_text_analysis(const json_value& settings);
 
-/// The same two for a collection with these notes.
-text_analysis text_analysis_in(std::string_view notes);
-std::string complete_text_analysis_in(std::string_view notes);
-
 }  // namespace waggle

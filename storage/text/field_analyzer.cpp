@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
+#include <mutex>
 #include <utility>
 
 #include "base/json.hpp"
@@ -20,11 +22,13 @@ struct analyzer_options {
   tokenizer_kind kind = tokenizer_kind::word;
   bool lowercase = true;
   bool ascii_folding = false;
+  bool drops_accents = false;
   std::uint64_t min_length = 0;  ///< in code points
   std::uint64_t max_length = std::numeric_limits<std::uint64_t>::max();
   std::vector<std::string> stopwords;  ///< sorted
-  std::string stemmer_language;        ///< empty: no stemming
-  std::string language;                ///< empty: no rules of a language
+  std::vector<const std::vector<std::string>*> built_in_stopwords;
+  std::string stemmer_language;  ///< empty: no stemming
+  std::string language;          ///< empty: no rules of a language
 };
 
 failure invalid_option(std::string_view name, std::string_view reason) {
@@ -71,6 +75,23 @@ result<void> read_token_lengths(const json_value& schema, analyzer_options& out)
   return {};
 }
 
+/// All analyzers share them, so that a schema takes memory in proportion to its text.
+const std::vector<std::string>& sorted_stopwords(const stopword_list& list, bool ascii_folding) {
+  static std::mutex mutex;
+  static std::map<std::pair<std::string_view, bool>, std::vector<std::string>> known;
+  const std::lock_guard lock(mutex);
+  auto& kept = known[{list.language, ascii_folding}];
+  if (!kept.empty()) return kept;
+  std::vector<std::string> words;
+  auto add = [&](std::string_view word) {
+    auto& token = words.emplace_back(word);
+    if (ascii_folding) fold_token_to_ascii(token);
+  };
+  split_text(list.words, token_separator::whitespace, add);
+  std::ranges::sort(words);
+  return kept = std::move(words);
+}
+
 result<void> add_stopwords_of(const json_value& language, analyzer_options& out) {
   if (!language.is_string()) return invalid_option("stopwords.languages", "must be an array of names");
   const auto lists = stopword_lists();
@@ -83,11 +104,7 @@ result<void> add_stopwords_of(const json_value& language, analyzer_options& out)
     for (const auto& list : lists) reason.append(" ").append(list.language).append(",");
     return unsupported_option("stopwords", reason + " or give the words in stopwords.custom");
   }
-  auto add = [&out](std::string_view word) {
-    auto& token = out.stopwords.emplace_back(word);
-    if (out.ascii_folding) fold_token_to_ascii(token);
-  };
-  split_text(found->words, token_separator::whitespace, add);
+  out.built_in_stopwords.push_back(&sorted_stopwords(*found, out.ascii_folding));
   return {};
 }
 
@@ -178,7 +195,19 @@ class field_analyzer final : public text_analyzer {
   bool matches_prefixes() const override { return options_.kind == tokenizer_kind::prefix; }
   std::string_view schema() const override { return schema_; }
 
+  std::shared_ptr<const text_analyzer> with_accents() const override {
+    if (!options_.drops_accents) return nullptr;
+    auto options = options_;
+    options.drops_accents = false;
+    return std::make_shared<field_analyzer>(std::move(options), schema_ + " with accents");
+  }
+
  private:
+  bool is_stopword(const std::string& token) const {
+    const auto has_it = [&token](const auto* list) { return std::ranges::binary_search(*list, token); };
+    return has_it(&options_.stopwords) || std::ranges::any_of(options_.built_in_stopwords, has_it);
+  }
+
   /// Returns false if the token is dropped.
   bool normalize(std::string& token, input kind) const {
     if (options_.ascii_folding) fold_token_to_ascii(token);
@@ -188,7 +217,11 @@ class field_analyzer final : public text_analyzer {
       for (std::string_view noun = token; strip_korean_particle(noun);) token.resize(noun.size());
     // In a prefix query, a stopword may be the start of a longer word.
     const bool incomplete = matches_prefixes() && kind == input::query;
-    if (!incomplete && std::ranges::binary_search(options_.stopwords, token)) return false;
+    if (!incomplete && is_stopword(token)) return false;
+    if (options_.drops_accents) {
+      drop_token_accents(token);
+      if (is_stopword(token)) return false;
+    }
     if (!options_.stemmer_language.empty()) stem_token(token, options_.stemmer_language);
     std::uint64_t length = 0;
     for (std::size_t i = 0; i < token.size(); ++i) {
@@ -212,6 +245,8 @@ result<std::shared_ptr<const text_analyzer>> make_field_analyzer(const json_valu
   // The flags come first: the tokenizer and the stopwords depend on `lowercase`.
   for (const auto read : {read_flags, read_tokenizer, read_token_lengths, read_stopwords, read_language, read_stemmer})
     if (const auto done = read(schema, options); !done) return done.error();
+  // The rules and the stemmer of a `language` need its letters.
+  options.drops_accents = options.kind == tokenizer_kind::multilingual && options.language.empty();
   return std::shared_ptr<const text_analyzer>(std::make_shared<field_analyzer>(std::move(options), schema.to_text()));
 }
 

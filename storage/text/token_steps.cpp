@@ -2,9 +2,11 @@
 
 #include <libstemmer.h>
 #include <unicode/locid.h>
+#include <unicode/normalizer2.h>
 #include <unicode/translit.h>
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
+#include <unicode/uscript.h>
 #include <unicode/utf8.h>
 
 #include <algorithm>
@@ -101,6 +103,31 @@ void fold_token_to_ascii(std::string& token) {
   std::string folded;
   for (std::size_t at = 0; at < token.size();) folded += folder.fold(next_code_point(token, at));
   token = std::move(folded);
+}
+
+void drop_token_accents(std::string& token) {
+  if (is_ascii_token(token)) return;
+  UErrorCode status = U_ZERO_ERROR;
+  const auto* decomposer = icu::Normalizer2::getNFDInstance(status);
+  if (U_FAILURE(status)) throw std::runtime_error(std::string("ICU cannot load NFD: ") + u_errorName(status));
+  icu::UnicodeString plain, parts;
+  bool drops = false;  // decided by the last letter
+  for (std::size_t at = 0; at < token.size();) {
+    auto c = next_code_point(token, at);
+    if (u_charType(c) == U_NON_SPACING_MARK) {
+      if (!drops) plain.append(c);
+      continue;
+    }
+    const auto script = uscript_getScript(c, &status);
+    drops = script == USCRIPT_LATIN || script == USCRIPT_GREEK || script == USCRIPT_ARABIC || script == USCRIPT_HEBREW;
+    if (drops && decomposer->getDecomposition(c, parts)) c = parts.char32At(0);
+    if (c == U'æ' || c == U'œ')
+      plain.append(c == U'æ' ? u'a' : u'o').append(u'e');
+    else
+      plain.append(c);
+  }
+  token.clear();
+  plain.toUTF8String(token);
 }
 
 bool has_stemmer(const std::string& language) { return stemmer_for(language) != nullptr; }

@@ -17,6 +17,9 @@ void split_text(std::string_view text, token_separator separator, word_sink sink
 void lowercase_token(std::string& token);
 /// Replaces the Latin letters and the punctuation that have an ASCII equivalent: "Straße" becomes "Strasse".
 void fold_token_to_ascii(std::string& token);
+/// For a lowercase token: Latin, Greek, Arabic and Hebrew letters lose their combining marks, and æ and œ become two
+/// letters. Strokes, as in ø, stay.
+void drop_token_accents(std::string& token);
 
 /// `language` is an English name or an ISO 639 code, in lowercase.
 bool has_stemmer(const std::string& language);

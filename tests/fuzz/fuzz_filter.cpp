@@ -27,8 +27,6 @@ void ask(const filter& f, const filter& negated, std::string_view id, std::strin
   require(f.matches(id, std::string_view(padded).substr(0, payload.size()), true) == held, "in place as in a copy");
   require(negated.matches(id, payload, false) != held, "must_not is the opposite");
   require(!f.matches_all() || held, "a filter that matches all does");
-  if (const auto* only = f.has_id_only())
-    require(held == std::binary_search(only->begin(), only->end(), id), "has_id_only is the whole truth");
   if (const auto* bound = f.has_id_bound(); bound && held)
     require(std::find(bound->begin(), bound->end(), id) != bound->end(), "has_id_bound bounds");
 }

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "actors/operations/example_scores.hpp"
-#include "actors/operations/filter_dialect.hpp"
 #include "actors/operations/payload_parts.hpp"
 #include "fuzz.hpp"
 #include "net/qdrant/form_data.hpp"
@@ -84,7 +83,7 @@ void check_query(const json_value& root, qdrant::query_form form, const std::str
   const auto indexed = strict->check_graph_use(root, catalog_with(name));
   require(indexed || indexed.error().code == ec::validation_error, "strict mode refuses with 400");
   require(qdrant::request_cost(qdrant::kind_of(form), root) >= 1, "no request is free");
-  auto collection = qdrant::qdrant_filter_context("");
+  auto collection = collection_schema().filters(filter_dialect::qdrant);
   collection.vector_name = name;
   auto request = qdrant::read_query(root, form, collection, catalog_with(name));
   if (!request) return;

@@ -9,7 +9,7 @@ SUBPROJECTS = ["base", "auth", "config", "metrics"]
 # What every service builds on.
 CORE = [*SUBPROJECTS, "storage", "storage/*", "cluster/control", "actors/runtime", "actors/protocol", "actors/data", "actors/client"]
 # The value types that an API decodes and encodes. No folder of net/ may include storage/kv.
-API = [*SUBPROJECTS, "storage", "storage/apply", "storage/index", "storage/json", "storage/payload", "storage/text", "net/http"]
+API = [*SUBPROJECTS, "storage", "storage/apply", "storage/index", "storage/json", "storage/payload", "storage/schema", "storage/text", "net/http"]
 
 # Who may include whom: leaves first. A folder may include itself and what stands in its row.
 DIRECTIONS = {
@@ -26,6 +26,7 @@ DIRECTIONS = {
     "storage/log": ["base", "storage"],
     "storage/payload": ["base", "storage"],
     "storage/text": ["base", "storage"],
+    "storage/schema": ["base", "storage", "storage/payload", "storage/text"],
     "storage/index": ["base", "storage"],
     "storage/segment": ["base", "storage", "storage/seal", "storage/index", "storage/text", "storage/payload"],
     "storage/shard": ["base", "storage", "storage/segment", "storage/index", "storage/text", "storage/payload"],

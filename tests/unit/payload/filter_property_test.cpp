@@ -32,8 +32,6 @@ TEST_CASE("filter: agrees with the naive evaluator on random filters and payload
         RC_FAIL((expected ? "must match: " : "must not match: ") + filter_text + " on " + payload_text + " as " +
                 std::string(id));
       if (f->matches_all()) RC_ASSERT(expected);
-      if (const auto* ids = f->has_id_only())
-        RC_ASSERT(expected == (std::find(ids->begin(), ids->end(), id) != ids->end()));
       if (const auto* ids = f->has_id_bound(); ids && expected)
         RC_ASSERT(std::find(ids->begin(), ids->end(), id) != ids->end());
       ++(expected ? yes : no);

@@ -410,23 +410,19 @@ TEST_CASE("filter: empty filters match all and say so, however they are wrapped"
 TEST_CASE("filter: what a planner may know") {
   using ids = std::vector<std::string>;
   const auto only = test::parse_filter(R"({"must":[{"has_id":["b",10,"a","b"]}]})");
-  REQUIRE(only->has_id_only());
-  CHECK(*only->has_id_only() == ids{"10", "a", "b"});
+  REQUIRE(only->has_id_bound());
   CHECK(*only->has_id_bound() == ids{"10", "a", "b"});
   const auto more = test::parse_filter(R"({"must":[{"key":"a","match":{"value":1}},{"has_id":["a"]}]})");
-  CHECK_FALSE(more->has_id_only());
   REQUIRE(more->has_id_bound());
   CHECK(*more->has_id_bound() == ids{"a"});
   for (const std::string_view text : {"{}", R"({"should":[{"has_id":["a"]}]})", R"({"must_not":[{"has_id":["a"]}]})",
                                       R"({"must":[{"key":"a","match":{"value":1}}]})"}) {
     CAPTURE(text);
-    CHECK_FALSE(test::parse_filter(text)->has_id_only());
     CHECK_FALSE(test::parse_filter(text)->has_id_bound());
   }
   for (const std::string_view beside : {R"("should":[{"has_id":["a"]}])", R"("must_not":[{"has_id":["b"]}])",
                                         R"("min_should":{"conditions":[{"has_id":["a"]}],"min_count":1})"}) {
     const auto f = test::parse_filter(R"({"must":[{"has_id":["a"]}],)" + std::string(beside) + "}");
-    CHECK_FALSE(f->has_id_only());
     CHECK(f->has_id_bound());
   }
 }

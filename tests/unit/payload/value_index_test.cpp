@@ -221,8 +221,7 @@ TEST_CASE("rows by value: times, places and words of which each row has its own;
 
 TEST_CASE("rows by value: no filter reads a payload for a declared index") {
   const auto all = numbered(3000);
-  const auto declared = declared_indexes(R"({"indexes":{"n":"integer","kind":{"type":"text"},"no path[":"bool"}})", test::words);
-  REQUIRE(declared == std::vector<declared_index>{{"n"}, {"kind", test::words}, {"no path["}});
+  const std::vector<declared_index> declared{{"n"}, {"kind", test::words}, {"no path["}};
   std::size_t read = 0;
   const value_index index(all.rows(), [&](std::uint32_t row) { return ++read, all.at(row); }, 1 << 24);
   CHECK_FALSE(index.declare(declared, std::atomic<bool>(true)));

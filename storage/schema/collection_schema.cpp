@@ -1,0 +1,59 @@
+#include "storage/schema/collection_schema.hpp"
+
+#include "storage/schema/notes_document.hpp"
+#include "storage/schema_cell.hpp"
+#include "storage/text/analysis_settings.hpp"
+#include "storage/text/analyzer.hpp"
+#include "storage/text/field_analyzer.hpp"
+
+namespace waggle {
+
+collection_schema::collection_schema(std::string_view notes) {
+  const notes_document stored(notes);
+  native_.words = &word_tokens;
+  if (const auto name = stored["vector"]; name.is_string()) native_.vector_name = name.as_string();
+  vector_deleted_ = stored["vector_deleted"].is_bool();
+  if (const auto model = stored["embedding_model"]; model.is_string()) embedding_model_ = model.as_string();
+
+  json_value valid_analysis;
+  if (const auto settings = stored["text_analysis"]; !settings.missing())
+    if (auto read = read_text_analysis(settings)) {
+      analysis_ = std::move(*read);
+      valid_analysis = settings;
+    }
+  analysis_settings_ = complete_text_analysis(valid_analysis);
+
+  auto indexes = read_payload_indexes(stored["indexes"], native_.words, &make_field_analyzer);
+  declared_.reserve(indexes.size());
+  for (const auto& index : indexes) declared_.push_back({index->key, index->tokens});
+  qdrant_ = {native_.words, native_.vector_name, filter_dialect::qdrant, &make_field_analyzer,
+             index_set(std::move(indexes))};
+  qdrant_0_2_ = qdrant_;
+  qdrant_0_2_.dialect = filter_dialect::qdrant_0_2;
+  strict_ = strict_limits::read(stored["params"]);
+}
+
+const filter_context& collection_schema::filters(filter_dialect dialect) const {
+  if (dialect == filter_dialect::native) return native_;
+  return dialect == filter_dialect::qdrant ? qdrant_ : qdrant_0_2_;
+}
+
+bool collection_schema::is_compact() const {
+  constexpr std::size_t bytes_max = 1U << 20U, index_bytes = 800;
+  constexpr std::size_t option_growth = 10;  // a stopword of one letter becomes a string
+  std::size_t bytes = 0;
+  for (const auto& index : qdrant_.indexes.all())
+    bytes +=
+        index_bytes + index->path.steps().size() * sizeof(payload_path::step) + option_growth * index->schema.size();
+  return bytes <= bytes_max;
+}
+
+std::shared_ptr<const collection_schema> schema_cell::get(std::string_view notes) const {
+  auto schema = kept_.load();
+  if (schema) return schema;
+  schema = std::make_shared<const collection_schema>(notes);
+  if (schema->is_compact()) kept_.store(schema);
+  return schema;
+}
+
+}  // namespace waggle

@@ -1,0 +1,49 @@
+#pragma once
+// What a collection's notes mean for requests and shards (ADR 0107). `collection_reader::schema` parses it once per
+// change of the catalog. It holds no metadata. Immutable; any thread.
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/payload/declared_index.hpp"
+#include "storage/payload/filter_context.hpp"
+#include "storage/schema/strict_limits.hpp"
+#include "storage/text/analysis.hpp"
+
+namespace waggle {
+
+class collection_schema {
+ public:
+  /// Notes can come from an uploaded backup, which nothing has validated: what is malformed gets its default.
+  explicit collection_schema(std::string_view notes = {});
+
+  /// Of the default vector; "" if it has none.
+  const std::string& vector_name() const { return native_.vector_name; }
+  /// Its dimension then stays in the configuration.
+  bool default_vector_deleted() const { return vector_deleted_; }
+  /// Of its provider when it was created; "" if that is not known.
+  const std::string& embedding_model() const { return embedding_model_; }
+  const text_analysis& analysis() const { return analysis_; }
+  /// The settings of `analysis` as JSON, with every member.
+  const std::string& analysis_settings() const { return analysis_settings_; }
+
+  const filter_context& filters(filter_dialect dialect = filter_dialect::native) const;
+  const std::vector<declared_index>& declared_indexes() const { return declared_; }
+  /// Null unless strict mode is enabled.
+  const strict_limits* strict() const { return strict_.get(); }
+
+  /// False if it takes several times the memory of the largest notes, as thousands of indexes do.
+  bool is_compact() const;
+
+ private:
+  filter_context native_, qdrant_, qdrant_0_2_;
+  std::vector<declared_index> declared_;
+  bool vector_deleted_ = false;
+  std::string embedding_model_, analysis_settings_;
+  text_analysis analysis_;
+  std::shared_ptr<const strict_limits> strict_;
+};
+
+}  // namespace waggle

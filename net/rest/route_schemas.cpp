@@ -3,6 +3,8 @@
 #include <map>
 #include <string>
 
+#include "net/rest/main_schemas.hpp"
+
 namespace waggle::rest {
 namespace {
 
@@ -27,7 +29,6 @@ constexpr named_schema named[] = {
     {"CollectionSize", "{total: string, total_bytes: integer, index: string, index_bytes: integer, payload: string, payload_bytes: integer}"},
     {"Hnsw", "{m?: integer, ef_construction|ef_construct?: integer, ef_search?: integer}"},
     {"TextAnalysis", "{language?: string, tokenizer?: \"standard\" | \"code\" | \"basic\", accent_folding?: boolean, stop_words?: boolean | [string]}"},
-    {"Rerank", "{provider?: string, candidates?: integer, field?: string, query?: string}"},
     {"IndexingStatus", "{status: string, progress: number, total_documents: integer, processed_documents: integer, errors: integer, start_time: string | null, end_time: string | null}"},
     {"NewCollection", "{name: string, dimension|size?: integer, metric|similarity_metric|distance?: \"cosine\" | \"euclidean\" | \"dot\" | \"manhattan\", description?: string, embedding_provider?: string,"
      " text_analysis?: TextAnalysis, named_vectors?: object, datatype?: \"float32\" | \"float16\" | \"uint8\", optional_vector?: boolean,"
@@ -44,10 +45,6 @@ constexpr named_schema named[] = {
     {"NewText", "{id|client_id?: Id, text: string, metadata|payload?: object, expires_at?: integer | null, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer, public_key?: null}"},
     {"ChangedVector", "{" WAGGLE_CHANGING "}"},
     {"BatchOptions", "{atomic?: boolean}"},
-    {"NewPoint", "{id?: Id, vector|data?: [number], embedding?: [number], text?: string, payload|metadata?: object | null, sparse?: SparseVector, named_vectors?: object, expires_at?: integer | null}"},
-    {"Upsert", "{points?: [NewPoint], batch?: {ids: [Id], vectors: [[number]], payloads?: [object | null]}, auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}"},
-    {"Upserted", "{status: string, operation_id: integer, inserted: integer, updated: integer, collection: string, result: {status: string, operation_id: integer}, time: number,"
-     " ids?: [string], warnings?: [string]}"},
     {"Batch", "{collection: string, success: boolean, operation: string, count: integer, inserted?: integer, updated?: integer, deleted?: integer, failed: integer, total_operations: integer,"
      " successful_operations: integer, failed_operations: integer, duration_ms: number, errors: [string], results: [BatchItem], warnings?: [string]}"},
     {"BatchItem", "{index: integer, status: string, id?: string, client_id?: string, vector_ids?: [string], vectors_created?: integer, chunked?: boolean, error?: string, error_type?: string}"},
@@ -55,12 +52,6 @@ constexpr named_schema named[] = {
     {"ByFilter", "{scanned: integer, matched: integer, deleted?: integer, updated?: integer, results: [{id: string, status: string}]}"},
     // searches
     {"Filter", "{must?: any, should?: any, must_not?: any, min_should?: {conditions: [object], min_count: integer}}"},
-    {"Query", "only {text?: string, vector?: AnyVector, using?: string, sparse?: SparseVector, sparse_using?: string, mode?: QueryMode, alpha?: number, filter?: Filter,"
-     " limit?: integer, offset?: integer, threshold?: number, rerank?: boolean | Rerank, diversity?: number, group_by?: string, group_size?: integer,"
-     " with_payload?: boolean | [string], with_vector?: boolean, ef?: integer, exact?: boolean}"},
-    {"QueryMode", "\"keyword\" | \"semantic\" | \"hybrid\""},
-    {"QueryHit", "{id: string, score: number, group?: any, payload?: object, vector?: [number], named_vectors?: object, distance?: number}"},
-    {"Queried", "{results: [QueryHit], mode: QueryMode, duration_ms: number}"},
     {"Hit", "{id: string, score: number, vector?: [number], data?: [number], named_vectors?: object, payload?: object | null, metadata?: object | null}"},
     {"Found", "{results: [Hit], total: integer, total_results: integer, limit: integer, collection: string, query_type: string, query?: string | null, duration_ms: number, warnings?: [string]}"},
     {"VectorSearch", "{vector|query_vector|embedding: AnyVector, using?: string, rerank?: boolean | Rerank," WAGGLE_SEARCHING "}"},
@@ -489,7 +480,10 @@ constexpr route_schema schemas[] = {
 
 }  // namespace
 
-std::span<const named_schema> named_schemas() { return named; }
+std::span<const named_schema> named_schemas() {
+  static const auto all = with_main_schemas(named);
+  return all;
+}
 
 const route_schema& schema_of(const route& r) {
   static const auto by_route = [] {

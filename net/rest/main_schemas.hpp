@@ -1,0 +1,37 @@
+#pragma once
+// The schemas of /collections/{name}/points and /query, which every SDK follows (ADR 0112). Immutable; any thread.
+#include <span>
+#include <vector>
+
+#include "net/rest/route_schemas.hpp"
+
+namespace waggle::rest {
+
+inline std::vector<named_schema> with_main_schemas(std::span<const named_schema> others) {
+  std::vector<named_schema> all{
+      {"NewPoint",
+       "{id?: Id, vector|data?: [number], embedding?: [number], text?: string, payload|metadata?: object | null, "
+       "sparse?: SparseVector, named_vectors?: object, expires_at?: integer | null}"},
+      {"Upsert",
+       "{points?: [NewPoint], batch?: {ids: [Id], vectors: [[number]], payloads?: [object | null]}, "
+       "auto_chunk?: boolean, chunk_size?: integer, chunk_overlap?: integer}"},
+      {"Upserted",
+       "{status: string, operation_id: integer, inserted: integer, updated: integer, collection: string, "
+       "result: {status: string, operation_id: integer}, time: number, ids?: [string], warnings?: [string]}"},
+      {"Query",
+       "only {text?: string, vector?: AnyVector, using?: string, sparse?: SparseVector, sparse_using?: string, "
+       "mode?: QueryMode, alpha?: number, filter?: Filter, limit?: integer, offset?: integer, threshold?: number, "
+       "rerank?: boolean | Rerank, diversity?: number, group_by?: string, group_size?: integer, "
+       "with_payload?: boolean | [string], with_vector?: boolean, ef?: integer, exact?: boolean}"},
+      {"QueryMode", "\"keyword\" | \"semantic\" | \"hybrid\""},
+      {"QueryHit",
+       "{id: string, score: number, group?: any, payload?: object, vector?: [number], named_vectors?: object, "
+       "distance?: number}"},
+      {"Queried", "{results: [QueryHit], mode: QueryMode, duration_ms: number}"},
+      {"Rerank", "{provider?: string, candidates?: integer, field?: string, query?: string}"},
+  };
+  all.insert(all.end(), others.begin(), others.end());
+  return all;
+}
+
+}  // namespace waggle::rest

@@ -5,7 +5,7 @@ test_dep = declare_dependency(link_with: doctest_main, dependencies: doctest_dep
   compile_args: ['-Og', '-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS'])
 subdir('support')
 foreach suite : ['base', 'seal', 'kv', 'log', 'payload', 'text', 'index', 'shard', 'apply', 'raft', 'replication', 'data', 'runtime', 'audit',
-                 'auth', 'backups', 'bolt', 'config', 'graphql', 'graph', 'graph_query', 'http', 'hub', 'identity', 'mcp', 'peers', 'rest', 'tenants', 'usage', 'wagglectl', 'mock_hub']
+                 'auth', 'backups', 'bolt', 'config', 'graphql', 'graph', 'graph_query', 'http', 'hub', 'identity', 'mcp', 'peers', 'query', 'rest', 'tenants', 'usage', 'wagglectl', 'mock_hub']
   subdir('unit' / suite)
 endforeach
 subdir('sim')

@@ -18,7 +18,7 @@ result<distance_matrix> sample_distances(shard_view::views shards, const matrix_
     return fits.error();
   if (sampling.limit * std::min(request.neighbours, sampling.limit - 1) > matrix_entries_max)
     return failure::validation("limit", "times `sample` exceeds 1,000,000 distances; lower one of them");
-  auto sample = query_run(shards, true).run(sampling);
+  auto sample = query_run(shards, {.vectors = true}).run(sampling);
   if (!sample) return sample.error();
   std::erase_if(*sample, [&](const scored_point& p) { return !request.target.of(p.row); });
   if (sample->size() < 2) return distance_matrix{};

@@ -86,7 +86,7 @@ class example_search {
       if (rows.size() < page.limit) break;
       listed += rows.size();
       page.from = place_of(rows.back().row);
-      page.limit = std::clamp(listed / 2, first_probe_depth, points_max);
+      page.limit = std::clamp(listed / 2, first_probe_depth, point_budget::free_points);
     }
     return std::move(out_);
   }

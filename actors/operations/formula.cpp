@@ -21,18 +21,19 @@ namespace waggle::ops {
 namespace {
 
 enum class act { constant, score, key, condition, sum, mult, neg, abs, div, sqrt, pow, exp, log10, ln,
-                 geo_distance, datetime_key, lin_decay, exp_decay, gauss_decay };
+                 geo_distance, datetime_key, lin_decay, exp_decay, gauss_decay, max, min, acosh };
 
 constexpr std::size_t expressions_max = 1000;
 
 /// Operations of one operand, and those whose operands are a list.
-constexpr std::array<std::pair<std::string_view, act>, 8> simple_acts = {{{"sum", act::sum}, {"mult", act::mult}, {"neg", act::neg},
-    {"abs", act::abs}, {"sqrt", act::sqrt}, {"exp", act::exp}, {"log10", act::log10}, {"ln", act::ln}}};
+constexpr std::array<std::pair<std::string_view, act>, 11> simple_acts = {{{"sum", act::sum}, {"mult", act::mult}, {"neg", act::neg},
+    {"abs", act::abs}, {"sqrt", act::sqrt}, {"exp", act::exp}, {"log10", act::log10}, {"ln", act::ln},
+    {"max", act::max}, {"min", act::min}, {"acosh", act::acosh}}};
 constexpr std::array<std::pair<std::string_view, act>, 3> decay_acts = {{{"lin_decay", act::lin_decay}, {"exp_decay", act::exp_decay},
     {"gauss_decay", act::gauss_decay}}};
 
-constexpr std::array<std::string_view, 16> operator_names = {"sum", "mult", "neg", "abs", "sqrt", "exp", "log10", "ln", "div", "pow",
-    "lin_decay", "exp_decay", "gauss_decay", "geo_distance", "datetime", "datetime_key"};
+constexpr std::array<std::string_view, 19> operator_names = {"sum", "mult", "neg", "abs", "sqrt", "exp", "log10", "ln", "div", "pow",
+    "lin_decay", "exp_decay", "gauss_decay", "geo_distance", "datetime", "datetime_key", "max", "min", "acosh"};
 
 failure bad(std::string_view reason) { return failure::validation("formula", reason); }
 
@@ -160,7 +161,9 @@ class formula_reader {
   result<expression> read_simple(act what, const json_value& operands) {
     expression e;
     e.what = what;
-    const bool list = what == act::sum || what == act::mult;
+    const bool extreme = what == act::max || what == act::min;
+    if (extreme && (!operands.is_array() || operands.size() == 0)) return bad("max and min take a non-empty array");
+    const bool list = extreme || what == act::sum || what == act::mult;
     if (list && !operands.is_array()) return bad("sum and mult take an array");
     if (!list) return add(std::move(e), operands);
     for (const auto element : operands.as_array()) {
@@ -234,6 +237,9 @@ class calculator {
         }
         return product;
       }
+      case act::max:
+      case act::min: return extreme(e);
+      case act::acosh: return std::acosh(part(0));
       case act::neg: return -part(0);
       case act::abs: return std::abs(part(0));
       case act::div: {
@@ -259,6 +265,17 @@ class calculator {
   const expression* missing() const { return missing_; }
 
  private:
+  /// An operand that is no finite number fails the formula, even if another one would win.
+  double extreme(const expression& e) {
+    double best = std::nan("");
+    for (const auto& part : e.parts) {
+      const double one = value(part);
+      if (!std::isfinite(one)) return one;
+      best = e.what == act::max ? std::fmax(best, one) : std::fmin(best, one);
+    }
+    return best;
+  }
+
   /// 1 at the target, and the midpoint at the distance `scale` from it.
   double decay(const expression& e) {
     const double x = value(e.parts[0]), target = e.parts.size() > 1 ? value(e.parts[1]) : 0;

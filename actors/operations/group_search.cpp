@@ -16,11 +16,16 @@ namespace {
 
 // No query asks for more points, and groups are not filled beyond so many hits in all.
 constexpr std::size_t grouped_points_max = 100'000;
-constexpr std::size_t first_depth_min = 32, first_mmr_depth_min = 64, group_depth_growth = 4;
+constexpr std::size_t first_depth_min = 32, first_mmr_depth_min = 64, first_fusion_depth_min = 100,
+                      group_depth_growth = 4;
 // Up to here a deeper graph search costs less than one whose filter rejects the nearest points.
 constexpr std::size_t unfiltered_depth_max = 512;
 constexpr std::size_t hits_per_fill_max = 8192;
 constexpr std::size_t group_condition_bytes_max = 1U << 20;
+
+failure too_many_groups() {
+  return failure::validation("limit", "selects groups with more than 100000 points in all; lower it");
+}
 
 std::size_t deeper(std::size_t depth) { return std::min(group_depth_growth * depth, grouped_points_max); }
 
@@ -30,36 +35,57 @@ std::optional<std::size_t> fixed_candidates(const query_step& query) {
   if (query.prefetch.empty()) return std::nullopt;
   std::size_t sum = 0;
   for (const auto& source : query.prefetch) sum += source.limit;
-  return std::min(sum, grouped_points_max);
+  return limit_to_run(sum);
+}
+
+/// As in Qdrant, a prefetch's limit counts groups too.
+void widen_prefetches(query_step& step, std::size_t group_size) {
+  for (auto& source : step.prefetch) {
+    source.limit = limit_to_run(source.limit * group_size);
+    widen_prefetches(source, group_size);
+  }
 }
 
 class group_search {
  public:
-  group_search(shard_view::views shards, query_step query, const grouping& wanted, bool vectors)
+  group_search(shard_view::views shards, query_step query, const grouping& wanted, std::size_t offset,
+               const run_options& options)
       : shards_(shards),
         query_(std::move(query)),
         user_filter_(query_.accept),
         wanted_(wanted),
-        groups_max_(query_.limit),
+        offset_(offset),
+        page_size_(query_.limit),
+        groups_max_(offset + query_.limit),
         by_score_(query_.needs_vectors() && !query_.mmr),
-        vectors_(vectors) {}
+        options_(options) {}
 
   result<std::vector<point_group>> run() {
-    const auto candidates = fixed_candidates(query_);
-    if (const auto found = candidates ? group_candidates(*candidates) : discover(); !found) return found.error();
-    if (const auto few = check_points_found("limit", groups_.size()); !few) return few.error();
-    if (const auto filled = candidates ? result<void>() : fill(); !filled) return filled.error();
+    if (const auto found = find(); !found) return found.error();
+    keep_page(groups_, offset_, page_size_);
     // A later search may have found a point that an earlier, approximate one missed.
     if (by_score_)
       std::ranges::stable_sort(groups_, [this](const auto& a, const auto& b) { return better(a.hits[0], b.hits[0]); });
     return std::move(groups_);
   }
 
+  std::vector<point_group> group(const scored_points& found) {
+    open_groups(found);
+    return std::move(groups_);
+  }
+
  private:
   using points = std::vector<scored_point>;
 
+  result<void> find() {
+    if (query_.deepens_prefetches()) return deepen_fusion();
+    if (const auto candidates = fixed_candidates(query_)) return group_candidates(*candidates);
+    const auto found = discover();
+    return found ? fill() : found;
+  }
+
   std::size_t first_depth() const {
-    const auto depth = std::min(2 * groups_max_ * wanted_.size, grouped_points_max);
+    const auto depth = std::min(2 * page_size_ * wanted_.size, grouped_points_max);
     if (!query_.mmr) return std::max(depth, first_depth_min);
     // MMR is refused if the vectors of its limit would not fit in memory.
     return std::max(std::min(depth, shard_view::count(shards_, nullptr)), first_mmr_depth_min);
@@ -71,7 +97,19 @@ class group_search {
       const auto found = best(std::min(depth, count));
       if (!found) return found.error();
       forget_groups();
-      if (open_groups(*found) || found->size() < depth || depth >= count) return {};
+      if (open_groups(*found) || found->size() < depth || depth >= std::min(count, grouped_points_max)) return {};
+    }
+  }
+
+  /// A filter would change the ranks of a fusion, so it goes deeper instead. The first page comes from one depth, where
+  /// scores can be compared. Later pages take what greater depths add, so that pages do not overlap.
+  result<void> deepen_fusion() {
+    for (auto depth = std::max(first_depth(), first_fusion_depth_min);; depth = deeper(depth)) {
+      const auto found = best(depth);
+      if (!found) return found.error();
+      if (groups_.size() < page_size_) forget_groups();
+      open_groups(*found);
+      if (groups_.size() == groups_max_ || found->size() < depth || depth == grouped_points_max) return {};
     }
   }
 
@@ -84,10 +122,12 @@ class group_search {
       query_.mmr.reset();
       open_groups(*found);
       if (found->size() < depth) return {};
-      for (auto place = known; place < groups_.size(); ++place)
+      for (auto place = std::max(known, offset_); place < groups_.size(); ++place)
         if (groups_[place].hits.size() < wanted_.size) unfilled_.push_back(place);
       const bool stalled = groups_.size() == known;
-      if (groups_.size() == groups_max_ || hits_ >= grouped_points_max) return {};
+      if (groups_.size() == groups_max_) return {};
+      if (hits_ >= grouped_points_max)
+        return groups_.size() < point_budget::free_points ? result<void>() : too_many_groups();
       if (stalled && depth == grouped_points_max) return {};
       if (stalled || depth <= unfiltered_depth_max) depth = deeper(depth);
       excluding = excluding || stalled || depth > unfiltered_depth_max;
@@ -162,7 +202,7 @@ class group_search {
   }
 
   bool better(const scored_point& a, const scored_point& b) const {
-    return query_.shows_distances() ? a.score < b.score : a.score > b.score;
+    return query_.shows_distances(options_.dialect) ? a.score < b.score : a.score > b.score;
   }
 
   void forget_groups() {
@@ -196,7 +236,9 @@ class group_search {
         values.emplace_back(std::string_view(texts.emplace_back(id->as_string())));
     }
     filter_builder both(user_filter_.context());
-    if (match == "except") {
+    if (match == "except" && wanted_.or_own_id) {
+      both.must_not().match_any(wanted_.key_text, values).must();
+    } else if (match == "except") {
       // No group has this value. A list of one type would be read through an index of that type, which hides others.
       values.emplace_back(true);
       both.match_except(wanted_.key_text, values);
@@ -208,17 +250,23 @@ class group_search {
 
   result<points> best(std::size_t depth) {
     query_.limit = depth;
-    return query_run(shards_, vectors_).unpaged(query_);
+    return query_run(shards_, options_).unpaged(query_);
   }
 
   /// As JSON; valid until the next call.
   const std::vector<std::string>& values_of(const scored_point& point) {
     work_limit::check();
     values_.clear();
-    if (point.row.payload.empty()) return values_;
+    read_values(point);
+    if (values_.empty() && wanted_.or_own_id) json_writer(values_.emplace_back()).value(point.row.id);
+    return values_;
+  }
+
+  void read_values(const scored_point& point) {
+    if (point.row.payload.empty()) return;
     count_payloads_parsed(1);
     const auto root = parser_.parse(point.row.payload);
-    if (!root) return values_;
+    if (!root) return;
     const auto add = [this](const json_value& value) {
       if (value.is_string() || value.is_integer()) values_.push_back(value.to_text());
     };
@@ -228,16 +276,15 @@ class group_search {
         for (const auto element : value.as_array()) add(json_value(element));
       return false;
     });
-    return values_;
   }
 
   shard_view::views shards_;
   query_step query_;
   filter user_filter_;
   const grouping& wanted_;
-  std::size_t groups_max_;
+  std::size_t offset_, page_size_, groups_max_;
   bool by_score_;
-  bool vectors_;
+  run_options options_;
   std::vector<point_group> groups_;
   std::unordered_map<std::string, std::size_t> places_;  ///< in `groups_`, by id
   std::vector<std::size_t> unfilled_;                    ///< places of groups that may have more points
@@ -249,8 +296,15 @@ class group_search {
 }  // namespace
 
 result<std::vector<point_group>> find_groups(shard_view::views shards, query_step query, const grouping& wanted,
-                                             bool vectors) {
-  return group_search(shards, std::move(query), wanted, vectors).run();
+                                             std::size_t offset, const run_options& options) {
+  widen_prefetches(query, wanted.size);
+  return group_search(shards, std::move(query), wanted, offset, options).run();
+}
+
+std::vector<point_group> group_points(const scored_points& points, const grouping& wanted, std::size_t limit) {
+  query_step page;
+  page.limit = limit;
+  return group_search({}, std::move(page), wanted, 0, {}).group(points);
 }
 
 }  // namespace waggle::ops

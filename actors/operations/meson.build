@@ -2,16 +2,20 @@
 query_deps = [json_dep, shard_dep, text_dep]
 query_lib = static_library('waggle_query',
   custom_target(kwargs: core_unit, output: 'query.unity.cpp', input: [
-    'distance_matrix.cpp', 'diversity.cpp', 'example_scores.cpp', 'formula.cpp', 'ordering.cpp',
+    'distance_matrix.cpp', 'example_scores.cpp', 'formula.cpp', 'ordering.cpp',
     'payload_parts.cpp', 'query_run.cpp', 'shard_questions.cpp', 'text_chunks.cpp', 'write_request.cpp']),
-  custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: ['example_search.cpp', 'group_search.cpp']),
+  custom_target(kwargs: core_unit, output: 'query_plans.unity.cpp', input: [
+    'diversity.cpp', 'example_search.cpp', 'fusion.cpp', 'fusion_step.cpp', 'group_search.cpp', 'query_stages.cpp',
+    'retriever.cpp']),
   include_directories: root_inc, dependencies: query_deps)
 query_dep = declare_dependency(link_with: query_lib, dependencies: query_deps)
 operations_deps = [query_dep, bm25_vectors_dep, client_dep, metering_dep, tenancy_dep]
 operations_lib = static_library('waggle_operations',
   custom_target(kwargs: async_unit, output: 'inference.unity.cpp', input: ['inference.cpp']),
   custom_target(kwargs: async_unit, output: 'reads.unity.cpp', input: [
-    'admission.cpp', 'collections.cpp', 'lost_vectors.cpp', 'notes.cpp', 'queries.cpp', 'ranking.cpp', 'rerank.cpp', 'search.cpp']),
+    'admission.cpp', 'collections.cpp', 'lost_vectors.cpp', 'notes.cpp', 'queries.cpp']),
+  custom_target(kwargs: async_unit, output: 'searches.unity.cpp', input: [
+    'execution.cpp', 'multi_search.cpp', 'search_planner.cpp', 'searches.cpp']),
   custom_target(kwargs: async_unit, output: 'writes.unity.cpp', input: [
     'chunked_texts.cpp', 'growth.cpp', 'match_queue.cpp', 'point_reads.cpp', 'text_write.cpp', 'transfer.cpp',
     'uuid_ids.cpp', 'vector_declarations.cpp', 'write_support.cpp']),

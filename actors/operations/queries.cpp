@@ -6,7 +6,9 @@
 
 #include "actors/operations/chunked_texts.hpp"
 #include "actors/operations/collections.hpp"
+#include "actors/operations/execution.hpp"
 #include "actors/operations/lost_vectors.hpp"
+#include "actors/operations/query_stages.hpp"
 #include "actors/operations/uuid_ids.hpp"
 #include "actors/operations/write_support.hpp"
 #include "storage/format_gate.hpp"
@@ -142,16 +144,21 @@ reply<void> resolve(context& c, const open_collection& in, std::span<query_reque
   co_return fine;
 }
 
+/// Of a point, a pair or a value in an answer, without ids and data.
+constexpr std::size_t entry_bytes = 40;
+
 /// About what the points take in an answer.
-std::size_t weight_of(const std::vector<scored_point>& points, const open_collection& in, const selection& show) {
+std::size_t weight_of(const query_result& found, const open_collection& in, const selection& show) {
   std::size_t bytes = 0;
-  for (const auto& p : points)
-    bytes += (show.payload.any() ? p.row.payload.size() : 0) +
+  found.each_point([&](const scored_point& p, const point_group*) {
+    bytes += entry_bytes + p.row.id.size() + (show.payload.any() ? p.row.payload.size() : 0) +
              (show.vector ? 12 * in.config().dimension + 3 * p.row.vectors.named_bytes() : 0);
+  });
   return bytes;
 }
 
-failure too_large() {
+result<void> reserve_response(call_context& scope, std::size_t bytes) {
+  if (bytes <= answer_bytes_max) return scope.reserve_answer(bytes);
   return failure(ec::payload_too_large,
                  "The response would be larger than 128 MiB; ask for fewer points, or omit vectors or payloads");
 }
@@ -208,8 +215,7 @@ result<void> join_groups(call_context& scope, const group_lookup& lookup, std::v
     auto text = lookup.encode(*found);
     if (!text) return text.error();
     bytes += text->size();
-    if (bytes > answer_bytes_max) return too_large();
-    if (const auto room = scope.reserve_answer(bytes); !room) return room.error();
+    if (const auto room = reserve_response(scope, bytes); !room) return room.error();
     group.lookup = std::move(*text);
     return true;
   };
@@ -237,16 +243,24 @@ std::vector<scored_point> once_per_value(const std::vector<scored_point>& points
   return entries;
 }
 
-result<scored_points> points_of_page(shard_view::views views, const page& p) {
-  if (p.order && shard_view::line_of(views) == nullptr) return ordered_points(views, *p.order, p.accept, p.limit, true);
+result<std::string> encode_facet(call_context& scope, const encoder<std::vector<facet_count>>& encode,
+                                 const std::vector<facet_count>& values) {
+  std::size_t bytes = 0;
+  for (const auto& one : values) bytes += entry_bytes + one.value.size();
+  if (const auto room = reserve_response(scope, bytes); !room) return room.error();
+  return encode(values);
+}
+
+result<scored_points> points_of_page(shard_view::views views, const page& p, std::size_t limit) {
+  if (p.order && shard_view::line_of(views) == nullptr) return ordered_points(views, *p.order, p.accept, limit, true);
   query_step step;
   step.what = p.order ? query_step::kind::order : query_step::kind::by_id;
   step.order = p.order;
   step.from = p.offset;
   step.accept = p.accept;
-  step.limit = p.order ? p.limit : p.limit + 1;
-  auto rows = query_run(views, p.show.vector).run(step);
-  if (rows && p.order) *rows = once_per_value(*rows, *p.order, p.limit);
+  step.limit = limit;
+  auto rows = query_run(views, {.vectors = p.show.vector}).run(step);
+  if (rows && p.order) *rows = once_per_value(*rows, *p.order, limit);
   return rows;
 }
 
@@ -288,32 +302,40 @@ reply<void> wait_for_rewrite(context& c, const open_collection& in) {
   co_return result<void>();
 }
 
+reply<void> reserve_steps(context& c, std::size_t steps) {
+  // The body and its parser stay meanwhile, and a growing list holds its elements twice.
+  return c.scope.reserve_input(6 * c.scope.input_bytes() + 2 * steps * sizeof(query_request));
+}
+
+reply<void> reserve_ids(context& c, std::size_t ids) {
+  return c.scope.reserve_input(6 * c.scope.input_bytes() + ids * point_budget::point_bytes);
+}
+
 reply<std::vector<std::string>> query(context& c, const open_collection& in, std::span<query_request> queries,
                                       const encoder<scored_points, selection>& encode) {
   auto resolved = co_await resolve(c, in, queries);
   if (!resolved) co_return resolved.error();
   std::vector<std::string> answers;
   std::size_t answered = 0;
-  for (const auto& q : queries) {
-    auto work = c.db.compute(c.scope, [&]() -> result<std::string> {
-      const auto views = in.reader->views_to_search();
-      if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
-      query_run run(views, q.show.vector);
-      auto found = run.page(q.root, q.offset);
-      if (!found) return found.error();
-      if (const auto few = check_points_found("limit", found->size()); !few) return few.error();
-      const auto bytes = answered + weight_of(*found, in, q.show);
-      if (bytes > answer_bytes_max) return too_large();
-      if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
-      if (q.show.vector) read_vectors(*found);
-      auto out = encode(*found, q.show);
-      c.scope.saw_results(found->size(), run.visited_nodes());
-      return out;
-    });
-    auto text = co_await std::move(work);
-    if (!text) co_return text.error();
-    answered += text->size();
-    answers.push_back(std::move(*text));
+  const selection* show = nullptr;
+  const auto take = [&](query_result& found) -> result<void> {
+    if (auto fits = reserve_response(c.scope, answered + weight_of(found, in, *show)); !fits) return fits;
+    read_shown_vectors(found, *show);
+    auto text = encode(found.points, *show);
+    if (!text) return text.error();
+    answers.back() = std::move(*text);
+    return {};
+  };
+  const result_sink sink = std::cref(take);
+  std::vector<query_request*> plans;
+  plans.reserve(queries.size());
+  for (auto& plan : queries) plans.push_back(&plan);
+  batch_execution execution(c, *in.reader, std::move(plans));
+  for (std::size_t index = 0; index < queries.size(); ++index) {
+    show = &queries[index].show;
+    answers.emplace_back();
+    if (const auto done = co_await execution.execute(index, sink); !done) co_return done.error();
+    answered += answers.back().size();
   }
   co_return answers;
 }
@@ -322,34 +344,22 @@ reply<std::string> query_groups(context& c, const open_collection& in, query_req
                                 const group_lookup* lookup, const encoder<std::vector<point_group>>& encode) {
   auto resolved = co_await resolve(c, in, std::span(&request, 1));
   if (!resolved) co_return resolved.error();
-  std::size_t hits = 0, bytes = 0;
-  auto finding = c.db.compute(c.scope, [&]() -> result<std::vector<point_group>> {
-    const auto views = in.reader->views_to_search();
-    if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
-    auto groups = find_groups(views, request.root, wanted, request.show.vector);
-    if (!groups) return groups;
-    hits = bytes = 0;
-    for (const auto& group : *groups) {
-      hits += group.hits.size();
-      bytes += weight_of(group.hits, in, request.show);
-    }
-    if (bytes > answer_bytes_max) return too_large();
-    if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
-    if (request.show.vector)
-      for (auto& group : *groups) read_vectors(group.hits);
-    return groups;
-  });
-  auto groups = co_await std::move(finding);
-  if (!groups) co_return groups.error();
+  request.groups = wanted;
+  std::vector<point_group> groups;
+  std::size_t bytes = 0;
+  const result_sink keep = [&](query_result& found) -> result<void> {
+    bytes = weight_of(found, in, request.show);
+    if (auto fits = reserve_response(c.scope, bytes); !fits) return fits;
+    read_shown_vectors(found, request.show);
+    groups = std::move(found.groups);
+    return {};
+  };
+  if (const auto done = co_await execute(c, *in.reader, request, keep); !done) co_return done.error();
   if (lookup != nullptr) {
-    auto joining = c.db.read_disk(c.scope, [&] { return join_groups(c.scope, *lookup, *groups, bytes); });
+    auto joining = c.db.read_disk(c.scope, [&] { return join_groups(c.scope, *lookup, groups, bytes); });
     if (const auto joined = co_await std::move(joining); !joined) co_return joined.error();
   }
-  auto encoding = c.db.compute(c.scope, [&] {
-    auto out = encode(*groups);
-    c.scope.saw_results(hits, 0);
-    return out;
-  });
+  auto encoding = c.db.compute(c.scope, [&] { return encode(groups); });
   co_return co_await std::move(encoding);
 }
 
@@ -360,12 +370,10 @@ reply<std::string> distances(context& c, const open_collection& in, const matrix
     if (const auto usable = check_lost_vectors(c.scope, views); !usable) return usable.error();
     const auto matrix = sample_distances(views, request);
     if (!matrix) return matrix.error();
-    constexpr std::size_t entry_bytes = 40;  // without its two ids
     std::size_t bytes = 0;
     for (const auto& entry : matrix->entries)
       bytes += entry_bytes + matrix->points[entry.row].row.id.size() + matrix->points[entry.column].row.id.size();
-    if (bytes > answer_bytes_max) return too_large();
-    if (const auto room = c.scope.reserve_answer(bytes); !room) return room.error();
+    if (const auto room = reserve_response(c.scope, bytes); !room) return room.error();
     auto out = encode(*matrix);
     c.scope.saw_results(matrix->entries.size(), 0);
     return out;
@@ -385,9 +393,10 @@ reply<std::string> scroll(context& c, const open_collection& in, page& p, const 
     const auto views = in.reader->views();
     if (const auto usable = check_lost_vectors(c.scope, views, p.show.vector, &p.accept); !usable)
       return usable.error();
-    const auto rows = points_of_page(views, p);
+    const memory_request reserve = [&c](std::size_t bytes) { return c.scope.reserve_answer(bytes); };
+    const auto list = [&](std::size_t limit) { return points_of_page(views, p, limit); };
+    const auto rows = point_budget(views, &reserve).find_up_to(0, p.order ? p.limit : p.limit + 1, list);
     if (!rows) return rows.error();
-    if (const auto few = check_points_found("limit", std::min(rows->size(), p.limit)); !few) return few.error();
     return encode(*rows);
   });
   co_return co_await std::move(work);
@@ -410,12 +419,12 @@ reply<std::string> facet(context& c, const open_collection& in, const std::strin
     if (!path) return path.error();
     const auto type = in.filters().type_for(*path, index_use::grouping);
     if (shard_view::line_of(views) == nullptr)
-      return encode(most_frequent(count_facet(views, *path, accept, type).values, limit));
+      return encode_facet(c.scope, encode, most_frequent(count_facet(views, *path, accept, type).values, limit));
     const auto sums = count_values(views, key, accept, type);
     std::vector<facet_count> values;
     values.reserve(sums.size());
     for (const auto& [value, points] : sums) values.push_back({value, points});
-    return encode(most_frequent(values, limit));
+    return encode_facet(c.scope, encode, most_frequent(values, limit));
   });
 }
 

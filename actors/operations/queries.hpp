@@ -31,7 +31,10 @@ reply<open_collection> open(context& c, std::string name, bool views);
 /// filter only its views are whole, so this waits until the store is too, and the views show the same.
 reply<void> wait_for_rewrite(context& c, const open_collection& in);
 
-using scored_points = std::vector<scored_point>;
+/// Call it before decoding a batch of so many queries and prefetches. Errors: as `call_context::reserve_input`.
+reply<void> reserve_steps(context& c, std::size_t steps);
+/// The same before retrieving so many ids.
+reply<void> reserve_ids(context& c, std::size_t ids);
 /// One encoded answer per query.
 reply<std::vector<std::string>> query(context& c, const open_collection& in, std::span<query_request> queries,
                                       const encoder<scored_points, selection>& encode);

@@ -10,6 +10,7 @@
 #include "actors/operations/diversity.hpp"
 #include "actors/operations/example_scores.hpp"
 #include "actors/operations/example_search.hpp"
+#include "actors/operations/fusion_step.hpp"
 #include "actors/operations/shard_questions.hpp"
 #include "base/work_limit.hpp"
 #include "storage/index/vector_block.hpp"
@@ -76,36 +77,11 @@ query_step with_idf(query_step step, shard_view::views shards) {
   return step;
 }
 
-/// As in Qdrant, a score that equals the threshold passes after a fusion or a formula, but not in a vector search.
-bool passes_threshold(const query_step& step, float score, bool distances) {
-  if (!step.threshold) return true;
-  if (score == *step.threshold) return !step.needs_vectors();
-  return distances ? score < *step.threshold : score > *step.threshold;
-}
-
-/// Scores become their places between three standard deviations below the mean and three above it.
-void normalize(std::vector<scored_point>& list) {
-  const auto n = static_cast<double>(list.size());
-  double mean = 0, squares = 0;
-  for (const auto& p : list) mean += p.score / n;
-  for (const auto& p : list) squares += (p.score - mean) * (p.score - mean);
-  const double reach = list.size() > 1 ? 3 * std::sqrt(squares / (n - 1)) : 0;
-  for (auto& p : list) p.score = reach > 0 ? static_cast<float>((p.score - mean + reach) / (2 * reach)) : 0.5f;
-}
-
 std::vector<scored_point> unscored(std::vector<found_row> rows) {
   std::vector<scored_point> points;
   points.reserve(rows.size());
   for (auto& one : rows) points.push_back({std::move(one), 1, std::nullopt});
   return points;
-}
-
-/// A weight stretches a list: with 3, its third point counts as much as the first of a list with 1.
-float reciprocal_rank(const query_step& step, std::size_t source, std::size_t rank) {
-  const double weight = step.weights.empty() ? 1 : step.weights[source];
-  if (weight <= 0) return 0;
-  const double score = 1 / (static_cast<double>(rank + 1) / weight + (step.rrf_k - 1));
-  return static_cast<float>(std::min<double>(score, std::numeric_limits<float>::max() / query_steps_max));
 }
 
 bool accepts(const query_step& step, const row_fields& row) {
@@ -125,12 +101,11 @@ struct query_run::candidate : found_row {
   std::vector<std::optional<float>> scores;  ///< by prefetch
 };
 
-result<query_run::list> query_run::run(const query_step& step) {
+result<query_run::list> query_run::first_page(const query_step& step) {
   if (step.mmr) return diverse(step);
   switch (step.what) {
     case kind::nearest:
     case kind::average: {
-      if (step.prefetch.empty()) return nearest(step, 0);
       auto vector = query_vector_of(step);
       if (step.target.space.idf) vector.values = weighted_by_idf(shards_, query_for(step, vector));
       const vector_scorer query(vector_view::of(vector));
@@ -139,23 +114,19 @@ result<query_run::list> query_run::run(const query_step& step) {
         if (!stored || !query.overlaps(*stored)) return std::nullopt;
         return shown_score(vector.layout, query.distance(*stored));
       };
-      return rescored(step, score, step.shows_distances());
+      return rescored(step, score, step.shows_distances(options_.dialect));
     }
     case kind::best_score:
     case kind::weighted_sum:
     case kind::discover:
     case kind::context: return by_examples(step, 0);
-    case kind::rrf:
-    case kind::dbsf: return fused(step);
     case kind::formula:
       return rescored(step, [&](const candidate& c) -> result<std::optional<float>> {
         const auto value = step.score->value(c.row, c.scores, c.owner.get());
         if (!value) return value.error();
         return std::optional(*value);
       }, false);
-    case kind::by_id:
-    case kind::order:
-    case kind::sample: break;
+    default: break;
   }
   if (step.prefetch.empty()) return in_order(step);
   auto found = candidates(step);
@@ -184,56 +155,42 @@ result<query_run::list> query_run::run(const query_step& step) {
 }
 
 result<query_run::list> query_run::page(const query_step& step, std::size_t offset) {
-  if (offset == 0) return run(step);
-  if (step.prefetch.empty() && !step.mmr && (step.what == kind::nearest || step.what == kind::average)) return nearest(step, offset);
-  if (step.prefetch.empty() && step.compares_examples()) return by_examples(step, offset);
+  // A step that ranks its prefetches holds no more than they have found.
+  const bool bounded = !step.prefetch.empty() && !step.mmr;
+  if (bounded || point_budget::is_free(offset, step.limit)) return reserved_page(step, offset);
+  auto part = step;
+  return budget_.find_up_to(offset, step.limit, [&](std::size_t limit) {
+    part.limit = limit;
+    return reserved_page(part, offset);
+  });
+}
+
+result<query_run::list> query_run::reserved_page(const query_step& step, std::size_t offset) {
+  if (step.prefetch.empty() && !step.mmr) {
+    if (step.what == kind::nearest) return indexes_.nearest(step, step.positive.front().vector, offset);
+    if (step.what == kind::average) return indexes_.nearest(step, average_of(step), offset);
+    if (step.what == kind::centroid) return indexes_.near_centroid(step, offset);
+    if (step.what == kind::text || step.what == kind::sparse) return indexes_.by_terms(step, offset);
+    if (step.compares_examples()) return by_examples(step, offset);
+  }
+  if (step.fuses()) return fused(step, offset);
+  if (offset == 0) return first_page(step);
   // The other queries sort a set of points that depends on neither the offset nor the limit.
   auto from_start = step;
   from_start.limit += offset;
   if (step.mmr) from_start.mmr->candidates = step.mmr->candidates.value_or(step.limit);
-  auto found = run(from_start);
-  if (found) found->erase(found->begin(), found->begin() + static_cast<std::ptrdiff_t>(std::min(offset, found->size())));
+  auto found = first_page(from_start);
+  if (found) keep_page(*found, offset, step.limit);
   return found;
 }
 
 result<query_run::list> query_run::unpaged(const query_step& step) {
-  paged_ = false;
+  options_.depth = page_depth::own;
   return run(step);
 }
 
-result<query_run::list> query_run::nearest(const query_step& step, std::size_t offset) {
-  const bool distances = step.shows_distances();
-  const auto vector = query_vector_of(step);
-  std::vector<std::string_view> examples;
-  for (const auto* side : {&step.positive, &step.negative})
-    for (const auto& e : *side)
-      if (e.id && !step.lookup_from) examples.push_back(e.id->str());
-  auto q = query_for(step, vector);
-  q.offset = offset;
-  q.exclude = examples;
-  q.accept = &step.accept;
-  q.ef = step.ef;
-  q.exact = step.exact;
-  q.vectors = vectors_ && shard_view::line_of(shards_);
-  // A distance has several that round to the same score: the threshold itself is applied below.
-  if (step.threshold && !distances) q.threshold = step.threshold;
-  auto hits = search_page(shards_, q, paged_ ? page_depth::remembered : page_depth::own);
-  if (!hits) return hits.error();
-  visited_nodes_ += hits->explain.visited_nodes;
-  list found;
-  found.reserve(hits->hits.size());
-  for (auto& hit : hits->hits) {
-    const float score = distances ? std::min(hit.distance, std::numeric_limits<float>::max()) : hit.score;
-    if (!passes_threshold(step, score, distances)) continue;
-    found.push_back({std::move(static_cast<found_row&>(hit)), score, std::nullopt});
-  }
-  // Ties stay in the order by which the shards cut the page.
-  if (distances) std::ranges::stable_sort(found, {}, &scored_point::score);
-  return found;
-}
-
 void query_run::cut(list& found, const query_step& step, bool distances) const {
-  std::erase_if(found, [&](const auto& p) { return !passes_threshold(step, p.score, distances); });
+  std::erase_if(found, [&](const auto& p) { return !passes_threshold(step, options_.dialect, p.score); });
   // Points are large, so only those that stay are moved.
   std::vector<scored_point*> order;
   order.reserve(found.size());
@@ -250,13 +207,12 @@ void query_run::cut(list& found, const query_step& step, bool distances) const {
 }
 
 result<std::vector<query_run::candidate>> query_run::candidates(const query_step& step) {
-  vectors_ = vectors_ || step.needs_vectors();
+  options_.vectors = options_.vectors || step.needs_vectors();
   std::vector<candidate> all;
   std::map<std::string_view, std::size_t> places;  // ids lie in the rows, which stay where they are
   for (std::size_t source = 0; source < step.prefetch.size(); ++source) {
     auto found = unpaged(step.prefetch[source]);
     if (!found) return found.error();
-    if (const auto few = check_points_found("prefetch.limit", found->size()); !few) return few.error();
     for (auto& p : *found) {
       const auto [place, fresh] = places.emplace(p.row.id, all.size());
       if (fresh) all.push_back({std::move(static_cast<found_row&>(p)), std::vector<std::optional<float>>(step.prefetch.size())});
@@ -282,38 +238,25 @@ result<query_run::list> query_run::rescored(const query_step& step, const std::f
   return found;
 }
 
-result<query_run::list> query_run::fused(const query_step& step) {
-  list all;
-  std::map<std::string_view, std::size_t> places;
-  for (std::size_t place = 0; place < step.prefetch.size(); ++place) {
-    const auto& source = step.prefetch[place];
-    auto found = unpaged(source);
-    if (!found) return found.error();
-    if (const auto few = check_points_found("prefetch.limit", found->size()); !few) return few.error();
-    if (step.what == kind::dbsf) {
-      // The least distance is the best: as a score it is the greatest.
-      if (source.shows_distances())
-        for (auto& p : *found) p.score = -p.score;
-      normalize(*found);
+result<query_run::list> query_run::fused(const query_step& step, std::size_t offset) {
+  const auto run_all = [&](const std::vector<query_step>& sources) -> result<std::vector<list>> {
+    if (step.requires_phrases) return indexes_.with_phrases(sources.front(), sources.back());
+    std::vector<list> lists;
+    for (const auto& source : sources) {
+      // A native list begins like the same search on its own.
+      auto found = options_.dialect == query_dialect::native ? run(source) : unpaged(source);
+      if (!found) return found.error();
+      lists.push_back(std::move(*found));
     }
-    all.reserve(all.size() + found->size());
-    for (std::size_t rank = 0; rank < found->size(); ++rank) {
-      auto& p = (*found)[rank];
-      p.score = step.what == kind::dbsf ? p.score : reciprocal_rank(step, place, rank);
-      if (const auto [known, fresh] = places.try_emplace(p.row.id, all.size()); fresh)
-        all.push_back(std::move(p));
-      else
-        all[known->second].score += p.score;
-    }
-  }
-  cut(all, step, false);
-  return all;
+    return lists;
+  };
+  return fused_page(step, offset, options_.dialect, run_all);
 }
 
 void query_run::look_at_rows(const query_step& step, const std::function<void(const std::shared_ptr<const row_run>&, const row_fields&)>& look) const {
   const auto* line = shard_view::line_of(shards_);
   if (!line) return each_matching_row(shards_, step.accept, look);
-  for (const auto& one : candidates_of_shards(*line, step, vectors_ || step.needs_vectors())) look(one.owner, one.row);
+  for (const auto& one : candidates_of_shards(*line, step, options_.vectors || step.needs_vectors())) look(one.owner, one.row);
 }
 
 result<query_run::list> query_run::diverse(const query_step& step) {
@@ -322,11 +265,11 @@ result<query_run::list> query_run::diverse(const query_step& step) {
   candidates.limit = step.mmr->candidates.value_or(step.limit);
   if (candidates.limit == 0) return list();
   if (const auto fits = check_vectors_held("query.mmr.candidates_limit", candidates.limit, step.target.space.layout.dimension); !fits) return fits.error();
-  vectors_ = true;
+  options_.vectors = true;
   auto found = run(candidates);
   if (!found) return found;
   read_vectors(*found);
-  return pick_diverse(std::move(*found), vector_view::of(step.positive.front().vector), step.target, step.mmr->diversity, step.limit);
+  return diversify_near(std::move(*found), vector_view::of(step.positive.front().vector), step.target, step.mmr->diversity, step.limit);
 }
 
 result<query_run::list> query_run::by_examples(const query_step& step, std::size_t offset) {
@@ -342,7 +285,7 @@ result<query_run::list> query_run::by_examples(const query_step& step, std::size
   from_start.limit += offset;
   auto leading = search_by_examples(shards_, step, from_start.limit);
   if (!leading) return leading.error();
-  visited_nodes_ += leading->visited_nodes;
+  explain().visited_nodes += leading->visited_nodes;
   auto found = std::move(leading->points);
   if (!leading->complete) {
     std::unordered_set<std::string_view> taken;

@@ -162,7 +162,7 @@ result<std::string> answer_for_shard(shard_view::views shards, std::string_view 
     step->accept = accept;
     if (step->order) step->order->type = type;
     step->exact = true;  // the node that asks has tried the vector index, or was told not to
-    auto found = query_run(shards, vectors).run(*step);
+    auto found = query_run(shards, {.vectors = vectors}).run(*step);
     if (!found) return found.error();
     if (const auto fit = scatter::rows_fit(*found, vectors, bytes_max); !fit) return fit.error();
     if (vectors) read_vectors(*found);

@@ -8,8 +8,9 @@ namespace {
 result<matrix_request> read_matrix_request(const json_value& body, const open_collection& in) {
   rest::decoder d(body);
   matrix_request request;
-  request.sample = d.integer({"sample"}, request.sample, 2, points_max);
-  request.neighbours = d.integer({"limit"}, request.neighbours, 1, points_max);
+  constexpr std::size_t sampled_max = 10000;
+  request.sample = d.integer({"sample"}, request.sample, 2, sampled_max);
+  request.neighbours = d.integer({"limit"}, request.neighbours, 1, sampled_max);
   const auto target = in.vectors.for_query(d.optional_text({"using"}).value_or(""), "using");
   if (d.failed()) return d.fault();
   if (!target) return target.error();

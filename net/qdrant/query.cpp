@@ -12,7 +12,7 @@ using kind = query_step::kind;
 /// Of two queries in one object, one would be ignored.
 result<void> check_single_query(const json_value& query) {
   std::string_view first;
-  for (const auto* name : {"nearest", "recommend", "discover", "context", "relevance_feedback", "fusion", "rrf", "order_by", "sample", "formula"}) {
+  for (const auto* name : {"nearest", "recommend", "discover", "context", "relevance_feedback", "fusion", "rrf", "dbsf", "order_by", "sample", "formula"}) {
     if (query[name].missing()) continue;
     // `rrf` gives the parameters of that fusion.
     if (first == "fusion" && query[first].is_string() && query[first].as_string() == name) continue;
@@ -29,6 +29,18 @@ result<void> check_step(const query_step& step) {
   if (step.threshold && (step.what == kind::by_id || step.what == kind::order || step.what == kind::sample))
     return failure::validation("score_threshold", "needs a query that computes scores; remove it");
   return {};
+}
+
+result<void> read_dbsf(const json_value& json, query_step& step) {
+  if (auto known = only_members(json, "query.dbsf", {"weights"}); !known) return known;
+  step.what = kind::dbsf;
+  rest::decoder d(json);
+  if (const auto weights = d.optional_floats({"weights"})) {
+    if (weights->size() != step.prefetch.size() || std::ranges::min(*weights) < 0)
+      d.refuse("query.dbsf.weights", "must have one non-negative weight for each prefetch");
+    step.weights.assign(weights->begin(), weights->end());
+  }
+  return d.failed() ? result<void>(d.fault()) : result<void>();
 }
 
 class reader {
@@ -197,7 +209,7 @@ class reader {
     if (const auto d = query["discover"]; !d.missing()) return examples.discover(d);
     if (const auto f = query["relevance_feedback"]; !f.missing()) return examples.relevance_feedback(f);
     if (const auto pairs = query["context"]; !pairs.missing() || (pairs.is_null() && query.size() == 1)) return examples.context(pairs);
-    if (query["fusion"].present() || query["rrf"].present()) return read_fusion(query, step);
+    if (query["fusion"].present() || query["rrf"].present() || query["dbsf"].present()) return read_fusion(query, step);
     if (const auto order = query["order_by"]; order.present()) {
       auto read = ordering::parse(order);
       if (!read) return read.error();
@@ -223,6 +235,7 @@ class reader {
     if (step.prefetch.empty()) return failure::validation("prefetch", "is required: a fusion merges the results of prefetches");
     for (const std::string name : {"k", "weights"})
       if (!query[name].missing()) return failure::validation("query." + name, R"(would be ignored; send it as {"rrf": {")" + name + R"(": …}})");
+    if (const auto dbsf = query["dbsf"]; !dbsf.missing()) return read_dbsf(dbsf, step);
     step.what = kind::rrf;
     if (const auto rrf = query["rrf"]; rrf.present()) {
       rest::decoder d(rrf);

@@ -90,7 +90,7 @@ answer retrieve(handler_context& c) {
   rest::decoder fields(body->root());
   const auto list = fields.array({"ids"});
   if (fields.failed()) co_return fields.fault();
-  if (list.size() > points_max) co_return failure::validation("ids", "holds more than 10000 ids");
+  if (const auto room = co_await reserve_ids(c, list.size()); !room) co_return room.error();
   auto ids = rest::read_ids(list, "ids");
   if (!ids) co_return ids.error();
   auto in = co_await open(c, request_kind::retrieve, body->root(), false);
@@ -182,7 +182,6 @@ answer facet(handler_context& c) {
   const auto accept = in->read_filter(body->root());
   if (!accept) co_return accept.error();
   const encoder<std::vector<facet_count>> encode = [&](const std::vector<facet_count>& hits) -> result<std::string> {
-    if (const auto few = check_points_found("limit", hits.size()); !few) return few.error();
     std::string out;
     json_writer w(out);
     w.begin_object().key("hits").begin_array();

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "net/rest/handler.hpp"
+#include "net/rest/search_decoders.hpp"
 
 namespace waggle::rest {
 
@@ -25,11 +26,8 @@ result<void> batch_fits(handler_context& c, json_value list, std::string_view fi
 /// An array of ids; `field` names it in errors.
 result<std::vector<std::string>> read_ids(json_value list, std::string_view field);
 
-/// What a protocol calls the options of a search.
-struct search_argument_names {
-  std::string_view limit, threshold, include_vectors;
-  bool vectors_by_default = false;
-};
+/// Checks the function that the query needs beside `search`.
+result<void> authorize_query(const ops::context& c, const ops::search_request& request);
 /// Decodes a search by `vector` or by `query`, runs it and encodes its hits compactly.
 answer search_by_arguments(handler_context& c, const std::string& name, json_value arguments, bool by_vector,
                            search_argument_names names);

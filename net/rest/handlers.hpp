@@ -77,7 +77,8 @@ answer delete_by_filter(handler_context& c);
 answer bulk_update_metadata(handler_context& c);
 answer embed_text(handler_context& c);
 
-// search.cpp
+// search_routes.cpp
+answer query_collection(handler_context& c);
 answer search(handler_context& c);
 answer search_in(handler_context& c);
 answer search_text(handler_context& c);
@@ -85,8 +86,6 @@ answer search_hybrid(handler_context& c);
 answer batch_search(handler_context& c);
 answer explain_search(handler_context& c);
 answer search_by_file(handler_context& c);
-
-// discovery.cpp
 answer multi_collection_search(handler_context& c);
 answer intelligent_search(handler_context& c);
 answer semantic_search(handler_context& c);

@@ -1,7 +1,7 @@
 # Reading request bodies needs no node: a library of its own, for tests and fuzzers.
 rest_requests_lib = static_library('waggle_rest_requests',
   custom_target(kwargs: core_unit, output: 'rest_requests.unity.cpp', input: [
-    'ignored_members.cpp', 'member_names.cpp', 'request_shape.cpp', 'search_request.cpp', 'text_request.cpp',
+    'ignored_members.cpp', 'member_names.cpp', 'request_shape.cpp', 'query_decoder.cpp', 'search_decoders.cpp', 'text_request.cpp',
     'write_forms.cpp']),
   include_directories: root_inc, dependencies: [auth_dep, json_dep, query_dep, text_dep])
 rest_requests_dep = declare_dependency(link_with: rest_requests_lib, dependencies: [json_dep, query_dep, text_dep])
@@ -13,8 +13,9 @@ rest_lib = static_library('waggle_rest',
     'graph_reads.cpp', 'pipeline_records.cpp', 'request_budget.cpp', 'request_scope.cpp', 'response_compression.cpp', 'route_caller.cpp', 'route_place.cpp', 'route_schemas.cpp',
     'route_shapes.cpp', 'route_table.cpp', 'routes.cpp', 'schema_notation.cpp', 'server.cpp', 'qdrant_prefix.cpp', 'vectorizer_prefix.cpp', 'write_intent.cpp']),
   custom_target(kwargs: async_unit, output: 'data.unity.cpp', input: [
-    'collections.cpp', 'data_request.cpp', 'discovery.cpp', 'search.cpp', 'shapes.cpp',
+    'collections.cpp', 'data_request.cpp', 'shapes.cpp',
     'step_rights.cpp', 'vector_pages.cpp', 'vectors.cpp']),
   custom_target(kwargs: async_unit, output: 'point_routes.unity.cpp', input: ['point_routes.cpp', 'point_writes.cpp']),
+  custom_target(kwargs: async_unit, output: 'search.unity.cpp', input: ['search_responses.cpp', 'search_routes.cpp']),
   cpp_args: hot_args, include_directories: root_inc, dependencies: rest_deps)
 rest_dep = declare_dependency(link_with: rest_lib, dependencies: rest_deps)

@@ -4,8 +4,9 @@
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
 #include "net/rest/point_writes.hpp"
-#include "net/rest/search_request.hpp"
+#include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -91,7 +92,7 @@ answer write_by_filter(handler_context& c, bool patches) {
   if (!accept) co_return accept.error();
   request.target.matching = accept->value_or(filter());
   if (const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false); reader)
-    ops::bind_vector_name(request.target.matching, body->root()["filter"], (*reader)->record().notes);
+    if (auto& matching = request.target.matching) matching = matching->for_vector((*reader)->schema()->vector_name());
   const std::string_view verb = patches ? "updated" : "deleted";
   // Only the response grows with the number of matches, so it is written in place, with the totals last.
   std::string out;

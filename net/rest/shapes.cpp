@@ -131,27 +131,6 @@ void write_vector(json_writer& w, const point_record& p, const collection_config
   w.member("collection", collection.name).member("version", p.seq.value).end_object();
 }
 
-static void write_result(json_writer& w, const search_hit& hit, const vector_schema& schema, const ops::result_options& options, bool with_distance) {
-  const auto& row = hit.row;
-  w.begin_object().member("id", row.id).member("score", hit.score);
-  if (options.vectors) {
-    end_slice_if_over();
-    std::string floats;
-    append_floats(floats, row.vector);
-    w.member_raw("vector", floats);
-    if (!options.compact) w.member_raw("data", floats);
-    write_named_vectors(w, row.vectors, &schema);
-  }
-  if (options.metadata) {
-    const std::string_view payload = row.payload.empty() ? "{}" : row.payload;
-    w.member_raw("payload", payload);
-    if (!options.compact) w.member_raw("metadata", payload);
-  }
-  // The distance of two vectors may be greater than any 32-bit float.
-  if (with_distance) w.member("distance", std::min(hit.distance, std::numeric_limits<float>::max()));
-  w.end_object();
-}
-
 result<void> answer_fits(std::size_t bytes) {
   if (bytes <= answer_bytes_max) return {};
   return failure(ec::payload_too_large, "The response would be larger than 256 MiB; ask for fewer points, or omit vectors or payloads");
@@ -169,44 +148,6 @@ result<void> answer_size::reserve(call_context& scope, std::string& out) const {
   // The row that passes the limit must not make the string grow, which would copy it.
   out.reserve(std::min(bytes, answer_bytes_max + answer_bytes_max / 16));
   return {};
-}
-
-answer_size size_of_hits(const search_hits& hits, const ops::result_options& show) {
-  const std::size_t copies = show.compact ? 1 : 2;
-  answer_size size;
-  for (const auto& hit : hits.hits)
-    size.add_row(hit.row.id.size() + (show.metadata ? copies * hit.row.payload.size() : 0), show.vectors ? copies * hit.row.vector.size() + hit.row.vectors.named_bytes() / sizeof(float) : 0);
-  return size;
-}
-
-result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const vector_schema& schema, const ops::result_options& show, bool distances) {
-  if (auto room = size_of_hits(hits, show).reserve(scope, written); !room) return room;
-  w.begin_array();
-  for (const auto& hit : hits.hits) {
-    write_result(w, hit, schema, show, distances);
-    if (auto fits = answer_fits(written.size()); !fits) return fits;
-  }
-  w.end_array();
-  return {};
-}
-
-result<std::string> write_search(call_context& scope, const ops::search_result& found, const search_answer& a, const ops::result_options& show, std::int64_t duration_us) {
-  const auto& hits = found.hits;
-  std::string out;
-  json_writer w(out);
-  w.begin_object().key("results");
-  const bool distances = is_distance(found.measure.value_or(found.config().measure)) && (a.query_type == "vector" || a.query_type == "file");
-  if (auto fits = write_hits(scope, out, w, hits, found.config().vectors, show, distances); !fits) return fits.error();
-  w.member("total", hits.hits.size()).member("total_results", hits.hits.size()).member("limit", a.limit);
-  w.member("collection", found.config().name).member("query_type", a.query_type);
-  if (!a.query.empty()) w.member("query", a.query);
-  w.member("duration_ms", static_cast<double>(duration_us) / 1000);
-  if (!a.extra.empty()) {
-    out += ',';
-    out += a.extra;
-  }
-  w.end_object();
-  return out;
 }
 
 std::string write_batch(call_context& scope, const ops::write_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,

@@ -1,14 +1,12 @@
 #pragma once
-// The contract's shared JSON shapes: C (collection), V (vector), R (result), SR, BR (rest.md §1). Pure; any thread.
+// The contract's shared JSON shapes: C (collection), V (vector), BR (rest.md §1). Pure; any thread.
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "actors/operations/search.hpp"
 #include "actors/operations/write_request.hpp"
 #include "actors/operations/write_support.hpp"
 #include "base/text_out.hpp"
-#include "net/rest/search_request.hpp"
 
 namespace waggle::rest {
 
@@ -27,13 +25,6 @@ void write_collection(json_writer& w, const collection_summary& c);
 /// V. `version` is the point's sequence number.
 void write_vector(json_writer& w, const point_record& p, const collection_config& collection, const std::vector<std::string>& chunk_ids = {});
 
-/// The SR response body.
-struct search_answer {
-  std::string_view query_type;
-  std::string_view query;  ///< the text, "" = none
-  std::size_t limit = 0;
-  std::string extra;       ///< further members, already JSON, without braces
-};
 inline constexpr std::size_t response_bytes_max = 256u << 20;
 /// PAYLOAD_TOO_LARGE beyond `response_bytes_max`.
 result<void> answer_fits(std::size_t bytes);
@@ -50,12 +41,6 @@ struct answer_size {
   /// Makes room for the rows at the end of `out`. Errors: as `answer_fits`.
   result<void> reserve(call_context& scope, std::string& out) const;
 };
-answer_size size_of_hits(const search_hits& hits, const ops::result_options& show);
-
-/// Errors: as `answer_fits`.
-result<std::string> write_search(call_context& scope, const ops::search_result& found, const search_answer& answer, const ops::result_options& show, std::int64_t duration_us);
-/// `distances`: also the distance, for hits of a Euclidean vector search. `written` is what `w` writes to. Errors: as `answer_fits`.
-result<void> write_hits(call_context& scope, std::string& written, json_writer& w, const search_hits& hits, const vector_schema& schema, const ops::result_options& show, bool distances);
 
 /// BR. `done_member`: inserted, updated or deleted. `id_member` names each item's id.
 std::string write_batch(call_context& scope, const ops::write_result& a, std::string_view collection, std::string_view operation, std::string_view done_member,

@@ -7,7 +7,7 @@
 #include "base/limits.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"
-#include "net/rest/search_request.hpp"
+#include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
 #include "storage/apply/lost_points.hpp"
 #include "storage/schema/collection_schema.hpp"

@@ -4,6 +4,7 @@
 #include "actors/operations/collections.hpp"
 #include "actors/operations/transfer.hpp"
 #include "actors/operations/write.hpp"
+#include "actors/protocol/write_command.hpp"
 #include "base/limits.hpp"
 #include "net/rest/data_request.hpp"
 #include "net/rest/handlers.hpp"

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/operations/search.hpp"
+#include "actors/operations/searches.hpp"
 #include "base/text_out.hpp"
 
 namespace waggle::vectorizer {
@@ -19,13 +19,13 @@ class search_response {
   /// For everything but hits. The response's object is open.
   json_writer& out() { return out_; }
   /// An array of hits with their vectors.
-  result<void> write_points(const search_hits& found);
+  result<void> write_points(const ops::scored_points& found);
   /// The members `results` and `total_results` of a search that returns texts.
-  result<void> write_texts(const std::vector<ops::scored>& found);
+  result<void> write_texts(const ops::collection_hits& found);
   std::string finish();
 
  private:
-  void begin_hit(const search_hit& hit, bool content_required);
+  void begin_hit(const ops::scored_point& hit, bool content_required);
 
   call_context& scope_;
   std::string text_;

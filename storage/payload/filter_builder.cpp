@@ -152,7 +152,7 @@ filter_builder& filter_builder::has_vector(std::string_view name) {
 
 filter_builder& filter_builder::condition(const json_value& json) {
   if (error_) return *this;
-  auto one = filter_reader(binder_).read_one(json, open_.size());
+  auto one = filter_reader(binder_).read_one(json, open_.size(), open_.back().clauses.must.size());
   return passes(one) ? append(std::move(*one), json.to_text()) : *this;
 }
 

@@ -21,8 +21,9 @@ class filter_reader {
   explicit filter_reader(filter_binder& binder) : binder_(binder) {}
   result<filter_clauses> read(const json_value& json) { return read_clauses(json, 1); }
   /// A single condition of a group at `depth`.
-  result<filter_condition> read_one(const json_value& json, std::size_t depth) {
-    const place here(*this, "must[0]");
+  result<filter_condition> read_one(const json_value& json, std::size_t depth, std::size_t index) {
+    const auto name = "must[" + std::to_string(index) + "]";
+    const place here(*this, name);
     return read_condition(json, depth);
   }
 

@@ -8,7 +8,7 @@
 #include "net/http/body_coding.hpp"
 #include "net/http/request_reader.hpp"
 #include "net/http/target.hpp"
-#include "net/rest/search_request.hpp"
+#include "net/rest/search_decoders.hpp"
 #include "net/rest/text_request.hpp"
 #include "net/rest/write_forms.hpp"
 #include "storage/json/collection_request.hpp"
@@ -113,9 +113,12 @@ void decode_body(const std::string& body) {
   if (auto text = rest::read_text(*root, {}, payload_bytes_max))
     if (std::size_t room = 16 * payload_bytes_max; ops::cut_text(*text, payload_bytes_max, room)) check_points(text->points);
   rest::decoder fields(*root);
-  const auto options = rest::read_search_options(fields, 1000);
-  require(options.limit >= 1 && options.limit <= 1000, "search limits are bounded");
-  if (options.accept) options.accept->matches("a", R"({"a":1,"b":["x"]})", false);
+  ops::search_request search;
+  rest::read_search_options(fields, 1000, search);
+  require(search.limit >= 1 && search.limit <= 1000, "search limits are bounded");
+  search.accept.matches("a", R"({"a":1,"b":["x"]})", false);
+  if (const auto query = rest::read_query(*root, 1000); query && query->candidates != 0)
+    require(query->offset + query->limit <= query->candidates, "a page lies within its candidates");
   (void)fields.id({"id"});
   (void)fields.sparse({"query_sparse"});
   const collection_default_settings defaults{.dimension = 8, .metric = "cosine", .embedding_provider = "bm25"};

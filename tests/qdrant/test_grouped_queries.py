@@ -68,14 +68,15 @@ def groups_of(api, body):
 @pytest.mark.parametrize("query", QUERIES)
 def test_groups_follow_the_ranking(line, query):
     query = {**query, "params": {"exact": True}}
-    ranking = line.ids("query", {**query, "limit": COUNT})
-    assert len(ranking) >= 200
-    for key in ("n", "scattered", "huge", "shared", "unusable", "lopsided", "parts[].of", "absent"):
-        members = {}
-        for point in ranking:
-            for value in values_of(point, key):
-                members.setdefault(value, []).append(point)
-        for limit, size in ((5, 3), (1, 1), (40, 6), (10, 1000)):
+    for limit, size in ((5, 3), (1, 1), (40, 6), (10, 1000)):
+        widened = [{**source, "limit": source["limit"] * size} for source in query.get("prefetch", [])]
+        ranking = line.ids("query", {**query, "prefetch": widened, "limit": COUNT})
+        assert len(ranking) >= 200
+        for key in ("n", "scattered", "huge", "shared", "unusable", "lopsided", "parts[].of", "absent"):
+            members = {}
+            for point in ranking:
+                for value in values_of(point, key):
+                    members.setdefault(value, []).append(point)
             expected = [(value, points[:size]) for value, points in members.items()][:limit]
             found = groups_of(line, {**query, "group_by": key, "limit": limit, "group_size": size})
             assert found == expected, (key, limit, size)

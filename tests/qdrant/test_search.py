@@ -139,12 +139,11 @@ def test_batches(plane):
     lists = plane.ok("POST", "/collections/docs/points/query/batch", {"searches": [{"query": 1, "limit": 1}, {"query": [9, 0], "limit": 1}]})
     assert [one["points"][0]["id"] for one in lists] == [0, 5]
     plane.refused("POST", "/collections/docs/points/search/batch", {"searches": [{"vector": [1, 0]}, {"vector": [1]}]}, 400, "DIMENSION_MISMATCH")
-    plane.refused("POST", "/collections/docs/points/search/batch", {"searches": [{"vector": [1, 0]}] * 101})
 
 
 @pytest.mark.parametrize("body, status, code", [
     ({}, 400, "VALIDATION_ERROR"), ({"vector": "a"}, 400, "VALIDATION_ERROR"), ({"vector": [1]}, 400, "DIMENSION_MISMATCH"),
-    ({"vector": [1, 0], "limit": 0}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "offset": 10001}, 400, "VALIDATION_ERROR"),
+    ({"vector": [1, 0], "limit": 0}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "offset": 2**31 + 1}, 400, "VALIDATION_ERROR"),
     ({"vector": [1, 0], "filter": {"may": []}}, 400, "VALIDATION_ERROR"), ({"vector": [1, 0], "with_payload": 1}, 400, "VALIDATION_ERROR"),
     ({"vector": {"indices": [1], "values": [1]}}, 400, "VALIDATION_ERROR"), ("[", 400, "PARSE_ERROR"), ("", 400, "PARSE_ERROR"),
     ({"vector": [1, 0], "timeout": "soon"}, 400, "VALIDATION_ERROR"),

@@ -1,14 +1,16 @@
 // Distance matrices, as pairs of ids or as offsets into a list of ids.
 #include "base/work_limit.hpp"
 #include "net/qdrant/envelope.hpp"
+#include "net/qdrant/strict_admission.hpp"
+#include "storage/payload/filter_builder.hpp"
 
 namespace waggle::qdrant {
 namespace {
 
 result<matrix_request> read_matrix_request(const json_value& body, const open_collection& in) {
+  constexpr std::size_t sampled_max = 10000;
   rest::decoder d(body);
   matrix_request request;
-  constexpr std::size_t sampled_max = 10000;
   request.sample = d.integer({"sample"}, request.sample, 2, sampled_max);
   request.neighbours = d.integer({"limit"}, request.neighbours, 1, sampled_max);
   const auto target = in.vectors.for_query(d.optional_text({"using"}).value_or(""), "using");
@@ -16,21 +18,6 @@ result<matrix_request> read_matrix_request(const json_value& body, const open_co
   if (!target) return target.error();
   request.target = **target;
   auto accept = in.read_filter(body);
-  if (accept && in.config().may_lack_default_vector()) {
-    std::string text;
-    json_writer w(text);
-    w.begin_object()
-        .key("must")
-        .begin_array()
-        .begin_object()
-        .member("has_vector", request.target.space.name)
-        .end_object();
-    if (!body["filter"].missing()) w.raw(body["filter"].to_text());
-    w.end_array().end_object();
-    json_parser parser;
-    const auto json = parser.parse(text);
-    accept = json ? filter::parse(*json, in.filters()) : json.error();
-  }
   if (!accept) return accept.error();
   request.accept = std::move(*accept);
   return request;
@@ -80,10 +67,19 @@ answer matrix_as(handler_context& c, std::string (*write)(const distance_matrix&
   auto body = co_await rest::read_body(c, true);
   if (!body) co_return body.error();
   if (auto taken = take_options(c, request_kind::matrix, body->root()); !taken) co_return taken.error();
-  auto in = co_await open(c, request_kind::matrix, body->root(), true);
+  auto in = co_await ops::open(c, c.scope.path_value(0), true);
   if (!in) co_return in.error();
-  const auto request = read_matrix_request(body->root(), *in);
+  auto request = read_matrix_request(body->root(), *in);
   if (!request) co_return request.error();
+  const strict_request asked = strict_listing{request->accept, request->sample * request->neighbours};
+  const auto timeout_s = timeout_of(c.http(), body->root()).value();
+  if (const auto admitted = co_await admit_strictly(c, *in, asked, timeout_s); !admitted) co_return admitted.error();
+  if (in->config().may_lack_default_vector()) {
+    auto with_vector =
+        filter_builder(in->filters()).has_vector(request->target.space.name).add(request->accept).build();
+    if (!with_vector) co_return with_vector.error();
+    request->accept = std::move(*with_vector);
+  }
   const encoder<distance_matrix> encode = write;
   const auto text = co_await ops::distances(c, *in, *request, encode);
   if (!text) co_return text.error();

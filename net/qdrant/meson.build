@@ -4,11 +4,14 @@ qdrant_requests_lib = static_library('waggle_qdrant_requests',
     'collection_rates.cpp', 'documents.cpp', 'example_queries.cpp', 'form_data.cpp', 'index_needs.cpp', 'index_params.cpp',
     'members.cpp', 'points.cpp', 'query.cpp', 'request_cost.cpp', 'strict_mode.cpp']),
   custom_target(kwargs: core_unit, output: 'write_decoder.unity.cpp', input: ['write_decoder.cpp']),
+  custom_target(kwargs: core_unit, output: 'strict.unity.cpp', input: [
+    'strict_checks.cpp', 'strict_filters.cpp', 'strict_request.cpp']),
   include_directories: root_inc, dependencies: [rest_requests_dep, query_dep])
 qdrant_requests_dep = declare_dependency(link_with: qdrant_requests_lib, dependencies: [rest_requests_dep, query_dep])
 qdrant_lib = static_library('waggle_qdrant',
   custom_target(kwargs: async_unit, output: 'qdrant.unity.cpp', input: [
     'aliases.cpp', 'collection_config.cpp', 'collections.cpp', 'envelope.cpp', 'matrix.cpp', 'payload_indexes.cpp',
+    'strict_admission.cpp',
     'reads.cpp', 'routes.cpp', 'search.cpp', 'service.cpp', 'snapshots.cpp', 'vector_params.cpp']),
   custom_target(kwargs: async_unit, output: 'point_writes.unity.cpp', input: ['point_writes.cpp', 'write_routes.cpp']),
   custom_target(kwargs: async_unit, output: 'snapshot_transfer.unity.cpp', input: [

@@ -3,8 +3,7 @@
 
 #include "actors/operations/collections.hpp"
 #include "net/qdrant/envelope.hpp"
-#include "net/qdrant/strict_mode.hpp"
-#include "storage/payload/declared_index.hpp"
+#include "net/qdrant/strict_checks.hpp"
 #include "storage/payload/path.hpp"
 #include "storage/text/field_analyzer.hpp"
 
@@ -18,6 +17,9 @@ result<std::string> read_schema(const json_value& schema) {
     return failure::validation(
         "field_schema",
         "must be keyword, integer, float, bool, geo, text, datetime or uuid, or an object with such a type");
+  if (!schema["nested"].missing())
+    return unsupported("field_schema.nested",
+                       "is not supported; remove it, and test single elements with a `nested` condition");
   if (type == index_type::text) {
     if (!schema["stop_words"].missing())
       return failure::validation("field_schema.stop_words", "would be ignored; send it as `stopwords`");
@@ -49,8 +51,9 @@ answer create_index(handler_context& c) {
   if (!schema) co_return schema.error();
   std::function<result<void>(collection_notes&)> change = [&](collection_notes& notes) -> result<void> {
     const auto before = notes.text();
-    if (const auto strict = before ? strict_mode::of(*before) : std::nullopt)
-      if (auto allowed = strict->check_new_index(*path); !allowed) return allowed;
+    if (!before) return before.error();
+    if (const collection_schema now(*before); now.strict() != nullptr)
+      if (auto allowed = strict_checks(now).check_new_index(*path); !allowed) return allowed;
     notes.indexes[key] = *schema;
     return {};
   };

@@ -8,7 +8,7 @@
 #include "fuzz.hpp"
 #include "net/qdrant/form_data.hpp"
 #include "net/qdrant/query.hpp"
-#include "net/qdrant/request_cost.hpp"
+#include "net/qdrant/strict_checks.hpp"
 #include "net/qdrant/strict_mode.hpp"
 #include "storage/payload/payload.hpp"
 
@@ -75,18 +75,17 @@ void check_points(const json_value& root, const std::string& name) {
 }
 
 void check_query(const json_value& root, qdrant::query_form form, const std::string& name) {
-  static const auto strict = qdrant::strict_mode::of(
+  static const collection_schema strict(
       R"({"indexes":{"n":"integer"},"params":{"hnsw_config":{"m":0,"payload_m":8},)"
       R"("strict_mode_config":{"enabled":true,"search_allow_exact":false,"unindexed_filtering_retrieve":false,"max_query_limit":9}}})");
-  const auto allowed = strict->check(qdrant::kind_of(form), root);
-  require(allowed || allowed.error().code == ec::validation_error, "strict mode refuses with 400");
-  const auto indexed = strict->check_graph_use(root, catalog_with(name));
-  require(indexed || indexed.error().code == ec::validation_error, "strict mode refuses with 400");
-  require(qdrant::request_cost(qdrant::kind_of(form), root) >= 1, "no request is free");
-  auto collection = collection_schema().filters(filter_dialect::qdrant);
+  auto collection = strict.filters(filter_dialect::qdrant);
   collection.vector_name = name;
   auto request = qdrant::read_query(root, form, collection, catalog_with(name));
   if (!request) return;
+  const qdrant::strict_request asked = qdrant::strict_searches{{&*request, 1}};
+  const auto allowed = qdrant::strict_checks(strict).check(asked, catalog_with(name));
+  require(allowed || allowed.error().code == ec::validation_error, "strict mode refuses with 400");
+  require(qdrant::rate_tokens(asked) >= 1, "no request is free");
   std::size_t steps = 0;
   const point sampled{point_id::from_integer(7), {1, 2}, std::string(sample), {}};
   const auto row = fields_of(seq_no(1), sampled);

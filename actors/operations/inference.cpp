@@ -8,7 +8,6 @@
 
 #include "actors/operations/text_write.hpp"
 #include "actors/operations/write_support.hpp"
-#include "actors/runtime/ask.hpp"
 #include "storage/text/bm25_vectors.hpp"
 
 namespace waggle::ops {

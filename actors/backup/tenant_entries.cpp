@@ -30,6 +30,12 @@ result<std::vector<std::string>> unused_names(const kv_store& kv, const tenant_c
 }
 }  // namespace
 
+boost::asio::awaitable<quota_limits> tenant_entries::quota_of(tenant_id owner) {
+  tenant_limits limits;
+  if (limits_) limits = co_await limits_->find(owner);
+  co_return limits.quota;
+}
+
 tenant_entries::reply<write_outcome> tenant_entries::enter(tenant_id owner, collection_id collection, std::vector<shard_ops> parts,
                                                            bool grows) {
   log_entry entry;
@@ -37,9 +43,7 @@ tenant_entries::reply<write_outcome> tenant_entries::enter(tenant_id owner, coll
   entry.collection = collection;
   // Points that are written twice are the same points; what is remembered of them would cost more than they do.
   if (!std::holds_alternative<upsert_points_op>(parts.front().ops.front())) entry.request.bytes = random_uuid_v4();
-  tenant_limits limits;
-  if (limits_) limits = co_await limits_->find(owner);
-  entry.limits = limits.quota;
+  entry.limits = co_await quota_of(owner);
   entry.parts = std::move(parts);
   for (int attempt = 1;; ++attempt) {
     if (stop_) co_return failure(ec::shutting_down);
@@ -148,6 +152,7 @@ tenant_entries::reply<write_outcome> tenant_entries::take_place(tenant_context w
     for (const auto& alias : *free) names.changes.push_back({alias, name});
     part.ops.emplace_back(std::move(names));
   }
+  if (with.description) part.ops.emplace_back(update_collection_op{with.description, std::nullopt, std::nullopt});
   if (only_if && apply_checks) {
     part.ops.emplace(part.ops.begin(), *only_if);
   } else if (only_if) {

@@ -20,6 +20,8 @@ class tenant_entries {
   /// Without quotas.
   tenant_entries(node_services& node, ledger& book, const std::atomic<bool>& stop) : node_(node), book_(book), stop_(stop) {}
 
+  /// What its entries carry.
+  boost::asio::awaitable<quota_limits> quota_of(tenant_id owner);
   /// QUOTA_EXCEEDED when the tenant may not have so much more.
   reply<void> hold(tenant_id owner, std::uint64_t backup_bytes);
   reply<collection_record> build_aside(tenant_id owner, collection_config config);
@@ -32,6 +34,7 @@ class tenant_entries {
     std::uint64_t ttl_seconds = 0;
     std::vector<std::string> aliases;  ///< that nobody else has
     std::optional<precondition_op> only_if = {};  ///< of the collection that it replaces
+    std::optional<std::string> description = {};  ///< instead of the one it was built with
   };
   /// What changed: points that came and went. QUOTA_EXCEEDED, COLLECTION_ALREADY_EXISTS: it is still aside.
   /// Likewise PRECONDITION_FAILED. A graph replaces an empty one even without `replace`.
@@ -43,10 +46,10 @@ class tenant_entries {
   reply<void> drop_all_aside(tenant_context owner);
   /// Tries again while the node can't write.
   reply<write_outcome> enter(tenant_id owner, collection_id collection, std::vector<shard_ops> parts, bool grows);
+  reply<write_outcome> enter_one(tenant_id owner, collection_id collection, operation what, bool grows);
 
  private:
   reply<void> carry(const collection_record& aside, native::graph_piece piece);
-  reply<write_outcome> enter_one(tenant_id owner, collection_id collection, operation what, bool grows);
 
   node_services& node_;
   ledger& book_;

@@ -56,9 +56,7 @@ collection_copier::reply<collection_copier::content> collection_copier::hash(poi
   co_return content(count, so_far.take_hex());
 }
 
-collection_copier::reply<collection_copier::content> collection_copier::fill(const tenant_view& view, const collection_record& source,
-                                                                             const collection_record& aside, const employer& by) {
-  point_cursor points(view, source);
+collection_copier::reply<collection_copier::content> collection_copier::fill(point_cursor& points, const collection_record& aside, const employer& by) {
   content_digest so_far;
   while (true) {
     if (const auto may = by.may_go_on(); !may) co_return may.error();
@@ -81,24 +79,26 @@ collection_copier::reply<void> collection_copier::copy(const tenant_view& view, 
                                                        const employer& by) {
   const std::optional<std::uint64_t> whatever;
   for (int copies = 1;; ++copies) {
-    const auto done = co_await copy_unless(whatever, view, source, move, by);
+    point_cursor points(view, source);
+    const auto done = co_await copy_unless(whatever, points, source, move, by);
     // A restore in the target clears away a staging collection that is not on record yet.
     if (done || done.error().code != ec::collection_not_found || copies == copies_max) co_return done;
   }
 }
 
 /// PRECONDITION_FAILED when the source is not what it was when its last changes had that sum.
-collection_copier::reply<void> collection_copier::copy_unless(std::optional<std::uint64_t> written, const tenant_view& view,
-                                                              const collection_record& source, collection_move& move, const employer& by) {
+collection_copier::reply<void> collection_copier::copy_unless(std::optional<std::uint64_t> written, point_cursor& points, const collection_record& source,
+                                                              collection_move& move, const employer& by, std::string_view label) {
   if (const auto may = by.may_go_on(); !may) co_return may.error();
   auto config = source.config;
+  if (!label.empty()) config.description = label;
   const auto aside = co_await entries_.build_aside(move.owner, std::move(config));
   if (!aside) co_return aside.error();
   move.copy = aside->id;
   move.digest.clear();
   result<void> done = co_await by.write_down(move);
   if (done) {
-    const auto there = co_await fill(view, source, *aside, by);
+    const auto there = co_await fill(points, *aside, by);
     if (there) std::tie(move.points, move.digest) = *there;
     done = there ? by.may_go_on() : result<void>(there.error());
   }
@@ -109,7 +109,8 @@ collection_copier::reply<void> collection_copier::copy_unless(std::optional<std:
   }
   if (done) done = co_await by.write_down(move);
   if (done) {
-    const tenant_entries::belongings with{source.notes, source.ttl_seconds, source.aliases};
+    tenant_entries::belongings with{source.notes, source.ttl_seconds, source.aliases};
+    if (!label.empty()) with.description = source.config.description;
     const auto taken = co_await entries_.take_place(to_, *aside, move.name, false, with);
     if (taken) co_return done;
     done = taken.error();
@@ -159,7 +160,8 @@ collection_copier::reply<void> collection_copier::hand_over(collection_move& mov
     } else {
       if (copies++ == copies_max)
         co_return failure(ec::conflict, "The collection was not transferred because it is written to continuously; suspend its tenant and retry");
-      const auto copied = co_await copy_unless(source->last_seqs, source->view, *source->record, move, by);
+      point_cursor points(source->view, *source->record);
+      const auto copied = co_await copy_unless(source->last_seqs, points, *source->record, move, by);
       if (!copied && (copied.error().code == ec::precondition_failed || copied.error().code == ec::collection_not_found)) continue;
       if (!copied) co_return copied.error();
     }

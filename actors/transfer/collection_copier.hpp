@@ -12,6 +12,7 @@
 
 #include "actors/backup/tenant_entries.hpp"
 #include "actors/jobs/durable_job.hpp"
+#include "actors/transfer/stored_collection.hpp"
 #include "storage/backup/migration_plan.hpp"
 #include "storage/backup/tenant_view.hpp"
 
@@ -42,6 +43,14 @@ class collection_copier {
   /// Whether a copy that was begun earlier is in its place. What is left of one that is not is cleared away.
   reply<bool> is_in_place(collection_move& move);
 
+  // owner_changes.cpp. `plan` tells this job's unfinished copies from those of others.
+  /// `copy` for a migration, whose records have a digest of their own (`migration_digest`). Also resumes one.
+  reply<void> migrate(std::string plan, collection_move& move, const employer& by);
+  /// `hand_over` without a record, in one try: CONFLICT when the source was written to meanwhile, and then it stays where it is.
+  reply<void> change_owner(collection_move& move, const employer& by);
+  /// The target loses the copy, complete or not.
+  reply<void> drop_copy(std::string plan, collection_move& move);
+
  private:
   /// How many points there are, and their hash.
   using content = std::pair<std::uint64_t, std::string>;
@@ -55,9 +64,13 @@ class collection_copier {
   /// Of all that is still to come.
   reply<content> hash(point_cursor& points);
   /// The copy, while it has no name. Both sides were found to have the same.
-  reply<content> fill(const tenant_view& view, const collection_record& source, const collection_record& aside, const employer& by);
-  reply<void> copy_unless(std::optional<std::uint64_t> written, const tenant_view& view, const collection_record& source, collection_move& move,
-                          const employer& by);
+  reply<content> fill(point_cursor& points, const collection_record& aside, const employer& by);
+  /// Stages, verifies and names the copy. With a `label`, the staged collection has that as its description.
+  reply<void> copy_unless(std::optional<std::uint64_t> written, point_cursor& points, const collection_record& source, collection_move& move,
+                          const employer& by, std::string_view label = {});
+  /// The same from the live store, if the target has the name free and room for it.
+  reply<void> copy_stored(std::optional<std::uint64_t> written, const stored_collection& source, collection_move& move, const employer& by,
+                          std::string_view label);
   /// True: the target has all that is worth keeping. False: it had less, and has nothing of it now.
   reply<bool> settle(const sight& source, collection_move& move);
 

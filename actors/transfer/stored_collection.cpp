@@ -2,16 +2,12 @@
 
 #include <algorithm>
 
-#include "base/crypto.hpp"
 #include "storage/apply/account.hpp"
 #include "storage/apply/keyspace.hpp"
 #include "storage/apply/records.hpp"
 
 namespace waggle {
 namespace {
-constexpr std::size_t page_bytes = 512u << 10;
-constexpr std::size_t page_points = 512;
-
 result<void> add_up(const kv_store& kv, const tenant_context& owner, stored_collection& to) {
   const auto keys = tenant_keyspace(owner);
   for (std::uint32_t s = 0; s < to.record.config.shard_count; ++s) {
@@ -30,12 +26,6 @@ result<void> add_up(const kv_store& kv, const tenant_context& owner, stored_coll
     ++to.snapshots;
     return true;
   });
-}
-
-/// What a point is, whatever its version.
-void append_content(std::string& out, const point& p) {
-  out.append(std::to_string(p.id.str().size())).append(":").append(p.id.str());
-  out.append(encode_point(seq_no{}, p));
 }
 }  // namespace
 
@@ -79,62 +69,6 @@ result<stored_collection> measure_stored(const kv_store& kv, const tenant_contex
   one.record = std::move(**record);
   if (auto counted = add_up(kv, owner, one); !counted) return counted.error();
   return one;
-}
-
-result<std::vector<point>> next_points(const collection_store& store, const tenant_context& owner, const collection_record& of, shard_id shard,
-                                       const std::optional<std::string>& after) {
-  const auto keys = tenant_keyspace(owner);
-  auto [begin, end] = keys.range(of.id, shard, 'P');
-  if (after) begin = keys.point(of.id, shard, *after) + '\0';
-  std::vector<point> page;
-  std::size_t bytes = 0;
-  result<void> bad;
-  const auto scanned = store.scan(kv_family::points, begin, end, [&](std::string_view key, std::string_view value) {
-    auto record = decode_point(tenant_keyspace::rest(key), value);
-    if (!record) {
-      bad = record.error();
-      return false;
-    }
-    bytes += logical_bytes(record->data);
-    page.push_back(std::move(record->data));
-    return bytes < page_bytes && page.size() < page_points;
-  });
-  if (!scanned) return scanned.error();
-  if (!bad) return bad.error();
-  return page;
-}
-
-result<std::optional<std::string>> last_id(const kv_store& kv, const tenant_context& owner, const collection_record& of, shard_id shard) {
-  const auto [begin, end] = tenant_keyspace(owner).range(of.id, shard, 'P');
-  std::optional<std::string> last;
-  const auto scanned = kv.scan_reverse(kv_family::points, begin, end, [&last](std::string_view key, std::string_view) {
-    last.emplace(tenant_keyspace::rest(key));
-    return false;
-  });
-  if (!scanned) return scanned.error();
-  return last;
-}
-
-result<point_digest> digest_of(const collection_store& store, const tenant_context& owner, const collection_record& of, const std::atomic<bool>& stop) {
-  point_digest digest;
-  for (std::uint32_t s = 0; s < of.config.shard_count; ++s) {
-    std::optional<std::string> after;
-    while (true) {
-      if (stop) return failure(ec::shutting_down);
-      auto page = next_points(store, owner, of, shard_id(s), after);
-      if (!page) return page.error();
-      if (page->empty()) break;
-      std::string text;
-      for (const auto& p : *page) {
-        if (p.expires_ms != 0) continue;
-        append_content(text, p);
-        ++digest.points;
-      }
-      if (!text.empty()) digest.sha256 = sha256_hex(digest.sha256 + text);
-      after = page->back().id.str();
-    }
-  }
-  return digest;
 }
 
 }  // namespace waggle

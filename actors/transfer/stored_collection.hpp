@@ -1,7 +1,6 @@
 #pragma once
 // A tenant's collections, read straight from the store: nobody is woken, nothing is made. For the node's own work only; what
 // a client asks for goes through its tenant's actor. Blocking: call from a pool.
-#include <atomic>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,20 +23,5 @@ result<std::vector<stored_collection>> stored_collections(const kv_store& kv, co
 result<stored_collection> measure_stored(const kv_store& kv, const tenant_context& owner, collection_id id);
 result<std::optional<collection_record>> find_stored(const kv_store& kv, const tenant_context& owner, collection_id id);
 result<std::optional<collection_record>> find_stored(const kv_store& kv, const tenant_context& owner, std::string_view name);
-
-/// The next points of a shard behind the id `after`, by id: at most a page's bytes, but one at least. None: that was all. Those that have
-/// ended are among them.
-result<std::vector<point>> next_points(const collection_store& store, const tenant_context& owner, const collection_record& of, shard_id shard,
-                                       const std::optional<std::string>& after);
-/// The largest id.
-result<std::optional<std::string>> last_id(const kv_store& kv, const tenant_context& owner, const collection_record& of, shard_id shard);
-
-struct point_digest {
-  std::uint64_t points = 0;
-  std::string sha256;  ///< of id, vector, payload and sparse part of each, by shard and id; "" of none. Without those that end: they go by themselves
-  bool operator==(const point_digest&) const = default;
-};
-/// ec::shutting_down once `stop` says so.
-result<point_digest> digest_of(const collection_store& store, const tenant_context& owner, const collection_record& of, const std::atomic<bool>& stop);
 
 }  // namespace waggle

@@ -5,6 +5,7 @@
 #include "actors/client/refusal.hpp"
 #include "actors/jobs/job_output.hpp"
 #include "actors/runtime/jobs.hpp"
+#include "actors/transfer/migration_source.hpp"
 #include "base/log.hpp"
 #include "base/uuid.hpp"
 #include "storage/apply/account.hpp"
@@ -22,6 +23,12 @@ boost::asio::awaitable<job_claim> claim_migration(job_supervisor& jobs) { return
 std::string shown(const failure& why) {
   return std::string(info(why.code).name) + ": " + (why.message.empty() ? why.log_text : why.message);
 }
+
+std::function<result<void>()> until_stopped(const durable_job& attempt) {
+  return [&attempt] { return attempt.stopped() ? failure(ec::shutting_down) : result<void>(); };
+}
+
+boost::asio::awaitable<result<void>> record_nothing(const collection_move&) { co_return result<void>(); }
 
 migration_phase done_of(migration_phase phase) {
   switch (phase) {
@@ -210,10 +217,28 @@ tenant_migration::reply<void> tenant_migration::change_owner(durable_job& attemp
   if (!attempt.commit()) co_return failure(ec::shutting_down);
   const auto from = co_await grants_.grant(move.from);
   if (!from) co_return from.error();
-  auto to = co_await grants_.grant(move.owner);
-  collection_transfer transfer(node_, book_, limits_, attempt, *from, std::move(to));
-  auto done = co_await transfer.hand_over(std::move(move));
+  const auto to = co_await grant_target(move.owner);
+  if (!to) co_return to.error();
+  tenant_entries entries(node_, book_, limits_, attempt.stop_flag());
+  collection_copier copier(node_, entries, attempt, *from, *to);
+  const collection_copier::employer me{record_nothing, until_stopped(attempt)};
+  if (const auto given = co_await copier.change_owner(move, me); !given) co_return given;
+  auto look = [this, &to, &move]() -> result<collection_summary> {
+    auto record = find_stored(node_.kv, *to, move.copy);
+    if (!record) return record.error();
+    if (!*record) return failure(ec::collection_not_found);
+    return collection_reader(std::make_shared<const collection_record>(std::move(**record)), node_.kv, node_.time, {}).summary();
+  };
+  auto done = co_await run_blocking(node_.rt, std::move(look));
   co_return set_output(attempt, std::move(done));
+}
+
+tenant_migration::reply<tenant_context> tenant_migration::grant_target(tenant_id owner) {
+  if (standings_.state_of(owner) == tenant_state::deleting) co_return failure(ec::tenant_not_found);
+  auto to = co_await grants_.grant(owner);
+  if (to && book_.groups().home_of(owner).status->elsewhere)
+    co_return failure(ec::conflict, "The tenant's primary group is on other nodes; first move the tenant to the node that leads replication group 0");
+  co_return to;
 }
 
 // ---- the job ----------------------------------------------------------------------------------------------------------
@@ -265,9 +290,7 @@ tenant_migration::reply<void> tenant_migration::work_on(durable_job& attempt, ke
   auto& plan = job.plan;
   for (auto& move : plan.moves) {
     if (const bool going = co_await attempt.checkpoint(); !going) co_return failure(ec::shutting_down);
-    auto to = co_await grants_.grant(move.owner);
-    collection_transfer transfer(node_, book_, limits_, attempt, *from, std::move(to));
-    if (const auto done = co_await work_on_one(transfer, plan, move); !done) co_return done.error();
+    if (const auto done = co_await work_on_one(attempt, *from, plan, move); !done) co_return done.error();
   }
   plan.phase = done_of(plan.phase);
   plan.completed_ms = node_.time.unix_ms();
@@ -277,20 +300,21 @@ tenant_migration::reply<void> tenant_migration::work_on(durable_job& attempt, ke
 
 /// A failure of the node ends the job, which goes on when it is asked for again or at a start. What goes wrong with one
 /// collection is written down, and the others go on.
-tenant_migration::reply<void> tenant_migration::work_on_one(collection_transfer& transfer, const migration_plan& plan, collection_move& move) {
+tenant_migration::reply<void> tenant_migration::work_on_one(durable_job& attempt, tenant_context from, const migration_plan& plan, collection_move& move) {
   result<void> done;
   if (plan.phase == migration_phase::executing) {
     if (move.status == move_status::completed) co_return done;
-    co_return co_await give(transfer, plan.id, move);
+    co_return co_await give(attempt, from, plan.id, move);
   }
   const bool copied = move.status == move_status::completed;
   if (plan.phase == migration_phase::rolling_back) {
     if (!copied && move.status != move_status::in_progress && move.status != move_status::failed) co_return done;
-    done = co_await transfer.drop_copy(plan.id, move);
+    done = co_await take_back(attempt, from, plan.id, move);
     if (done) move.status = move_status::rolled_back;
   } else {
     if (!copied || move.source_deleted) co_return done;
-    done = co_await transfer.delete_source(move);
+    tenant_entries entries(node_, book_, attempt.stop_flag());
+    done = co_await delete_migrated_source(node_, entries, attempt, from, move);
     move.source_deleted = done.has_value();
   }
   // A source that has changed is kept, and that is the end of it.
@@ -299,23 +323,21 @@ tenant_migration::reply<void> tenant_migration::work_on_one(collection_transfer&
   co_return co_await write_down(move);
 }
 
-tenant_migration::reply<void> tenant_migration::give(collection_transfer& transfer, const std::string& plan, collection_move& move) {
+tenant_migration::reply<void> tenant_migration::give(durable_job& attempt, tenant_context from, const std::string& plan, collection_move& move) {
   const bool begun = move.status == move_status::in_progress;
   move.status = move_status::in_progress;
   move.error.clear();
   if (!begun)
     if (const auto noted = co_await write_down(move); !noted) co_return noted;
   result<void> done;
-  if (standings_.state_of(move.owner) == tenant_state::deleting) {
-    done = failure(ec::tenant_not_found);
+  const auto to = co_await grant_target(move.owner);
+  if (to) {
+    tenant_entries entries(node_, book_, limits_, attempt.stop_flag());
+    collection_copier copier(node_, entries, attempt, from, *to);
+    const collection_copier::employer me{[this](const collection_move& now) { return write_down(now); }, until_stopped(attempt)};
+    done = co_await copier.migrate(plan, move, me);
   } else {
-    collection_transfer::note note = [this](collection_move now) { return write_down(std::move(now)); };
-    done = co_await transfer.copy(plan, move, note);
-    // A restore in the new owner clears away a staged graph that is not on record yet.
-    for (int retries = 8; retries > 0 && !done && done.error().code == ec::collection_not_found && move.name == graph_collection_name; --retries) {
-      done = co_await transfer.drop_copy(plan, move);
-      if (done) done = co_await transfer.copy(plan, move, note);
-    }
+    done = to.error();
   }
   if (!done && (jobs_.stop_flag() || done.error().code == ec::shutting_down)) co_return done;
   if (done) {
@@ -323,11 +345,26 @@ tenant_migration::reply<void> tenant_migration::give(collection_transfer& transf
     move.migrated_ms = node_.time.unix_ms();
   } else {
     // Half of a collection is of no use to anybody.
-    if (const auto dropped = co_await transfer.drop_copy(plan, move); !dropped) co_return dropped;
+    if (const auto dropped = co_await take_back(attempt, from, plan, move); !dropped) co_return dropped;
     move.status = done.error().code == ec::collection_already_exists ? move_status::skipped : move_status::failed;
     move.error = shown(done.error());
   }
   co_return co_await write_down(move);
+}
+
+tenant_migration::reply<void> tenant_migration::take_back(durable_job& attempt, tenant_context from, const std::string& plan, collection_move& move) {
+  const auto to = co_await grants_.grant(move.owner);
+  // The erasure of a tenant removes the copy, too.
+  if (!to && to.error().code != ec::tenant_not_found) co_return to.error();
+  if (to) {
+    tenant_entries entries(node_, book_, attempt.stop_flag());
+    collection_copier copier(node_, entries, attempt, from, *to);
+    if (const auto dropped = co_await copier.drop_copy(plan, move); !dropped) co_return dropped;
+  }
+  move.copy = {};
+  move.digest.clear();
+  move.migrated_ms = 0;
+  co_return result<void>();
 }
 
 /// Only once: a migration that has failed waits for the operator.

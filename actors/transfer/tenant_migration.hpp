@@ -12,9 +12,10 @@
 
 #include "actors/client/node_records.hpp"
 #include "actors/client/tenant_grants.hpp"
+#include "actors/data/collection_reader.hpp"
 #include "actors/jobs/job_runner.hpp"
 #include "actors/tenancy/standing_book.hpp"
-#include "actors/transfer/collection_transfer.hpp"
+#include "actors/transfer/collection_copier.hpp"
 
 namespace waggle {
 
@@ -64,8 +65,11 @@ class tenant_migration {
   reply<void> change_owner(durable_job& attempt, collection_move move);
   reply<void> run(durable_job& attempt);
   reply<void> work_on(durable_job& attempt, kept job);
-  reply<void> work_on_one(collection_transfer& transfer, const migration_plan& plan, collection_move& move);
-  reply<void> give(collection_transfer& transfer, const std::string& plan, collection_move& move);
+  reply<void> work_on_one(durable_job& attempt, tenant_context from, const migration_plan& plan, collection_move& move);
+  reply<void> give(durable_job& attempt, tenant_context from, const std::string& plan, collection_move& move);
+  reply<void> take_back(durable_job& attempt, tenant_context from, const std::string& plan, collection_move& move);
+  /// The capability of a tenant that this node can copy to.
+  reply<tenant_context> grant_target(tenant_id owner);
   reply<void> write_down(collection_move move);
   reply<void> write_down(const migration_plan& plan, std::uint64_t version);
 

@@ -1,0 +1,20 @@
+#pragma once
+// The source of a migration, which is kept from `execute` until `finish`. Coroutines; any worker's.
+#include <boost/asio/awaitable.hpp>
+#include <string>
+
+#include "actors/backup/tenant_entries.hpp"
+#include "actors/jobs/durable_job.hpp"
+#include "storage/backup/migration_plan.hpp"
+
+namespace waggle {
+
+/// The `digest` of a migration's record. It leaves out points that expire, which may be gone by `finish`.
+boost::asio::awaitable<result<std::string>> migration_digest(const node_services& node, const durable_job& job,
+                                                             tenant_context owner, const collection_record& of);
+/// Deletes the collection and its files. CONFLICT if it no longer has the digest of `move`.
+boost::asio::awaitable<result<void>> delete_migrated_source(const node_services& node, tenant_entries& entries,
+                                                            const durable_job& job, tenant_context owner,
+                                                            const collection_move& move);
+
+}  // namespace waggle

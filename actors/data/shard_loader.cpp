@@ -330,13 +330,6 @@ void continue_load(const std::shared_ptr<running_load>& run) {
 }
 }  // namespace
 
-loaded_shard load_shard(kv_store& kv, shard_config config) {
-  shard_load load(kv, std::move(config), {});
-  while (load.step()) {
-  }
-  return std::move(load.out);
-}
-
 result<void> start_load(node_services& node, shard_config config, open_segments files, std::stop_token unwanted,
                         std::function<void(loaded_shard)> done) {
   const auto key = config.key;

@@ -21,8 +21,7 @@ struct loaded_shard {
 ///   manifest → files → rows of what is missing and of what is newer (by the change index) → tombstones.
 /// Rows that are in no file stay in memory up to `load_bytes`; more go to spill files.
 /// A file that does not hold is replaced by its points. Files on no list are deleted.
-loaded_shard load_shard(kv_store& kv, shard_config config);
-/// The same in turns on the blocking pool; from any thread. `files` are not opened again. `done` is called there, unless
+/// It runs in turns on the blocking pool; from any thread. `files` are not opened again. `done` is called there, unless
 /// the load becomes unwanted or the node stops.
 result<void> start_load(node_services& node, shard_config config, open_segments files, std::stop_token unwanted,
                         std::function<void(loaded_shard)> done);

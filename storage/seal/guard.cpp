@@ -51,12 +51,6 @@ void guard_files(const fs::path& directory, std::shared_ptr<key_ring> keys) { pu
 void guard_portable(const fs::path& directory, std::shared_ptr<key_ring> keys) { put({plain(directory), std::move(keys), false, true}); }
 void leave_open(const fs::path& directory) { put({plain(directory), nullptr, false}); }
 
-void unguard(const fs::path& directory) {
-  auto& all = known();
-  const std::lock_guard guard(all.lock);
-  std::erase_if(all.entries, [gone = plain(directory)](const entry& e) { return e.directory == gone; });
-}
-
 std::optional<file_guard> guard_of(const fs::path& file) {
   auto& all = known();
   const std::lock_guard guard(all.lock);

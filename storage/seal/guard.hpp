@@ -17,8 +17,6 @@ void guard_files(const std::filesystem::path& directory, std::shared_ptr<key_rin
 void guard_portable(const std::filesystem::path& directory, std::shared_ptr<key_ring> keys);
 /// Stays in clear, though it lies below one of those.
 void leave_open(const std::filesystem::path& directory);
-/// Takes back what was said of the directory.
-void unguard(const std::filesystem::path& directory);
 
 struct file_guard {
   std::shared_ptr<key_ring> keys;

@@ -1,5 +1,5 @@
 // Search by sparse vector: index after index of the query, the rows that have it. Sums grow in double by ascending
-// index, as dot_sparse of storage/text takes them, so they don't depend on where a row lies.
+// index, so they don't depend on where a row lies.
 #include <bit>
 #include <cmath>
 

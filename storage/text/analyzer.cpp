@@ -138,11 +138,4 @@ std::vector<std::string> word_tokens(std::string_view utf8) {
   return words;
 }
 
-std::vector<std::string> index_terms(std::string_view utf8) {
-  std::vector<std::string> terms;
-  auto keep = [&](std::string_view, std::string_view stem) { terms.emplace_back(stem); };
-  scan_terms(utf8, keep);
-  return terms;
-}
-
 }  // namespace waggle

@@ -23,12 +23,10 @@ using term_sink = callable_ref<void(std::string_view word, std::string_view stem
 /// an e-mail address is two; a dot or apostrophe inside letters and . , ; inside digits do not ("example.com",
 /// "1,000").
 std::vector<std::string> word_tokens(std::string_view utf8);
-/// Snowball English stem of each word, in text order. Words of other scripts pass unchanged.
-std::vector<std::string> index_terms(std::string_view utf8);
 
 /// As word_tokens, without building strings. ASCII stretches take a table-driven path that cuts the same words as ICU.
 void scan_words(std::string_view utf8, word_sink sink);
-/// As index_terms, without building strings.
+/// Snowball English stem of each word, in text order. Words of other scripts pass unchanged.
 void scan_terms(std::string_view utf8, term_sink sink);
 
 /// The reference for scan_words: all of the text through ICU. Defined in icu_words.cpp, the door to ICU.

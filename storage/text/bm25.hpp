@@ -79,7 +79,4 @@ std::vector<std::uint64_t> count_documents(std::span<const bm25_source> sources,
 std::vector<bm25_hit> bm25_search(std::span<const bm25_source> sources, const query_terms& query, std::size_t k,
                                   const corpus_stats& stats, hit_before before);
 
-/// Inner product of two sparse vectors, summed in double by ascending index.
-float dot_sparse(const sparse_vector& a, const sparse_vector& b);
-
 }  // namespace waggle

@@ -6,6 +6,7 @@
 #include "base/codec.hpp"
 #include "storage/shard/spill.hpp"
 #include "tests/unit/apply/machine_world.hpp"
+#include "tests/unit/data/load_shard.hpp"
 
 using namespace waggle;
 using namespace apply_test;

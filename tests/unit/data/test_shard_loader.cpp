@@ -2,6 +2,7 @@
 #include "actors/data/shard_loader.hpp"
 
 #include "tests/unit/apply/machine_world.hpp"
+#include "tests/unit/data/load_shard.hpp"
 
 using namespace waggle;
 using namespace apply_test;

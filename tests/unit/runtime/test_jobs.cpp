@@ -3,6 +3,7 @@
 #include <set>
 
 #include "fixture.hpp"
+#include "tests/unit/runtime/run_jobs.hpp"
 
 using namespace waggle;
 using namespace runtime_test;

@@ -25,7 +25,7 @@ std::string key_of(std::string_view rest) { return test::key_of(owner, rest); }
 struct guarded_dir {
   temp_dir dir;
   secret_key operators = secret_key::random();
-  ~guarded_dir() { unguard(dir.path()); }
+  ~guarded_dir() { leave_open(dir.path()); }
   void guard(bool over_clear = false) {
     auto ring = key_ring::open(dir.path(), [this]() -> result<secret_key> { return operators; }, over_clear);
     if (!ring) FAIL(ring.error().log_text);
@@ -84,7 +84,7 @@ TEST_CASE("encrypted store: nobody opens it without its key, and none without on
   guarded_dir world;
   world.guard();
   fill(*world.open().value());
-  unguard(world.dir.path());
+  leave_open(world.dir.path());
   const auto locked = world.open();
   REQUIRE_FALSE(locked.has_value());
   CHECK(locked.error().code == ec::conflict);
@@ -246,7 +246,7 @@ TEST_CASE("encrypted store that tenants share: a tenant's values need its own ke
   CHECK(refused.error().code == ec::corrupt_data);
   REQUIRE_FALSE(kv->scan(kv_family::points, "", "", [](auto, auto) { return true; }).has_value());
   kv.reset();
-  unguard(copy);
+  leave_open(copy);
 }
 
 TEST_CASE("encrypted store that tenants share: keys of who has nothing go") {

@@ -149,6 +149,6 @@ TEST_CASE("guard: the nearest directory decides, and whose a file is") {
   CHECK_FALSE(guard_of(root / "_node" / "exports" / "a").has_value());
   CHECK(guard_of(root / "_node" / "exports2").has_value());
   CHECK_FALSE(guard_of(root.string() + "2/a").has_value());
-  for (const auto& path : {root, root / "backups", root / "_node" / "exports"}) unguard(path);
+  for (const auto& path : {root, root / "backups", root / "_node" / "exports"}) leave_open(path);
   CHECK_FALSE(guard_of(own).has_value());
 }

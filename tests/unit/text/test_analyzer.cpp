@@ -10,6 +10,13 @@ using namespace waggle;
 using words = std::vector<std::string>;
 
 namespace {
+std::vector<std::string> index_terms(std::string_view utf8) {
+  std::vector<std::string> terms;
+  auto keep = [&](std::string_view, std::string_view stem) { terms.emplace_back(stem); };
+  scan_terms(utf8, keep);
+  return terms;
+}
+
 words words_by_icu(std::string_view text) {
   words out;
   auto keep = [&](std::string_view word) { out.emplace_back(word); };

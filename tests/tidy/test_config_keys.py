@@ -22,7 +22,8 @@ def members(struct_body):
 
 def settings():
     """(section, member): ("server", "host"), …; ("", "data_dir")."""
-    text = read("subprojects/config/config/settings.hpp")
+    headers = ("settings", "request_settings", "backup_settings", "collection_defaults")
+    text = "".join(read(f"subprojects/config/config/{name}.hpp") for name in headers)
     structs = dict(re.findall(r"struct (\w+) \{\n(.*?)^\};", text, re.M | re.S))
     for line in structs["settings"].splitlines():
         kind, name = line.strip().rstrip(";").split(" ")

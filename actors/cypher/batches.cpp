@@ -3,6 +3,7 @@
 #include <condition_variable>
 
 #include "actors/cypher/statements.hpp"
+#include "storage/graph/commit.hpp"
 
 namespace waggle::ops {
 namespace {

@@ -7,6 +7,7 @@
 #include "actors/runtime/spare_memory.hpp"
 #include "storage/apply/graph_header.hpp"
 #include "storage/apply/records.hpp"
+#include "storage/graph/commit.hpp"
 
 namespace waggle::ops {
 namespace {

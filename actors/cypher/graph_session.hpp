@@ -9,7 +9,11 @@
 #include "actors/cypher/query_failure.hpp"
 #include "actors/graph/tenant_graph.hpp"
 #include "actors/operations/context.hpp"
-#include "storage/graph/commit.hpp"
+
+namespace waggle {
+struct commit_options;
+struct graph_commit;
+}  // namespace waggle
 
 namespace waggle::ops {
 

@@ -4,6 +4,7 @@
 
 #include "actors/cypher/vector_candidates.hpp"
 #include "base/uuid.hpp"
+#include "storage/graph/commit.hpp"
 
 namespace waggle::ops {
 namespace {

@@ -51,7 +51,8 @@ struct authentication_mode {
 
 class admission final : public gate {
  public:
-  admission(const settings& config, authentication_mode mode, const standing_book& standings, growth_adviser* adviser)
+  admission(const request_settings& config, authentication_mode mode, const standing_book& standings,
+            growth_adviser* adviser)
       : config_(config), mode_(std::move(mode)), standings_(standings), adviser_(adviser) {}
 
   /// Checks the tenant's status, the class, the key's list of functions, and that a tenant is named.
@@ -66,7 +67,7 @@ class admission final : public gate {
   char class_of(char permission_class, std::string_view function) const;
   result<void> admit_tenant(const principal& who, char needed, std::string_view function) const;
 
-  const settings& config_;
+  const request_settings& config_;
   const authentication_mode mode_;
   const standing_book& standings_;
   growth_adviser* const adviser_;

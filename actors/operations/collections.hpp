@@ -4,6 +4,7 @@
 
 #include "actors/operations/context.hpp"
 #include "actors/operations/query.hpp"
+#include "storage/log/operation.hpp"
 #include "storage/log/precondition.hpp"
 
 namespace waggle::ops {

@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "actors/identity/local_identity.hpp"
+#include "config/settings.hpp"
 #include "net/identity/authenticator.hpp"
 #include "net/identity/configured_key.hpp"
 #include "net/identity/credentials.hpp"

@@ -3,7 +3,6 @@
 #include "net/qdrant/envelope.hpp"
 #include "net/rest/front_metrics.hpp"
 #include "net/rest/route_caller.hpp"
-#include "storage/log/operation.hpp"
 
 namespace waggle::qdrant {
 namespace {

@@ -81,7 +81,7 @@ pipeline::pipeline(route_table table, database& db, authenticator& door, const s
       node_(node),
       tenants_(tenants),
       audit_(audit),
-      admission_(config, {door.mandatory(), door.public_routes_open(), has_local_users, [&door](const tenant_id& id) { return door.suspended(id); }},
+      admission_(request_config_, {door.mandatory(), door.public_routes_open(), has_local_users, [&door](const tenant_id& id) { return door.suspended(id); }},
                  tenants.standings, tenants.adviser),
       forwarder_(forwarder),
       scrape_token_(config.metrics.scrape_token),

@@ -5,7 +5,6 @@
 #include "base/codec.hpp"
 #include "base/limits.hpp"
 #include "storage/apply/group_keys.hpp"
-#include "storage/log/operation.hpp"
 
 namespace waggle {
 namespace {

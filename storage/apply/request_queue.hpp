@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "storage/apply/write_overlay.hpp"
-#include "storage/log/fwd.hpp"
+#include "storage/log/operation.hpp"
 
 namespace waggle {
 

@@ -5,6 +5,7 @@ from functools import cache
 from pathlib import PurePosixPath
 
 import pytest
+
 from test_tidy import complain, text_of, tracked
 
 OPERATIONS = "storage/log/operation.hpp"
@@ -17,13 +18,20 @@ SERVICES = "actors/protocol/services.hpp"
 # Sources that include the header, directly or not. Tests count.
 REACH_MAX = {OPERATIONS: 215, RECORDS: 130, STATE_MACHINE: 75, SETTINGS: 80, MESSAGES: 200, SERVICES: 170}
 DATA_FOLDERS = (
-    "actors/cypher/", "actors/operations/", "net/bolt/", "net/graph/", "net/graphql_front/", "net/grpc/", "net/mcp/",
-    "net/qdrant/", "net/vectorizer/",
+    "actors/cypher/",
+    "actors/operations/",
+    "net/bolt/",
+    "net/graph/",
+    "net/graphql_front/",
+    "net/grpc/",
+    "net/mcp/",
+    "net/qdrant/",
+    "net/vectorizer/",
 )
 SEE_THE_NODE = {
-    "actors/operations/admission.cpp": "checks requests against the node's authentication settings",
     "net/mcp/tools.cpp": "admits tool calls at the quota ledger",
     "net/qdrant/service.cpp": "describes the cluster",
+    "net/qdrant/shards.cpp": "describes the placement of shards",
     "net/rest/server.cpp": "describes the node",
 }
 

@@ -13,7 +13,8 @@ request_settings::request_settings(const settings& all)
       graph(all.graph),
       cluster{.enabled = all.cluster.enabled, .replication_factor = all.cluster.replication_factor},
       hub{.enabled = all.hub.enabled, .sdk = all.hub.sdk},
-      auth{.read_write_manages_collections = all.auth.read_write_manages_collections},
+      auth{.read_write_manages_collections = all.auth.read_write_manages_collections,
+           .protect_health = all.auth.protect_health},
       quotas{.retry_after_seconds = all.quotas.retry_after_seconds} {}
 
 }  // namespace waggle

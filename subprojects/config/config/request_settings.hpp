@@ -37,6 +37,7 @@ struct request_settings {
   } hub;
   struct {
     bool read_write_manages_collections;
+    bool protect_health;
   } auth;
   struct {
     int retry_after_seconds;

@@ -115,3 +115,16 @@ def test_a_batch_whose_items_all_fail_is_audited_as_failed(tenants, owner):
     for number, (path, _, record) in enumerate(cases):
         assert audited(tenants.node, f"case-{number}") == [record], path
     assert audited(tenants.node, "tool") == [missing]
+
+
+def test_an_upsert_of_texts_needs_the_function_for_texts(tenants, owner):
+    def upsert(functions, point):
+        client = tenants.key_client(owner, permissions=["READ_WRITE"], allowed_functions=functions)
+        return client.post("/collections/notes/points", {"points": [point]}).status
+
+    dimension = len(owner.ok("POST", "/embed", {"text": "bee"})["embedding"])
+    owner.ok("POST", "/collections", {"name": "notes", "dimension": dimension})
+    assert upsert(["insert_vectors"], {"text": "bee"}) == 403
+    assert owner.ok("GET", "/collections/notes/vectors")["total"] == 0
+    assert upsert(["insert_vectors"], {"text": "bee", "vector": dimension * [1]}) == 200
+    assert upsert(["insert_vectors", "batch_insert_texts"], {"text": "bee"}) == 200

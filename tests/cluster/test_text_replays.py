@@ -20,4 +20,14 @@ def test_a_replay_to_a_distributed_collection(company, tmp_path):
         assert len(models.calls) == 10
         assert client.ok("GET", "/hub/usage/statistics")["stats"]["embedded_texts"] == 20
         assert client.ok("GET", "/collections/docs/vectors/t7")["vector"] == embedding("bee 7")
+        own = embedding("own")
+        mixed = {"points": [{"id": f"m{n}", "text": f"wax {n}"} if n % 2 else {"vector": own} for n in range(12)]}
+        first, again = (
+            client.ok("PUT", "/collections/docs/points", mixed, headers={"X-Waggle-Request-Id": "mixed"})["ids"]
+            for _ in range(2)
+        )
+        assert again == first and len(models.calls) == 13
+        assert client.ok("GET", "/hub/usage/statistics")["stats"]["embedded_texts"] == 26
+        vectors = [client.ok("GET", f"/collections/docs/vectors/{point}")["vector"] for point in first]
+        assert vectors == [embedding(f"wax {n}") if n % 2 else own for n in range(12)]
         assert_alike(world.cluster)

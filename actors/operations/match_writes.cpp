@@ -13,6 +13,7 @@
 #include "base/uuid.hpp"
 #include "storage/apply/snapshot_task.hpp"
 #include "storage/payload/payload.hpp"
+#include "storage/schema/collection_schema.hpp"
 
 namespace waggle::ops {
 namespace {
@@ -213,8 +214,10 @@ reply<match_queue> select_matches(write_run& run, const match_queue::row_check& 
 reply<void> write_matches(write_run& run) {
   const auto* patch = std::get_if<payload_patch>(&run.request.change);
   const bool dry_run = run.request.dry_run;
+  const filter asked = *run.request.target.matching;
   conflict_backoff retries(run.c.scope);
   for (int round = 0, selections = 1;;) {
+    if (run.is_native()) run.request.target.matching = asked.for_vector(run.reader->schema()->vector_name());
     if (run.is_native() || dry_run)
       if (const auto counted = co_await count_scanned(run); !counted) co_return counted;
     if (dry_run && patch == nullptr) co_return result<void>();

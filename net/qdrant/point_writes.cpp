@@ -5,6 +5,7 @@
 
 #include "actors/operations/inference.hpp"
 #include "actors/operations/write.hpp"
+#include "net/qdrant/strict_admission.hpp"
 #include "net/qdrant/write_decoder.hpp"
 #include "net/rest/operation_call.hpp"
 #include "net/rest/step_rights.hpp"
@@ -41,7 +42,15 @@ reply<void> admit_writes(handler_context& c, const open_collection& in, std::spa
                          std::uint64_t timeout_s) {
   for (const auto& request : requests)
     if (auto fine = check_documents(c, in.reader->record(), in.vectors, request.documents); !fine) co_return fine;
-  static_cast<void>(timeout_s);
+  if (!in.schema->strict()) co_return result<void>();
+  const strict_request asked = strict_writes{requests};
+  if (const auto allowed = co_await admit_strictly(c, in, asked, timeout_s); !allowed) co_return allowed;
+  std::set<request_kind> measured;
+  for (const auto& request : requests) {
+    if (request.frees_room()) break;
+    if (!measured.insert(operation_of(request).kind).second) continue;
+    if (const auto fits = co_await check_strict_size(c, in, request); !fits) co_return fits;
+  }
   co_return result<void>();
 }
 
@@ -54,7 +63,8 @@ reply<std::uint64_t> write_step(rest::handler_context& admitted, write_request& 
   if (timeout_us != 0) head.deadline_steady_us = std::min(head.deadline_steady_us, head.arrived_steady_us + timeout_us);
   const auto in = co_await ops::open(admitted, admitted.scope.path_value(0), request.target.matching.has_value());
   if (!in) co_return in.error();
-  static_cast<void>(checks_size);
+  if (checks_size && in->schema->strict())
+    if (const auto fits = co_await check_strict_size(admitted, *in, request); !fits) co_return fits.error();
   const auto done = co_await ops::run_write(admitted, in->name, request, in->reader);
   if (!done) co_return done.error();
   co_return done->operation_id;

@@ -32,8 +32,7 @@ ops::reply<void> admit_strictly(handler_context& c, const ops::open_collection& 
   co_return take_rate_tokens(*c.rates, in, request);
 }
 
-ops::reply<void> check_strict_size(handler_context& c, const ops::open_collection& in,
-                                   const ops::write_request& write) {
+ops::reply<void> check_strict_size(ops::context& c, const ops::open_collection& in, const ops::write_request& write) {
   if (in.schema->strict() == nullptr) co_return result<void>();
   const strict_checks strict(*in.schema);
   if (!strict.limits_growth(write)) co_return result<void>();

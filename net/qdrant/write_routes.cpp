@@ -21,7 +21,6 @@ answer write_route(handler_context& c, request_kind kind) {
   auto reading = c.db.take_in(c.scope, [&] { return finish_write(kind, root, schema_for_writes(c, *in), *request); });
   if (const auto read = co_await std::move(reading); !read) co_return read.error();
   const auto timeout_s = timeout_of(c.http(), root).value();
-  if (const auto allowed = co_await open(c, kind, root, false); !allowed) co_return allowed.error();
   const auto done = co_await write_one(c, *in, *request, timeout_s);
   if (!done) co_return done.error();
   co_return written(c, root, *done);
@@ -73,10 +72,6 @@ answer update_batch(handler_context& c) {
   auto batch = co_await std::move(reading);
   if (!batch) co_return batch.error();
   const auto timeout_s = timeout_of(c.http(), body->root()).value();
-  for (std::size_t i = 0; i < batch->bodies.size(); ++i) {
-    const auto allowed = co_await open(c, operation_of(batch->writes[i].request).kind, batch->bodies[i], false);
-    if (!allowed) co_return allowed.error();
-  }
   const auto done = co_await write_all(c, *in, batch->writes, timeout_s);
   if (!done) co_return done.error();
   std::string out;

@@ -6,7 +6,6 @@
 #include "net/rest/point_writes.hpp"
 #include "net/rest/search_decoders.hpp"
 #include "net/rest/shapes.hpp"
-#include "storage/schema/collection_schema.hpp"
 
 namespace waggle::rest {
 namespace {
@@ -91,8 +90,6 @@ answer write_by_filter(handler_context& c, bool patches) {
   const auto accept = read_filter(body->root());
   if (!accept) co_return accept.error();
   request.target.matching = accept->value_or(filter());
-  if (const auto reader = co_await c.db.open(c.scope, c.scope.path_value(0), false); reader)
-    if (auto& matching = request.target.matching) matching = matching->for_vector((*reader)->schema()->vector_name());
   const std::string_view verb = patches ? "updated" : "deleted";
   // Only the response grows with the number of matches, so it is written in place, with the totals last.
   std::string out;

@@ -56,9 +56,4 @@ result<void> collection_rates::take(const collection& of, rate_limit limit, std:
   return enough;
 }
 
-result<void> collection_rates::check(const collection& of, rate_limit limit, std::uint64_t cost, std::int64_t now_us) {
-  const std::scoped_lock lock(mutex_);
-  return check_tokens(refilled(of, limit, now_us).tokens, limit, cost);
-}
-
 }  // namespace waggle::qdrant

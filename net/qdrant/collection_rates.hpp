@@ -27,8 +27,6 @@ class collection_rates {
 
   /// RATE_LIMIT_EXCEEDED says how long to wait, and takes nothing. A changed limit starts with a full bucket.
   result<void> take(const collection& of, rate_limit limit, std::uint64_t cost, std::int64_t now_us);
-  /// Whether `take` would succeed.
-  result<void> check(const collection& of, rate_limit limit, std::uint64_t cost, std::int64_t now_us);
 
  private:
   struct bucket {

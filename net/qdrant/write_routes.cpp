@@ -68,6 +68,9 @@ answer update_batch(handler_context& c) {
     co_return failure::validation("operations", "holds more than limits.max_batch operations");
   const auto in = co_await open_for_write(c, request_kind::write, false);
   if (!in) co_return in.error();
+  // A decoded operation can be far larger than its text.
+  const auto decoded_bytes = 2 * list.size() * sizeof(batched_write);
+  if (const auto room = co_await c.scope.reserve_input(decoded_bytes); !room) co_return room.error();
   auto reading = c.db.take_in(c.scope, [&] { return read_operations(list, schema_for_writes(c, *in)); });
   auto batch = co_await std::move(reading);
   if (!batch) co_return batch.error();

@@ -10,6 +10,7 @@
 #include "net/qdrant/query.hpp"
 #include "net/qdrant/strict_checks.hpp"
 #include "net/qdrant/strict_mode.hpp"
+#include "net/qdrant/write_decoder.hpp"
 #include "storage/payload/payload.hpp"
 
 using namespace waggle;
@@ -57,6 +58,9 @@ ops::vector_catalog catalog_with(const std::string& name) {
 
 void check_points(const json_value& root, const std::string& name) {
   const auto vectors = catalog_with(name);
+  static const collection_schema plain("");
+  if (const auto one = qdrant::read_operation(root, {vectors, plain.filters(filter_dialect::qdrant), 64, payload_bytes_max}))
+    require(root[qdrant::operation_of(one->request).name].is_object() && one->request.size() <= 64, "a write is authorized as what it was sent as");
   const auto points = qdrant::read_points(root, vectors, payload_bytes_max);
   if (!points) return;
   for (const auto& p : *points) {
